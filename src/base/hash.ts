@@ -133,8 +133,9 @@ function mixRecord(digest: Digest, record: Readonly<Record<string, unknown>>): v
 }
 
 /**
- * Fast path of `mixRecord` for cached shapes. Most state values are small integers or booleans, which are written
- * between the precomputed key words so that everything is mixed in one pass.
+ * Fast path of `mixRecord` for objects whose keys are already encoded as integers in `words`. Most state values are
+ * small integers or booleans. These are written into the gap after each key, so that one loop hashes both keys and
+ * values.
  */
 function mixShape(
   digest: Digest,
@@ -167,8 +168,8 @@ function mixShape(
 }
 
 /**
- * Writes the words that `mixValue` would mix for a boolean or 32-bit integer and returns their count. Returns 0 for any
- * other value.
+ * Encodes a boolean or 32-bit integer into `words` at index `at` and returns the number of elements written. Returns 0
+ * for any other value. The encoding must match that of the general hash function, `mixValue`.
  */
 function writeScalar(words: Int32Array, at: number, value: unknown): number {
   if (typeof value === "boolean") {
@@ -200,7 +201,10 @@ function mixSequence(digest: Digest, tag: number, values: ArrayLike<unknown>): v
   for (let index = 0; index < values.length; index++) mixValue(digest, values[index]);
 }
 
-/** Mixes a list by its block digests. Final blocks have cached digests, so rehashing one costs only two words. */
+/**
+ * Adds a list to the digest by hashing each chunk of 256 values separately. The hash of a chunk that can no longer
+ * change is cached, so later calls process only its two 32-bit halves.
+ */
 function mixList(digest: Digest, list: AppendList<unknown>): void {
   mix(digest, 0x41);
   mix(digest, list.length);
@@ -221,7 +225,10 @@ function digestOfFinal(block: Block): Digest {
   return digest;
 }
 
-/** Caches the block's digest for `placeholder`, the empty array that replaces the block after compaction. */
+/**
+ * Caches the hash of a list chunk whose values are about to be discarded. `placeholder` is the empty array that
+ * replaces the chunk, and it will have the same hash.
+ */
 export function cacheBlockDigest(block: Block, placeholder: object): void {
   finalDigests.set(placeholder, block.isFinal ? digestOfFinal(block) : digestOf(block));
 }

@@ -23,7 +23,10 @@ export function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0);
 }
 
-/** Returns the arithmetic mean, or 0 for an empty list. Unlike a running mean, it rounds only once for integers. */
+/**
+ * Returns the arithmetic mean, or 0 for an empty list. Integers are summed exactly, so only the final division rounds.
+ * A running mean would round at every step.
+ */
 export function mean(values: readonly number[]): number {
   return values.length === 0 ? 0 : sum(values) / values.length;
 }

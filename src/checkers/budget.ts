@@ -66,7 +66,7 @@ export class Budget {
     return this.run(work, Infinity);
   }
 
-  /** Returns the memory held by `work` to the budget. */
+  /** Stops counting the memory held by `work` against the budget. */
   release(work: Interruptible<string>): void {
     this.#bytes -= work.bytes;
   }

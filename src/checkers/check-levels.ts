@@ -14,12 +14,14 @@ import { checkTransactions, styleOf } from "./transactions/index.ts";
 import { findModel } from "./models/index.ts";
 
 /**
- * Returns the family of consistency levels that applies to a history. The family is `transactions` in two cases:
+ * Returns which group of consistency levels applies to a history: the isolation levels (`transactions`) or the
+ * single-object levels (`objects`). The result is `transactions` in two cases:
  *
  * - The model supports only transactions.
- * - The history contains a transaction, and the model does not treat transactions as single multi-step operations.
+ * - The history contains a transaction, and the model does not list transactions among its own operations. A model that
+ *   does, such as `multi-register`, applies a whole transaction as one atomic operation on one object.
  *
- * Otherwise, the family is `objects`.
+ * Otherwise, the result is `objects`.
  */
 export function familyOf(operations: readonly Operation[], model: AnyModel): Family {
   const modelHandlesTransactions = model.operations.includes(TRANSACTION);

@@ -44,8 +44,8 @@ const OMITTED_LEVELS: readonly string[] = [
 ];
 
 /**
- * Returns the levels of a family that the map shows, strongest first. `implies` lists only the next weaker levels on
- * the map.
+ * Returns the single-object or transactional levels that appear in the UI's diagram of consistency models, strongest
+ * first. In the result, `implies` lists only the next weaker levels in that diagram.
  */
 export function mapLevelsOf(family: Family): readonly ConsistencyLevel[] {
   return MAP_LEVELS[family];
@@ -73,7 +73,10 @@ export const MAP_MODELS: readonly MapModel[] = [
   convergence,
 ];
 
-/** The only edge between families. A single-object operation is a transaction with one step. */
+/**
+ * The only implication from a transactional model to a single-object model. It holds because a single-object operation
+ * is a transaction with one step.
+ */
 const crossFamilyEdge: MapEdge = { stronger: "transactions.strict-serializable", weaker: "linearizable" };
 
 /** Direct implications between models (the transitive reduction). */

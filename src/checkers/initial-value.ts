@@ -141,13 +141,15 @@ function keysOf({ f, key, input }: Operation, model: AnyModel): readonly string[
   return key === undefined ? [] : [key];
 }
 
-/** The maximum number of keys in a per-key suggestion. */
+/** The maximum number of keys for which `suggestInitial` proposes separate initial values. */
 const MAX_SUGGESTED_KEYS = 8;
 
 /**
  * Infers an initial value from values that were read from a key but never written to it. Returns a single value if all
- * keys agree, or else an object with one value per key, as `resolveInitialValue` accepts. Returns undefined if there is
- * no such value or if a key has several.
+ * keys agree, or else an object with one value per key, as `resolveInitialValue` accepts.
+ *
+ * Returns undefined if every value read was also written, or if reads of one key returned several different unwritten
+ * values.
  */
 export function suggestInitial(operations: readonly Operation[]): Value | undefined {
   const written = new Set<string>();

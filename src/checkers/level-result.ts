@@ -44,13 +44,16 @@ export interface LevelsReport {
   readonly results: Readonly<Record<string, LevelResult>>;
   /** Adya's names for the anomalies found, sorted, such as ["G-single", "lost-update"]. Transactions only. */
   readonly anomalies?: readonly string[];
-  /** The number of occurrences of each anomaly, where counted. */
+  /** The number of occurrences of each anomaly. Transactions only. A name in `anomalies` may have no count here. */
   readonly occurrences?: readonly Occurrence[];
 }
 
 /** Options for a check. The step and memory limits apply per level; `shouldStop` applies to all levels. */
 export interface LevelOptions extends BudgetOptions {
-  /** The family to use for an empty history. Default: inferred from the operations. */
+  /**
+   * Whether to check the single-object or the transactional levels. By default, this is inferred from the operations.
+   * Set it if the history may be empty and thus gives no indication.
+   */
   readonly family?: Family;
   /** Returns the client name to use in `why`. Default: the process number, as in `process 3`. */
   readonly callerOf?: (operation: Operation) => string;
@@ -62,7 +65,10 @@ export function describeExceeded({ kind, limit }: BudgetExceeded): string {
   return `more than ${limit} ${kind === "memory" ? "bytes of memory" : "steps"} would have been needed`;
 }
 
-/** Levels that are usually stated as an adjective. The others are stated by name: "Snapshot isolation violated". */
+/**
+ * Levels whose verdict is displayed as an adjective, such as "Not linearizable". Verdicts on other levels use the
+ * level's name, such as "Snapshot isolation violated".
+ */
 const ADJECTIVES: ReadonlyMap<string, readonly [adjective: string, noun: string]> = new Map([
   ["linearizable", ["linearizable", "linearizability"]],
   ["sequential", ["sequentially consistent", "sequential consistency"]],

@@ -24,7 +24,10 @@ export interface Model<State> {
    * valid input.
    */
   validate(operation: Operation): ModelMismatch | undefined;
-  /** The style of multi-object transactions. Omitted if the model has none. */
+  /**
+   * Whether the writes in a multi-object transaction append to lists or replace register values. Omitted if the model
+   * has no such transactions.
+   */
   readonly transactions?: TransactionStyle;
 
   /** Splits compound operations into primitive ones. Called before the history is checked. Must be idempotent. */
@@ -62,16 +65,17 @@ export interface Model<State> {
   isObserver(operation: Operation): boolean;
 
   /**
-   * Accessors for the strings that operations read and write. Only for models whose state is one string that reads
-   * return, starting as `init`.
+   * Functions that return the string that an operation read or wrote. Define them only if the model's state is a single
+   * string, initially `init`, and a read returns that whole string.
    *
-   * The checks for levels weaker than linearizability use the accessors to derive the reads-from relation. Without
-   * them, such a level must be decided by a search or inferred from a stronger level that holds.
+   * The checks for levels weaker than linearizability use these strings to determine which writes each read observed.
+   * Without them, such a level must be decided by a search or inferred from a stronger level that holds.
    */
   readonly texts?: TextAccess;
   /**
-   * Returns whether an operation on a grow-only set reads the whole set. All other operations are adds. If a model
-   * defines this method, every consistency level can be checked.
+   * Returns whether an operation on a grow-only set reads the whole set. All other operations are adds. Defining this
+   * method selects the dedicated set checker, which supports every single-object level because a read's result shows
+   * which adds it observed.
    */
   isSetRead?(operation: Operation): boolean;
 
@@ -114,8 +118,9 @@ export interface Model<State> {
   /** Returns whether the resulting state is independent of the previous state. */
   overwrites?(operation: Operation): boolean;
   /**
-   * Returns whether the state that `observer` read may be reachable from `state` without an overwriting operation. It
-   * may return false only if that is impossible.
+   * Tests whether operations that do not overwrite the state (such as appends) can turn `state` into the state that
+   * `observer` read. Must return true if they can. Returning true when unsure is safe, because the search only prunes
+   * on false.
    */
   canLeadTo?(state: State, observer: Operation): boolean;
   /**
@@ -149,6 +154,9 @@ export interface ModelMismatch {
   readonly part: "f" | "input" | "output";
   readonly problem: string;
   readonly accepted: readonly string[];
-  /** The offending part of the value. Default: the whole value. */
+  /**
+   * The malformed element of the operation's input or output, such as one non-integer balance in a list. Default: the
+   * whole field named by `part`.
+   */
   readonly found?: Value;
 }

@@ -49,8 +49,9 @@ function measureKey(operations: readonly Operation[], initial: Value): Staleness
   if (operations.some(({ f }) => f === "append")) return [];
   const writes = operations.filter((one) => one.type !== "fail" && writtenText(one) !== undefined);
   const initialTexts = initial === null ? ["null", '""'] : [toCanonicalJson(initial)];
-  // For each value, list its writes in invocation order. `since` is a running maximum: the latest acknowledgment entry
-  // of the writes up to and including this one.
+  // For each value, list its writes in invocation order. `since` is the latest history index at which this write or an
+  // earlier write of the same value was acknowledged. Staleness is measured from that point, which gives a read of the
+  // value the benefit of the doubt.
   const sources = new Map(initialTexts.map((text) => [text, [{ invokeEntry: -1, since: -1 }]]));
   for (const write of writes.toSorted((a, b) => a.invokeEntry - b.invokeEntry)) {
     const text = writtenText(write)!;
@@ -84,7 +85,10 @@ function measureKey(operations: readonly Operation[], initial: Value): Staleness
 class Overwrites {
   readonly #acknowledged: readonly Operation[];
   readonly #invoked: readonly number[];
-  /** For each index in `#invoked`, the write that was acknowledged first among the writes from that index on. */
+  /**
+   * With the writes sorted by invocation, element i is the write that was acknowledged first among write i and all
+   * later writes.
+   */
   readonly #firstAcknowledged: readonly Operation[];
   readonly #tree: Int32Array;
   #counted = 0;
@@ -100,7 +104,10 @@ class Overwrites {
     this.#tree = new Int32Array(writes.length + 1);
   }
 
-  /** Measures the writes that began after entry `since` and were acknowledged before the read began. */
+  /**
+   * Finds the writes that began after history index `since` and were acknowledged before the given read began. Returns
+   * their count (`versions`) and the time from the first of their acknowledgments to the read's invocation (`us`).
+   */
   between(since: number, { invokeEntry, invokeUs }: Operation): { versions: number; us: number } {
     for (; this.#counted < this.#acknowledged.length; this.#counted++) {
       const write = this.#acknowledged[this.#counted]!;
@@ -121,7 +128,10 @@ class Overwrites {
     for (let at = index + 1; at < this.#tree.length; at += at & -at) this.#tree[at]!++;
   }
 
-  /** Returns the number of inserted writes below the given index. */
+  /**
+   * Returns how many of the first `index` writes, in invocation order, have been inserted into the Fenwick tree. A
+   * write is inserted once it has been acknowledged.
+   */
   #sum(index: number): number {
     let sum = 0;
     for (let at = index; at > 0; at -= at & -at) sum += this.#tree[at]!;

@@ -91,16 +91,16 @@ export class Cancellation<Other extends string = never> {
   }
 
   /**
-   * Whether a signal has arrived too late to interrupt any work. This is the case if the CLI's process-wide instance
-   * has been the only open one since the signal.
+   * Whether a termination signal arrived too late to interrupt any work. That is the case if no `Cancellation` has been
+   * active since the signal, other than the one that the CLI keeps for the life of the process.
    */
   static get isSignalLate(): boolean {
     return Cancellation.#graceEndMs < Infinity && !Cancellation.#isHandled;
   }
 
   /**
-   * Returns whether the grace period after a signal has expired. If so, the caller must abandon its work and report
-   * that it was interrupted.
+   * After a termination signal such as Ctrl+C, a command has `GRACE_MS` to produce a partial result. Returns whether
+   * that time has run out. If so, the caller must abandon its work and report that it was interrupted.
    */
   static abandonIfOverdue(): boolean {
     const isOverdue = performance.now() > Cancellation.#graceEndMs;
@@ -129,15 +129,18 @@ export class Cancellation<Other extends string = never> {
    * Runs synchronous work so that SIGINT can abort it. This is needed because Node calls signal listeners only between
    * tasks.
    *
-   * While the work runs, SIGTERM and SIGHUP take their default action and terminate the process, so the work must write
-   * files only through an `AtomicFile`. If a signal has already arrived, the work is limited to the rest of the grace
-   * period and the listeners stay installed.
+   * Requirements for `work`:
    *
-   * Aborted work stops at an arbitrary statement and runs no `finally` block, so it must publish partial results by
-   * assigning complete values.
+   * - It must write files only through an `AtomicFile`. While it runs, SIGTERM and SIGHUP take their default action and
+   *   terminate the process.
+   * - If aborted, it stops at an arbitrary statement and runs no `finally` block. To leave a partial result behind, it
+   *   must build the value first and then store it with a single assignment.
    *
-   * Node replaces its SIGINT handler on entry and on exit, and can mishandle a signal that arrives at that instant. Do
-   * not call this in a loop: use `withTaskThread`, or short steps with `pollSignals` between them.
+   * If a termination signal has already arrived, the work is aborted `GRACE_MS` after that signal, and the signal
+   * listeners stay installed.
+   *
+   * Do not call this in a loop, because Node can mishandle a signal that arrives while it replaces its SIGINT handler
+   * on entry and exit. Use `withTaskThread` instead, or short steps with `pollSignals` between them.
    *
    * @param deadlineMs - Value of `performance.now()` at which the work times out.
    * @returns The result of `work`, or undefined if it was aborted.

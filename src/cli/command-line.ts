@@ -67,7 +67,7 @@ function resolveArguments(args: readonly string[]): readonly string[] {
   const [topic] = migrateArguments(args.slice(1));
   if (topic === undefined) return ["--help"];
   const isKnown = COMMAND_GROUPS.some(({ commands }) => commands.some(({ name }) => name === topic));
-  // With `--help`, Commander would not report an unknown command.
+  // Omit `--help` for an unknown command so that Commander reports the error. With `--help`, it would not.
   return isKnown ? [topic, "--help"] : [topic];
 }
 

@@ -114,7 +114,7 @@ export function openPipe(file: string): Readable | undefined {
     closeSync(fd);
     return undefined;
   } catch {
-    // The caller reads it as a regular file, which reports the error.
+    // Ignore the error. The caller then tries to read `file` as a regular file, and that attempt reports the problem.
     return undefined;
   }
 }

@@ -18,7 +18,8 @@ export function addHooks(command: Command): void {
 }
 
 function possiblePipes(command: Command): readonly string[] {
-  // `check` reads its pipes one at a time, and `merge` accepts none.
+  // Preload nothing for these commands: `check` reads its pipes itself, one at a time, and `merge` does not accept
+  // pipes.
   if (["check", "merge"].includes(command.name())) return [];
   return command.name() === "rerun" ? command.args.slice(0, 1) : command.args;
 }

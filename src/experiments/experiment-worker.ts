@@ -63,15 +63,16 @@ export interface ExperimentWorker {
   /** Runs the jobs in order until `budgetMs` has elapsed, and returns the results of those that ran (at least one). */
   runBatch(batch: JobBatch, budgetMs: number): BatchResult<unknown>;
   /**
-   * Returns the position at which the UI should open a run: the key event for the metric, check or claim named by
-   * `resultName`.
+   * Returns the position at which the UI should open a run. This is the first violation, if there is one. Otherwise it
+   * depends on the metric, check or claim that `about` names. For a latency metric, for example, it is the completion
+   * of the slowest operation.
    */
   findKeyEvent(source: SweepSource, job: SweepJob, about: string): RunPosition;
   /** Returns the fuzz target of a scenario, with its title and the engine version. */
   readFuzzTarget(source: SweepSource): Result<FuzzedScenario, readonly InputError[]>;
   /**
-   * Returns the mitigations to try on a run that does not recover. They come from the scenario's lesson or from the
-   * next lesson.
+   * Returns the mitigations to try on a run that does not recover. They come from the claims of the scenario in
+   * `source`. If that scenario has none, they come from `next`, the scenario of the lesson that follows it.
    */
   findMitigations(source: SweepSource, next: SweepSource | undefined): MitigationSet | undefined;
   runMitigation(source: SweepSource, mitigation: Mitigation, seed: string): MitigationRun;

@@ -10,7 +10,9 @@ export interface Experiment<Job = SweepJob, Output = SweepRow> {
   next(): readonly Job[];
   /** Accepts the results of a round in job order. If the experiment was stopped early, this may be only a prefix. */
   take(results: readonly Output[]): void;
-  /** The runs that `take` has received, and an estimate of the total. */
+  /**
+   * The number of runs whose results the experiment has received so far, and an estimate of the total number of runs.
+   */
   readonly progress: ExperimentProgress;
   /**
    * Whether rounds may overlap. If so, `next` is called whenever a worker is free, and rounds finish in any order. The
@@ -21,7 +23,7 @@ export interface Experiment<Job = SweepJob, Output = SweepRow> {
 
 export interface ExperimentProgress {
   readonly runs: number;
-  /** Infinity if the experiment continues until it is canceled. */
+  /** The estimated total number of runs. Infinity if the experiment continues until it is canceled. */
   readonly expected: number;
 }
 

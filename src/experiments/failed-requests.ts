@@ -5,11 +5,17 @@
 import { pluralize, formatPercent } from "../base/index.ts";
 import type { SweepRow } from "./sweep/sweep.ts";
 
-/** Request counts over all runs at one setting, excluding requests in flight at the end. */
+/**
+ * Request counts, summed over all runs that a search made with the same parameter values. Excludes requests that were
+ * in flight at the end of a run.
+ */
 export interface RequestCounts {
   readonly completed: number;
   readonly failed: number;
-  /** Absent if no system lost anything. The same message can count in several systems. */
+  /**
+   * The messages or writes that were accepted and then lost, with one entry per system. Absent if there are none. The
+   * same message can count in several systems.
+   */
   readonly losses?: readonly Loss[];
 }
 
@@ -20,7 +26,7 @@ export interface RequestCounts {
 interface Loss {
   readonly system: string;
   readonly kind: "message" | "write";
-  /** The outcomes of the lost items, such as "dropped". */
+  /** How the messages were lost: "dropped", "lost" or "dead-lettered". */
   readonly outcomes: readonly string[];
   readonly count: number;
   readonly isLowerBound: boolean;
@@ -29,7 +35,7 @@ interface Loss {
 /** Failed requests are reported only if they exceed this fraction of the completed requests. */
 const MIN_REPORTED_FRACTION = 0.01;
 
-/** Returns the counts with the requests of `row` added. */
+/** Returns `counts` plus the requests and losses in one run's result. */
 export function addRequests(
   counts: RequestCounts | undefined,
   { requests, discards = [] }: SweepRow,
@@ -42,8 +48,9 @@ export function addRequests(
       kind: unflushed > 0 ? "write" : "message",
       outcomes: Array.from(new Set([...(losses.get(name)?.outcomes ?? []), ...Object.keys(outcomes)])).sort(),
       count: (losses.get(name)?.count ?? 0) + discarded + unflushed,
-      // The count is a lower bound in two cases: a write-behind cache counts only the latest write of each key, or a
-      // stream has several consumer groups.
+      // The number of lost items is only a lower bound in two cases:
+      // - For a write-behind cache, only the latest write of each key is counted.
+      // - For a stream with several consumer groups, only the group that lost the most messages is counted.
       isLowerBound: unflushed > 0 || consumerGroups > 1,
     });
   return {
@@ -54,8 +61,8 @@ export function addRequests(
 }
 
 /**
- * Describes the failed requests and the losses at a setting. Returns undefined if few requests failed and nothing was
- * lost.
+ * Describes the failed requests and the lost messages or writes in the runs that used the parameter values named in
+ * `setting`. Returns undefined if few requests failed and nothing was lost.
  */
 export function formatFailedRequests(setting: string, counts: RequestCounts | undefined): string | undefined {
   if (counts === undefined) return undefined;
@@ -63,7 +70,8 @@ export function formatFailedRequests(setting: string, counts: RequestCounts | un
   const findings: string[] = [];
   if (failed > MIN_REPORTED_FRACTION * completed)
     findings.push(`${formatPercent(failed / completed, 1)} of the completed requests failed or timed out`);
-  // One request can send any number of messages, so a loss is not a fraction of the requests.
+  // Report lost messages as a count, not as a percentage of the requests, because one request can send any number of
+  // messages.
   if (losses !== undefined)
     findings.push(
       `${losses.map(formatLoss).join(" and ")} in runs that completed ${pluralize(completed, "request")} in total`,

@@ -10,16 +10,22 @@ import { constantSettings, parseCombination, type SweepSet, type SweepSource } f
 export interface LoadSearchPlan {
   readonly title: string;
   readonly engine: string;
-  /** The parameter name or path of the load, and the range to search. */
+  /**
+   * The request rate to vary, and the range to search. The rate is identified by the name of a scenario parameter or by
+   * its path in the scenario, such as `workload.rate`.
+   */
   readonly vary: readonly [parameter: string, range: ValueRange];
-  /** The source's settings, without those that the varied load replaces. */
+  /** The caller's overrides of scenario values, except those of the request rate, which the search sets itself. */
   readonly set: SweepSet;
-  /** The scenario's own load. */
+  /** The request rate that the scenario specifies, before the search varies it, in requests per second. */
   readonly load: number;
   /** Descriptions of the settings that are constant across runs. */
   readonly constants: readonly (readonly [name: string, value: string])[];
   readonly untilUs: number;
-  /** Settings that disable all faults. Undefined if some faults are random. */
+  /**
+   * Settings that disable all faults. Undefined if some faults are generated randomly, because those have no entry in
+   * the scenario's `faults` list to disable.
+   */
   readonly faultFreeSettings?: SweepSet;
 }
 
@@ -29,11 +35,12 @@ export const RECOVERED_CONDITION = parseSearchCondition("recovered");
 const DEFAULT_RANGE_FACTORS = [0.25, 2] as const;
 
 /**
- * Builds the recovery threshold search for a scenario, or returns a sentence that explains why it does not apply.
- * `range` has the form `100/s..900/s`.
+ * Plans a search for the highest request rate at which a scenario still recovers from its faults. If the search does
+ * not apply to the scenario, returns a sentence that explains why. `range` has the form `100/s..900/s`.
  */
 export function planLoadSearch(source: SweepSource, range?: string): Result<LoadSearchPlan, string> {
-  // The lesson's metrics and claims may be invalid with other settings, and they are not needed here.
+  // Replace the scenario's metrics and claims, which are not needed here. They were written for the scenario's default
+  // values and may be invalid with the overrides in `source.set`.
   const read = parseCombination(source, conditionSettings(RECOVERED_CONDITION));
   if (!read.ok) return err(read.error.map(formatInputError).join("\n"));
   const scenario = read.value;
@@ -66,7 +73,10 @@ export function planLoadSearch(source: SweepSource, range?: string): Result<Load
 }
 
 interface VariedLoad {
-  /** The parameter name, or the path if there is no parameter. */
+  /**
+   * The name of the scenario parameter that controls the request rate. If there is none, the rate's path in the
+   * scenario, such as `workload.rate`.
+   */
   readonly parameter: string;
   readonly path: string;
   readonly load: number;

@@ -1,49 +1,67 @@
 /**
- * A search's conclusion covers only runs of the scenario's duration. These checks repeat the settings that decide the
- * conclusion with much longer runs. They do not look for a particular cause, so they catch any slow effect, such as a
- * slight overload, a buffer that fills slowly or a warm-up.
+ * The `threshold` and `optimize` searches look for parameter values (a setting) at which a user's condition holds, such
+ * as a latency limit. Their conclusion covers only runs of the scenario's duration.
+ *
+ * The checks in this file repeat the settings that the conclusion depends on, such as the recommended one, with much
+ * longer runs. They do not look for a particular cause, so they catch any slow effect, such as a slight overload, a
+ * buffer that fills slowly or a warm-up.
  */
 import { pluralize, formatDuration, parseDuration } from "../base/index.ts";
 import { proportionInterval } from "./statistics/confidence-intervals.ts";
 import type { LongRun, SweepRow } from "./sweep/sweep.ts";
 
-/** The outcome of the long runs at one setting. */
+/** The outcome of testing one set of parameter values again with runs much longer than the scenario's duration. */
 export interface LongRunResult {
   readonly untilUs: number;
-  /** Number of runs in which the condition held over the whole run and did not fail in the run's final time window. */
+  /**
+   * Number of runs that passed. The search condition is evaluated twice, because a metric over the whole run can hide a
+   * late failure. It must hold for the run as a whole, and must not fail for the run's final time window alone.
+   */
   readonly passed: number;
   /** Total number of runs, including `undecided` ones. */
   readonly runs: number;
   readonly undecided: number;
   /**
-   * How the long runs contradict the runs of the scenario's own duration:
+   * How the long runs contradict the runs of the scenario's own duration, with respect to the condition that the search
+   * tests (such as a latency limit):
    *
    * - `fails-later`: the condition holds in short runs but not in long ones.
    * - `fails-early`: the condition fails in short runs but holds in long ones.
    */
   readonly contradiction?: "fails-later" | "fails-early";
-  /** Evidence from the first contradicting run. */
+  /**
+   * An explanation of the outcome of the first long run that did not have the outcome expected from the shorter runs.
+   */
   readonly evidence?: string;
 }
 
 /**
- * The expected outcome of long runs.
+ * What a search expects of its condition (such as a latency limit) when it repeats runs with a much longer duration.
  *
- * - `reliable`: the condition holds in at least the fraction `probability` of the runs. Contradicted if the whole
- *   confidence interval of the long runs' pass rate is below `probability`.
- * - `holds`, `fails`: most runs have this outcome. Contradicted only if no long run has it.
+ * - `reliable`: the condition holds in at least the fraction `probability` of the runs. The longer runs refute this if
+ *   the whole confidence interval of their pass rate is below `probability`.
+ * - `holds`, `fails`: most runs have this outcome. The longer runs refute this only if none of them has it.
  */
 export type Expectation =
   | { readonly kind: "reliable"; readonly probability: number; readonly confidence: number }
   | { readonly kind: "holds" | "fails" };
 
-/** The check ends after this many long runs if they all have the same outcome. */
+/**
+ * When a search result is verified with longer runs, verification ends after this many runs if all have the same
+ * outcome.
+ */
 const MIN_RUNS = 8;
 const MAX_RUNS = 32;
-/** Long runs are expensive, and a few of them often decide a check. */
+/**
+ * Maximum number of verification runs to start at a time. It is small because these runs are much longer than normal
+ * ones, and the first few often settle the outcome.
+ */
 const BATCH_SIZE = 4;
 
-/** Checks sequentially whether long runs at one setting meet an expectation. */
+/**
+ * Verifies a search's result for one set of parameter values, using runs much longer than the scenario's duration. It
+ * requests small batches of runs until it can tell whether they have the outcome that the search expects.
+ */
 export class LongRunCheck {
   readonly #expectation: Expectation;
   readonly #runs: { readonly passed: boolean | undefined; readonly evidence: string | undefined }[] = [];
@@ -59,7 +77,7 @@ export class LongRunCheck {
   get nextBatchSize(): number {
     const { length } = this.#runs;
     if (!this.#isApplicable || this.#contradicts()) return 0;
-    // The first run shows whether the condition can be checked at all.
+    // Start with a single run, which shows whether the search condition can be evaluated in a longer run at all.
     if (length === 0) return 1;
     const contrary = this.#unexpectedRuns().length;
     const isReliable = this.#expectation.kind === "reliable";
@@ -68,7 +86,10 @@ export class LongRunCheck {
     return Math.min(BATCH_SIZE - (length % BATCH_SIZE), maxRuns - length);
   }
 
-  /** The result. Undefined until the check is finished, or if the condition cannot be evaluated in a long run. */
+  /**
+   * The outcome of the longer runs. Undefined while more runs are needed, or if the search condition cannot be
+   * evaluated in a longer run.
+   */
   get result(): LongRunResult | undefined {
     if (!this.#isApplicable || this.nextBatchSize > 0) return undefined;
     const evidence = this.#unexpectedRuns()[0]?.evidence;
@@ -84,15 +105,18 @@ export class LongRunCheck {
     };
   }
 
-  /** The reason that the check could not run, if its first run was skipped. */
+  /**
+   * Why verification with longer runs was abandoned after the first attempt, such as an exceeded run limit. Otherwise
+   * undefined.
+   */
   get skipReason(): string | undefined {
     return this.#skipReason;
   }
 
-  /** Records the result of one long run (a job with `isLong` set). */
+  /** Records the result of one of the longer runs that this check requested. */
   take({ longRun, longRunSkipped, evidence }: SweepRow): void {
-    // This run was skipped although earlier long runs stayed within the limits, so the system may have collapsed. Count
-    // it as undecided.
+    // This run gave no result for the longer duration, for example because it exceeded `run.limits`. Earlier runs of
+    // that duration did give results, so the system may have collapsed in this one. Count it as undecided.
     if (longRunSkipped !== undefined && this.#runs.length > 0) {
       this.#runs.push({ passed: undefined, evidence: longRunSkipped });
       return;
@@ -113,7 +137,8 @@ export class LongRunCheck {
   #contradicts(): boolean {
     const expectation = this.#expectation;
     const { length } = this.#runs;
-    // A failure was expected, so only a passing run can show that the failure is temporary. Undecided runs cannot.
+    // The search condition failed in the short runs. To contradict that, it must hold in at least one long run. Long
+    // runs without a verdict are not enough.
     if (expectation.kind === "fails" && this.#count(true) === 0) return false;
     if (expectation.kind !== "reliable")
       return length >= MIN_RUNS && this.#unexpectedRuns().length === length;
@@ -127,30 +152,39 @@ export class LongRunCheck {
 }
 
 /**
- * Returns whether the condition held in a long run, or undefined if that is undecided. The condition is evaluated over
- * the whole run and over its final time window.
+ * Returns whether the search condition held in a long run, or undefined if that is undecided. The condition is
+ * evaluated over the whole run and over its final time window.
  *
  * - Fails over the whole run: false.
  * - Holds over the whole run and does not fail in the final window: true.
  * - Holds over the whole run but fails in the final window: undecided, because the whole run can dilute a late failure.
  *
- * If the condition is expected to fail, a failing final window alone gives false. The whole run may then pass only
- * because it has more requests, as when the condition is a lower bound on a count.
+ * The last case gives false instead if the condition already failed in the short runs (the expectation is `fails`). For
+ * example, "at least 1,000 requests succeed" can hold over a long run merely because the run is longer.
  */
 function outcomeOf({ whole, last }: LongRun, { kind }: Expectation): boolean | undefined {
   if (whole === "invalid" || (kind === "fails" && last === "invalid")) return false;
   return whole === "valid" && last !== "invalid" ? true : undefined;
 }
 
-/** The durations of the runs that a search's conclusion is based on. */
+/**
+ * How long the runs of a `threshold` or `optimize` search were. The search's conclusion is valid only for runs of that
+ * length.
+ */
 export interface Scope {
-  /** The scenario's duration; absent if it is varied. */
+  /** The scenario's duration. Absent if the duration is one of the parameters that the search varies. */
   readonly untilUs?: number;
-  /** The duration of the longest run that was extended because it ended in a transient; absent if none was. */
+  /**
+   * A run is extended past the scenario's duration if the system has not settled by then. This is the longest such
+   * extended duration. Absent if no run was extended.
+   */
   readonly extendedToUs?: number;
 }
 
-/** Returns `scope` updated with the duration of the run in `row`. */
+/**
+ * Adds one run's result to `scope`, the summary of a search's run durations. Records the run's planned duration and, if
+ * the run was extended, keeps the longest extended duration so far.
+ */
 export function widenScope(scope: Scope, { untilUs, extendedTo }: SweepRow): Scope {
   if (untilUs === undefined) return scope;
   const extended = extendedTo === undefined ? undefined : parseDuration(extendedTo);
@@ -159,7 +193,10 @@ export function widenScope(scope: Scope, { untilUs, extendedTo }: SweepRow): Sco
     : { ...scope, untilUs };
 }
 
-/** Returns the scope of a conclusion, such as " for runs of 30s"; empty if the duration is unknown or varies. */
+/**
+ * Returns a phrase that says which run duration a search's conclusion applies to, such as " for runs of 30s". Empty if
+ * the duration is unknown or varies.
+ */
 export function formatScope({ untilUs, extendedToUs }: Scope): string {
   if (untilUs === undefined) return "";
   const extension =
@@ -179,7 +216,10 @@ export function formatLongRuns({ passed, runs, undecided, untilUs }: LongRunResu
   return `${passed} of ${pluralize(runs, "run")} of ${formatDuration(untilUs)}${undecidedNote}`;
 }
 
-/** Describes the long runs that checked a recommended setting. */
+/**
+ * Describes whether the parameter values that a search recommends also passed in runs much longer than the scenario's
+ * duration.
+ */
 export function formatConfirmation(longRuns: LongRunResult | undefined, skipped?: string): string {
   if (longRuns === undefined)
     return `Longer runs were not checked${skipped === undefined ? "" : `: ${skipped}`}.`;
@@ -188,12 +228,18 @@ export function formatConfirmation(longRuns: LongRunResult | undefined, skipped?
     : `Longer runs do not confirm this result: it passed in ${formatLongRuns(longRuns)} (${longRuns.evidence}).`;
 }
 
-/** Returns a warning about a growing backlog at a setting that meets the condition. */
+/**
+ * Returns a warning that a backlog keeps growing with the parameter values in `setting`, even though they satisfy the
+ * search's condition (such as a latency limit).
+ */
 export function formatBacklogWarning(setting: string, growingBacklog: string): string {
   return `Warning: with ${setting}, ${growingBacklog}. The condition does not measure this backlog.`;
 }
 
-/** Explains long runs that contradict the runs of the scenario's duration at a setting. */
+/**
+ * Returns a message for the case in which the parameter values in `setting` pass in runs of normal length but not in
+ * much longer runs, or the reverse.
+ */
 export function formatContradiction(setting: string, longRuns: LongRunResult): string {
   const { undecided, contradiction, evidence } = longRuns;
   const counts = formatLongRuns(longRuns);

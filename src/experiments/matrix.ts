@@ -29,7 +29,10 @@ export interface MatrixCell {
   readonly writeP50Ms: number | null;
   /** Number of acknowledged writes that are definitely lost at the end, or null if unknown. */
   readonly lost: number | null;
-  /** The time to show first: the linearizability violation, or else the start of the fault. */
+  /**
+   * The time at which the UI opens this run: the time of the linearizability violation, or the start of the fault if
+   * there is no violation.
+   */
   readonly keyEventUs: number;
 }
 
@@ -95,7 +98,8 @@ export interface CapClassification {
   /** During a partition: whether the store stayed linearizable (C), stayed available (A), or neither. */
   readonly partitioned: "C" | "A" | "neither";
   /**
-   * Without faults: whether a write waits for other replicas (consistency, C) or completes immediately (latency, L).
+   * The "else" half of PACELC, which applies without a partition: whether a write waits for other replicas
+   * (consistency, C) or completes immediately (latency, L).
    */
   readonly otherwise: "C" | "L";
   readonly why: string;
@@ -103,7 +107,10 @@ export interface CapClassification {
 
 /** Minimum fraction of successful operations during a partition for a store to count as available. */
 const MIN_AVAILABILITY = 0.95;
-/** A write with at most this multiple of the single-node latency is assumed not to wait for other replicas. */
+/**
+ * A store is assumed not to wait for other replicas if its median write latency is at most this multiple of the
+ * single-node store's.
+ */
 const MAX_LOCAL_WRITE_RATIO = 1.5;
 
 /**
@@ -150,7 +157,10 @@ interface MatrixStore {
   readonly options: string;
   /** The target of single-node faults: the initial leader, or the first replica of a leaderless store. */
   readonly leader: string;
-  /** How clients choose a replica: the leader, or a fixed replica each in a leaderless store. */
+  /**
+   * How clients choose a replica. With `leader-hint`, they send to the leader. With `sticky`, used for leaderless
+   * stores, each client always sends to the same replica.
+   */
   readonly target: "leader-hint" | "sticky";
 }
 
@@ -160,8 +170,8 @@ interface MatrixFault {
   readonly title: string;
   readonly description: string;
   /**
-   * Returns the entries of the scenario's `faults`, each as one line of YAML. `leader` is the node that single-node
-   * faults target. The next field, `clocks`, is the scenario's `cluster.clocks`.
+   * Returns the entries of the scenario's `faults`, each as one line of YAML. `lead` is the node that single-node
+   * faults target.
    */
   faults(lead: string): readonly string[];
   readonly clocks?: string;
@@ -298,7 +308,9 @@ function row(
   return { id, title, description, program, options, target, leader };
 }
 
-/** The fault window. Operations that start within it are counted separately. */
+/**
+ * The period in which the fault is active. `availabilityDuringFault` covers only the operations that start within it.
+ */
 const FAULT_SPAN_US: readonly [from: number, until: number] = [3_000_000, 7_000_000];
 
 /** Clients stop early enough for the replicas to converge before the end of the run. */

@@ -11,21 +11,27 @@ import {
 import { variedLoad } from "./load-search.ts";
 import { parseCombination, type SweepSet, type SweepSource } from "./sweep/sweep.ts";
 
-/** A change of settings for which a lesson claims that the system does or does not recover. */
+/**
+ * A change to a scenario's settings that might help the system recover from overload after a fault. It comes from a
+ * claim in the scenario, which states whether the system recovers with that change.
+ */
 export interface Mitigation {
   readonly description: string;
   readonly set: SweepSet;
   /**
-   * The time at which the mitigation takes effect. If its settings apply to the whole run, this is the time at which
-   * the last fault begins.
+   * The time at which the mitigation takes effect, and from which operations are counted. A mitigation that is in place
+   * for the whole run has no such time, so the start of the last fault is used instead.
    */
   readonly atUs: number;
-  /** Whether the setting applies to the whole run. */
+  /** Whether the mitigation is in place from the start of the run, as opposed to being applied partway through. */
   readonly isFromStart?: boolean;
 }
 
 export interface MitigationSet {
-  /** The scenario that the mitigations modify: the requested one or the next lesson's. */
+  /**
+   * The scenario that the mitigations modify. This is the scenario that the caller asked about, unless it defines no
+   * mitigations. In that case, it is the scenario of the lesson that follows.
+   */
   readonly source: SweepSource;
   readonly isFromNextLesson: boolean;
   /** The scenario's seed. */
@@ -37,24 +43,31 @@ export interface MitigationSet {
 
 /** The result of one run, with or without a mitigation. */
 export interface MitigationRun {
-  /** The same verdict as in a single run with these settings. */
+  /**
+   * Whether the system recovered from the faults. Running the scenario by itself with the same settings gives the same
+   * verdict.
+   */
   readonly recovery: RunResult["recovery"];
   readonly untilUs: number;
   readonly successes: SuccessesOverTime;
-  /** Number of operations started since the mitigation. `errors` and `retries` cover the same period. */
+  /** Number of operations started after the mitigation took effect. `errors` and `retries` cover the same period. */
   readonly operations: number;
   readonly errors: number;
   readonly retries: number;
 }
 
 /**
- * Returns the mitigations that a scenario's claims describe. If there are none, falls back to the mitigations of the
- * next lesson, run at this scenario's load. The next lesson must then have the same systems and clients. Returns
- * undefined if neither lesson has any mitigations.
+ * Returns the mitigations to try for a scenario. Each comes from a claim in the scenario that overrides some settings
+ * and states whether the system then recovers.
+ *
+ * If the scenario has no such claims, uses those of `next`, the scenario of the following lesson, run at this
+ * scenario's request rate. That requires both scenarios to have the same services and clients.
+ *
+ * Returns undefined if no mitigations are found.
  */
 export function findMitigations(source: SweepSource, next?: SweepSource): MitigationSet | undefined {
   const asked = parseCombination(source, []);
-  // The settings may not be valid for this lesson.
+  // The overrides in `source.set` may be invalid for this scenario. In that case, offer no mitigations.
   if (!asked.ok) return undefined;
   const scenario = asked.value;
   const load = variedLoad(scenario);
@@ -107,8 +120,9 @@ export function runMitigation(source: SweepSource, { set, atUs }: Mitigation, se
 }
 
 /**
- * Returns a mitigation for each claim that is about recovery and overrides some settings. Claims that override the load
- * are skipped.
+ * Returns the changes that might help the system recover. They come from the scenario's claims (assertions about a
+ * run), which can specify different settings to run with. Each claim that does so and tests recovery gives one
+ * mitigation. Claims that change the request rate are skipped.
  */
 function mitigationsOf(source: SweepSource, scenario: Scenario, load: string): Mitigation[] {
   const baseline = enabledFaults(scenario);
@@ -139,7 +153,10 @@ const faultKey = ({ atUs, text }: TimelineFault): string => `${atUs} ${text}`;
 
 const systemsKey = ({ document }: Scenario): string => JSON.stringify([document.services, document.clients]);
 
-/** Parses a scenario with settings from its own validated claims, so a failure is a bug. */
+/**
+ * Parses a scenario with the overrides that one of its claims specifies. Those overrides were validated when the
+ * scenario was loaded, so a parse error is a bug.
+ */
 function read(source: SweepSource): Scenario {
   const scenario = parseCombination(source, []);
   assert(scenario.ok, scenario.ok ? "" : scenario.error.map(formatInputError).join("\n"));

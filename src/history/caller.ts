@@ -17,7 +17,7 @@ export function callerName({
 export interface SkippedProcess {
   readonly name: string;
   readonly entries: number;
-  /** The line of its first entry. */
+  /** The line number of this process's first entry in the history file. */
   readonly line: number;
 }
 

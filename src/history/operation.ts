@@ -69,8 +69,8 @@ function findCompletions(entries: readonly HistoryEntry[]): Int32Array {
 }
 
 /**
- * Returns whether the history is all invocations followed by all completions in the same order, as produced by
- * `toEntries`.
+ * Returns whether the history has the layout that `toEntries` produces for formats without timestamps: all invocations,
+ * followed by all completions in the same order. In that layout, a process can have several open invocations.
  */
 function isWithoutClock(entries: readonly HistoryEntry[]): boolean {
   const half = entries.length / 2;
@@ -131,7 +131,10 @@ export function isObservedMismatch(operation: Operation): boolean {
 
 type OperationHeader = Pick<Operation, "index" | "invokeEntry" | "completeEntry" | "type">;
 
-/** An operation that reads its input and output lazily from its entries. See `TransactionEntry`. */
+/**
+ * An operation that does not store its input and output. On each access, it reads them from the history entries of its
+ * invocation and its completion. See `TransactionEntry`.
+ */
 class TransactionOperation implements Operation {
   static readonly #input: PropertyDescriptor & ThisType<TransactionOperation> = {
     get(): Value {
@@ -171,7 +174,7 @@ class TransactionOperation implements Operation {
     this.type = header.type;
     this.invokeEntry = header.invokeEntry;
     this.completeEntry = header.completeEntry;
-    // Two calls are twice as fast as one `defineProperties` call.
+    // Calling `defineProperty` twice takes half as long as calling `defineProperties` once.
     Object.defineProperty(this, "input", TransactionOperation.#input);
     Object.defineProperty(this, "output", TransactionOperation.#output);
     this.#invoke = invoke;

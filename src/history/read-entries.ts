@@ -178,7 +178,10 @@ class KeyForms {
     if (key !== undefined) this.#seen.add(key);
   }
 
-  /** Returns a note for the user, or undefined if no key appears in both forms. */
+  /**
+   * Returns a note for the user if a key appears both as a number and as a string, such as `1` and `"1"`. Otherwise
+   * returns undefined.
+   */
   describe(steps: StepColumns): string | undefined {
     for (const key of steps.keys) this.#seen.add(key);
     for (const key of this.#seen)

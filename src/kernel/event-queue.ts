@@ -89,9 +89,15 @@ export class EventQueue {
 
   #heads = new Int32Array(LEVELS << DIGIT_BITS).fill(NONE);
   #sizes = new Int32Array(LEVELS << DIGIT_BITS);
-  /** Bit `level` is set if any bucket at that level is non-empty. */
+  /**
+   * The radix heap has one level per hexadecimal digit of an event's time, and 16 buckets per level. Bit n of this mask
+   * is set if any bucket at level n holds an event.
+   */
   #levelMask = 0;
-  /** For each level, bit `digit` is set if that bucket is non-empty. */
+  /**
+   * One 16-bit mask per level of the radix heap, that is, per hexadecimal digit of an event's time. Bit n is set if
+   * that level's bucket for the digit value n holds an event.
+   */
   #digitMasks = new Int32Array(LEVELS);
   #floorHigh = 0;
   #floorLow = 0;
@@ -248,8 +254,8 @@ export class EventQueue {
 
   /** Copies the pending events in O(count). Payloads are immutable and are not copied. */
   snapshot(): QueueSnapshot {
-    // No sort is needed to preserve the order of the events due at `nowUs`. They are all in the sorted array `#run`,
-    // which is visited first.
+    // The events due at `nowUs` keep their order in the snapshot without being sorted here. They are all in the array
+    // `#run`, which is already sorted and which `forEachPending` visits before the other events.
     const slots: number[] = [];
     this.forEachPending((slot) => slots.push(slot));
     const words = new Int32Array(slots.length * WORDS);
@@ -349,13 +355,14 @@ export class EventQueue {
   }
 
   /**
-   * Moves the events of an oversized `#run` array back into buckets, and makes `nowUs` the heap's base time (the
-   * floor).
+   * Shortens `#run`, the sorted array of the earliest events, when it has grown too long for fast insertion. Events
+   * later than `nowUs` move back into the radix heap's buckets. `nowUs` becomes the heap's base time, relative to which
+   * buckets are chosen.
    *
    * Does nothing and returns false in two cases:
-   * - All events in `#run` are due now.
-   * - `nowUs` is below the current floor. This happens when `#run` was refilled with future events, for example by
-   *   `earliestUs`.
+   * - All events in the array are due now.
+   * - The base time is already later than `nowUs`. This happens when the array was refilled with future events, for
+   *   example by `earliestUs`.
    */
   #spill(): boolean {
     const lastUs = this.time[this.#run[this.#runTail - 1]!]!;
@@ -408,8 +415,9 @@ export class EventQueue {
   #drain(first: number, size: number): void {
     if (size > this.#run.length) this.#run = new Int32Array(size * 2);
     const run = this.#run;
-    // Skip the insertion sort for a large bucket. Its events all have the same time, so they are sorted by sequence
-    // number after the loop.
+    // Skip the insertion sort for a large bucket. `#refill` passes a large bucket only from level 0, where each bucket
+    // covers a single microsecond. Its events therefore all have the same time, and are sorted by sequence number after
+    // the loop.
     const sortedFrom = size <= DRAIN_LIMIT ? 0 : Infinity;
     let tail = 0;
     for (let slot = first; slot !== NONE; slot = this.#next[slot]!) {
@@ -442,8 +450,10 @@ export class EventQueue {
   }
 
   /**
-   * Sets the heap's base time (the floor) to the start of a bucket's time range, and `#runEndUs` to the exclusive end
-   * of that range.
+   * Advances the queue to the time range covered by one bucket of the radix heap, which `level` and `digit` identify:
+   *
+   * - The start of the range becomes the base time, relative to which buckets are chosen.
+   * - Its exclusive end becomes `#runEndUs`, so that new events in the range go directly into the sorted array `#run`.
    */
   #raiseFloor(level: number, digit: number): void {
     if (level < LOW_LEVELS) {
@@ -533,7 +543,11 @@ export class EventQueue {
   }
 }
 
-/** Returns the bucket for the most significant digit in which a 32-bit word differs from the floor. */
+/**
+ * Returns the bucket index for an event. `word` is 32 bits of the event's time, and `floor` is the same 32 bits of the
+ * heap's base time. The index is `16 * level + digit`, where `level` is the highest hexadecimal position at which they
+ * differ, and `digit` is the value of `word` at that position.
+ */
 function bucketIn(word: number, floor: number): number {
   const level = (31 - Math.clz32((word ^ floor) | 1)) >> 2;
   return (level << DIGIT_BITS) | ((word >>> (level << 2)) & DIGIT_MASK);

@@ -11,7 +11,10 @@ export interface StreamsSnapshot {
   readonly seed: string;
   /** Stream names in order of first use. */
   readonly names: readonly string[];
-  /** Four numbers per stream: c, s0, s1 and s2. A typed array keeps checkpoints small. */
+  /**
+   * The internal state of each stream's Alea random number generator: four numbers per stream, which `seedrandom` calls
+   * c, s0, s1 and s2. A typed array keeps checkpoints small.
+   */
   readonly states: Float64Array;
 }
 

@@ -54,7 +54,10 @@ interface Chunk {
   /** Three words per record: node and peer, cause, and kind and tag. */
   readonly words: Int32Array;
   readonly payload: unknown[];
-  /** Allocated lazily when the first wait is recorded. */
+  /**
+   * For each record, how long its message waited at a busy or paused receiver, µs. The array is allocated when the
+   * first such wait is recorded.
+   */
   waitUs?: Float64Array | undefined;
 }
 
@@ -90,7 +93,10 @@ export class Trace {
     this.length++;
   }
 
-  /** Records how long the message of the last record waited at its receiver. */
+  /**
+   * Sets the wait time of the most recently appended record, a message delivery. The wait is how long the message was
+   * queued because its receiver was busy or paused.
+   */
   recordWait(waitUs: number): void {
     if (this.level !== "off")
       (this.#tail!.waitUs ??= new Float64Array(CHUNK_SIZE))[(this.length - 1) & CHUNK_MASK] = waitUs;
@@ -114,7 +120,10 @@ export class Trace {
   cause(index: number): number {
     return this.#word(index, 1) >>> 0;
   }
-  /** Returns the event's payload, or undefined unless the level is `full`. */
+  /**
+   * Returns the event's payload. Payloads are recorded only at the trace level `full`, so the result is undefined at
+   * other levels.
+   */
   payload(index: number): unknown {
     return this.#chunk(index).payload[index & CHUNK_MASK];
   }
@@ -170,7 +179,10 @@ export class Trace {
     return trace;
   }
 
-  /** Returns the number of leading records in chunks that this trace shares with another as a result of forking. */
+  /**
+   * Returns the number of leading records that this trace and `other` store in the same memory. After `fork`, both
+   * traces refer to the same full chunks of records.
+   */
   sharedWith(other: Trace): number {
     let chunk = 0;
     while (chunk < this.#chunks.length && this.#chunks[chunk] === other.#chunks[chunk]) chunk++;

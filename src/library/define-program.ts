@@ -157,7 +157,8 @@ export function defineProgram<
     throw invalid("onTimer", "a program with timers requires this handler");
   if ((handlers.roles === undefined) !== (handlers.roleOf === undefined))
     throw invalid("roles", "roles and roleOf must be defined together");
-  // The engine checks consistency only for programs that have `contents`, so a store without it would always pass.
+  // The engine checks consistency only for programs that define `contents`, the function that returns the stored keys
+  // and values. A store without that function would always pass the checks.
   if (messages.includes("Response") && handlers.contents === undefined)
     throw invalid(
       "contents",

@@ -102,9 +102,15 @@ export interface ThresholdOptions extends ExperimentOptions {
   readonly vary: Readonly<Record<string, string>>;
   /** An expression such as `"metric(latency p99) < 50ms"`, or a boolean metric. */
   readonly condition: string;
-  /** Fraction of runs in which the condition holds at the threshold. Default: 0.5. */
+  /**
+   * The threshold is the value of the varied parameter at which `condition` holds in this fraction of the runs.
+   * Default: 0.5.
+   */
   readonly probability?: number;
-  /** Target half-width of the interval, relative to the threshold. Default: 0.02. */
+  /**
+   * The target half-width of the confidence interval for the threshold (the parameter value that is searched for), as a
+   * fraction of that value. Default: 0.02.
+   */
   readonly precision?: number;
   /** Default: 2,000. */
   readonly maxRuns?: number;
@@ -117,7 +123,10 @@ export interface OptimizeOptions extends ExperimentOptions {
   readonly vary: VariedValues;
   /** An expression such as `"metric(latency p99) < 50ms"`, or a boolean metric. */
   readonly constraint: string;
-  /** The cost: a formula of the varied parameters, such as `"3*replicas + workers"`, or a metric. */
+  /**
+   * The quantity to minimize. It is either a metric or a formula of the varied parameters, such as
+   * `"3*replicas + workers"`.
+   */
   readonly minimize: string;
   /** Fraction of runs that must meet the constraint. Default: 0.95. */
   readonly probability?: number;
@@ -126,9 +135,12 @@ export interface OptimizeOptions extends ExperimentOptions {
 }
 
 export interface OptimizeResult extends ExperimentResult, Omit<OptimizeSearchResult, "best" | "tried"> {
-  /** The best combination so far. It is confirmed only if `kind` is `found`. */
+  /**
+   * The cheapest combination of parameter values that meets the constraint. Unless `kind` is `found`, it may be only a
+   * candidate that met the constraint in some runs and needs more runs for a verdict.
+   */
   readonly best?: WithParameters<EvaluatedSetting>;
-  /** The combinations that were run, in order of cost. */
+  /** The combinations of parameter values that were run, cheapest first. */
   readonly tried: readonly WithParameters<EvaluatedSetting>[];
 }
 
@@ -279,7 +291,10 @@ export function runInline<Job, Output>(
   });
 }
 
-/** Runs an experiment in which each job is one run of a scenario. Returns the warnings collected from those runs. */
+/**
+ * Runs an experiment, such as a sweep, on the calling thread by simulating each scenario run that it requests. Returns
+ * the warnings from those runs.
+ */
 function* runScenarioJobs(
   experiment: Experiment,
   source: SweepSource,

@@ -93,8 +93,9 @@ export function parseSource(source: SweepSource, later: LaterSettings = {}): Sce
 }
 
 /**
- * Throws if an override in `source.set` would itself be overridden, either by another entry or by one of the caller's
- * `later` settings.
+ * Throws if an entry in `source.set` would have no effect because it is overridden. It can be overridden by another
+ * entry, or by a setting that the caller applies afterward, such as the seed or a varied parameter. `later` lists those
+ * settings.
  */
 export function checkSettings(source: SweepSource, later: LaterSettings): void {
   const conflicts = findSettingConflicts(source, later);

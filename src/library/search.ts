@@ -37,7 +37,9 @@ export interface Counterexample {
    * violation still occurs.
    */
   readonly scenario: string;
-  /** False if shrinking reached its run limit. */
+  /**
+   * False if shrinking stopped at its limit on the number of runs, in which case a smaller failing scenario may exist.
+   */
   readonly isSmallest: boolean;
 }
 
@@ -64,12 +66,12 @@ export interface FuzzResult {
 }
 
 export interface ShrinkOptions extends ScenarioOptions {
-  /** Default: 20,000. */
+  /** The maximum number of runs to spend on trying smaller scenarios. Default: 20,000. */
   readonly maxRuns?: number;
 }
 
 export interface ModelCheckOptions extends ScenarioOptions {
-  /** Default: limited only by the scenario's memory limit. */
+  /** The maximum number of states to explore. By default, only the scenario's memory limit bounds the search. */
   readonly maxStates?: number;
 }
 

@@ -63,15 +63,15 @@ export class ResponseCountSeries implements ResponseCounts {
     this.#failed += failed;
   }
 
-  /** Adds the totals of a sample. */
+  /** Appends the cumulative numbers of successful and failed requests that a periodic sample reported at `timeUs`. */
   addSample(timeUs: number, succeeded: number, failed: number): void {
     if (this.#binEndUs < timeUs) this.flush();
     this.#addRow(timeUs, succeeded, failed);
   }
 
   /**
-   * Adds a row for the bin that contains the latest completions. The row's time is the end of that bin, capped at
-   * `endUs`.
+   * Appends the current cumulative counts of successful and failed requests to the series. Their timestamp is the end
+   * of the 100 ms interval in which a request last completed, or `endUs` if that is earlier.
    */
   flush(endUs = Infinity): void {
     if (this.#binEndUs > 0) this.#addRow(Math.min(this.#binEndUs, endUs), this.#succeeded, this.#failed);
@@ -86,8 +86,9 @@ export class ResponseCountSeries implements ResponseCounts {
 }
 
 /**
- * Estimates the request rate per µs that a client group had before the run started, using the rows up to index `at`.
- * Calls must be in time order.
+ * Estimates a client group's request rate, per µs, in the time before the simulation began. The alert windows reach
+ * back into that time. The estimate uses the request counts in `answers` up to index `at`, which must not decrease from
+ * one call to the next.
  */
 export type PriorRate = (answers: ResponseCounts, at: number) => number;
 
@@ -99,14 +100,15 @@ const OUTAGE_FAILURES = 4;
 const HEALTHY_FAILURE_RATE = 0.1;
 
 /**
- * Threshold of the CUSUM test that detects a throughput drop in closed-loop clients. A drop begins when they complete
- * this many fewer requests than they would at `MIN_THROUGHPUT` times their normal rate.
+ * Threshold of the CUSUM test that detects a throughput drop in closed-loop clients. The clients are expected to
+ * complete requests at no less than their normal rate times `MIN_THROUGHPUT`. A drop begins when they fall this many
+ * requests behind.
  */
 const MISSING_REQUESTS = 10;
 const MIN_THROUGHPUT = 2 / 3;
 /**
- * How long a client group that starts mid-run must stay healthy before its traffic counts as normal load, µs. The
- * requirement is capped at the time that had elapsed when the group started.
+ * How long a client group that starts mid-run must stay healthy before its traffic counts as normal load, µs. A group
+ * that starts earlier than this needs less time: one that starts at 3 s must stay healthy for only 3 s.
  */
 const MAX_SETTLING_US = 10_000_000;
 
@@ -117,9 +119,11 @@ const MAX_SETTLING_US = 10_000_000;
  * 2. Its configured rate after any warm-up.
  * 3. The rate measured up to its first outage, drop in throughput or load change.
  *
- * A group that starts late and has an outage soon afterward may have caused that outage. Its estimate is then capped at
- * the rate of the clients that were already calling the same system. The estimate does not depend on fault times or on
- * the length of the run.
+ * If a group starts mid-run and an outage follows soon, the group's own load may be the cause, so that load is not
+ * treated as normal. The estimate is then at most the total rate of the clients that were already calling the same
+ * system.
+ *
+ * The estimate does not depend on fault times or on the length of the run.
  *
  * @param all - The clients of all groups.
  */
@@ -147,7 +151,8 @@ export function priorRateOf(group: readonly ClientLoadPlan[], all: readonly Clie
       const timeUs = timesUs[row]!;
       const [succeeded, failed] = [good[row]! - (good[row - 1] ?? 0), bad[row]! - (bad[row - 1] ?? 0)];
       if (succeeded + failed > 0) firstUs = Math.min(firstUs, timeUs);
-      // Failures during a cold start, such as before the first election, are not an outage.
+      // Skip outage detection for the first `MIN_BASELINE_US` of traffic. Failures during a cold start, such as before
+      // the first election, must not end the measurement of the normal rate.
       if (timeUs >= firstUs + MIN_BASELINE_US) {
         const expected = isConfigured ? 0 : (perUs ?? 0) * (timeUs - timesUs[row - 1]!);
         excess = Math.max(0, excess + failed - HEALTHY_FAILURE_RATE * (succeeded + failed));
@@ -161,7 +166,8 @@ export function priorRateOf(group: readonly ClientLoadPlan[], all: readonly Clie
       if (isConfigured) perUs = configured(healthyUs);
       if (healthyUs - fromUs < Math.min(fromUs, MAX_SETTLING_US)) maxPerUs = earlierPerUs() || Infinity;
     }
-    // If no request has succeeded, fall back to the mean rate of the run so far.
+    // If no request has succeeded, there is no measured normal rate. Use the mean request rate of the run so far
+    // instead.
     return Math.min(
       maxPerUs,
       perUs ?? (timesUs[at]! > fromUs ? (good[at]! + bad[at]!) / (timesUs[at]! - fromUs) : 0),
@@ -170,19 +176,25 @@ export function priorRateOf(group: readonly ClientLoadPlan[], all: readonly Clie
 }
 
 /**
- * Returns the normal request rate of a rate curve, which is the rate after its warm-up. A ramp that does not level off
- * before the first outage may have caused that outage. Such a ramp is ignored, unless it starts from zero.
+ * Returns the normal request rate of a rate curve, which is the rate at which it levels off after its warm-up.
+ *
+ * A ramp that has not leveled off before the first outage may have caused that outage, so the rate at `fromUs` is
+ * returned instead. If that rate is zero, it cannot serve as a normal rate, and the ramp's first nonzero rate is used.
  */
 function normalRate(curve: RateCurve, fromUs: number, outageUs: number): number {
   const settledUs = settlingTimeUs(curve, fromUs);
   if (settledUs < Infinity && settledUs + MIN_BASELINE_US <= outageUs) return rateAt(curve, settledUs);
   if (rateAt(curve, fromUs) > 0) return rateAt(curve, fromUs);
   const [warmUs, perUs] = curve.find(([us, rate]) => us >= fromUs && rate > 0) ?? [0, 0];
-  // If the ramp starts from zero and is still rising at the outage, use the rate that it had reached by then.
+  // The request rate ramps up from zero. If it is still rising when the first outage begins (`outageUs`), use the rate
+  // that it has reached by then.
   return (warmUs >= outageUs && rateAt(curve, outageUs)) || perUs;
 }
 
-/** Returns the times at which the load of a client stops or begins to change. */
+/**
+ * Returns the times at which a client's load changes: when the client stops sending, and when each rise or fall of its
+ * request rate begins.
+ */
 function changeTimesUs({ untilUs = Infinity, rate = [] }: ClientLoadPlan): number[] {
   const ramps = rate.filter(([, perUs], index) => perUs !== (rate[index + 1]?.[1] ?? perUs));
   return [untilUs, ...ramps.map(([us]) => us)];
@@ -207,13 +219,14 @@ export function findAlertFirings(
 }
 
 /**
- * Evaluates burn-rate alerts incrementally as the series grows. Each new row costs a few binary searches.
+ * Evaluates burn-rate alerts incrementally while a run appends to its counts of successful and failed requests
+ * (`ResponseCounts`). Each new data point costs a few binary searches.
  *
  * The alert windows reach back to before the start of the run. For that earlier time, requests are assumed to have
  * arrived at `priorRate` and to have all succeeded.
  */
 export class BurnRateMonitor {
-  /** The firings so far, in time order. */
+  /** The intervals during which a burn-rate alert has fired so far, in order of start time. */
   readonly firings: Firing[] = [];
   readonly #responses: ResponseCounts;
   readonly #objective: number;

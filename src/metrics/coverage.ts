@@ -9,11 +9,14 @@ export interface Coverage {
    * availability.
    */
   readonly covered: number;
-  /** Requests that were still in flight at the end of the run. They are censored: neither covered nor failed. */
+  /**
+   * Requests that were still in flight at the end of the run. Their outcome is unknown, so the metric's value leaves
+   * them out and they do not count as failed.
+   */
   readonly inFlight: number;
   /**
-   * The number of in-flight requests that are older than the slowest completed request of their kind. Absent if there
-   * are none.
+   * The number of in-flight requests that have already waited much longer than any completed request of the same client
+   * group and operation type took. Absent if there are none.
    */
   readonly overdue?: number;
 }
@@ -32,17 +35,18 @@ export function formatCoverage(coverage: Coverage | undefined): string {
 
 /** A healthy run also ends with a few requests in flight, so a fraction up to this is not reported. */
 export const MAX_NORMAL_IN_FLIGHT = 0.05;
-/** The minimum age of an overdue request, in microseconds. */
+/** A request must have been in flight for at least this long to count as overdue (unlikely ever to complete), µs. */
 export const MIN_OVERDUE_US = 500_000;
 
 /**
- * Returns whether a metric may be badly biased by requests that never completed. That is the case if any request is
- * overdue, or if more than `MAX_NORMAL_IN_FLIGHT` of them are still in flight.
+ * Returns whether a metric may be badly biased by requests that never completed. That is the case if either holds:
+ * - A request is overdue: it has been in flight much longer than any similar request took to complete.
+ * - The fraction of requests that are still in flight exceeds `MAX_NORMAL_IN_FLIGHT`.
  */
 export function isCensored(coverage: Coverage | undefined): boolean {
   if (coverage === undefined) return false;
-  // A single overdue request is enough. It can block a closed-loop client, which then stops sending, so even a severe
-  // problem produces few overdue requests.
+  // A single overdue (apparently stuck) request is enough to distrust the metric. It can block a closed-loop client,
+  // which then stops sending, so even a severe problem produces few such requests.
   return coverage.overdue !== undefined || coverage.inFlight > MAX_NORMAL_IN_FLIGHT * coverage.requests;
 }
 
@@ -60,7 +64,10 @@ export function formatCensoring(coverage: Coverage | undefined): string {
     : "";
 }
 
-/** Below this coverage, a small sample may be due to failed requests, so advice to send more requests may not help. */
+/**
+ * When a latency quantile has too few successful requests to be computed, the user is advised to send more. The advice
+ * is omitted if less than this fraction of the requests succeeded, because more requests may not help then.
+ */
 const MIN_HEALTHY_COVERAGE = 0.95;
 
 /**

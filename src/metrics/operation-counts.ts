@@ -8,7 +8,10 @@ export interface OperationCounts {
   ok: number;
   fail: number;
   info: number;
-  /** Latencies of the operations that got a response, µs: `ok`, or a cas that found another value. */
+  /**
+   * A histogram of the latencies, in µs, of the operations that have a definite result. These are the `ok` operations
+   * and the compare-and-sets whose comparison failed.
+   */
   latency: Histogram;
 }
 

@@ -24,7 +24,10 @@ export interface RequestBins {
 
 /** Completed requests of a similar duration per bin of completion time, as parallel columns. Plain data. */
 export interface DurationBins {
-  /** The time at which the first request of each bin completed, µs, in ascending order. */
+  /**
+   * The earliest completion time in each row, µs, in ascending order. A row holds the requests that completed within
+   * 100 ms of that time.
+   */
   readonly timesUs: number[];
   readonly requests: number[];
   /** Sum of the durations, µs. */
@@ -57,7 +60,7 @@ export function seriesOf(log: RequestLog, group: string, operation: string): Req
   return series;
 }
 
-/** Records the start of a request. Calls must be in time order. */
+/** Records the start of a request. `startUs` must not decrease from one call of this function to the next. */
 export function recordStart({ byStart }: RequestSeries, startUs: number): void {
   appendRequest(byStart, startUs);
 }
@@ -113,7 +116,10 @@ export function inFlightAt({ byStart, byEnd }: RequestSeries, timesUs: readonly 
 /** Successful requests of a similar duration that completed at about the same time. */
 export interface LatencySample {
   readonly endUs: number;
-  /** Their mean latency, µs. The latencies differ by less than a factor of 2. */
+  /**
+   * The mean latency of the requests in this sample, µs. They come from one power-of-two bucket, so their latencies
+   * differ by less than a factor of 2.
+   */
   readonly latencyUs: number;
   readonly requests: number;
 }

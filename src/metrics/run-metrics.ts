@@ -14,7 +14,10 @@ export interface TallyScope {
   readonly clients?: ReadonlySet<NodeId>;
 }
 
-/** The counts for the operations that a scope selects, regardless of when they completed. */
+/**
+ * The counts for the operations that certain clients invoked in a certain time span (`scope`), regardless of when those
+ * operations completed.
+ */
 export interface Tally {
   readonly scope: TallyScope;
   readonly counts: CountsByKind;
@@ -26,8 +29,8 @@ interface RequestCounts {
   started: number;
   failed: number;
   /**
-   * Latencies of the started requests that succeeded, µs. Started requests that neither succeeded nor failed are in
-   * flight.
+   * The latencies of the successful requests among those counted in `started`, µs. A request that is in `started` but
+   * neither here nor in `failed` is still in flight.
    */
   readonly latency: Histogram;
   /**
@@ -37,9 +40,12 @@ interface RequestCounts {
   readonly spentUs: number[];
   /** Sum of the latencies of the successful requests that have no latency breakdown, µs. */
   storeOnlyUs: number;
-  /** Requests that succeeded within the scope's time span, regardless of when they started. */
+  /** The number of requests that succeeded within the time span being counted, regardless of when they started. */
   completed: number;
-  /** Requests that ended within the scope's time span with any outcome, regardless of when they started. */
+  /**
+   * The number of requests that ended, with any outcome, within the time span being counted, regardless of when they
+   * started.
+   */
   ended: number;
 }
 
@@ -68,11 +74,12 @@ interface RunMetricsCheckpoint {
 }
 
 /**
- * Computes metrics incrementally for a run that records no history. Memory use depends on the operations in
- * flight and the time bins of the request log, not on the number of operations.
+ * Computes metrics incrementally for a run that records no history. Memory use depends on the operations in flight and
+ * the time bins of the request log, not on the number of operations.
  *
- * A time span chosen after the run could be resolved only to the width of a bin. The scopes that a scenario's metrics
- * use are known before the run, so each gets its own exact tally.
+ * A metric can be limited to a time span and a set of clients, which together are its scope. The request log has a
+ * resolution of only 100 ms, so it cannot give exact results for an arbitrary time span. The scopes of a scenario's
+ * metrics are known before the run, so each gets its own exact counters, called a tally.
  */
 export class RunMetrics implements Observer {
   /** The tally of the whole run, followed by one for each scope. */
@@ -88,10 +95,13 @@ export class RunMetrics implements Observer {
   #reads = new DenseMap<number>();
   #updates = new DenseMap<number>();
   #lastUpdateUs = 0;
-  /** The tallies leave out operations and requests that start later. */
+  /** Operations and requests that start after this time are not counted in `tallies`. */
   #lastStartUs = Infinity;
 
-  /** @param groups - Client group of each node, for the request log. Nodes without an entry form the group "". */
+  /**
+   * @param groups - The name of each node's client group, indexed by node ID. The request log is keyed by these names,
+   *   and uses "" for a node without one.
+   */
   constructor(scopes: readonly TallyScope[] = [], groups: readonly string[] = []) {
     this.#groups = groups;
     const all: readonly TallyScope[] = [{ fromUs: 0, toUs: Infinity }, ...scopes];
@@ -113,8 +123,8 @@ export class RunMetrics implements Observer {
   }
 
   /**
-   * Returns a new observer that can restore a checkpoint of this one. It tallies only the operations and requests that
-   * start by `lastStartUs`.
+   * Returns a new, empty `RunMetrics` into which a checkpoint of this one can be restored. It counts only the
+   * operations and requests that start at or before `lastStartUs`.
    */
   forRequestsUntil(lastStartUs: number): RunMetrics {
     const scopes = this.tallies.map(({ scope }) => scope);
@@ -123,7 +133,10 @@ export class RunMetrics implements Observer {
     return metrics;
   }
 
-  /** Returns the tally for a scope, or undefined if the scope was not registered before the run. */
+  /**
+   * Returns the counts for a time span and a set of clients, or undefined if that combination was not passed to the
+   * constructor.
+   */
   tallyOf(wanted: TallyScope): Tally | undefined {
     return this.tallies.find(({ scope }) => isSameScope(scope, wanted));
   }
@@ -160,7 +173,7 @@ export class RunMetrics implements Observer {
     }
   }
 
-  /** Counts the first or the last entry of a request. */
+  /** Counts the history entry that starts a request (its first invocation) or ends it (its last completion). */
   #countRequest(timeUs: number, client: NodeId, entry: Entry, startUs: number): void {
     const series = seriesOf(
       this.log,

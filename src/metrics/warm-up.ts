@@ -1,17 +1,20 @@
-/** Finds the end of the warm-up in the configured load of a client. */
+/** Finds the time at which a client's configured request rate finishes its initial ramp-up and becomes constant. */
 import { countLeading, rateAt, type RateCurve } from "../base/index.ts";
 
 /**
- * The minimum length of a baseline, µs. A load change within this time after a client group starts counts as part of
- * its warm-up.
+ * The minimum time for which the load must be constant to serve as the reference for normal behavior, µs. A load change
+ * within this time after a client group starts counts as part of its warm-up.
  */
 export const MIN_BASELINE_US = 2_000_000;
 
 /** The configured load of one client. Times are in µs. */
 export interface ClientLoadPlan {
-  /** The system that it calls, if the run has several. */
+  /** The name of the system that the client calls, if the run has several systems. */
   readonly calls?: string | undefined;
-  /** The request rate of the client's whole group before the run, per µs, if the scenario states it. */
+  /**
+   * The request rate that the client's whole group is assumed to have had before the simulation began, per µs, if the
+   * scenario states it. The windows of burn-rate alerts reach back into that time.
+   */
   readonly priorRate?: number | undefined;
   readonly fromUs: number;
   readonly untilUs: number | undefined;
@@ -20,8 +23,9 @@ export interface ClientLoadPlan {
 }
 
 /**
- * Treats a permanent `load` fault at `atUs` as part of the client's warm-up, and returns the plan with that ramp added.
- * Returns `plan` unchanged if the rate has already settled by `atUs`.
+ * Treats a permanent `load` fault at `atUs` as part of the client's warm-up. Returns a copy of the client's configured
+ * load (`plan`) in which the request rate ramps to `perUs` over the `overUs` that follow `atUs`. Returns `plan`
+ * unchanged if the warm-up is already over at `atUs`.
  */
 export function withWarmUp(
   plan: ClientLoadPlan,
@@ -38,13 +42,19 @@ export function withWarmUp(
   };
 }
 
-/** Returns the first time from `fromUs` on at which a nonzero rate has settled, µs; Infinity if there is none. */
+/**
+ * Returns the earliest time, at or after `fromUs`, at which the rate is nonzero and then stays constant for
+ * `MIN_BASELINE_US`. The result is in µs, or Infinity if there is no such time.
+ */
 export function settlingTimeUs(curve: RateCurve, fromUs: number): number {
   const timesUs = [fromUs, ...curve.map(([us]) => us).filter((us) => us > fromUs)];
   return timesUs.find((us) => rateAt(curve, us) > 0 && isSettledAt(curve, us)) ?? Infinity;
 }
 
-/** Returns true if a rate stays constant from `fromUs` for long enough to be a baseline. */
+/**
+ * Returns true if a rate stays constant for `MIN_BASELINE_US` after `fromUs`, which is long enough to measure the
+ * system's normal behavior at that rate.
+ */
 function isSettledAt(curve: RateCurve, fromUs: number): boolean {
   const perUs = rateAt(curve, fromUs);
   const toUs = fromUs + MIN_BASELINE_US;

@@ -1,4 +1,7 @@
-/** Tracks whether a protocol's `bug` option has changed a decision, for the report of untriggered settings. */
+/**
+ * Records whether the bug injected with a protocol's `bug` option ever made a node behave differently from the correct
+ * protocol. If it never did, the user is warned that the option had no effect.
+ */
 
 export interface BugEvidence {
   hasTriggeredBug?: true;
@@ -16,8 +19,9 @@ export function triggersBug<Bug extends string>(
 }
 
 /**
- * Returns the entry for `bug` in `Program.config.untriggeredOptions`: the reason that the option had no effect, or false if it
- * had one.
+ * Returns the explanation for a warning that the injected bug had no effect in this run. Returns false, meaning no
+ * warning, if the bug did change the node's behavior. Protocols return this value from
+ * `Program.config.untriggeredOptions`.
  */
 export function untriggeredBug({ hasTriggeredBug }: BugEvidence): string | false {
   return !hasTriggeredBug && "same decisions as without the bug";

@@ -95,7 +95,10 @@ export function includes(a: VectorClock, b: VectorClock): boolean {
 export interface HybridStamp {
   /** The physical component, in microseconds. */
   readonly l: number;
-  /** The logical component, which is never negative. */
+  /**
+   * The logical counter of the hybrid logical clock, which orders events that have the same physical component `l`. It
+   * is never negative.
+   */
   readonly c: number;
 }
 

@@ -81,8 +81,9 @@ export function backOff(caller: RpcClient, slot: number, call: Call, route: Rout
 }
 
 /**
- * Ends a call without a definite response. A read fails, because it has no side effects. Any other call is
- * indeterminate, even after a redirect, because another copy of the request may already be in a log.
+ * Ends a call that has received no definite response. A read ends as `fail`, because it has no side effects. Any other
+ * call ends as `info` (indeterminate). This holds even after a redirect, because another copy of the request may
+ * already be in a replica's log.
  */
 export function abandonCall(
   caller: RpcClient,

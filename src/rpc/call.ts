@@ -4,7 +4,10 @@ import type { ClientResponse, NodeId, Operation, Value } from "../runtime/index.
 export interface CallOptions {
   /** Whether the operation has no side effects, so that a missing response counts as a definite failure. */
   readonly isReadOnly: boolean;
-  /** Whether the program generated the operation randomly. False for scripted and operator calls. */
+  /**
+   * Whether a client's workload generated the operation randomly. False for an operation that the scenario specifies
+   * explicitly, and for a service's call to a downstream system.
+   */
   readonly isDrawn: boolean;
   /**
    * A random number in [0, 1), drawn with the operation. Selects the node for the first attempt if the client's
@@ -23,11 +26,17 @@ export interface RequestContext {
   readonly priority?: number | undefined;
   /** The upstream deadline on the monotonic clock, in microseconds. Used only by policies that propagate deadlines. */
   readonly untilUs: number;
-  /** Whether the call replaces a failed call, so that even its first attempt is a retry. */
+  /**
+   * Set if the caller starts this call to repeat an earlier call that failed, as a cache does after a failed flush.
+   * Even the first attempt of this call then counts as a retry.
+   */
   readonly isResent?: true;
 }
 
-/** The context of a background call, such as a flush, that retries a failed call. */
+/**
+ * The context to use when a node repeats a failed background call, such as a cache flush. It has no deadline and marks
+ * the new call as a retry.
+ */
 export const RETRY_CONTEXT: RequestContext = { untilUs: Infinity, isResent: true };
 
 /** An operation in flight. */
@@ -59,13 +68,13 @@ export interface Call extends Operation, Omit<CallOptions, "node"> {
   /** The time spent queued for the bulkhead, in microseconds. */
   poolWaitUs: number;
   /**
-   * The timing of earlier attempts, oldest first, retained because they may still receive a response. With a policy,
-   * only failed attempts are listed.
+   * The timing of earlier attempts, oldest first, retained because they may still receive a response. If the caller has
+   * a resilience policy, only failed attempts are listed here, and unfinished attempts are in `GuardedCall.open`.
    */
   earlierAttempts: AttemptTiming[] | undefined;
   /** The timing data from the response. */
   timing: Pick<ClientResponse, "spent" | "queuedUs" | "cpuUs"> | undefined;
-  /** See `ClientResponse.isStateless`. */
+  /** Whether the response reported that the request reached no stateful system, so that no data was read or changed. */
   isStateless: boolean;
 }
 
@@ -86,6 +95,9 @@ export interface CallResult {
   readonly call: Call;
   readonly type: "ok" | "fail" | "info";
   readonly value: Value;
-  /** Undefined for `ok`, and for a `cas` whose comparison failed. */
+  /**
+   * The error code that explains why the call did not succeed, such as `timeout`. Undefined if `type` is `ok`, and for
+   * a `cas` whose comparison failed.
+   */
   readonly error: string | undefined;
 }

@@ -12,8 +12,8 @@ export function isAdaptiveCaller({ options: { policy } }: RpcClient): boolean {
 }
 
 /**
- * Returns how often a caller's circuit breaker has opened and how often its rate limit has started a block (see
- * `Reaction`).
+ * Returns how many times a caller's circuit breaker has opened, and how many times its rate limit has started to reject
+ * all calls for `blockDuration`.
  */
 export function reactionsOf({ layers, options: { policy } }: RpcClient): Reaction[] {
   const reactions = limitReactions(layers?.limit === undefined ? [] : [layers.limit], policy?.rateLimit);
@@ -50,34 +50,42 @@ export function outstandingOf({ calls }: RpcClient): number[] {
 }
 
 /**
- * Returns "retry budget" if the caller's retry budget is partly spent, meaning neither nearly full nor nearly
- * exhausted. Otherwise returns undefined.
+ * Reports a retry budget that is partly spent, meaning neither nearly full nor nearly exhausted. Such a budget can mask
+ * a fault until it runs out.
+ *
+ * @returns The name to show in reports, "retry budget", or undefined if the caller has no partly spent budget.
  */
 export function spentReserveOf({ layers, options: { policy } }: RpcClient): string | undefined {
   if (layers === undefined || policy?.retryBudget === undefined) return undefined;
   const { maxTokens, retryCost, threshold } = policy.retryBudget;
-  // In a steady state, the balance stays within a few retries of its upper or its lower bound.
+  // In a steady state, the budget's token balance stays within a few retries of its upper or lower bound. So only a
+  // balance farther from both bounds counts as partly spent.
   const margin = 10 * retryCost;
   const { tokens } = layers.budget;
   return tokens < maxTokens - margin && tokens > threshold * maxTokens + margin ? "retry budget" : undefined;
 }
 
-/** Returns the number of calls that a caller has sent in excess of the sustained rate of its rate limit. */
+/**
+ * Returns how much of its rate limit's burst allowance a caller is using at `nowUs`. This is the number of calls beyond
+ * what the sustained rate allows in the current window. For a token bucket, it is the number of tokens missing from a
+ * full bucket.
+ */
 export function callerBurst({ layers, options: { policy } }: RpcClient, nowUs: number): number {
   return layers?.limit === undefined ? 0 : borrowedRequests(layers.limit, policy!.rateLimit!, nowUs);
 }
 
 /**
- * Threshold for reporting that a rate limit window may exhaust its quota: the number of requests by which usage is
- * ahead of the sustained rate. A tenth of the quota applies instead if that is smaller.
+ * A rate limit window is reported as likely to exhaust its quota if it has admitted about this many more requests than
+ * an even spread of the quota would allow so far. For a quota below 100, the threshold is a tenth of the quota instead.
  */
 const MAX_BORROWED_REQUESTS = 10;
 
 /**
- * Returns a `Cooldown` for each of these conditions that holds for any of the rate limits at `nowUs`:
- * - It is blocking all requests for `blockDuration`.
- * - Its quota for the current window is exhausted.
- * - It is using the window's quota well ahead of the sustained rate.
+ * Describes the temporary states in which the rate limits restrict traffic at `nowUs`, or soon may. Returns one entry
+ * for each of these conditions that at least one limit meets:
+ * - The limit is rejecting all requests for `blockDuration`.
+ * - The limit's quota for the current window is exhausted.
+ * - The limit is using the window's quota much faster than its sustained rate.
  */
 export function limitCooldowns(
   limits: Iterable<RateLimitState>,
@@ -106,8 +114,8 @@ export function limitCooldowns(
 }
 
 /**
- * Returns the states in which a caller's rate limit, adaptive throttling or circuit breaker restricts traffic at
- * `nowUs`, or soon may (see `Cooldown`).
+ * Describes the temporary states, such as an open circuit breaker, in which a caller's policy restricts traffic at
+ * `nowUs` or is about to. Covers the rate limit, adaptive throttling and the circuit breaker.
  */
 export function layerCooldowns({ layers, options: { policy } }: RpcClient, nowUs: number): Cooldown[] {
   const { limit, throttle, breaker } = layers!;

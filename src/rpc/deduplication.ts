@@ -50,7 +50,8 @@ export function findOriginal(
     if (byOperation.get(expired.operationId)?.expiresUs === expired.expiresUs)
       byOperation.delete(expired.operationId);
   }
-  // After a backward clock step, an entry can expire before older ones.
+  // The loop above stops at the first unexpired idempotency key. After a backward clock step, a newer key can expire
+  // before older keys, so check this key's expiration time too.
   const original = operationId === undefined ? undefined : byOperation.get(operationId);
   return original !== undefined && original.expiresUs > nowUs ? original : undefined;
 }

@@ -25,7 +25,10 @@ export interface DownstreamConfig {
 export interface Downstream {
   readonly to: string;
   readonly caller: RpcClient;
-  /** Maps the session slot of each call to the handle of its upstream request. */
+  /**
+   * The handle of the upstream request that each call serves, indexed by the call's slot. Concurrent calls use
+   * different sessions, and a slot is the index of a session among the caller's sessions.
+   */
   readonly upstreamHandles: number[];
 }
 
@@ -83,7 +86,10 @@ export function onDownstreamResponse(
       );
 }
 
-/** Handles a timer of a downstream call. The timer's `key` encodes both the system and the session slot. */
+/**
+ * Handles a timer of a downstream call. The timer's `key` encodes two indexes: that of the downstream system, and that
+ * of the call's session among the node's sessions with that system.
+ */
 export function onDownstreamTimer(
   downstreams: readonly Downstream[],
   name: string,
@@ -214,7 +220,10 @@ class ScopedCallContext implements CallContext {
  */
 export const MAX_DOWNSTREAM_SYSTEMS = 16;
 
-/** The difference between the session ids of consecutive call slots. */
+/**
+ * The difference between the IDs of two consecutive sessions that a node has with one downstream system. It is negative
+ * because the session IDs of services count down from -1, so that they never collide with those of clients.
+ */
 const SESSION_STEP = -65_536;
 
 /**
@@ -226,7 +235,7 @@ export function initialCallId(nowUs: number): number {
   return Math.max(0, nowUs);
 }
 
-/** Returns the session id of slot 0 for a node's calls to its `index`-th system. */
+/** Returns the ID of the first session that a node uses to call its downstream system at position `index`. */
 function firstSession(node: NodeId, index: number): number {
   return -1 - (node * MAX_DOWNSTREAM_SYSTEMS + index);
 }
@@ -235,7 +244,10 @@ export function sessionAt(node: NodeId, index: number, slot: number): number {
   return firstSession(node, index) + slot * SESSION_STEP;
 }
 
-/** Returns the slot of a session that belongs to a node's `index`-th system. */
+/**
+ * Returns the zero-based position (slot) of a session among the sessions that `node` uses to call one downstream
+ * system. `index` is that system's position among the node's downstream systems. This is the inverse of `sessionAt`.
+ */
 export function sessionSlot(session: number, node: NodeId, index: number): number {
   return (session - firstSession(node, index)) / SESSION_STEP;
 }

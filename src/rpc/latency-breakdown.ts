@@ -22,7 +22,7 @@ export function createLatencyBreakdown(queueUs = 0): LatencyBreakdown {
   return [queueUs, 0, 0, 0, 0, 0, 0];
 }
 
-/** Adds the latency of a call that completed at `nowUs`. */
+/** Splits the latency of a call that completed at `nowUs` into its components, and adds them to the breakdown `sum`. */
 export function addCallLatency(
   sum: LatencyBreakdown,
   { sinceUs, sentUs, pausedUs, poolWaitUs, timing }: Call,

@@ -2,7 +2,7 @@ import { isRecord } from "../base/index.ts";
 
 /** A preset that models specific versions of real software. */
 export interface Versioned {
-  /** The versions that have this behavior. The first is the default. */
+  /** The versions of the real software that behave as this preset models. The first is the default. */
   readonly versions: readonly string[];
 }
 

@@ -30,19 +30,25 @@ import {
 import { layerCooldowns, layerCountdowns } from "./cooldowns.ts";
 
 export interface RpcClientOptions {
-  /** The index among the system's callers, in [0, callers). */
+  /**
+   * This caller's index among all callers of the target system, in [0, `Route.callers`). It is also the ID of the
+   * caller's first session.
+   */
   readonly index: number;
   /**
-   * A per-caller number that varies the jitter and the initial `home` replica between callers. Unlike `index`, it does
-   * not change when unrelated systems or clients are added.
+   * A per-caller number that gives callers different jitter and, with the target `sticky`, different initial replicas.
+   * Unlike the `index` option, it does not change when unrelated systems or clients are added.
    */
   readonly ordinal: number;
   readonly target: Target;
   /** The target for reads, if it differs from `target`. */
   readonly reads?: Target;
-  /** The discovery nodes, for target `named`. */
+  /** The service discovery nodes that announce which node to call. Used if `target` is `named`. */
   readonly directory?: readonly NodeId[];
-  /** Whether each request carries the latest token that its session received. See `ClientRequest`. */
+  /**
+   * Whether each request carries the latest session token that its session received. A session token describes the
+   * state that the session has seen, so that a replica can check whether its own state is at least as recent.
+   */
   readonly hasToken?: boolean;
   /** The timeout of one attempt, in microseconds. The call is then retried on another node. */
   readonly timeoutUs: number;
@@ -58,7 +64,10 @@ export interface RpcClientOptions {
   /** The tenant and priority sent with each request, for servers that schedule by them. */
   readonly tenant?: string;
   readonly priority?: number;
-  /** If set, replaces `timeoutUs`, `deadlineUs`, `backoffUs` and `retry`. */
+  /**
+   * The resilience policy: timeouts, retries, circuit breaker and so on. If set, it replaces the options `timeoutUs`,
+   * `deadlineUs`, `backoffUs` and `retry`.
+   */
   readonly policy?: CallPolicy;
   /** Whether the target nodes accept `Cancel` messages. */
   readonly canCancel?: boolean;
@@ -97,27 +106,42 @@ export interface RpcClient {
    * A stack of session slots that are free for reuse. A slot is the index of a session among this caller's sessions.
    */
   idle: number[];
-  /** Calls in flight, by session slot. */
+  /** The calls in flight, by slot: the index of the call's session among this caller's sessions. */
   calls: DenseMap<Call>;
-  /** The node that last responded or was reported as the leader. */
+  /**
+   * The node that is presumed to be the leader. It is updated both when a node serves a call and when a redirect names
+   * a leader, and the latest update wins. With the target `named`, only service discovery sets it.
+   */
   hint: NodeId | undefined;
-  /** The configuration number with which discovery announced `hint`. Set only if the caller uses discovery. */
+  /**
+   * The version number of the latest accepted service discovery announcement, which names the node to call.
+   * Announcements with a lower number are ignored. Set only if the caller uses discovery.
+   */
   configuration?: number;
   /**
    * The index of the replica that this caller uses with target `sticky`. It moves to the next replica when the current
    * one does not respond.
    */
   home: number;
-  /** The latest token of each session, by slot. */
+  /**
+   * The latest session token (a record of the state that a session has seen) that each session received. The key is the
+   * session's index among this caller's sessions.
+   */
   readonly tokens: PersistentMap<number, Value>;
   /** The policy state. Set only if the caller has a policy. */
   layers?: PolicyState;
 }
 
-/** The subset of `Context` that a caller needs. A program with several callers gives each its own timers. */
+/**
+ * The subset of `Context` that an RPC client needs. A program with several RPC clients passes each one a context with
+ * separate timer keys.
+ */
 export type CallContext = Pick<Context, "send" | "setTimer" | "cancelTimer" | "monotonicTime" | "random">;
 
-/** The context and topology that a handler needs to call a system. */
+/**
+ * What an event handler needs to call a system: the calling node's context, and the system's replicas and number of
+ * callers.
+ */
 export interface Route {
   readonly ctx: CallContext;
   /** The replicas of the target system, in order. Never empty. */
@@ -155,7 +179,7 @@ export function createRpcClient(
     : { ...caller, layers: createPolicyState(options.policy, nowUs) };
 }
 
-/** Starts a call and returns its session. */
+/** Starts a call on a session that has no other call in flight, and returns the ID of that session. */
 export function beginCall(
   caller: RpcClient,
   operation: Operation,
@@ -240,8 +264,11 @@ export function onResponse(
 }
 
 /**
- * Handles a redirect. Resends immediately if the redirect names another node as the leader, or names the same node with
- * a new token. Otherwise backs off. A hop limit breaks redirect loops.
+ * Handles a redirect. Resends the request immediately in either of these cases, and otherwise backs off:
+ * - The redirect names another node as the leader.
+ * - The redirect names the same node and carries a new session token, which the resent request includes.
+ *
+ * A hop limit breaks redirect loops.
  */
 function onRedirect(
   caller: RpcClient,
@@ -262,7 +289,11 @@ function onRedirect(
   return undefined;
 }
 
-/** Handles one of `RPC_TIMERS`, whose key is the session slot. Returns the call's result if the timer ends it. */
+/**
+ * Handles a call's `timeout` or `backoff` timer. Returns the call's result if the timer ends the call.
+ *
+ * @param slot - The timer's key, which is the index of the call's session among this caller's sessions.
+ */
 export function onCallTimer(
   caller: RpcClient,
   name: string,
@@ -285,18 +316,23 @@ export function onCallTimer(
     call.hops = 0;
   }
   sendPlainAttempt(caller, slot, call, route, nowUs);
-  // Add the backoff to `pausedUs` only after `sendPlainAttempt` has saved the previous attempt's timing. If that
-  // attempt gets a late response, this backoff did not delay it.
+  // Add this backoff to the call's total backoff time only after `sendPlainAttempt` has saved the old total with the
+  // previous attempt. If that attempt gets a late response, its latency breakdown must not include a backoff that came
+  // after it was sent.
   if (name === "backoff") call.pausedUs += nowUs - call.pausedSinceUs;
   return undefined;
 }
 
 /**
- * Handles a lost connection to a node that was unreachable, was killed or went silent. Calls waiting for that node move
- * to the next node immediately, as after a timeout, and back off once they have tried every node.
+ * Handles a lost connection to a node. The node may have been unreachable or killed, or may have stopped acknowledging
+ * messages.
  *
- * Returns the calls that end because retries are disabled. The request may have arrived before the disconnect, so the
- * outcome of a write is indeterminate.
+ * - If retries are enabled, the calls that wait for that node move to the next node immediately, as after a timeout.
+ *   They back off once they have tried every node.
+ * - If retries are disabled, those calls end. The outcome of a write is then indeterminate, because the request may
+ *   have arrived before the disconnect.
+ *
+ * @returns The results of the calls that ended.
  */
 export function onDisconnect(caller: RpcClient, node: NodeId, route: Route): readonly CallResult[] {
   if (caller.layers !== undefined) return onGuardedDisconnect(caller, node, route);

@@ -13,7 +13,10 @@ import type { Route, RpcClient } from "./rpc-client.ts";
  */
 export type Target = "leader-hint" | "random" | "sticky" | "named" | NodeId;
 
-/** Returns the node for the first attempt. `random`, in [0, 1), selects one if the target does not determine it. */
+/**
+ * Returns the node for a call's first attempt, according to the caller's `Target` strategy. If the strategy leaves a
+ * choice, the number `random`, in [0, 1), selects a replica.
+ */
 export function firstNode(
   caller: RpcClient,
   { replicas }: Route,

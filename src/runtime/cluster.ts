@@ -60,8 +60,8 @@ export interface ClusterSpec {
   /** Sampling options. They affect neither the run nor its fingerprint. */
   readonly sampling?: Sampling | undefined;
   /**
-   * The gauges to track at every event, not only at samples. Applies only if all measures are sampled. Does not affect
-   * the run.
+   * The gauges, such as a queue length, to read after every event and not only at periodic samples. Applies only if the
+   * run samples all counters and gauges of its nodes (see `Sampling`). Does not affect the run.
    */
   readonly trackedGauges?: readonly TrackedGauge[];
 }
@@ -307,8 +307,11 @@ export class Cluster {
   }
 
   /**
-   * Returns 16 hexadecimal digits that identify the events and the history so far. Program state, message contents, names
-   * (of fields, messages, timers and faults) and the recording level are not included, so refactoring cannot change it.
+   * Returns 16 hexadecimal digits that identify the events and the history so far. The following are not included, so
+   * refactoring cannot change the result:
+   * - Program state and message contents.
+   * - The names of fields, messages, timers and faults.
+   * - How much detail the run records, such as its trace level.
    */
   fingerprint(): string {
     const digest = clone(this.kernel.digest);

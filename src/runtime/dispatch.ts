@@ -23,8 +23,8 @@ import { register, unregister } from "./node/timers.ts";
 import { markUsed } from "./faults/unused-faults.ts";
 
 /**
- * Pops and handles one event that is due by `untilUs`. Returns false if there is none. An event that is deferred counts
- * as handled.
+ * Pops and handles one event that is due by `untilUs`. Returns false if there is none. Returns true even if the event
+ * has to be postponed, for example because its node is paused or its CPU is busy.
  */
 export function dispatchNextEvent(cluster: Cluster, untilUs: number): boolean {
   const queue = cluster.kernel.queue;

@@ -35,7 +35,8 @@ export class LivelockDetector {
       this.#eventsBefore = events;
     }
     this.eventsAtCurrentTime = events - this.#eventsBefore;
-    // A last resort. The scenario runner stops such a run much earlier (see `findExceededLimit`).
+    // A last resort. If virtual time stops advancing, the scenario runner normally ends the run much earlier (see
+    // `findExceededLimit`).
     if (this.eventsAtCurrentTime >= MAX_EVENTS_PER_INSTANT)
       throw new Error(`virtual time is not advancing: ${this.eventsAtCurrentTime} events at ${nowUs} µs`);
   }

@@ -37,8 +37,8 @@ interface MonitoredGroup {
 }
 
 /**
- * Returns the reason why the program of these nodes does not guarantee an invariant (see `inapplicableReason`), or undefined
- * if it does.
+ * Some invariants hold only with certain program options or replica counts. Returns the reason why the configuration of
+ * `nodes` does not guarantee the invariant `name`, or undefined if it does.
  */
 export function unmetCondition(name: string, nodes: readonly NodeSpec[]): string | undefined {
   const known = unmetConditionCache.get(nodes) ?? new Map<string, string | undefined>();
@@ -48,7 +48,10 @@ export function unmetCondition(name: string, nodes: readonly NodeSpec[]): string
   return unmet;
 }
 
-/** Caches the results of `unmetCondition`, because every run of a sweep repeats the same queries. */
+/**
+ * Caches the reason why each invariant does not apply to a list of nodes, because every run of a sweep repeats the same
+ * queries.
+ */
 const unmetConditionCache = new WeakMap<readonly NodeSpec[], Map<string, string | undefined>>();
 
 function findUnmet(name: string, nodes: readonly NodeSpec[]): string | undefined {
@@ -74,11 +77,17 @@ export class Monitors {
   readonly #monitors: readonly InvariantMonitor[];
   /** Indexed by node ID. Empty for clients. */
   readonly #monitorsByNode: readonly (readonly InvariantMonitor[])[];
-  /** Indexed by node ID. */
+  /**
+   * For each node ID, the program's function that checks all of its invariants in one call, if that function can be
+   * used.
+   */
   readonly #checkAllAt: readonly CheckAll[];
   readonly #names: NodeNames;
 
-  /** @param template - The monitors of another run with the same nodes and invariants. */
+  /**
+   * @param template - The monitors of another run with the same nodes and invariants. Their list of invariants to check
+   *   is reused instead of being computed again.
+   */
   constructor(
     spec: { readonly nodes: readonly NodeSpec[]; readonly invariants: readonly string[] },
     names: NodeNames,
@@ -114,7 +123,8 @@ export class Monitors {
   check({ id, state }: Node, kernel: Kernel): void {
     const watches = this.#monitorsByNode[id]!;
     const checkAll = this.#checkAllAt[id];
-    // `checkAll` cannot skip an invariant that is already violated, so it is used only until the first violation.
+    // `checkAll` is a fast path that checks all of a program's invariants in one call. It cannot skip an invariant that
+    // is already violated, so it is used only until the first violation.
     if (checkAll !== undefined && this.violations.length === 0) {
       const messages = checkAll(watches, state, id, this.#names);
       messages?.forEach((message, index) => this.#report(watches[index]!, message, id, kernel));

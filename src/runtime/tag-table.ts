@@ -7,7 +7,10 @@ import { DISCONNECT_REASONS, type DisconnectReason } from "./program/program.ts"
  */
 export class TagTable {
   readonly names: readonly string[];
-  /** The tag of each node's first timer, indexed by node ID. */
+  /**
+   * For each node ID, the number (tag) that represents the program's first timer in trace records. The program's other
+   * timers have consecutive tags.
+   */
   readonly timerTags: readonly number[];
   readonly #tagOf = new Map<string, number>();
   /** Caches the last lookup, so that a broadcast looks up its kind only once. */

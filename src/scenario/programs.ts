@@ -1,8 +1,12 @@
 /**
- * Resolves the `program` names of a scenario in the thread's active registry.
+ * Resolves the `program` names of a scenario, such as `raft`, using the thread's current table of available programs
+ * (the registry).
  *
- * Parsing is synchronous and sees only the entries that are loaded, so every entry point first awaits `loadPrograms`.
- * The web app's session loads only the programs that a scenario names, and the rest if the scenario is then invalid.
+ * A program's code is imported on demand, but parsing is synchronous and sees only the programs that have already been
+ * imported. So every entry point first awaits `loadPrograms`.
+ *
+ * The web app at first imports only the programs that a scenario names. If the scenario then fails validation, the web
+ * app imports all the others.
  */
 import { err, ok, type Result } from "../base/index.ts";
 import { protocols } from "../protocols/index.ts";
@@ -26,7 +30,10 @@ const loadedEntries = new Map<ProgramLoader, ProgramEntry>();
  */
 let loadedByRegistry = new WeakMap<ProgramRegistry, LoadedPrograms>();
 
-/** The loaded entries of the active registry, in registry order. */
+/**
+ * The programs that scenarios can currently use, by name. These are the programs in this thread's registry (see
+ * `setRegistry`) whose code has been imported, in registry order.
+ */
 export let programs: LoadedPrograms = {};
 
 /**

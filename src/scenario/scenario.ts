@@ -7,12 +7,12 @@ import type { SettingText } from "./settings/settings.ts";
 export interface Scenario {
   /** The path as the user gave it, for messages and replay commands. */
   readonly file: string;
-  /** The source text with settings applied. */
+  /** The source text, edited to include the overrides in `set`. */
   readonly text: string;
-  /** Settings that were applied. */
+  /** The user's overrides of values in the scenario file, as given with `--set path=value`. */
   readonly set: readonly SettingText[];
   readonly document: ScenarioDocument;
-  /** The scenario as plain data, with settings applied but without defaults. */
+  /** The scenario as plain data, with the user's `--set` overrides applied but without defaults filled in. */
   readonly written: unknown;
   /**
    * The scenario as plain data, before settings and edits were applied. The claims were written for this unmodified
@@ -30,7 +30,10 @@ export interface Scenario {
   readonly limits: {
     readonly events: number;
     readonly memoryBytes: number;
-    /** Maximum number of pending events per operation started. */
+    /**
+     * Limits the size of the simulator's event queue. The queue may hold this many pending events for each client
+     * operation started, in addition to a fixed allowance.
+     */
     readonly pendingEventsPerOperation: number;
   };
   /** Replica names. A node's ID is its index in `replicas` followed by `clients`. */
@@ -45,7 +48,10 @@ export interface Scenario {
   readonly metrics: readonly RequestedMetric[];
   /** The claims that apply to the current settings. */
   readonly claims: readonly Claim[];
-  /** The claims whose `with` requires other settings than the current ones. */
+  /**
+   * The claims that are not checked in this run, because they are about a different configuration. A claim's `with` key
+   * lists the values that it requires, such as `{ attempts: 1 }`.
+   */
   readonly variantClaims: readonly VariantClaim[];
   readonly params: readonly Param[];
   /** The lesson text. Present only if the caller supplied a function to read it. */

@@ -7,7 +7,7 @@
  */
 export interface Occupancy {
   inSystem: number;
-  /** ∫ N dt from `startUs` to `sinceUs`. */
+  /** The integral of the number of requests in the system over time, from `startUs` to `sinceUs`. */
   areaUs: number;
   sinceUs: number;
   readonly startUs: number;
@@ -23,7 +23,7 @@ export function changeOccupancy(occupancy: Occupancy, by: number, nowUs: number)
   occupancy.inSystem += by;
 }
 
-/** Returns the integral up to `nowUs`. */
+/** Returns the integral of the number of requests in the system over time, up to `nowUs`. */
 export function areaUntil({ areaUs, inSystem, sinceUs }: Occupancy, nowUs: number): number {
   return areaUs + inSystem * (nowUs - sinceUs);
 }

@@ -1,6 +1,6 @@
 import type { ProgramRegistry } from "../runtime/index.ts";
 
-/** The program of an entry under `services` that names none. */
+/** The program that a system under `services` runs if the scenario omits its `program` key. */
 export const DEFAULT_PROGRAM = "service";
 
 /** The service programs, by the value of `program` in a scenario. */

@@ -29,8 +29,8 @@ export function respond(
   const { session, id, attempt } = request;
   const spent = time === undefined ? undefined : withReceiverTime(time, request);
   const { value, error, retryAfterUs, isStateless } = result;
-  // A failure is indeterminate if another copy of the request may succeed. That does not apply to an unsupported
-  // operation, which fails for every copy.
+  // If the network duplicated the request, a failure is reported as indeterminate, because the other copy may succeed.
+  // That does not apply to an unsupported operation, for which both copies fail.
   const outcome =
     result.outcome === "fail" && error !== "unsupported" ? failureOutcome(request) : result.outcome;
   const reply: { -readonly [field in keyof ClientReply]: ClientReply[field] } =
@@ -50,7 +50,8 @@ export function respond(
  * Records a response to an at-most-once delivery. Returns whether the delivery's outcome is now final: either the
  * response is a success, or no other copy of the request can still succeed.
  *
- * @param failedCopies - For each request that the network duplicated, by id, the copy that has failed so far.
+ * @param failedCopies - The network can duplicate a request into copies 1 and 2. If only one copy has failed so far,
+ *   this maps the request id to the number of that copy.
  */
 export function isFinalResponse(failedCopies: Map<number, number>, { id, copy }: ClientReply): boolean {
   if (copy !== undefined && (failedCopies.get(id) ?? copy) === copy) {
@@ -61,7 +62,10 @@ export function isFinalResponse(failedCopies: Map<number, number>, { id, copy }:
   return true;
 }
 
-/** Returns a key for an attempt in flight. Keys repeat every 64 attempts, and across the calls of a session. */
+/**
+ * Returns a map key for an attempt in flight, built from its session and its attempt number modulo 64. The key is not
+ * unique over time, because successive calls of a session reuse it. After a lookup, compare the request id as well.
+ */
 export function attemptKey({ session, attempt = 1 }: ClientRequest | Cancel): number {
   return session * 64 + (attempt % 64);
 }

@@ -45,8 +45,10 @@ export interface SessionApi {
   /** Returns the details of an event, or undefined if it has not been computed. */
   event(index: number, branch?: number): Promise<EventDetail | undefined>;
   /**
-   * Edits the active branch's scenario by creating and activating a new branch. The run before the edit remains as its
-   * own branch. A second edit of the same setting or fault replaces the branch that the first edit created.
+   * Edits the scenario. An edit never changes the current run. It creates and activates a new branch, which is a
+   * variant of the run, and the previous run remains as its own branch.
+   *
+   * If the next edit changes the same setting or fault again, it replaces the new branch instead of adding another.
    */
   edit(change: Change): Promise<Result<RunInfo, readonly InputError[]>>;
   /** Activates the branch before the last edit. `redo` reverses this. */
@@ -137,7 +139,7 @@ export interface SavedRun {
   readonly file: string;
   /** The scenario text as opened, before `set` is applied. */
   readonly text: string;
-  /** The seed of `main`. */
+  /** The seed of the original, unedited run, which is the root branch (named `main`). */
   readonly seed: string;
   readonly set: readonly (readonly [path: string, value: string])[];
   /**
@@ -199,13 +201,13 @@ export interface RunInfo {
    */
   readonly isLessonDetached?: boolean;
   /**
-   * Whether the prediction question (`predict`) was written for this branch instead of inherited from the original
-   * scenario.
+   * Whether the quiz question that asks the user to predict the outcome (`predict`) was added or changed by an edit,
+   * instead of coming from the scenario as it was opened.
    */
   readonly hasOwnQuestion?: boolean;
   /**
-   * The run that the prediction question (`predict`) was written for. Set only if that run's settings or seed differ
-   * from this run's, in which case the correct choice may be different here.
+   * Identifies the run that the quiz question (`predict`) was written for. Set only if the settings or the seed have
+   * changed since then. In that case, the answer that the question marks as correct may be wrong for the current run.
    */
   readonly questionWrittenFor?:
     | { readonly branch: number; readonly text: string; readonly seed: string }
@@ -218,7 +220,10 @@ export interface RunInfo {
     readonly description: string;
     readonly set: readonly (readonly [path: string, value: string])[];
   }[];
-  /** The scenario's prediction question. Times are strings, such as `1200us`. */
+  /**
+   * The scenario's multiple-choice question, which asks the user to predict what will happen in the run. Times are
+   * strings, such as `1200us`.
+   */
   readonly predict?: {
     readonly question: string;
     readonly choices: readonly string[];
@@ -233,10 +238,16 @@ export interface RunInfo {
    * data.
    */
   readonly historyModel?: string;
-  /** The system that the clients of `historyModel` call, if they reach the store through another system. */
+  /**
+   * The name of the system that the clients call, if that system is in front of the store, as a cache is. Absent if the
+   * clients call the store directly or their history is not checked against a model.
+   */
   readonly historyFront?: string;
   readonly assumptions: readonly string[];
-  /** Annotation kinds that count as key events, in addition to those common to all programs. */
+  /**
+   * The kinds of trace annotations, such as "rebalance", that this run's programs declare as notable. Playback can stop
+   * at them, as it can at the events that are notable in every run, such as faults and elections.
+   */
   readonly keyEvents: readonly string[];
   /**
    * This run's branch ID, and the list of all branches. The list omits a branch that was replaced by a later edit of
@@ -247,9 +258,15 @@ export interface RunInfo {
   /** A notice about how the run was opened, such as that the link came from another engine version. */
   readonly notice?: string;
   /**
-   * Identifies data that the caller already has and that is not sent again: the first `keepRecords` trace records,
-   * `keepNotes` annotations and `keepHistory` history entries of the branch with ID `keepFrom`. If this branch was
-   * active before, `keepFrom` is its own ID. The counts are 0 after `open`.
+   * Tells the caller which of its existing data is also valid for this branch, and therefore is not sent again. From
+   * the branch with ID `keepFrom`, the caller keeps:
+   *
+   * - the first `keepRecords` trace records
+   * - the first `keepNotes` annotations
+   * - the first `keepHistory` history entries
+   *
+   * After an edit that creates a branch, `keepFrom` is the branch that was edited. Otherwise, it is this branch's own
+   * ID. The counts are 0 after `open`.
    */
   readonly keepFrom: number;
   readonly keepRecords: number;
@@ -264,10 +281,14 @@ export interface RunInfo {
    * `set`.
    */
   readonly isEdited: boolean;
-  /** Parameters and paths whose values differ from the scenario's, starting with the overrides from the source. */
+  /**
+   * The overridden settings, each a parameter name or scenario path with its value. The overrides that were passed to
+   * `open` come first, followed by those from later edits.
+   */
   readonly set: readonly (readonly [path: string, value: string])[];
   /**
-   * The file name under which `command` expects `text` to be saved, such as `leader-partition.crash-n3-at-2-s.yaml`.
+   * The file name for saving the scenario, such as `leader-partition.crash-n3-at-2-s.yaml`. For an edited scenario, the
+   * command that reproduces the run refers to the file by this name.
    */
   readonly fileName: string;
   /** The command that reproduces this run: `npx lightcone run … --seed …`. */
@@ -294,7 +315,10 @@ export interface NodeInfo {
   readonly slo?: number;
   /** For a client, its configured load. */
   readonly load?: ClientLoadPlan;
-  /** Whether the client has no timeout or deadline, initially or after a `reconfigure` fault. */
+  /**
+   * Set if the client has neither a timeout nor a deadline in at least one of its configurations: the initial one, or
+   * one that a `reconfigure` fault applies.
+   */
   readonly hasNoTimeout?: true;
   /** Whether the node's system needs a majority on one side of a partition. */
   readonly needsMajority?: true;
@@ -308,9 +332,11 @@ export interface NodeInfo {
 }
 
 /**
- * Identifies a time series of one node. It is either a sampled value (`SampleColumn`) or a result that a `TrackedGauge`
- * computes over each sampling interval. For example, `peak queued` is the exact maximum of `queued` since the previous
- * sample.
+ * Identifies a time series of one node. There are two kinds:
+ *
+ * - A value that is read at each sample, such as `queued`.
+ * - A result that is tracked between samples. For example, `peak queued` is the exact maximum of `queued` since the
+ *   previous sample.
  */
 export interface MeasureInfo {
   readonly node: number;
@@ -332,7 +358,7 @@ export interface FaultInfo {
   readonly disabled: boolean;
   /** Index in the scenario's `faults:` list. Absent for nemesis faults and for nodes that are initially down. */
   readonly entry?: number;
-  /** The entry without its time, as one line of YAML. */
+  /** The fault as written in the scenario's `faults:` list, without its time, as one line of YAML. */
   readonly yaml?: string;
 }
 
@@ -343,24 +369,28 @@ export interface ParamInfo {
   /** The accepted values: a numeric or duration range, or a list. */
   readonly range?: readonly [low: string, high: string];
   readonly choices?: readonly string[];
-  /** The label from the scenario. Default: the name. */
+  /** The text with which the UI labels this parameter, if the scenario specifies one. Default: `name`. */
   readonly label?: string;
 }
 
-/** Results that are new since the previous response. Typed arrays are transferred. */
+/**
+ * The result of `SessionApi.advance`: the simulation output that is new since the previous call for the same branch.
+ * Typed arrays are transferred from the worker instead of copied.
+ */
 export interface Progress {
   readonly columns: TraceColumns;
   readonly notes: readonly Note[];
   readonly history: readonly RecordedEntry[];
   readonly violations: readonly ViolationInfo[];
   /**
-   * All faults so far, replacing the previous list. Present in most updates, and always once a run with faults has
-   * stopped.
+   * All faults so far, replacing the previous list. While the run is in progress, some calls to `advance` omit the
+   * list, and the previous one then remains in use. After the run has stopped, the list is always present if the run
+   * has faults.
    */
   readonly faults?: readonly FaultSpan[];
   /**
-   * Messages that were sent but neither handled nor dropped, and so have no trace record. Present once a traced run has
-   * stopped.
+   * Messages that were sent but neither handled nor dropped, and so have no trace record. Absent while the run is still
+   * in progress, and for a run that records only metrics.
    */
   readonly pending?: readonly Pick<PendingMessage, "from" | "to" | "tag" | "cause" | "dueUs" | "arrivalUs">[];
   readonly computedUs: number;
@@ -368,7 +398,10 @@ export interface Progress {
   readonly done: boolean;
   /** The name of the limit that stopped the run early, if any. */
   readonly budget?: string;
-  /** The fingerprint as 16 hexadecimal digits, once the run is done. */
+  /**
+   * A hash that identifies the run's execution, as 16 hexadecimal digits, for checking that a rerun is identical.
+   * Present once the run is done.
+   */
   readonly fingerprint?: string;
 }
 
@@ -419,7 +452,9 @@ export interface AttemptInfo {
   /** The destination node. For a request through a load balancer, this is the selected backend. */
   readonly to: string;
   readonly isLost: boolean;
-  /** Absent if no response arrived. */
+  /**
+   * The time at which the client received the response to this attempt, in microseconds. Absent if no response arrived.
+   */
   readonly respondedUs?: number;
   /** `ok` or a short error code. */
   readonly result?: string;
@@ -427,21 +462,30 @@ export interface AttemptInfo {
 
 export interface FollowQuery {
   readonly key: string;
-  /** The update to follow. Default: all requests for the key. */
+  /**
+   * The ID of one write operation to trace through all the systems that it passes. If omitted, the query returns the
+   * latest requests for `key`, from any operation.
+   */
   readonly operationId?: number;
   /**
-   * With `operationId`, the search runs forward from this event. Without it, the search covers the key's requests up to
-   * this event.
+   * The trace index at which the search for requests starts. With `operationId`, the search runs forward from there.
+   * Otherwise, it runs backward and finds the latest requests for this query's `key`.
    */
   readonly event: number;
-  /** When following an update, the previous result to continue from. */
+  /**
+   * The result of the previous query for the same `operationId`. Each query scans only part of the trace, so pass this
+   * to resume the search.
+   */
   readonly before?: FollowResult;
 }
 
 export interface FollowResult {
-  /** The requests in send order. A stalled node may receive them later. */
+  /**
+   * The requests that match the query, in the order in which they were sent. This can differ from the order in which
+   * they were handled, for example if a receiver was stalled.
+   */
   readonly hops: readonly HopInfo[];
-  /** The event up to which the trace has been searched, or Infinity if the search is complete. */
+  /** The trace index up to which matching requests have been collected, or Infinity if the search is complete. */
   readonly untilEvent: number;
 }
 
@@ -452,7 +496,10 @@ export interface HopInfo {
   readonly sentUs: number;
   readonly from: number;
   readonly to: number;
-  /** The request's session, and its ID within that session. */
+  /**
+   * `session` is the RPC session of the sender (`ClientRequest.session`), and `id` is the request's number within that
+   * session.
+   */
   readonly session: number;
   readonly id: number;
   /** A description of the request, such as `write 7` or `read`. */
@@ -521,9 +568,12 @@ export interface InFlight {
   readonly tag: number;
   readonly sentUs: number;
   readonly arrivesUs: number;
-  /** Index of the record that sent the message. */
+  /** The trace index of the event during which the message was sent. */
   readonly cause: number;
-  /** Whether the message is already marked to be dropped at its arrival time. */
+  /**
+   * Whether the simulator has already decided to drop the message at its arrival time, because of random packet loss or
+   * a fault.
+   */
   readonly willDrop: boolean;
   /** Whether the link is currently cut. The message is dropped if the link is still cut at its arrival time. */
   readonly blocked: boolean;
@@ -549,7 +599,10 @@ export interface EventDetail {
     readonly timeUs: number;
     readonly node: number;
     readonly text: string;
-    /** Number of consecutive events that this line represents. A repeating timer is collapsed into one line. */
+    /**
+     * The number of consecutive events that this step of the causal chain stands for. It exceeds 1 if repeated firings
+     * of a timer were collapsed into one step.
+     */
     readonly times: number;
   }[];
 }
@@ -563,22 +616,28 @@ export interface StoryLine {
 }
 
 export interface RunReport {
-  /** A summary of the main result. */
+  /**
+   * The run's most important finding, such as a violated check, followed by its other findings in order of importance.
+   */
   readonly summary: Summary;
   readonly done: boolean;
   readonly operations: {
     readonly invoke: number;
     readonly ok: number;
     readonly fail: number;
-    /** Includes in-flight operations. */
+    /**
+     * The number of operations whose outcome is unknown, as in Jepsen's `:info`. Includes the operations that are still
+     * in flight.
+     */
     readonly info: number;
     readonly inFlight: number;
   };
   readonly checks: readonly CheckView[];
   readonly claims: readonly {
     /**
-     * Whether the scenario was changed since the claim was written. The verdict then applies to `expect`, but not
-     * necessarily to `description`.
+     * Whether the scenario's settings were changed since the claim was written. The verdict still says whether the
+     * claim's condition (`expect`) holds. It does not confirm or refute the claim's sentence (`description`), which
+     * describes the original settings.
      */
     readonly isForOtherSettings?: true;
     readonly description: string;
@@ -606,7 +665,10 @@ export interface RunReport {
   readonly baselineEndUs?: number;
   /** IDs of the faults that had no effect in this run. Absent if there are none. */
   readonly skippedFaultIds?: readonly number[];
-  /** Settings that were never triggered in this run, with supporting measurements. Absent if there are none. */
+  /**
+   * The settings that never came into play in this run, such as a timeout that never expired, each with a short
+   * explanation. Absent if there are none.
+   */
   readonly untriggered?: readonly { readonly setting: string; readonly evidence: string }[];
   /**
    * Number of acknowledged updates that the store discarded. Absent if there are none or a metric already reports them.
@@ -618,7 +680,10 @@ export type Verdict = "valid" | "invalid" | "unknown";
 
 export interface CheckView {
   readonly name: string;
-  /** A display name for the check. It replaces `name` if that name would claim more than the verdict establishes. */
+  /**
+   * A label to display instead of `name`, if the name would overstate the verdict. For example, a passed
+   * `at-least-once` check is labeled "No update lost", because it does not show that every update was delivered.
+   */
   readonly label?: string | undefined;
   /** A one-sentence statement of the property, with its source. */
   readonly description: string;

@@ -33,7 +33,8 @@ export function attemptsOf(
     const message = trace.payload(at) as Partial<ClientRequest & ClientResponse> | undefined;
     if (message?.session !== process || (id !== undefined && message.id !== id)) continue;
     if (isRequest && message.f !== undefined) {
-      // Skip a request sent earlier for another call in the same session.
+      // Skip a request that was sent before this operation started. It belongs to an earlier operation of the same
+      // client process.
       if (trace.cause(at) < event) continue;
       id = message.id;
       const number = message.attempt ?? 1;
@@ -81,5 +82,5 @@ function findHandlingNode(cluster: Cluster, trace: Trace, at: number): number {
   return first;
 }
 
-/** Number of records to search for the request that a load balancer forwarded. */
+/** The number of trace records to search, after a request arrives at a load balancer, for its delivery to a backend. */
 const MAX_LOOKAHEAD = 5_000;

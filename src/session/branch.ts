@@ -13,9 +13,12 @@ export interface Branch extends Recipe {
   /** Whether the user named the branch. If a later edit replaces this branch, the replacement inherits the name. */
   isNamed: boolean;
   readonly parent: number | undefined;
-  /** The changes from the parent's recipe to this one. */
+  /** The edits that turn the parent branch's scenario and seed into this branch's. */
   readonly changes: readonly Change[];
-  /** The scenario and seed as they were opened or last typed in the editor, without later changes. */
+  /**
+   * The scenario and seed as they were opened, or as last typed in the text editor. Excludes later changes made with
+   * other controls, such as injecting a fault or setting a parameter.
+   */
   readonly written: Recipe;
   readonly description: string;
   readonly editKey: string | undefined;
@@ -33,14 +36,18 @@ export interface Branch extends Recipe {
   readonly isEdited: boolean;
   timeline: Timeline | undefined;
   /**
-   * Number of events that had been computed when the timeline was evicted. `timelineOf` recomputes up to this point.
+   * The number of events that had been simulated when `timeline` was discarded to save memory. When the branch is used
+   * again, `Branches.timelineOf` reruns the simulation up to this point.
    */
   eventsAtEviction: number;
   done: boolean;
   fingerprint: string | undefined;
-  /** The part of the run that was already sent to the caller. */
+  /** How many trace records, annotations, history entries and violations have already been sent to the front end. */
   sent: { records: number; notes: number; history: number; violations: number };
-  /** Logical time of the last use. */
+  /**
+   * The value of a counter at the time this branch was last accessed. To save memory, the least recently used branches
+   * have their `timeline` discarded first.
+   */
   usedAt: number;
 }
 
@@ -76,8 +83,11 @@ export function newBranch(
 }
 
 /**
- * Returns how much of a new branch's data the caller already has, because the branch shares a prefix with the given
- * branch. Violations are few, so they are always sent again.
+ * Returns the initial `sent` counts for a branch that an edit has just created. The first argument is the branch that
+ * was edited, and the second is the new branch's timeline. Their runs share a prefix, so the front end already has as
+ * much of that prefix as it received for the edited branch.
+ *
+ * The count of violations is always 0: a run has few of them, so they are simply sent again.
  */
 export function sharedWith(
   { sent }: Branch,
@@ -133,7 +143,10 @@ export function isLessonDetached(before: Scenario, after: Scenario): boolean {
   return before.document.lesson === undefined ? isReplacement(before, after) : !sharesLesson(before, after);
 }
 
-/** Returns whether `after` has a prediction question that it did not inherit from `before`. */
+/**
+ * Returns whether an edited scenario (`after`) has a quiz question (`predict`) of its own, as opposed to none or the
+ * one inherited from the scenario before the edit (`before`).
+ */
 export function hasOwnQuestion(before: Scenario, after: Scenario): boolean {
   const { predict } = after.document;
   if (predict === undefined) return false;
@@ -143,8 +156,9 @@ export function hasOwnQuestion(before: Scenario, after: Scenario): boolean {
 }
 
 /**
- * Returns the run for which a branch's prediction question was written. Returns undefined if the branch has the same
- * settings and seed as that run.
+ * Checks whether a branch's quiz question (`predict`) was written for different settings or another seed, so that its
+ * answer may no longer be correct. If so, returns the branch ID, scenario text and seed that the question was written
+ * for. Otherwise, returns undefined.
  */
 export function questionWrittenFor(
   branch: Branch,

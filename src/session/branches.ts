@@ -9,7 +9,10 @@ import { Timeline, type TimelineOptions } from "./timeline.ts";
 
 /** Maximum total number of cached events for inactive branches (about 250 MB). */
 const MAX_CACHED_EVENTS = 2_000_000;
-/** Maximum number of branches. It keeps the tree readable and links quick to open. */
+/**
+ * The maximum number of branches. It keeps the tree readable. It also keeps shared URLs quick to open, because a URL
+ * encodes every branch.
+ */
 const MAX_BRANCHES = 100;
 /**
  * Maximum cost of restoring a saved tree, in the units of `changeCost`. Restoring reapplies every change, and a link of
@@ -72,8 +75,14 @@ export class Branches {
   }
 
   /**
-   * Applies `change` to the active branch and activates the result. The caller can reuse a prefix of its data from
-   * branch `keepFrom`. A no-op change creates no branch, and a change that reverts the branch activates its parent.
+   * Applies `change` to the active branch and activates the result, which is normally a new branch. There are two
+   * exceptions:
+   *
+   * - If the change has no effect, the active branch stays active.
+   * - If the change restores the parent's scenario and seed, the parent is activated.
+   *
+   * @returns The activated branch, and in `keepFrom` the ID of a branch whose run starts identically. The front end can
+   *   reuse the trace data that it has for that common part.
    */
   edit(
     change: Change,
@@ -88,7 +97,8 @@ export class Branches {
       !this.#hasChildren(from.id) &&
       !keepsOwnQuestion(change, from, this.get(from.parent)!);
     const parent = amends ? this.get(from.parent)! : from;
-    // A text change replaces the branch's earlier changes, so apply it to the parent, as restoring a saved run does.
+    // If this edit replaces the active branch, new scenario text supersedes all the edits that created that branch.
+    // Apply the text to the parent's scenario and seed, which is what restoring a saved run will do.
     const changed = applyChange(change.do === "text" ? parent : from, change);
     if (!changed.ok) return changed;
     if (!amends && this.listed(this.active).length >= MAX_BRANCHES) return err([tooManyBranches]);
@@ -183,8 +193,8 @@ export class Branches {
   }
 
   /**
-   * Deletes a branch, the earlier versions that it replaced, and its descendants. If the active branch is among them,
-   * activates the parent of `branch`.
+   * Deletes a branch and its descendants. Also deletes the hidden branches that it replaced, which come from earlier
+   * edits of the same setting or fault. If the active branch is deleted, activates the parent of `branch`.
    */
   remove(branch: Branch): void {
     if (branch.parent === undefined) return;
@@ -212,7 +222,10 @@ export class Branches {
     );
   }
 
-  /** Returns the undo target: the previous version if it still exists, and otherwise the parent. */
+  /**
+   * Returns the branch that undo activates: the one that was active when `branch` was created. That can be a sibling
+   * that `branch` replaced. If it has been deleted, returns the parent of `branch`.
+   */
   before(branch: Branch): Branch | undefined {
     const before = branch.before === undefined ? undefined : this.get(branch.before);
     return before ?? (branch.parent === undefined ? undefined : this.get(branch.parent));
@@ -233,7 +246,10 @@ export class Branches {
     this.show(parent);
   }
 
-  /** Replaces `from` with `branch` in the tree, and deletes the oldest replaced branches beyond the limit. */
+  /**
+   * Puts `branch` in the place of `from`, which is hidden but kept for undo. If more than `MAX_REPLACED` branches are
+   * hidden, deletes the oldest.
+   */
   #replace(from: Branch, branch: Branch): void {
     from.isReplaced = true;
     if (from.isNamed) this.rename(branch, from.name);
@@ -241,7 +257,10 @@ export class Branches {
     for (const old of replaced.slice(0, Math.max(0, replaced.length - MAX_REPLACED))) this.all.delete(old.id);
   }
 
-  /** Returns the earlier versions that a branch replaced, newest first. */
+  /**
+   * When the same setting or fault is edited repeatedly, each new branch replaces and hides the previous one. Returns
+   * the hidden branches that led up to `branch`, newest first.
+   */
   #versionsBefore(branch: Branch): Branch[] {
     const versions: Branch[] = [];
     let at = branch.before === undefined ? undefined : this.get(branch.before);
@@ -277,7 +296,10 @@ export class Branches {
     return branch;
   }
 
-  /** Returns the cost of restoring `branches`, excluding `replaced`. */
+  /**
+   * Estimates the work of reapplying all edits of `branches` when a saved run is opened, in the units of `changeCost`.
+   * Leaves out the branch `replaced`, which is about to be hidden and so will not be saved.
+   */
   #restoreCost(branches: readonly Branch[], replaced?: Branch): number {
     return branches
       .filter((branch) => branch !== replaced)
@@ -292,8 +314,9 @@ export class Branches {
   }
 
   /**
-   * Marks a branch as used and evicts the least recently used timelines beyond the limit. The most recently used
-   * inactive branch is exempt, because it may be under comparison with the active one.
+   * Marks a branch as used, and frees memory if the inactive branches hold more simulated events than allowed (by
+   * default, `MAX_CACHED_EVENTS`). The least recently used branches lose their simulated run (`timeline`), but stay in
+   * the tree. The most recently used inactive branch is exempt, because it may be under comparison with the active one.
    */
   #touch(branch: Branch): void {
     branch.usedAt = ++this.#useCounter;
@@ -322,7 +345,10 @@ function countingFor(scenario: Scenario): TimelineOptions["counting"] {
 /** Number of events per step when recomputing an evicted run. */
 const RECOMPUTE_BATCH = 100_000;
 
-/** Estimates the cost of one change, which reparses the scenario and compares its fault plan with the previous one. */
+/**
+ * Estimates the work of applying one edit to a scenario, which involves parsing the scenario again and comparing its
+ * fault plan with the previous one. The unit is arbitrary: a short scenario costs about 30 units, or 1 to 3 ms.
+ */
 function changeCost({ scenario }: Recipe): number {
   return 30 + scenario.document.faults.length + scenario.text.length / 1_000;
 }

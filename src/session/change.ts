@@ -26,7 +26,10 @@ export interface Recipe {
   readonly seed: string;
 }
 
-/** Applies a change to a recipe. The change is validated by parsing the resulting scenario. */
+/**
+ * Applies an edit to a scenario and seed, and returns the new pair. The edit is validated by parsing the resulting
+ * scenario.
+ */
 export function applyChange(
   { scenario, seed }: Recipe,
   change: Change,
@@ -94,9 +97,16 @@ export function subjectOf(change: Change, before: Scenario): string | undefined 
 }
 
 /**
- * Returns whether a text edit keeps a prediction question (`predict`) that the branch `recipe` added to its `parent`.
- * Such an edit must create a child branch instead of replacing `recipe`, because the question is graded only with the
- * settings of the branch that added it.
+ * Returns whether both of these hold:
+ *
+ * - The current branch has added or changed the quiz question (`predict`), compared with its parent.
+ * - `change` is a text edit that introduces no new question.
+ *
+ * Such an edit must create a child branch instead of replacing the current one, because the question is graded only
+ * with the settings of the branch that added it.
+ *
+ * @param recipe - The scenario and seed of the current branch.
+ * @param parent - The scenario and seed of its parent.
  */
 export function keepsOwnQuestion(change: Change, recipe: Recipe, parent: Recipe): boolean {
   if (change.do !== "text" || !hasOwnQuestion(parent.scenario, recipe.scenario)) return false;
@@ -128,7 +138,7 @@ export function formatChangeLabel(change: Change, before: Recipe, after: Recipe)
     case "fault-delete":
       return `without ${formatFaultEntry(before, change.fault)}`;
     case "set":
-      // The question's text is too long for a branch name.
+      // The value of `predict` is a whole quiz question, which is too long for a branch name.
       return change.path === "predict" ? "edited question" : formatSettingLabel(change.path, change.value);
     case "seed":
       return `seed ${change.seed}`;

@@ -8,13 +8,15 @@ import { formatTraceEvent } from "./event-labels.ts";
 /** The prefix in which two runs are known to be equal. Later comparisons resume from its end. */
 export interface CommonPrefix {
   records: number;
-  /** Number of history entries. */
+  /** The number of leading entries of the client history that are known to be equal in both runs. */
   entries: number;
 }
 
 /**
- * Returns the first event at which two runs differ within their computed parts. Extends `equal` to the prefix that is
- * now known to match.
+ * Returns the first event at which two runs differ, as far as both have been simulated.
+ *
+ * @param equal - How much of the two runs earlier calls have found to be identical. The comparison resumes there, and
+ *   updates this object.
  */
 export function findBranchDivergence(a: Timeline, b: Timeline, equal: CommonPrefix): Divergence | undefined {
   const left = a.trace;
@@ -25,7 +27,8 @@ export function findBranchDivergence(a: Timeline, b: Timeline, equal: CommonPref
   equal.records = at;
   const earlier = historyDivergence(a, b, equal);
   if (earlier !== undefined) return earlier;
-  // If one trace is a prefix of the other, they differ only if the shorter run has finished.
+  // One trace can be a prefix of the other only because its run has not been simulated as far yet. That counts as a
+  // difference only if the run with the shorter trace has finished.
   const isOpen = at === end && !(left.length > at ? b.isOver : right.length > at ? a.isOver : false);
   if (isOpen) return undefined;
   const timeUs = Math.min(timeAt(a, at), timeAt(b, at));

@@ -24,7 +24,11 @@ import type { Branch } from "./branch.ts";
  */
 const MAX_EXTRA_EVENTS = 10_000_000;
 
-/** Returns the verdicts, metrics and warnings of a branch that has been simulated up to `frontier`. */
+/**
+ * Returns the verdicts, metrics and warnings of a branch.
+ *
+ * @param frontier - The branch's cluster, in its state after the last event simulated so far.
+ */
 export function evaluateBranch(branch: Branch, frontier: Cluster): RunReport {
   let extraEvents = 0;
   const evaluation = evaluateRun(branch.scenario, frontier, {

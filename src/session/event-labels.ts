@@ -10,7 +10,10 @@ type Names = Pick<Cluster, "nodes" | "tagNames" | "nameOf">;
 const MAX_LINES = 24;
 const MAX_CAUSES = 5_000;
 const TEXT_LIMIT = 200;
-/** Message fields to omit. The kind is shown separately, and the others are measurements. */
+/**
+ * The message fields to omit from a description. `kind` is shown separately, and the other fields in this set are only
+ * timing measurements.
+ */
 const HIDDEN_FIELDS: ReadonlySet<string> = new Set(["kind", "spent", "queuedUs", "cpuUs", "pausedUs"]);
 
 /** Describes an event and its causal chain, newest first. */
@@ -134,7 +137,10 @@ function shorten(text: string): string {
 /** Annotation kinds whose text is a single word and needs the kind as a prefix. */
 const STATES: readonly string[] = ["role", "status"];
 
-/** Formats an annotation, such as `n4: commits 12` or `n4: role leader`. */
+/**
+ * Formats a remark that a node added to the trace, prefixed with the node's name, such as `n4: commits 12` or
+ * `n4: role leader`.
+ */
 export function formatNodeNote(node: string, { kind, text }: Pick<Note, "kind" | "text">): string {
   return STATES.includes(kind) ? `${node}: ${kind} ${text}` : `${node}: ${text}`;
 }

@@ -14,9 +14,11 @@ import type { Timeline } from "./timeline.ts";
 const SETTINGS: readonly string[] = ["load", "reconfigure", "clock-step", "restart"];
 
 /**
- * Returns a span for each fault so far, in the order of their start. A fault on several targets lasts until the last one is repaired.
+ * Returns the time span of each fault so far, in the order of their start. A fault on several targets lasts until the
+ * last target is repaired.
  *
- * @param recordOf - Returns the record of `trace` that an event belongs to.
+ * @param recordOf - Converts an event number to an index in `trace`. The two are equal, except in a metrics-only run,
+ *   whose trace has only periodic records that each cover many events.
  */
 export function faultSpansOf(
   cluster: Cluster,
@@ -33,8 +35,11 @@ export function faultSpansOf(
   }
   for (const { note, toUs } of sparePeriodsOf(cluster)) extend(note.value, toUs);
   const starts: Note[] = [];
-  // Indexes the events at which faults end. The key `time faultId` gives that fault's own end event. The key `time`
-  // gives the last event at that time that can end a fault.
+  // Find the event at which each fault ends. The map has two kinds of keys:
+  //
+  // - `<time> <fault ID>` gives the event that explicitly ended that fault.
+  // - `<time>` is the fallback for a fault that something else ended, such as a crash that a restart ends. It gives the
+  //   last start or end of a fault, or change of node status, at that time.
   const events = new Map<string, number>();
   for (const note of valuesOf(cluster.notes)) {
     const { kind, timeUs, value, event } = note;
@@ -56,19 +61,23 @@ export function faultSpansOf(
     const endUs = endsUs.get(id) ?? startUs;
     if (endUs > cluster.nowUs) return span;
     const end = endUs === startUs ? event : (events.get(`${endUs} ${id}`) ?? events.get(`${endUs}`));
-    // A disk stall or a ramp has no end event.
+    // A disk stall or a gradual change in load ends without an event, so use the first trace record at or after its end
+    // time.
     return { ...span, endUs, endEvent: end === undefined ? trace.firstAfter(endUs - 1) : recordOf(end) };
   });
 }
 
 /**
- * Computing spans scans all annotations. Once a run has more annotations than this, spans are recomputed only when the
- * annotation count has grown by 10%.
+ * Computing the start and end times of the faults scans all of the annotations (notes) that the run has added to its
+ * trace. Once there are more annotations than this, the times are recomputed only when their number has grown by 10%.
  */
 const THROTTLE_THRESHOLD = 20_000;
 const notesAtUpdate = new WeakMap<Branch["sent"], number>();
 
-/** Returns updated spans for a branch's next progress response, or undefined if the update is throttled. */
+/**
+ * Returns the current start and end times of a run's faults, for the next result of `SessionApi.advance`. Returns
+ * undefined if the run is long and has grown too little since the last computation to justify another.
+ */
 export function updatedSpans(
   timeline: Timeline,
   sent: Branch["sent"],

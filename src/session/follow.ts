@@ -11,7 +11,10 @@ const MAX_REQUESTS_PER_KEY = 16;
 type Payload = Partial<ClientRequest & ClientResponse> | undefined;
 type Hop = { -readonly [key in keyof HopInfo]: HopInfo[key] };
 
-/** Returns the requests that carry one update, or the newest requests for a key, each with its response. */
+/**
+ * Returns the requests that match a query, each with its response. With `operationId`, these are the requests that pass
+ * one client write from system to system. Otherwise, they are the newest requests for the key.
+ */
 export function follow({ event, key, operationId, before }: FollowQuery, trace: Trace): FollowResult {
   const isForKey = operationId === undefined;
   const matches = (message: Payload): boolean =>
@@ -33,8 +36,8 @@ export function follow({ event, key, operationId, before }: FollowQuery, trace: 
 }
 
 /**
- * Searches backward from `event` for up to `MAX_REQUESTS_PER_KEY` matching requests, and returns the record index of
- * the oldest one found.
+ * Searches the trace backward from the index `event` for requests that satisfy `matches`, and stops after
+ * `MAX_REQUESTS_PER_KEY` of them. Returns the trace index of the oldest one found, or `event` if there is none.
  */
 function findWindowStart(trace: Trace, event: number, matches: (message: Payload) => boolean): number {
   let first = event;

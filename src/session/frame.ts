@@ -108,7 +108,10 @@ function withHeldRequests(
   };
 }
 
-/** Counts, per node, the requests that were released by a pause ending at this instant but are not yet delivered. */
+/**
+ * Requests that arrive at a paused node are held until it resumes. For each node that has resumed at this very instant,
+ * counts the held requests that have not been delivered to its program yet.
+ */
 function releasedRequests({ kernel: { queue }, nowUs }: Cluster): ReadonlyMap<number, number> {
   const counts = new Map<number, number>();
   for (const slot of queue.pendingSlots(

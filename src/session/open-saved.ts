@@ -26,7 +26,10 @@ export function openSource(
   return parsed.ok ? openRun(source, parsed.value, retention) : parsed;
 }
 
-/** Restores a saved tree. Fails if any branch is invalid, because a partial tree would be misleading. */
+/**
+ * Restores a saved run with its tree of branches, which are the edited variants of the run. Fails if any branch is
+ * invalid, because a partial tree would be misleading.
+ */
 export function openSaved(
   saved: SavedRun,
   retention: RetentionLimits = {},

@@ -64,7 +64,8 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
       nodeInfo(node, groupOf.get(node.name), changesOf(node), loadPlansOf(cluster)[node.id]!, limited),
     ),
     calls,
-    // Omit the measures if there are no services, even if client measures were sampled for a metric.
+    // List the run's time series only if it has services. A run without services may still have sampled its clients in
+    // order to compute a metric, but those series are not exposed.
     measures: hasServices(cluster.nodes)
       ? [
           ...cluster.samples.columns,
@@ -126,7 +127,10 @@ function changesByNode(
     );
 }
 
-/** Returns the systems that limit their outgoing calls, plus everything that they call, directly or indirectly. */
+/**
+ * Returns the systems that put a concurrency limit, bulkhead or rate limit on their outgoing calls, plus every system
+ * that they call, directly or indirectly.
+ */
 function limitedSystems(
   { nodes }: Cluster,
   calls: RunInfo["calls"],
@@ -147,7 +151,8 @@ function limitedSystems(
 }
 
 function limitsCalls({ program, spec }: Cluster["nodes"][number], options: object): boolean {
-  // A client's options directly contain the `policy` of its only call.
+  // A service may call several systems, so its program lists the calls, each with a `policy`. A client calls only one
+  // system and has `policy` at the top level of its options, so the options serve as that one call.
   const calls: readonly Partial<SystemCall>[] =
     spec.kind === "client" ? [options] : programs[program.name]!.calls(options);
   return calls.some(({ concurrency, policy }) => {
@@ -168,7 +173,9 @@ function nodeInfo(
   const { name, spec, program, costUs } = node;
   const { kind, group, calls, options } = spec;
   const termLabel = program.replication?.termLabel;
-  // Try pairs of changes, because a bottleneck may need both a change to `maxInFlight` and a change to `concurrency`.
+  // Check whether anything other than `concurrency` can limit the node's throughput, with its initial options or after
+  // `reconfigure` faults. Try those faults in pairs too, because `maxInFlight` may fall below `concurrency` only after
+  // one fault has changed each option.
   const variants = [{}, ...changes];
   const hasOtherBottleneck =
     costUs > 0 ||

@@ -3,7 +3,9 @@ import { ENGINE, type Scenario } from "../scenario/index.ts";
 import type { SavedRun, ScenarioSource } from "./api.ts";
 import { Branches, type RetentionLimits } from "./branches.ts";
 
-/** An open run: the source of `main`, and the branch tree. */
+/**
+ * An open run: the scenario file as it was opened, and the tree of branches (the original run and its edited variants).
+ */
 export interface OpenedRun {
   readonly source: ScenarioSource;
   readonly branches: Branches;

@@ -38,7 +38,10 @@ import { openRun, saveTree, type OpenedRun } from "./saved.ts";
 import { eventDetail, formatNodeNote } from "./event-labels.ts";
 
 interface SessionState extends OpenedRun {
-  /** The known common prefix of each compared pair of branches. */
+  /**
+   * For each pair of branches that has been compared, how many leading trace records and history entries were found to
+   * be identical, so that the next comparison can resume there. The key is the two branch IDs, separated by a space.
+   */
   readonly equal: Map<string, CommonPrefix>;
 }
 
@@ -128,7 +131,10 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
   };
 }
 
-/** Parses a source that includes its data, as the gallery's scenarios do. Returns undefined if it needs the YAML parser. */
+/**
+ * Builds a scenario from YAML that was already parsed at build time (`data`), as it is for the gallery's scenarios.
+ * Returns undefined if the YAML parser is needed, because there is no such data or there are overrides to apply.
+ */
 async function parseWithoutYaml({
   file,
   text,
@@ -159,7 +165,10 @@ function branchOf({ branches }: SessionState, id: number | undefined): Branch {
   return branch;
 }
 
-/** Loaded when a run reaches its first fault. */
+/**
+ * The module `fault-spans.ts`, which computes when each fault starts and ends. It is imported only when a run reaches
+ * its first fault, so that runs without faults do not have to load it.
+ */
 let faultSpans: typeof FaultSpans | undefined;
 
 async function advance(
@@ -188,8 +197,8 @@ async function advance(
   const hasStopped = done || exceeded !== undefined;
   if (faultSpans === undefined) {
     const loading = import("./fault-spans.ts").then((module) => (faultSpans = module));
-    // Only the final response waits for the module to load or reports a failure to load it. Earlier responses omit the
-    // fault spans until it has loaded.
+    // Wait for `fault-spans.ts` to load only if the run has stopped, because the last result of `advance` must include
+    // the faults. While the run is in progress, return without the faults and ignore a failure to load.
     await (hasStopped ? loading : void loading.catch(() => undefined));
   }
   const faults = faultSpans?.updatedSpans(timeline, branch.sent, hasStopped);
@@ -239,8 +248,9 @@ function progress(branch: Branch, done: boolean, budget: string | undefined): Pr
 }
 
 /**
- * In a metrics-only run, replaces each item's event index with its record index and drops the items that have no record
- * yet.
+ * Converts the `event` field of annotations or violations from an event number to an index in the trace. The two differ
+ * only if the run records just metrics (`run.record: metrics`), because each trace record then covers many events.
+ * Drops the items whose event is not covered by a record yet.
  */
 function mapToRecords<T extends { readonly event: number }>(
   timeline: Timeline,
@@ -331,7 +341,7 @@ function remove(open: SessionState, branch: Branch): RunInfo {
   return infoOf(open, open.branches.active);
 }
 
-/** Returns the causes of a violation, loading the module on first use. */
+/** Returns the causes of a violation. Imports `story.ts` on first use. */
 async function story(
   open: SessionState,
   branch: Branch,

@@ -22,7 +22,10 @@ interface Call {
   readonly answer: RecordedEntry | undefined;
 }
 
-/** Maximum number of lines of each kind. The most recent ones are shown. */
+/**
+ * The maximum numbers of faults, leaders and client calls to list in the explanation of a violation. The most recent
+ * ones are shown.
+ */
 const MAX_FAULTS = 5;
 const MAX_LEADERS = 4;
 const MAX_CALLS = 6;
@@ -103,7 +106,10 @@ function faultsBetween({ cluster, trace }: RecordedRun, from: number, to: number
     .map(({ timeUs, event, text }) => ({ kind: "fault", timeUs, event, text: formatFaultLabel(text) }));
 }
 
-/** Returns a line for each node that is a leader at `event`, timed at the start of its leadership. */
+/**
+ * Returns a line of the explanation, such as "n3 leads", for each node that is a leader at the trace index `event`. The
+ * timestamp of each line is the time at which the node became leader.
+ */
 function leadersAt(cluster: Cluster, event: number): StoryLine[] {
   const leading = new Map<number, Note>();
   for (const note of valuesOf(cluster.notes)) {
@@ -147,7 +153,10 @@ function callLines({ invoke, answer }: Call, { cluster, trace }: RecordedRun): S
   ];
 }
 
-/** Describes the replicas' contents when the response was sent, which is earlier than the client's completion event. */
+/**
+ * Describes what each replica held for the key of the call that completes at the trace index `event`. Uses the state at
+ * the time that the server sent its response to that call, not at the later time that the client received it.
+ */
 function stateAtResponse(calls: readonly Call[], event: number, { trace, at }: RecordedRun): StoryLine[] {
   const key = calls.find(({ answer }) => answer?.event === event)?.invoke.key;
   const cause = trace.cause(event);

@@ -16,7 +16,9 @@ class TickTrace {
   readonly trace: Trace;
   readonly #untilUs: number;
   readonly #stepUs: number;
-  /** Cumulative event count for each record. */
+  /**
+   * For each periodic record in `trace`, the total number of events that had been simulated when the record was added.
+   */
   readonly #events: number[];
 
   constructor(untilUs: number, trace = new Trace("full"), events: number[] = []) {
@@ -35,17 +37,23 @@ class TickTrace {
     this.#events.push(events);
   }
 
-  /** Returns the number of events covered by the first `records` ticks. */
+  /** Returns the number of events that had been simulated by the end of the first `records` periodic records. */
   eventsAt(records: number): number {
     return records === 0 ? 0 : this.#events[Math.min(records, this.#events.length) - 1]!;
   }
 
-  /** Returns the record that covers an event, or the record count if no tick covers it yet. */
+  /**
+   * Returns the index of the first periodic record that was added after the event with the number `event`. If there is
+   * none yet, returns the number of records.
+   */
   recordOf(event: number): number {
     return countLeading(this.#events.length, (index) => this.#events[index]! <= event);
   }
 
-  /** Copies the ticks within the first `events` events, for a branch of the same duration that resumes from there. */
+  /**
+   * Returns a copy for an edited run that shares the first `events` events with this run and has the same end time. The
+   * copy keeps the periodic records that were added within those events.
+   */
   fork(events: number): TickTrace {
     const count = countLeading(this.#events.length, (index) => this.#events[index]! <= events);
     return new TickTrace(this.#untilUs, this.trace.fork(count), this.#events.slice(0, count));
@@ -65,8 +73,9 @@ const MAX_CHECKPOINTS = 512;
 export interface TimelineOptions {
   readonly interval?: number | undefined;
   /**
-   * For a metrics-only run, creates a new recording for each cluster. The run's records are then periodic ticks instead
-   * of events.
+   * Set for a run that records only metrics. Returns the configuration that tells a cluster which metrics to collect,
+   * and is called for each cluster that is created or restored. The trace of such a run has one record per fixed
+   * interval of time instead of one per event.
    */
   readonly counting?: ((spec: ClusterSpec) => Recording) | undefined;
 }
@@ -135,7 +144,10 @@ export class Timeline {
     return this.frontier.events;
   }
 
-  /** The trace, with one record per event, or one per tick in a metrics-only run. */
+  /**
+   * The trace. It has one record per event, except in a metrics-only run, where it has one record per fixed interval of
+   * time (normally 100 ms).
+   */
   get trace(): Trace {
     return this.#ticks?.trace ?? this.frontier.kernel.trace;
   }
@@ -144,12 +156,18 @@ export class Timeline {
     return this.#ticks !== undefined;
   }
 
-  /** Returns an event's record index, which is at least `trace.length` if the event has no record yet. */
+  /**
+   * Converts an event number to an index in `trace`. The two are equal, except in a metrics-only run, where one record
+   * stands for all events in an interval of time. The result is at least `trace.length` if the event has no record yet.
+   */
   recordOf(event: number): number {
     return this.#ticks?.recordOf(event) ?? event;
   }
 
-  /** Returns the number of events covered by the first `records` records. */
+  /**
+   * Returns the number of simulated events that the first `records` trace records stand for. This equals `records`,
+   * except in a metrics-only run, where one record stands for all events in an interval of time.
+   */
   eventsAt(records: number): number {
     return this.#ticks?.eventsAt(records) ?? records;
   }
@@ -185,7 +203,9 @@ export class Timeline {
   /** Returns the cluster's exact state after `records` records. The caller must not run or modify it. */
   at(records: number): Cluster {
     const events = this.eventsAt(records);
-    // A finished frontier cannot be used, because its clock has advanced past the last event to the end of the run.
+    // If the latest state is requested, return the live cluster (`frontier`) instead of replaying from a checkpoint.
+    // That does not work once the run has finished, because the live cluster's clock has then advanced past the last
+    // event to the end of the run.
     if (events === this.frontier.events && !this.#isOver) return this.frontier;
     const start = this.#nearest(events);
     let cursor = this.#cursor;

@@ -12,7 +12,10 @@ declare module "virtual:gallery" {
     readonly lesson?: string;
     /** The scenario's seed, or the default seed if it specifies none. */
     readonly seed: string;
-    /** The scenario's display hints. */
+    /**
+     * How the web app initially presents the run, such as the selected node, the visible time range and the playback
+     * speed.
+     */
     readonly view?: {
       readonly selected?: string;
       readonly from?: string;
@@ -56,7 +59,10 @@ declare module "virtual:gallery-details" {
   export interface CourseStep {
     /** The scenario name, or the URL fragment (`#/x/…`) of a lesson outside the gallery. */
     readonly lesson: string;
-    /** Title of a lesson outside the gallery. */
+    /**
+     * The title to display. Set only if `lesson` is a URL fragment, because a scenario in the gallery has its own
+     * title.
+     */
     readonly title?: string | undefined;
     /** The reason this lesson follows the previous one. */
     readonly because?: string | undefined;

@@ -317,8 +317,11 @@ function loadShapeOf({
 }
 
 /**
- * Resolves the `leader-hint` target. It becomes `random` if the replicas are interchangeable. Otherwise, if service
- * discovery is configured, it becomes `named`: the node that discovery reports. Other targets are unchanged.
+ * Resolves a client's `target` setting, which selects the node that gets an operation's first attempt. Only the value
+ * `leader-hint` is changed:
+ *
+ * - If the replicas have no leader and any of them can serve a request (`areAlike`), it becomes `random`.
+ * - Otherwise, if service discovery is configured, it becomes `named`, which means the node that discovery reports.
  */
 function targetOf(
   target: Target,

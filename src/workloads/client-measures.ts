@@ -43,8 +43,8 @@ export const clientMeasures: Readonly<Record<string, Measure>> = {
 export function measureClient(state: ClientState, load: number, nowUs: number): readonly number[] {
   const { started, resent, requests, time, layers } = state;
   const counts = layers?.counts;
-  // Every client is sampled 10 times per second, and spreading `time` dominated the cost, so its elements are listed
-  // explicitly.
+  // The elements of `time` are listed one by one instead of as `...time`. This function runs 10 times per simulated
+  // second for every client, and the spread syntax dominated its cost.
   return [
     requests.started,
     requests.succeeded,

@@ -74,7 +74,10 @@ export interface ClientState extends RpcClient {
   readonly startUs: number;
   /** Request rates set by `load` faults, oldest first. The last entry overrides the workload's own rate. */
   loads?: { readonly id: number | undefined; readonly curve: RateCurve }[];
-  /** The next arrival, if its time is derived from a rate curve. */
+  /**
+   * When the client will start its next operation. Set only if that time is computed from the request rate as a
+   * function of time (a `RateCurve`), rather than by sampling a delay.
+   */
   arrival?: Arrival;
   /** The number of operations generated. */
   drawn: number;
@@ -84,8 +87,11 @@ export interface ClientState extends RpcClient {
   readonly seen: PersistentMap<string, Value>;
   outcomes: { ok: number; fail: number; info: number };
   /**
-   * Request counts by outcome. A read-modify-write update counts once here, whereas `outcomes` counts each of its
-   * operations. `attempts` is the total over all completed requests, counting only the last operation of an update.
+   * Request counts by outcome. They differ from `outcomes` for a read-modify-write, which is one request but at least
+   * two operations (a read and a `cas`).
+   *
+   * `attempts` is the number of attempts, including retries, summed over all completed requests. For a
+   * read-modify-write, only the attempts of its final operation are included.
    */
   readonly requests: {
     started: number;
@@ -96,7 +102,10 @@ export interface ClientState extends RpcClient {
   };
   /** The total latency breakdown of successful operations. */
   readonly time: LatencyBreakdown;
-  /** Updates in progress, by the id of their latest call. Set only if the workload has updates. */
+  /**
+   * The read-modify-write sequences (a read followed by a `cas`) in progress, each keyed by the ID of its latest RPC.
+   * Set only if the workload generates such sequences.
+   */
   updates?: DenseMap<Update>;
 }
 
@@ -171,8 +180,8 @@ export function createClient(
         ...(layers === undefined
           ? {
               timeout: neverFired("timeout"),
-              // A call that is backing off can reach its deadline without any timer firing. The deadline is therefore
-              // known to be untriggered only if no call backed off.
+              // Report that the `deadline` option had no effect only if no timeout fired and no operation ever backed
+              // off. An operation that is waiting to retry can reach its deadline without any timer firing.
               deadline: !hasBackedOff && neverFired("timeout"),
               backoff: !hasBackedOff && "no call backed off",
               retry: !hasNeededRetry && "no call could have been retried",
@@ -344,8 +353,8 @@ class Client {
   }
 
   /**
-   * Skips an arrival that became due while the client was paused. Otherwise, a paused group of clients would resume
-   * with a burst.
+   * If the client's next operation became due while the client was paused, skips that operation and schedules a later
+   * one. Otherwise, a paused group of clients would resume with a burst of requests.
    */
   onResume(state: ClientState, expired: readonly string[], ctx: Context): void {
     if (!expired.includes("next")) return;
@@ -533,10 +542,11 @@ function faultCurveOf({ loads }: ClientState): RateCurve | undefined {
 }
 
 /**
- * Applies a `load` fault to the client's rate:
+ * Applies a `load` fault, which overrides the client's request rate:
  *
- * - A new load ramps from the current rate, `perUs`, to its target.
- * - A load that is already in `state.loads` becomes current again. Its ramp has continued in the meantime.
+ * - For a new fault, the rate ramps from its current value, `perUs`, to the fault's target.
+ * - If the fault is already in `state.loads`, a later fault had overridden it and has now ended. The earlier fault
+ *   applies again, as if its ramp had never been interrupted.
  * - If `load` is undefined, the workload's own rate is restored.
  */
 function setLoad(state: ClientState, load: Load | undefined, perUs: number, nowUs: number): void {
@@ -565,7 +575,10 @@ function recordLatency(state: ClientState, entry: NewEntry, time: LatencyBreakdo
   }
 }
 
-/** Returns the latency breakdown of a successful update. The time between its operations counts as backoff. */
+/**
+ * Returns the latency breakdown of a successful read-modify-write: a read and a `cas`, repeated after each conflict.
+ * The time between these operations counts as backoff.
+ */
 function updateLatency({ startUs, latency }: Update, nowUs: number): LatencyBreakdown {
   const betweenUs = nowUs - startUs - latency.reduce((total, us) => total + us, 0);
   return latency.with(LATENCY_COMPONENT.backoff, latency[LATENCY_COMPONENT.backoff]! + betweenUs);
@@ -585,7 +598,11 @@ function createRoute(ctx: Context, callers: number): ClientRoute {
   return { ctx, replicas: ctx.replicas, callers, random: () => ctx.random() };
 }
 
-/** Returns the client's current rate curve, or undefined if it samples interarrival times directly. */
+/**
+ * Returns the client's request rate as a function of time, if a `load` fault or the workload defines such a function.
+ * Otherwise, returns undefined: the rate is constant, and the delay between operations comes directly from
+ * `arrivals.gap`.
+ */
 function curveOf(
   state: ClientState,
   { followsCurve }: Extract<Arrivals, { kind: "open" }>,

@@ -113,7 +113,10 @@ export const text: WorkloadKind = createKeyedKind({
   resultOf: () => null,
 });
 
-/** Returns the length of the text that the client last saw. */
+/**
+ * Returns the length of the text stored under `key`, as this client last saw it, or 0 if the client knows no text for
+ * that key.
+ */
 function seenLength({ seen }: ClientMemory, key: string): number {
   const known = seen.get(key);
   return typeof known === "string" ? known.length : 0;

@@ -110,8 +110,8 @@ function problems(options: Options, context: WorkloadContext): WorkloadProblem[]
 }
 
 /**
- * Rejects scripted writes of the wrong style. A history that treats a key as both a list and a register cannot be
- * checked.
+ * Reports scripted writes that do not match the workload's `style` setting: a register write (`w`) under `list-append`,
+ * or an `append` under `rw-register`. A history that treats a key as both a list and a register cannot be checked.
  */
 function styleProblems({ style, script }: Options): WorkloadProblem[] {
   const write = WRITES[style];
@@ -162,7 +162,10 @@ function choicesOf({
   };
 }
 
-/** Returns the largest number in the script. Generated elements start above it to stay unique. */
+/**
+ * Returns the largest numeric value that the scenario's scripted transactions write or append. Randomly generated
+ * writes use greater values, so that they never duplicate a scripted value.
+ */
 function largestNumber(script: Options["script"]): number {
   const written = script.flatMap(({ txn }) => txn.map((step) => step[2]));
   const numbers = written.filter((value) => typeof value === "number");

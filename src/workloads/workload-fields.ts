@@ -43,8 +43,11 @@ function parseKeyDistribution(text: string): Result<KeyDistribution, QuantityErr
 }
 
 /**
- * Schema for the arguments of the `add` operation. The set and counter workloads share it, because an operation in the
- * scenario's `faults` list is identified only by its name.
+ * Schema for the arguments of the `add` operation, for both the set and the counter workload.
+ *
+ * An entry in the scenario's `faults` list can make a client issue an operation, such as `{ add: [x, 1] }`. The entry
+ * does not state the workload kind, so its schema is chosen by the operation's name alone. There can therefore be only
+ * one schema for `add`.
  */
 export const addArguments = z
   .tuple([name, z.union([z.number(), z.string()])])

@@ -13,7 +13,7 @@ export interface Workload {
   readonly fromUs: number;
   readonly untilUs: number;
   readonly steps: readonly Step[];
-  /** Whether clients use the discovery protocol. */
+  /** Whether clients subscribe to a service discovery system, which tells them which node to send requests to. */
   readonly hasDirectory?: boolean;
   /** Whether servers accept `Cancel` messages from clients. */
   readonly canCancel?: boolean;
@@ -32,11 +32,12 @@ export type Arrivals =
       readonly kind: "open";
       readonly gap: Distribution;
       /**
-       * Set if the rate varies over time or exceeds `MAX_ROUNDED_RATE`. The client then takes its rate from
+       * Set if the request rate varies over time or exceeds `MAX_ROUNDED_RATE`. The client then takes its rate from
        * `LoadShape.rate`.
        *
-       * In that case, `gap` is normalized to a mean of 1 s and is not a delay itself. The next arrival occurs when the
-       * integral of the rate has grown by the sampled amount (time rescaling).
+       * Normally, `gap` is the distribution of the delay between two operations. If this flag is set, `gap` has a mean
+       * of 1 s and supplies only the randomness. A sample of 1.5 s, for example, means that the next operation starts
+       * once the rate, integrated over time, amounts to 1.5 operations. This method is known as time rescaling.
        */
       readonly followsCurve?: true;
     }
@@ -54,11 +55,15 @@ export const MAX_ROUNDED_RATE = 0.1;
  */
 export interface OperationGenerator {
   /**
-   * Generates the next operation. It must consume the same random numbers regardless of earlier responses, so that all
-   * variants of a scenario get the same load. Only the operation's value may depend on earlier results.
+   * Generates the next operation. It must consume the same random numbers regardless of earlier responses. That way,
+   * runs of a scenario that differ in their faults or store settings still get the same load. Only the operation's
+   * value may depend on earlier results.
    */
   draw(random: () => number, memory: ClientMemory): DrawnOperation;
-  /** Returns the value that an `Update` writes. Set if the workload generates updates. */
+  /**
+   * Returns the new value for the compare-and-set of a read-modify-write. The function is defined only if the workload
+   * generates read-modify-writes.
+   */
   readonly freshValue?: (memory: ClientMemory) => Value;
   /** Whether the operation has no side effects, so that a missing response counts as a definite failure. */
   isReadOnly(operation: Operation): boolean;
@@ -66,7 +71,10 @@ export interface OperationGenerator {
   resultOf(operation: Operation, answer: Value): Value;
 }
 
-/** A generated operation. A read may be the first step of an `Update`. */
+/**
+ * A generated operation. If `isUpdate` is set, it is the read of a read-modify-write, and the client follows it with a
+ * compare-and-set.
+ */
 export interface DrawnOperation extends Operation {
   readonly isUpdate?: true;
 }
@@ -89,7 +97,9 @@ export function freshNumber(memory: ClientMemory, above: number): number {
 
 /** A scripted operation. */
 export interface Step extends Operation {
-  /** The time since the start on the monotonic clock, in microseconds. */
+  /**
+   * When the client issues the operation, in microseconds after the client starts, as measured by its monotonic clock.
+   */
   readonly atUs: number;
   readonly client: number;
 }
@@ -100,7 +110,10 @@ export interface ClientOptions extends RpcClientOptions {
   readonly limit: number;
   /** The availability objective, as a fraction of operations. Used only by metrics. */
   readonly slo?: number;
-  /** The request rate of the client's whole group before the run, per microsecond. Used only by metrics. */
+  /**
+   * The request rate that the client's whole group is assumed to have had before the run began, per microsecond. Only
+   * metrics use it: the windows of error budgets and burn-rate alerts reach back to before time 0.
+   */
   readonly priorRate?: number;
   /** With constant arrivals: the fraction of an interarrival time before the first operation, in (0, 1]. Default: 1. */
   readonly phase?: number;
@@ -127,16 +140,16 @@ export interface LoadShape {
  * operation in the history.
  */
 export interface Update {
-  /** An id that is unique across clients. */
+  /** Identifies this read-modify-write. It is unique across all clients. */
   readonly id: number;
-  /** The start time on the monotonic clock, in microseconds. */
+  /** The time at which the first read of this read-modify-write began, in microseconds on the monotonic clock. */
   readonly startUs: number;
   /** The latency breakdown of the operations completed so far. */
   readonly latency: LatencyBreakdown;
   readonly key: string;
   /**
-   * Random numbers that select the target node and the backoff jitter. They are drawn for the first read and reused for
-   * all of the update's requests.
+   * Random numbers that select the target node and the backoff jitter. They are drawn once, when the read-modify-write
+   * begins, and reused for all of its reads and compare-and-sets.
    */
   readonly node: number;
   readonly jitter: number;
@@ -173,7 +186,7 @@ export function conflictBackoffUs(
 export interface WorkloadKind<O = unknown> {
   /** The value of `workload.kind`. */
   readonly name: string;
-  /** A one-sentence description for the reference. */
+  /** A one-sentence description of this workload kind, for the reference documentation. */
   readonly description: string;
   /** A strict object schema. Its `kind` is a literal, which is optional only for the first kind in the registry. */
   readonly schema: z.ZodType<O>;
@@ -182,10 +195,16 @@ export interface WorkloadKind<O = unknown> {
    * whose key is the operation's name, such as `{ read: x }`.
    */
   readonly operations: Readonly<Record<string, z.ZodObject>>;
-  /** Converts a value that matches one of `operations` to an operation. */
+  /**
+   * Converts an operation as written in a scenario, such as `{ read: x }`, to the engine's representation. `form` must
+   * match one of the schemas in `operations`.
+   */
   toOperation(form: object): Operation;
   clientNames(options: O): readonly string[];
-  /** Validates combinations of parsed options. Paths are relative to `workload`. */
+  /**
+   * Returns the errors in combinations of parsed options. Each error's `path` locates the offending setting, relative
+   * to the scenario's `workload` section.
+   */
   problems(options: O, surroundings: WorkloadContext): readonly WorkloadProblem[];
   /** Builds the clients in order. Called only with valid options. */
   build(options: O, surroundings: WorkloadContext): readonly BuiltClient[];
@@ -194,7 +213,10 @@ export interface WorkloadKind<O = unknown> {
 export interface WorkloadContext {
   /** The number of clients in earlier groups that call the same system. Default: 0. */
   readonly earlierCallers?: number;
-  /** The replicas that the clients call, in order. */
+  /**
+   * The node IDs of the replicas that the clients call, keyed by replica name. The map iterates in the order in which
+   * the scenario defines the replicas.
+   */
   readonly nodeIds: ReadonlyMap<string, NodeId>;
   /** The discovery nodes. Omitted if clients find the replica themselves. */
   readonly discovery?: readonly NodeId[];

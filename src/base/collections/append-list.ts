@@ -16,18 +16,20 @@ export interface AppendList<T> {
   /** Chunks below this index may be shared with another list and must not be written. */
   sharedChunks: number;
   spineShared: boolean;
-  /** Set after `foldList` has compacted a prefix. */
+  /**
+   * The summary that replaces the oldest values of the list. Undefined until `foldList` is called to free their memory.
+   */
   fold?: Fold;
 }
 
-/** A snapshot that replaces a compacted prefix of a list. */
+/** A summary that replaces the oldest values of an `AppendList`, as a Raft snapshot replaces the start of a log. */
 export interface Fold {
   /** Number of values that `result` summarizes. */
   readonly count: number;
   readonly result: unknown;
   /**
-   * Number of leading chunks whose values were discarded. Each was replaced by an empty array. The original chunk's
-   * digest is cached with that array as the key, so the list's hash does not change.
+   * Number of leading chunks whose values were discarded. Each of these chunks is now an empty placeholder array. The
+   * hash function caches the digest of the discarded values under the placeholder, so the list's hash does not change.
    */
   readonly chunks: number;
 }
@@ -120,14 +122,20 @@ export function valuesOf<T>(list: AppendList<T>, start = 0, end = list.length): 
   return values;
 }
 
-/** A contiguous run of up to 256 list values. `isFinal` is true if the array will never be written again. */
+/**
+ * A view of one storage chunk (up to 256 consecutive list values), used for hashing. `isFinal` is true if the `values`
+ * array will never be written again.
+ */
 export interface Block {
   readonly values: readonly unknown[];
   readonly length: number;
   readonly isFinal: boolean;
 }
 
-/** Returns the list's blocks in order, starting at `firstChunk`. Block boundaries depend only on the length. */
+/**
+ * Returns one `Block` for each of the list's storage chunks, in order, starting at chunk index `firstChunk`. Lists of
+ * equal length are always split at the same positions.
+ */
 export function blocksOf(list: AppendList<unknown>, firstChunk = 0): Block[] {
   const blocks: Block[] = [];
   for (let start = firstChunk * CHUNK_SIZE; start < list.length; start += CHUNK_SIZE) {

@@ -3,15 +3,17 @@ import { blocksOf, CHUNK_SIZE, type AppendList } from "./append-list.ts";
 import { cacheBlockDigest } from "../hash.ts";
 
 /**
- * Number of values at the end of the compacted prefix to keep in memory anyway, because users inspect the tail of a
- * log.
+ * Minimum number of the most recently summarized values that `foldList` still keeps in memory, because users inspect
+ * the tail of a log.
  */
 const RETAINED_VALUES = 512;
 
 /**
- * Compacts a list by replacing its first `count` values with `result`, like replacing a log prefix with a snapshot.
- * Most of those values are discarded, and callers must not read them again. The list's length and hash are unchanged,
- * because the digests of discarded chunks are cached.
+ * Compacts a list by replacing its first `count` values with the summary `result`, like replacing a log prefix with a
+ * snapshot. Callers must not read the replaced values again.
+ *
+ * Memory is freed in whole chunks of 256 values, and the last `RETAINED_VALUES` replaced values are always kept. The
+ * list's length does not change. Neither does its hash, because each chunk's hash is cached before the chunk is freed.
  */
 export function foldList(list: AppendList<unknown>, count: number, result: unknown): void {
   assert(count <= list.length, "cannot fold more values than the list contains");

@@ -7,13 +7,13 @@ import { assert } from "../assert.ts";
  * Iteration is in insertion order. Callers must not mutate stored values (replace them with `set`) or add keys during
  * iteration.
  *
- * Until the first fork, the entries are stored in a built-in Map, which is twice as fast. Most runs take no
- * checkpoints.
+ * Most runs take no checkpoints and never fork. Until the first fork, the entries are therefore stored in a built-in
+ * Map, which is twice as fast.
  *
- * After that, each key has a fixed slot. Values are stored in a 16-way tree over the slots, whose nodes are copied on
- * the first write after a fork. All forks share one key-to-slot index, even after they diverge: an index entry is valid
- * only if this map's own key list has the same key in that slot. The index is copied only when two forks assign
- * different slots to the same key.
+ * From the first fork on, each key has a fixed position, called its slot. Values are stored by slot in a 16-way tree,
+ * whose nodes are copied on the first write after a fork. All forks share one key-to-slot index, even after they
+ * diverge: an index entry is valid only if this map's own key list has the same key in that slot. The index is copied
+ * only when two forks assign different slots to the same key.
  */
 export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
   /** The most recently set key, for observers that inspect each change. It is not part of the map's contents. */
@@ -172,8 +172,10 @@ export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
   }
 
   /**
-   * Inserts a key that this map does not contain. `indexedSlot` is the slot that the index already has for the key, if
-   * any. The index has one if another fork inserted the key or this map deleted it.
+   * Inserts a key that this map does not contain at the next free position (slot).
+   *
+   * The key-to-slot table `#index` may already list the key, because another fork inserted it or this map deleted it.
+   * `indexedSlot` is the slot listed there, if any.
    */
   #insert(key: K, value: V, indexedSlot: number | undefined): void {
     // Compact the map when deleted slots outnumber live ones.
@@ -239,7 +241,7 @@ export function isPersistentMap(value: object): value is PersistentMap<unknown, 
 
 interface Index<K> {
   readonly slots: Map<K, number>;
-  /** Whether other maps may read the index. If so, existing entries must not change. */
+  /** Whether other forks of the map may read `slots`. If so, its existing entries must not change. */
   isShared: boolean;
 }
 

@@ -4,34 +4,47 @@ interface KeyOrder {
   readonly keys: readonly string[];
   readonly sorted: readonly string[];
   /**
-   * Precomputed hash input for the sorted keys, as `mixString` would produce it. Undefined if the shape is not cached.
+   * The sorted keys, already encoded as the 32-bit integers that the hash function consumes. Undefined if this list of
+   * keys is not cached.
    */
   readonly words: KeyHashInput | undefined;
   /**
-   * The shape that was looked up right after this one last time. It predicts the next lookup, because the objects in a
-   * program's state are visited in the same order each time.
+   * The cache entry that followed this entry in the most recent sequence of lookups. It predicts the next lookup,
+   * because the objects in a program's state are visited in the same order each time.
    */
   next: KeyOrder | undefined;
 }
 
 /**
- * Precomputed hash input for an object shape. `words` holds the key count, then each sorted key as 32-bit words. Two
- * words after each key are reserved for its value.
+ * Precomputed hash input for all objects that have the same keys. `words` holds the key count, then each sorted key as
+ * 32-bit integers. Two elements after each key are reserved for its value.
  */
 export interface KeyHashInput {
   readonly words: Int32Array;
-  /** For each key, the offset in `words` of the two words reserved for its value. The hash function writes them. */
+  /**
+   * For each key, the offset of the two elements of the `words` array that are reserved for the key's value. The hash
+   * function writes the value there if it is a boolean or a 32-bit integer.
+   */
   readonly valueOffsets: Int32Array;
-  /** Whether one of the keys is `kind`. */
+  /**
+   * Whether the object has a property named "kind". If not, the hash function can skip checking whether the object is
+   * an `AppendList`.
+   */
   readonly hasKind: boolean;
 }
 
-/** Cached shapes by first key. States and messages have few shapes, and a lookup is cheaper than a sort. */
+/**
+ * Cache of sorted key lists, grouped by the object's first key. States and messages use few distinct key lists, and a
+ * lookup is cheaper than a sort.
+ */
 const ordersByFirstKey = new Map<string, KeyOrder[]>();
 let count = 0;
 let last: KeyOrder = { keys: [], sorted: [], words: undefined, next: undefined };
 
-/** Cache limits. Objects used as dictionaries would otherwise add shapes without bound. */
+/**
+ * Limits on the cache of sorted key lists. Objects used as dictionaries have ever-changing keys and would otherwise
+ * grow the cache without bound.
+ */
 const MAX_KEYS = 64;
 const MAX_ORDERS = 1_000;
 const MAX_ORDERS_PER_FIRST_KEY = 8;
@@ -41,7 +54,10 @@ export function sortedKeys(record: object): readonly string[] {
   return keyOrder(record).sorted;
 }
 
-/** Returns an object's sorted keys and, if its shape is cached, their precomputed hash input. */
+/**
+ * Returns an object's keys in sorted order. If this list of keys is cached, the result also includes the keys encoded
+ * as integers for the hash function.
+ */
 export function keyOrder(record: object): Pick<KeyOrder, "sorted" | "words"> {
   const keys = Object.keys(record);
   if (keys.length < 2) return { sorted: keys, words: undefined };
@@ -53,7 +69,10 @@ export function keyOrder(record: object): Pick<KeyOrder, "sorted" | "words"> {
   return (last = order);
 }
 
-/** Looks up or caches a shape. Returns undefined if it would exceed the cache limits. */
+/**
+ * Returns the cache entry for a list of keys, creating it if needed. Returns undefined if a new entry would exceed the
+ * cache limits.
+ */
 function findOrder(keys: readonly string[]): KeyOrder | undefined {
   if (keys.length > MAX_KEYS) return undefined;
   const orders = ordersByFirstKey.get(keys[0]!) ?? [];

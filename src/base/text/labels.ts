@@ -1,6 +1,8 @@
 /**
- * The parts of a fault description after its kind: the target, the arguments, and a suffix with the duration and
- * affected nodes.
+ * The parts of a fault description after its kind:
+ * - `target`: the target as written in the scenario, such as `n2`.
+ * - `args`: the arguments, such as `+1s`.
+ * - `suffix`: the duration and the bracketed list of nodes that the target resolved to, such as ` for 2s [n2]`.
  */
 interface FaultParts {
   readonly target: string;

@@ -30,8 +30,8 @@ export class Configurations {
   }
 
   /**
-   * Adds a configuration and returns its number. It was reached by applying `operation` to `parent`; both are -1 for
-   * the root.
+   * Adds a configuration (a node of the linearization search) and returns its ID. The search reached it by applying
+   * `operation` to the node `parent`. Both are -1 for the root.
    */
   add(
     level: number,
@@ -57,10 +57,14 @@ export class Configurations {
   }
 
   /**
-   * Returns whether a stored configuration makes the given one redundant. That is the case if both of these hold:
+   * Returns whether a stored search node makes the given node redundant. That is the case if both of these hold:
    *
-   * - They have the same level and state, and have applied the same pending (in-flight) operations.
-   * - Every open (indeterminate) operation that the stored configuration has applied is also in `bits`.
+   * - The nodes have the same position in the history and the same state, and have applied the same in-flight
+   *   operations.
+   * - The given node has applied every indeterminate operation that the stored node has applied.
+   *
+   * @param level - The node's position in the history, as the number of completions that the search has passed.
+   * @param bits - The in-flight and indeterminate operations that the given node has applied, as a bit set.
    */
   covers(level: number, state: number, bits: Int32Array): boolean {
     const { words, stride } = this;
@@ -121,11 +125,11 @@ export const LEVEL = 1;
 export const STATE = 2;
 export const PARENT = 3;
 export const OPERATION = 4;
-/** Offset of the number of candidate operations tried so far. */
+/** Offset, within a packed search node, of the counter of candidate operations tried from that node. */
 export const CURSOR = 5;
 /**
- * Offset of a flag that is 1 if the configuration was reached by applying an indeterminate operation whose effect no
- * read has observed yet.
+ * Offset, within a packed search node, of a flag. The flag is 1 if the search reached the node by applying an
+ * indeterminate operation whose effect no read has observed yet.
  */
 export const UNOBSERVED = 6;
 export const BITS = 7;

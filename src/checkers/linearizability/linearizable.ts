@@ -108,8 +108,9 @@ const WITNESS_FACTOR = 4;
 const WITNESS_STEPS = 1_000_000;
 
 /**
- * Finds the witness for the earliest violation in the history. `bad` is the first check that failed, but a key whose
- * check did not finish may contain an earlier violation, so those keys are checked too.
+ * Finds the witness for the earliest violation in the history. Each key has its own check, and the checks take turns
+ * running. `bad` is the check that happened to detect a violation first. A key whose check has not finished may have a
+ * violation earlier in the history, so those keys are checked too.
  */
 function findWitness(
   bad: PartitionCheck,

@@ -51,8 +51,8 @@ export class LinearizationSearch {
    */
   maxLevel = 0;
   /**
-   * The last operation, in completion order, that `Lookahead` found unable to take effect in some configuration. It is
-   * -1 if lookahead has pruned nothing.
+   * The search abandons a branch when it foresees that some operation can no longer take effect. Of all such
+   * operations, this is the one that completes latest in the history. It is -1 if there has been none.
    */
   lastBlocked = -1;
 
@@ -64,13 +64,13 @@ export class LinearizationSearch {
   /** The configuration being expanded, or -1 when the search is exhausted. */
   #current = -1;
   /**
-   * The number of leading words in the bit set that cover pending (in-flight) operations. The words for open
-   * (indeterminate) operations follow.
+   * The number of 32-bit elements at the start of `#bits` that track in-flight operations, which complete later in the
+   * history. The remaining elements track indeterminate (`info`) operations, which may never take effect.
    */
   readonly #pendingWords: number;
   /**
-   * The operations that have taken effect in the configuration under construction, as a bit set. `#observersApplied`
-   * counts the read-only operations that were applied while building that configuration.
+   * The operations that have taken effect in the search node being built, as a bit set. `#observersApplied` counts the
+   * read-only operations that were applied while building that node.
    */
   readonly #bits: Int32Array;
   #observersApplied = 0;
@@ -122,7 +122,10 @@ export class LinearizationSearch {
     return order.map((operation) => this.problem.operations[operation]!);
   }
 
-  /** Returns the states of all configurations at a level, in visit order. */
+  /**
+   * Returns the model states of all search nodes that have passed exactly `level` completions of the history, in visit
+   * order.
+   */
   statesAt(level: number): unknown[] {
     const { words, stride, count } = this.#configurations;
     const states: unknown[] = [];
@@ -148,7 +151,10 @@ export class LinearizationSearch {
     this.#enter(this.#current, operation, state, words[at + LEVEL]!);
   }
 
-  /** Makes the configuration in `#bits` current, unless lookahead prunes it or another configuration subsumes it. */
+  /**
+   * Moves the search to a new node, whose applied operations are in `#bits`. The node is discarded instead if some
+   * remaining operation can no longer take effect, or if a visited node makes it redundant.
+   */
   #enter(parent: number, operation: number, state: number, from: number): void {
     this.#observersApplied = 0;
     const level = this.#settle(from, state, undefined);
@@ -161,7 +167,10 @@ export class LinearizationSearch {
     this.#current = this.#configurations.add(level, state, parent, operation, isUnobserved, this.#bits);
   }
 
-  /** Returns whether lookahead finds an operation that can no longer take effect (rule 4 in the class comment). */
+  /**
+   * Returns whether some remaining operation can provably no longer take effect, in which case no linearization
+   * continues from this search node.
+   */
   #isDeadEnd(level: number, state: number, parent: number): boolean {
     if (this.#lookahead === undefined) return false;
     const { words, stride } = this.#configurations;
@@ -172,8 +181,8 @@ export class LinearizationSearch {
   }
 
   /**
-   * Returns the next operation to try in a configuration, or -1 if none is left. Pending operations that change the
-   * state are tried before indeterminate operations.
+   * Returns the next operation to try from the search node at offset `at`, or -1 if none is left. In-flight operations
+   * that change the state and are known to complete come first. Operations with an unknown outcome (`info`) come last.
    */
   #nextCandidate(words: Int32Array, at: number): number {
     const { levels, openUpTo, overwrites } = this.problem;
@@ -196,7 +205,11 @@ export class LinearizationSearch {
     return candidate;
   }
 
-  /** Returns whether an identical operation must take effect first (rule 2 in the class comment). */
+  /**
+   * Returns whether `operation` must wait for an identical operation that has not taken effect yet. Identical
+   * operations are interchangeable, so the search tries them in only one order: by completion, or by invocation if they
+   * are indeterminate.
+   */
   #hasWaitingTwin(words: Int32Array, at: number, operation: number): boolean {
     const { twin, levels, invoked, completed } = this.problem;
     const level = words[at + LEVEL]!;
@@ -209,8 +222,12 @@ export class LinearizationSearch {
   }
 
   /**
-   * Applies every pending read-only operation that `state` permits (rule 1 in the class comment) and advances past each
-   * completion whose operation has taken effect. Returns the new level. Appends the applied operations to `log`.
+   * Applies every in-flight read-only operation whose result matches `state`. This is always safe, because such
+   * operations do not change the state. Then advances through the history past each completion whose operation has
+   * taken effect.
+   *
+   * `from` is the number of completions passed so far, and the return value is the new number. The applied operations
+   * are appended to `log`.
    */
   #settle(from: number, state: number, log: number[] | undefined): number {
     const { levels, transitions } = this.problem;

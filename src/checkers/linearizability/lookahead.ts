@@ -16,11 +16,15 @@ export class Lookahead {
   readonly #mutators: PendingOperations;
   readonly #neededValues: NeededValues | undefined;
   /**
-   * For each level, the first observer (read-only operation) that completes at or after it, or `levels` if there is
-   * none. Empty if the model does not implement `canLeadTo`.
+   * Completed operations are numbered in completion order. Element L is the first read-only operation numbered L or
+   * higher, or the number of completed operations if there is none. The array is empty if the model does not implement
+   * `canLeadTo`.
    */
   readonly #nextObserver: Int32Array;
-  /** For each level L, the number of completed overwriting operations that were invoked before completion L. */
+  /**
+   * Element L counts the completed overwriting operations that were invoked before operation L completed. Operations
+   * are numbered in completion order.
+   */
   readonly #overwritesUpTo: Int32Array;
   readonly #hasOpenOverwrites: boolean;
 
@@ -49,10 +53,13 @@ export class Lookahead {
   }
 
   /**
-   * Returns the next observer (read-only operation) to complete if it can no longer take effect, or else -1. It cannot
-   * take effect if both of these hold:
+   * Examines the remaining read-only operation that completes earliest. Returns that operation if it can no longer take
+   * effect, or else -1.
    *
-   * - Its result is unreachable from `state` without an overwrite.
+   * An overwrite is an operation that replaces the whole state, such as a put (but not an append). The read-only
+   * operation cannot take effect if both of these hold:
+   *
+   * - The state that it read is unreachable from `state` without an overwrite.
    * - No overwrite can occur before it completes.
    */
   #findBlockedObserver(level: number, state: number, isDone: IsDone): number {
@@ -116,8 +123,9 @@ class NeededValues {
   readonly #problem: SearchProblem;
   readonly #numbers = new Map<string, number>();
   /**
-   * For each value, the completed operations that need it, in completion order. `#writers` lists the operations that
-   * write the value, also in completion order, with indeterminate operations last.
+   * For each value, the completed operations that must find the value in the object (such as reads that returned it),
+   * in completion order. `#writers` lists the operations that write the value, also in completion order, with
+   * indeterminate operations last.
    */
   readonly #readers: number[][] = [];
   readonly #writers: number[][] = [];
@@ -135,9 +143,12 @@ class NeededValues {
   }
 
   /**
-   * Called when a write overwrites the value held in `state`. Returns an operation that still needs that value although
-   * no remaining write can restore it in time, or -1. `isDone` reports whether an already invoked operation has taken
-   * effect.
+   * Called when a write replaces the object's value. Returns a remaining operation that must find the old value, if no
+   * remaining write can restore that value before the operation completes. Otherwise, returns -1.
+   *
+   * @param state - The object's state before the write.
+   * @param level - The number of completions in the history that the search has passed.
+   * @param isDone - Reports whether an already invoked operation has taken effect.
    */
   findBlockedReader(state: number, level: number, isDone: (operation: number) => boolean): number {
     const { transitions, invoked, completed } = this.#problem;

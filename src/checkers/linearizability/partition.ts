@@ -127,8 +127,9 @@ export class PartitionCheck implements Interruptible<"valid" | "invalid"> {
 }
 
 /**
- * Creates the transition function for operations on one key. If the model implements `narrow`, it is first restricted
- * to the states that these operations need.
+ * Creates the transition function for operations on one key. If the model has the optional `narrow` method, the
+ * function uses the smaller model that this method returns, which merges states that these operations cannot
+ * distinguish.
  */
 export function createTransitions(operations: readonly Operation[], model: AnyModel): Transitions {
   const keyModel = modelForKey(model, operations[0]?.key);

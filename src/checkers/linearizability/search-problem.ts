@@ -4,8 +4,9 @@ import type { Partition } from "./partition.ts";
 import { Transitions } from "./transitions.ts";
 
 /**
- * A partition preprocessed for the search. Operations are numbered. The completed operations come first, from 0 to
- * `levels - 1` in completion order. The open (indeterminate) operations follow in invocation order.
+ * The operations on one key, preprocessed for the linearization search. Operations are numbered from 0. The completed
+ * operations come first, in completion order, and `levels` is their count. The indeterminate operations follow in
+ * invocation order.
  */
 export interface SearchProblem extends Schedule {
   readonly operations: readonly Operation[];
@@ -27,8 +28,8 @@ export interface SearchProblem extends Schedule {
    */
   readonly twin: Int32Array;
   /**
-   * Each completed operation's position in the bit set of linearized operations. Concurrent operations never have the
-   * same slot.
+   * The bit that represents each completed operation in the search's bit set of applied operations. An operation needs
+   * its bit only while it is in flight, so later operations reuse the bit. Concurrent operations never share a bit.
    */
   readonly slot: Int32Array;
   readonly slots: number;
@@ -110,7 +111,10 @@ function assignSlots(
  * Each list is in completion order and is built lazily from the previous level's list.
  */
 export class PendingOperations {
-  /** The per-level lists, concatenated. Level L's list occupies the index range [starts[L], starts[L + 1]). */
+  /**
+   * The lists of in-flight operations, one list per completion in the history, concatenated. The operations in flight
+   * just before operation L completes occupy the index range [starts[L], starts[L + 1]).
+   */
   items = new Int32Array(256);
   readonly starts: Int32Array;
 
@@ -118,7 +122,7 @@ export class PendingOperations {
   readonly #isListed: Uint8Array;
   #levels = 0;
 
-  /** @param isListed - 1 for each operation to include in the lists. */
+  /** @param isListed - For each operation, 1 to include it in the lists of in-flight operations, or 0 to ignore it. */
   constructor(schedule: Schedule, isListed: Uint8Array) {
     this.#schedule = schedule;
     this.#isListed = isListed;
@@ -129,7 +133,10 @@ export class PendingOperations {
     return this.items.byteLength + this.starts.byteLength;
   }
 
-  /** Builds any missing lists up to and including `level`. Requires 0 <= level < levels. */
+  /**
+   * Builds any missing lists of in-flight operations, up to and including the list for the moment just before operation
+   * number `level` completes. `level` must be the number of a completed operation.
+   */
   buildThrough(level: number): void {
     while (this.#levels <= level) this.#buildLevel(this.#levels++);
   }
@@ -160,12 +167,15 @@ export class PendingOperations {
   }
 }
 
-/** The invocations of the completed operations, ordered relative to their completions. */
+/**
+ * Describes how invocations and completions interleave in the history, for the completed operations only. These are
+ * numbered in completion order, and `levels` is their count.
+ */
 interface Schedule {
   readonly levels: number;
   /** All completed operations, in invocation order. */
   readonly byInvoke: Int32Array;
-  /** For each level L, the number of operations in `byInvoke` that were invoked before operation L completed. */
+  /** Element L is the number of operations in `byInvoke` that were invoked before operation L completed. */
   readonly invokedUpTo: Int32Array;
 }
 

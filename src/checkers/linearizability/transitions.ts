@@ -35,7 +35,7 @@ export class Transitions {
     this.#intern(model.init);
   }
 
-  /** The number of the initial state. */
+  /** The ID of the initial state. */
   readonly initial = 0;
 
   get stateCount(): number {

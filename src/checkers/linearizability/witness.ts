@@ -22,7 +22,10 @@ export interface Witness {
    * which may take effect at any later time.
    */
   readonly concurrent: readonly Operation[];
-  /** The tail of a linearization of the operations before the culprit, each with its resulting state. */
+  /**
+   * A linearization of the operations before the offending operation (`culprit`), each with its resulting state. Only
+   * the last `MAX_ORDER_LENGTH` operations are kept.
+   */
   readonly order: readonly LinearizedOperation[];
   /** The number of operations omitted from the start of `order`. */
   readonly orderSkipped: number;
@@ -35,7 +38,10 @@ export interface LinearizedOperation {
   readonly state: string;
 }
 
-/** The maximum number of operations for which the search is repeated to produce an explanation. */
+/**
+ * The maximum number of operations on a key for which a violation is explained in detail. The details (a valid order up
+ * to the violation, and the object's possible states) require additional linearization searches.
+ */
 const MAX_EXPLAINED_OPERATIONS = 50_000;
 /**
  * Replaces `MAX_EXPLAINED_OPERATIONS` for sets. It is lower because a set's state grows with the number of elements.
@@ -43,7 +49,7 @@ const MAX_EXPLAINED_OPERATIONS = 50_000;
 const MAX_EXPLAINED_SET_OPERATIONS = 2_000;
 /** The maximum number of operations in `Witness.order`. */
 const MAX_ORDER_LENGTH = 100;
-/** The step limit for linearizing the operations before the culprit. */
+/** The step limit for finding a valid order of the operations that precede the first non-linearizable operation. */
 const ORDER_STEPS = 1_000_000;
 /** The step limit for enumerating the object's possible states. */
 const EXPLAIN_STEPS = 50_000;
@@ -164,7 +170,10 @@ function findStates(
 export interface BadPrefix {
   /** The length, in history entries, of a prefix that is not linearizable. */
   readonly entries: number;
-  /** Whether every shorter prefix is linearizable. False if the budget ran out before this was established. */
+  /**
+   * Whether every prefix of the history with fewer than `entries` entries is linearizable. False if the budget ran out
+   * before this was established.
+   */
   readonly isShortest: boolean;
 }
 
@@ -173,9 +182,10 @@ export interface BadPrefix {
  * Operations that are still in flight at the end of a prefix may or may not have taken effect.
  *
  * Linearizability is prefix-closed (Herlihy & Wing 1990), so this is a binary search over the completion entries.
- * `failed`, the unsuccessful search of the full history, provides a starting point. The prefix that `failed` linearized
- * is valid, and the first completion that it could not pass usually ends the shortest invalid prefix. An exponential
- * search runs backward from that completion.
+ *
+ * @param failed - The search that found the full history non-linearizable, used as a hint. The history is linearizable
+ *   up to the completion at which that search got stuck, and that completion usually ends the shortest invalid prefix.
+ *   It is therefore tested first, followed by earlier completions at exponentially growing distances.
  */
 export function findShortestBadPrefix(
   operations: readonly Operation[],
@@ -203,15 +213,19 @@ export function findShortestBadPrefix(
 }
 
 /**
- * Returns the index in `ends` of the first prefix to test. That prefix ends at the first completion that the failed
- * search could not pass. If lookahead pruned the search because of a later completion, the prefix ends there instead.
+ * Chooses the first history prefix to test for linearizability, and returns its index in the list of prefix lengths
+ * `ends`. The prefix ends at the later of two completions:
+ *
+ * - The completion at which the search `failed` got stuck.
+ * - The latest completion of an operation that this search foresaw could not take effect.
  */
 function initialProbe(failed: LinearizationSearch, ends: readonly number[]): number {
   return ends.indexOf(completionAt(failed, Math.max(failed.maxLevel, failed.lastBlocked)) + 1);
 }
 
 /**
- * Returns the lengths of the prefixes that end with a completion. `info` entries add no information and are skipped.
+ * Returns the lengths of the history prefixes that end with an `ok` or `fail` entry, in ascending order. `info` entries
+ * are skipped, because adding one to a prefix cannot change whether the prefix is linearizable.
  */
 function findEnds(operations: readonly Operation[]): number[] {
   const completed = operations.filter((operation) => operation.type !== "info");

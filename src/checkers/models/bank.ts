@@ -112,7 +112,11 @@ function sumOf(balances: readonly Value[]): number {
   return balances.reduce<number>((sum, one) => sum + (typeof one === "number" ? one : 0), 0);
 }
 
-/** Decides linearizability by checking that all reads agree with the first successful one. */
+/**
+ * Decides linearizability without a search. This model tracks only the total, which transfers do not change, so the
+ * order of operations is irrelevant. Every successful read must sum to `amount`, or to the first read's total if
+ * `amount` is undefined. Balances may be negative only if `hasOverdraft` is true.
+ */
 function decide(
   operations: readonly Operation[],
   amount: number | undefined,

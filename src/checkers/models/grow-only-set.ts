@@ -16,10 +16,13 @@ import { elementsOf } from "../sets/set-history.ts";
  * Operations within a block commute. A linearization exists if and only if the reads form a chain under inclusion and
  * no operation completed before an operation in an earlier block was invoked.
  *
- * If an element is added several times, the add that was invoked first is treated as the effective one. A duplicate add
- * may go in the same block or any later one, so it does not constrain later blocks. To place it, take the last block B
- * such that all operations before B were invoked before the duplicate completed. Every operation after B completes
- * after an invocation that is later than the duplicate, so the duplicate fits in B.
+ * If an element is added several times, the add that was invoked first is treated as the one that inserts it. A
+ * duplicate add changes nothing, so it may go in the same block as the first add or in any later block. The duplicate's
+ * invocation time therefore does not constrain later blocks.
+ *
+ * A duplicate always fits in the last block B such that every operation before B was invoked before the duplicate
+ * completed. By the choice of B, some operation in B was invoked after the duplicate completed. Every operation after B
+ * completes after that invocation, so none of them has to precede the duplicate.
  */
 export function decideGrowOnlySet(
   operations: readonly Operation[],
@@ -37,7 +40,7 @@ export function decideGrowOnlySet(
 }
 
 interface Read {
-  /** The IDs of the returned elements. */
+  /** The IDs of the set elements that the read returned. */
   readonly elements: NumberSet;
   readonly invoked: number;
   readonly completed: number;
@@ -46,7 +49,7 @@ interface Read {
 interface Add {
   readonly element: number;
   readonly invoked: number;
-  /** Infinity if the outcome is indeterminate. */
+  /** The index of the history entry that completes the add, or Infinity if the outcome is indeterminate. */
   readonly completed: number;
   readonly isFailure: boolean;
 }
@@ -93,8 +96,9 @@ function findFirstSizes(reads: readonly Read[], count: number): Float64Array | u
 }
 
 /**
- * An operation and its block in the linearization (see `decideGrowOnlySet`). `isDuplicate` marks a repeated add of an
- * element, which may also go in a later block.
+ * An operation and its place in the linearization. Operations with the same `block` number may take effect in any
+ * order, and lower numbers come first (see `decideGrowOnlySet`). `isDuplicate` marks a repeated add of an element,
+ * which may also take effect with a higher-numbered group.
  */
 interface BlockOperation {
   readonly block: number;

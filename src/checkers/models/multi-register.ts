@@ -15,7 +15,10 @@ const WRITES = ["write", "put"];
 /** The canonical text of each register's value, by name. Registers that have not been written are omitted. */
 type Registers = ReadonlyMap<string, string>;
 
-/** One step of an operation. `text` is undefined for a read with an unknown result. */
+/**
+ * A read or write of one register within an operation. `text` is the value read or written, as canonical JSON. It is
+ * undefined for a read with an unknown result.
+ */
 interface Step {
   readonly isRead: boolean;
   readonly name: string;
@@ -112,8 +115,8 @@ function findMismatch({ f, type, input, output }: Operation): ModelMismatch | un
 }
 
 /**
- * Registers that are accessed only by multi-register transactions. The sequential specification allows no single
- * operations; the transactions are checked in `../transactions/`.
+ * Registers that are accessed only by multi-register transactions. The model supports no standalone reads or writes, so
+ * `step` and the related members are stubs. The transactions are checked in `../transactions/`.
  */
 export const rwRegister: Model<Value> = {
   name: "rw-register",

@@ -9,20 +9,24 @@ interface Appendable {
   isObserver(operation: Operation): boolean;
   overwrites(operation: Operation): boolean;
   /**
-   * Encodes a value that a read returned. `written` encodes a value that a write stores or appends. Appending a value
-   * must correspond to appending its encoding.
+   * `seen` converts a value that a read returned to a string, and `written` converts a value that a write stores or
+   * appends. The strings let the search compare states by prefix, so appending a value to the object must correspond to
+   * concatenating its string.
    */
   seen(output: Value): string;
   written(input: Value): string;
 }
 
 /**
- * The state of an append-only object, represented by the read results that start with it. In the sorted list of all
- * read results, these occupy the index range [low, high). The state is their first `length` characters.
+ * A compact representation of the string held by an object that supports appends and overwrites.
  *
- * An empty range represents every state that is not a prefix of any read result. No append can turn such a state into a
- * read result, so reads cannot distinguish these states, and only an overwrite can leave them. The states are therefore
- * the positions in the trie of read results plus one dead state. Each takes three integers instead of the full string.
+ * A state matters only if appends can turn it into a string that some read returned, that is, if it is a prefix of such
+ * a string. All strings that reads returned are kept in one sorted list. The strings that start with the state occupy
+ * the index range [low, high), and the state is their first `length` characters. For example, with the list ["ab",
+ * "ac", "b"], the state "a" is {low: 0, high: 2, length: 1}.
+ *
+ * All other states share one representation, the empty range. No read can succeed in such a state until an overwrite
+ * replaces it, so the search need not distinguish these states.
  */
 interface Prefix {
   readonly low: number;
@@ -82,7 +86,11 @@ function isWhole(texts: readonly string[], state: Prefix): boolean {
   return state.low < state.high && texts[state.low]!.length === state.length;
 }
 
-/** Returns the state after appending `text`, by narrowing the range to the read results that continue with `text`. */
+/**
+ * Returns the state after appending `text`. A state is the index range of the strings in the sorted list `texts` that
+ * start with the object's current value. The new range keeps only the strings in which `text` comes right after that
+ * value.
+ */
 function extend(texts: readonly string[], state: Prefix, text: string): Prefix {
   const { low, high, length } = state;
   const end = length + text.length;

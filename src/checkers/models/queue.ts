@@ -79,9 +79,11 @@ function findUseful(operations: readonly Operation[]): (info: Operation) => bool
 }
 
 /**
- * The queue contents, plus a record of which elements have been enqueued so far. The record covers only elements that
- * the history enqueues once and dequeues once, ranked by when their dequeue completed. All ranks below `next` have been
- * enqueued, and so have the ranks in `ahead`.
+ * The queue contents (`items`), plus the set of elements enqueued so far. The set lets the search reject an enqueue
+ * early if another element must be enqueued first.
+ *
+ * The set covers only elements that the history enqueues once and dequeues once. These are numbered from 0 in the order
+ * in which their dequeues completed. It contains every number below `next`, plus the numbers in `ahead`.
  */
 interface OrderedQueueState {
   readonly items: readonly string[];
@@ -141,8 +143,9 @@ interface DequeueWindow {
 }
 
 /**
- * Computes the dequeue window of each element. An element with more enqueues than known dequeues may be taken by an
- * indeterminate dequeue, or never.
+ * Computes, for each element, the range of history entries within which it can be dequeued. If an element has more
+ * enqueues than known dequeues, an indeterminate dequeue may have taken it. Its range then starts no later than the
+ * invocation of the first indeterminate dequeue.
  */
 function findDequeueWindows(operations: readonly Operation[]): Map<string, DequeueWindow> {
   const dequeueWindows = new Map<string, DequeueWindow>();
@@ -181,8 +184,11 @@ const TAKEN = "";
 
 /**
  * A queue that dequeues each element once, in any order: Knossos's `unordered-queue`, plus the `drain` of Jepsen's
- * total queue. The state is the canonical text of each element, sorted between `TAKEN` markers. It resets to empty when
- * every element has been taken.
+ * total queue.
+ *
+ * The state is a list of the elements as canonical JSON. Each indeterminate dequeue appends a `TAKEN` marker. The
+ * markers split the list into segments, and each segment is kept sorted. The state resets to empty when every element
+ * has been taken.
  */
 export const unorderedQueue: Model<readonly string[]> = {
   name: "unordered-queue",
@@ -213,13 +219,19 @@ function enqueue(state: readonly string[], element: string): readonly string[] {
   return state.toSpliced(at, 0, element);
 }
 
-/** Removes the last copy of `element`, because an earlier copy may be the one that an indeterminate dequeue took. */
+/**
+ * Removes the last copy of `element`. An indeterminate dequeue can have taken only an element that precedes its `TAKEN`
+ * marker in the state. Keeping the earlier copies therefore leaves those dequeues the most choices.
+ */
 function removeElement(state: readonly string[], element: string): readonly string[] | undefined {
   const at = state.lastIndexOf(element);
   return at < 0 ? undefined : state.toSpliced(at, 1);
 }
 
-/** Normalizes a state. Returns undefined if more elements were dequeued than were available. */
+/**
+ * Returns the empty state if the `TAKEN` markers (indeterminate dequeues) account for all elements, or else `state`
+ * unchanged. Returns undefined if some marker has no earlier element left to take.
+ */
 function normalize(state: readonly string[]): readonly string[] | undefined {
   let remaining = 0;
   for (const element of state) {

@@ -43,7 +43,10 @@ export function decideUniqueWrites(
  */
 interface Clusters {
   readonly count: number;
-  /** The cluster, invocation entry and completion entry of each successful read. */
+  /**
+   * For each successful read: the ID of the value that it returned (which is also the cluster index), and the history
+   * entries of its invocation and completion.
+   */
   readonly readOf: Int32Array;
   readonly readInvoked: Float64Array;
   readonly readCompleted: Float64Array;

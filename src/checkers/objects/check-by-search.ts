@@ -10,8 +10,8 @@ import { setFinders } from "../sets/check-sets.ts";
 import { findUnexplainedProcess } from "./pram.ts";
 
 /**
- * Maximum history lengths for the PRAM search and the causality search. Longer histories are checked only at the
- * strongest levels.
+ * Maximum history lengths for the PRAM search and the causality search. These searches are too expensive for longer
+ * histories and are skipped. Their levels can still be inferred to hold from linearizability or sequential consistency.
  */
 const MAX_PRAM_OPERATIONS = 5_000;
 const MAX_CAUSAL_OPERATIONS = 300;

@@ -64,13 +64,19 @@ export function checkObjectLevels(
 const FAILED_CAS_EXPLANATION =
   "The reads and writes have orders that preserve process order, but none of these orders explains every failed cas.";
 
-/** For histories with at least this many operations, the cheap levels are checked before stronger ones. */
+/**
+ * For histories with at least this many operations, the four session guarantees in `CHEAP_LEVELS` are checked before
+ * stronger levels, because they are fast to check.
+ */
 const LONG_HISTORY_OPERATIONS = 50_000;
 const CHEAP_LEVELS = ["monotonic-reads", "read-your-writes", "monotonic-writes", "writes-follow-reads"];
 const STRONGEST_LEVELS = ["linearizable", "sequential"];
 /** The step budget, per operation, for a quick test of whether a stronger level (linearizability) holds. */
 const PROBE_STEPS_PER_OPERATION = 16;
-/** The step limit for the sequential consistency search that ignores ambiguous reads. */
+/**
+ * The step limit for a preliminary check of sequential consistency. That check skips every read whose value could have
+ * come from more than one write.
+ */
 const MAX_RELAXED_SEARCH_STEPS = 200_000;
 /**
  * Limits for shrinking a witness. The explanation lists the witness's operations only if there are at most
@@ -134,8 +140,8 @@ class ObjectChecker {
   }
 
   /**
-   * For long histories, checks the cheap weak levels first. A violation of any of them implies a violation of this
-   * level.
+   * For long histories, first checks the session guarantees that are weaker than the level `name`, because they are
+   * fast to check. If one is violated, `name` is violated too, and an `invalid` result is returned.
    */
   #inferFromCheapLevels(name: string): LevelResult | undefined {
     if (name === "linearizable" || this.#operations.length < LONG_HISTORY_OPERATIONS) return undefined;
@@ -174,8 +180,9 @@ class ObjectChecker {
       return this.#sets.checkLevel(name);
     }
     const { readings, isCertain } = this.#readCandidates();
-    // With ambiguous reads, check the strongest levels first, because finding a total order is faster than proving that
-    // none exists. If one of those levels holds, it implies this level.
+    // If a read's value could have come from several writes, a direct check of `name` may have to try every
+    // combination. Try linearizability and sequential consistency first. A valid total order is usually quick to find
+    // if one exists, and it implies that `name` holds.
     for (const other of isCertain ? [] : STRONGEST_LEVELS) {
       if (other === name) break;
       this.check(other);
@@ -224,7 +231,8 @@ class ObjectChecker {
 
   #checkSequential(): LevelResult {
     const budget = new Budget(this.#options);
-    // A linearization also respects process order, and it is much faster to find.
+    // Try linearizability first, because it implies sequential consistency. A linearization is much faster to find than
+    // an order that is constrained only by process order.
     const quick = budget.child(PROBE_STEPS_PER_OPERATION * this.#operations.length);
     const mayBeLinearizable = !this.#verdictOnly && this.#results.get("linearizable")?.verdict !== "invalid";
     if (mayBeLinearizable && isLinearizable(this.#operations, this.#model, quick))

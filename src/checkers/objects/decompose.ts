@@ -28,7 +28,11 @@ export class Decomposer {
    * decomposition.
    */
   readonly #isPrefixFree: boolean;
-  /** The last string decomposed, with the end offset and version of each piece. The next string usually extends it. */
+  /**
+   * The string that was most recently split into the writes that produced it. For each of those writes, `#ends` holds
+   * the offset at which its text ends, and `#pieceVersions` holds the ID of the key's value after it. They are kept
+   * because the next string usually extends this string.
+   */
   #last = "";
   readonly #ends: number[] = [];
   readonly #pieceVersions: number[] = [];
@@ -43,9 +47,9 @@ export class Decomposer {
   }
 
   /**
-   * Returns every version that the string could represent, in order of write invocation. The result is empty if the
-   * string was never written and has several entries if it is ambiguous. Returns undefined if the search exceeds its
-   * limits.
+   * Returns the ID (version) of every sequence of writes that produces `text`, in order of write invocation. A sequence
+   * is a put or the initial value, followed by any appends. The result is empty if no sequence produces the string.
+   * Returns undefined if the search exceeds its limits.
    */
   versionsOf(text: string): readonly number[] | undefined {
     if (!this.#cache.has(text)) this.#cache.set(text, this.#find(text));
@@ -90,7 +94,8 @@ export class Decomposer {
   #decomposeGreedily(text: string): readonly number[] {
     const ends = this.#ends;
     const common = countLeading(ends.length, (index) => text.startsWith(this.#last.slice(0, ends[index])));
-    // If the only shared piece is an empty base, start over, because the new string may have a different base.
+    // Do not reuse the previous string's split if the two strings share only an empty starting value. The new string
+    // may start with the text of a different put.
     const shared = common === 1 && ends[0] === 0 ? 0 : common;
     ends.length = this.#pieceVersions.length = shared;
     this.#last = text;
@@ -113,7 +118,10 @@ export class Decomposer {
     this.#pieceVersions.push(version);
   }
 
-  /** Returns every decomposition that uses no write twice. */
+  /**
+   * Returns the ID of every way to build `text` from a put (or the initial value) followed by appends, using no write
+   * twice.
+   */
   #decomposeExhaustively(text: string): readonly number[] | undefined {
     const found: number[] = [];
     let steps = 0;

@@ -70,7 +70,10 @@ const SHRINK_STEPS = 2_000_000;
 /** If the latest `SHRINK_WINDOW` operations are enough to show the violation, shrinking ignores all earlier ones. */
 const SHRINK_WINDOW = 1_000;
 
-/** Shrinks the operations invoked before the culprit completed to a small subset that is still not linearizable. */
+/**
+ * Takes the history up to the completion of `culprit`, the operation that cannot be linearized. Shrinks the operations
+ * on its key to a small subset that is still not linearizable.
+ */
 function toLevelWitness(
   operations: readonly Operation[],
   { culprit }: Witness,
@@ -85,7 +88,8 @@ function toLevelWitness(
     budget.release(check);
     return outcome === "running" ? undefined : outcome === "invalid";
   };
-  // Operations that complete after the culprit become indeterminate, so that concurrent writes are still included.
+  // Cut the history at the completion of the operation that cannot be linearized. Operations still in flight at that
+  // point are kept as indeterminate, because a concurrent write may already have taken effect.
   const onKey = operations.filter(({ key }) => key === culprit.key);
   const before = historyPrefix(onKey, culprit.completeEntry + 1);
   const { isSetRead } = model;

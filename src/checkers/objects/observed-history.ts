@@ -7,14 +7,16 @@ export const NOTHING = -1;
 export const THIN_AIR = -2;
 
 /**
- * A history with a known reads-from relation. It contains the operations that definitely took effect, plus
- * indeterminate writes.
+ * A history in which it is known which writes each read observed (the reads-from relation). It contains the operations
+ * that definitely took effect, plus indeterminate writes. A successful cas atomically reads its expected value and
+ * writes the new one.
  *
- * An indeterminate write is the last operation of its process. If no read observed the write, no level weaker than
- * linearizability can detect whether it happened, because it can be moved to the end of any valid order, or removed.
- * Only a failed cas could detect the write, and the levels checked on this structure ignore failed cas operations.
+ * Including an indeterminate write that no read observed cannot change a verdict:
  *
- * A successful cas atomically reads its expected value and writes the new one.
+ * - As in Jepsen, a process issues no more operations after an indeterminate one.
+ * - Consistency levels weaker than linearizability ignore real time, so the write can be moved to the end of any valid
+ *   order, or removed.
+ * - Only a failed cas could reveal the write, and this structure omits failed cas operations.
  */
 export interface ObservedHistory {
   readonly layout: Layout;
@@ -89,8 +91,9 @@ function findEffective(
 }
 
 /**
- * Drops each read whose base write (the overwrite that its value starts with) was removed. Returns the remaining
- * operations in invocation order.
+ * Returns the operations in `retained`, in invocation order, except for reads that the subset cannot explain. A value
+ * consists of a write that replaced the whole value (the base) and any later appends. A read is dropped if the base of
+ * its value is not in `retained`.
  */
 function dropReadsWithoutBase(
   { layout, versions, reads }: ObservedHistory,
@@ -140,7 +143,10 @@ export class Layout {
   readonly position: Int32Array;
   readonly key: Int32Array;
   readonly keys: number;
-  /** Each write's zero-based position among its process's writes to the same key, or -1 for other operations. */
+  /**
+   * Indexed by operation. For a write, the number of earlier writes by the same process to the same key. For any other
+   * operation, -1.
+   */
   readonly rank: Int32Array;
   /** The operations of each process. */
   readonly byProcess: readonly (readonly number[])[];
@@ -177,7 +183,10 @@ export class Layout {
     return this.#writes[process]?.get(key) ?? [];
   }
 
-  /** Returns the rank of a process's last write to a key among its first `count` operations, or -1 if there is none. */
+  /**
+   * Finds the last write to `key` among the first `count` operations of `process`. Returns its index in the list of
+   * that process's writes to the key, or -1 if there is none.
+   */
   rankWithin(process: number, key: number, count: number): number {
     const writes = this.writesOf(process, key);
     return countLeading(writes.length, (rank) => this.position[writes[rank]!]! < count) - 1;

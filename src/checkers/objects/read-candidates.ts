@@ -20,7 +20,10 @@ export interface ReadCandidates {
    * if it read a value that was never written.
    */
   readonly candidates: readonly (readonly number[] | undefined)[];
-  /** The failed cas operations. Only levels that require a single global order must explain them. */
+  /**
+   * The failed cas operations. Only the sequential consistency check uses them: its total order must place each one
+   * where the key does not hold the expected value.
+   */
   readonly failedCas: FailedCasConstraints["failedCas"];
 }
 
@@ -30,8 +33,9 @@ export interface UnknownReadsFrom {
 }
 
 /**
- * Finds the versions that each operation may have observed. Omits failed operations and indeterminate operations that
- * write nothing. An empty append does not count as a write.
+ * Finds, for each operation, the writes that may have produced the value that it read. Each candidate is a version: a
+ * write (or the initial value) followed by any appends. Omits failed operations and indeterminate operations that write
+ * nothing. An empty append does not count as a write.
  */
 export function findReadCandidates(
   operations: readonly Operation[],
@@ -79,8 +83,10 @@ export function findReadCandidates(
 }
 
 /**
- * Returns each failed cas with the versions that match its expected value. A process or key that occurs only in failed
- * operations is not in `layout`, so it gets the next unused number.
+ * Returns each failed cas together with the IDs of the key's states (versions) in which it would have succeeded.
+ *
+ * Processes and keys are identified by the numbers that `layout` assigns to them. `layout` omits failed operations, so
+ * a process or key that occurs only in failed operations is given a new number here.
  */
 function findFailedCas(
   operations: readonly Operation[],
@@ -126,8 +132,10 @@ export function describeSiblings(read: Operation): string {
 
 /**
  * Returns a predicate that rejects indeterminate writes that no read can have observed. Such a write is the last
- * operation of its process, so no level can detect whether it happened. Dropping these writes greatly reduces the
- * number of processes when most clients time out.
+ * operation of its process, so it can always be ordered after everything else and cannot change a verdict.
+ *
+ * As in Jepsen, a client continues under a new process ID after a timeout. When most operations time out, many
+ * processes consist of only such a write, so dropping these writes greatly reduces the number of processes.
  */
 function findUseful(operations: readonly Operation[], model: AnyModel): (operation: Operation) => boolean {
   if (!operations.some(({ type }) => type === "info")) return () => true;
@@ -201,7 +209,10 @@ export type AssignmentResult =
   | { readonly verdict: "valid"; readonly isCertain: boolean }
   /** The operations in `violation` violate the level under every assignment of the ambiguous reads. */
   | { readonly verdict: "invalid"; readonly history: ObservedHistory; readonly violation: Violation }
-  /** Every assignment fails, but no single violation is common to all of them. */
+  /**
+   * Every way of matching the ambiguous reads to writes violates the level, but no single violation is common to all of
+   * them.
+   */
   | { readonly verdict: "exhausted"; readonly attempts: number }
   | { readonly verdict: "unknown" };
 
@@ -305,8 +316,10 @@ function findLikeliest(
 }
 
 /**
- * Sorts a read's candidate versions from least to most likely. The most likely is the last write invoked before the
- * read's completion, or before the read's invocation if `entryField` is `invokeEntry`.
+ * Sorts the writes that may have produced a read's value (as version IDs), from least to most likely to be the real
+ * source. The most likely source is the last write invoked before a cutoff.
+ *
+ * @param entryField - Selects the cutoff: the read's completion or the read's invocation.
  */
 function sortByLikelihood(
   { layout, versions, candidates }: ReadCandidates,

@@ -7,15 +7,18 @@ import type { Arrow, Violation } from "./violation.ts";
 import { joinTruncated } from "../describe.ts";
 
 /**
- * The pattern names to report for the two violations that `Saturation` finds: a cycle, and a write before a read of the
- * initial value.
+ * The names, such as `CyclicSC`, under which a caller reports the two violations that inferring an order of the writes
+ * can reveal:
+ *
+ * - `cyclic`: the inferred order has a cycle.
+ * - `initial`: a write precedes a read that returned the initial value.
  */
 export interface SaturationNames {
   readonly cyclic: string;
   readonly initial: string;
 }
 
-/** The step limit for finding a shorter cycle. */
+/** The step limit for finding the shortest cycle to report, once the order is known to be cyclic. */
 const MAX_CYCLE_SEARCH_STEPS = 2_000_000;
 
 /**
@@ -35,11 +38,11 @@ export class Saturation {
   readonly #clocks: Int32Array;
   readonly #processes: number;
   readonly #budget: Budget;
-  /** The inferred edges, indexed by label. */
+  /** The inferred edges. `#graph` labels each inferred edge with its index in this array. */
   readonly #inferredEdges: InferredEdge[] = [];
   /**
-   * The versions built by appends that have their own graph node. The node's number is the operation count plus the
-   * version number.
+   * The IDs of the values (versions) for which a node has been added to `#graph`. Only a value built by appends needs a
+   * node, which stands for all of its writes. The node's number is the operation count plus the version ID.
    */
   readonly #versionsWithNode = new Set<number>();
   readonly #edgeKeys = new Set<number>();
@@ -68,7 +71,10 @@ export class Saturation {
     }
   }
 
-  /** Adds edges to an operation from the writes that it observed, using their clocks in `order`. */
+  /**
+   * Adds graph edges that order the writes that `reader` observed before `reader`. A value built by appends gets an
+   * intermediate node, whose vector clock is copied from the causal order `order`.
+   */
   #addSeen(reader: number, order: CausalOrder): void {
     const { versions, reads } = this.#history;
     const seen = reads[reader]!;
@@ -88,8 +94,11 @@ export class Saturation {
   }
 
   /**
-   * Returns the graph node that is ordered after all writes of a version. For a version with a single write, this is
-   * the write itself. For an initial value, it is -1.
+   * Returns the graph node that is ordered after all the writes that produced the value `version`:
+   *
+   * - For a value built by appends, a dedicated node.
+   * - For a value produced by a single write, the write itself.
+   * - For an initial value, -1.
    */
   #nodeOf(version: number): number {
     const { versions, reads } = this.#history;
@@ -105,7 +114,8 @@ export class Saturation {
     const version = reads[reader]!;
     if (version < 0 || versions.lastOf(version) < 0) return;
     this.#graph.add(versions.lastOf(version), reader, READS_FROM);
-    // Stop at a prefix that an earlier reader has already ordered.
+    // Walk the value's appends from last to first, ordering each after the previous write. Stop at a shorter value
+    // whose appends were already ordered by an earlier call.
     for (
       let at = version;
       versions.parentOf(at) >= 0 && !this.#orderedVersions.has(at);
@@ -195,11 +205,13 @@ export class Saturation {
   }
 
   /**
-   * Finds the writes that precede `reader` but that it did not observe. Orders them before the base of the observed
-   * value, which is the overwrite that the value starts with.
+   * Handles the writes to the key that precede `reader` in the current order but are absent from the value that it
+   * read.
    *
-   * If the value starts with the initial value instead, such a write is a violation and is returned. Otherwise, returns
-   * -1.
+   * - If that value starts with a put (a write that replaces the whole value), the put must have erased these writes.
+   *   Adds edges that order them before the put, and returns -1.
+   * - If that value starts with the initial value, nothing can have erased them. Returns one such write as a violation,
+   *   or -1 if there is none.
    */
   #inferBeforeRead(reader: number, onNew: () => void): number {
     const { layout, versions, reads } = this.#history;
@@ -237,8 +249,11 @@ export class Saturation {
 }
 
 /**
- * An inferred ordering edge: `from` must precede `to`. The inference has two premises: the value that `read` observed,
- * and the known fact that `since[0]` precedes `since[1]`.
+ * An inferred ordering edge: operation `from` must precede operation `to`. The edge follows from the value that `read`
+ * returned, combined with `since`: a pair of operations [earlier, later] whose order was already known.
+ *
+ * For example, if write w1 is known to precede a read r that returned w2, then w1 must precede w2, and `since` is [w1,
+ * r]. The two elements are equal if the value alone implies the edge.
  */
 interface InferredEdge {
   readonly from: number;
@@ -254,7 +269,10 @@ interface InferredEdge {
 class Explanation {
   readonly #history: ObservedHistory;
   readonly #graph: Graph;
-  /** The inferred edges, indexed by label. Each depends only on earlier ones. */
+  /**
+   * The inferred edges, in the order in which they were inferred. An edge's label in `#graph` is its index in this
+   * array. The justification of an edge never uses an edge with a higher index.
+   */
   readonly #inferredEdges: readonly InferredEdge[];
 
   constructor(history: ObservedHistory, graph: Graph, inferredEdges: readonly InferredEdge[]) {

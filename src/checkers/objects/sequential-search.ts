@@ -16,7 +16,10 @@ export interface Machine {
   step(state: number, operation: number): number;
   /** Returns whether the operation never changes the state. */
   isObserver(operation: number): boolean;
-  /** Returns whether the operation may be skipped. An optional operation must be the last of its process. */
+  /**
+   * Returns whether the total order may omit the operation. The search assumes that such an operation is the last of
+   * its process.
+   */
   isOptional(operation: number): boolean;
   /** Returns the operation's search priority. Operations with lower values are tried first. */
   rankOf(operation: number): number;
@@ -54,10 +57,16 @@ export class SequentialSearch {
   /** The operations ordered so far, and the previous state of each one's key. */
   readonly #order: number[] = [];
   readonly #before: number[] = [];
-  /** The dead-end nodes. Nodes on the current path need no entry because they cannot be reached again. */
+  /**
+   * The search states (a position in each process plus the state of each key) from which no valid order can be
+   * completed. States on the current search path need no entry, because they cannot be reached again.
+   */
   readonly #exhausted = new Set<string>();
   readonly #requiredCount: number;
-  /** The number of required operations that have taken effect. */
+  /**
+   * The number of operations ordered so far, not counting optional ones (indeterminate operations that the order may
+   * omit).
+   */
   #requiredDone = 0;
 
   constructor(machine: Machine) {
@@ -113,7 +122,9 @@ export class SequentialSearch {
     return `${this.#positions.join()};${this.#states.join()}`;
   }
 
-  /** Applies every read-only operation that can take effect. */
+  /**
+   * Repeatedly appends to the order any read-only operation that is next in its process and valid in the current state.
+   */
   #applyObservers(): void {
     const { byProcess } = this.#machine;
     for (let isMoving = true; isMoving;) {

@@ -17,7 +17,10 @@ export function findSequentialViolation(history: ObservedHistory, budget: Budget
   return findTotalOrderViolation(history, { failedCas: [], candidates: [] }, budget);
 }
 
-/** Additional operations that the total order must explain. Weaker levels ignore them. */
+/**
+ * The failed cas operations, which a sequentially consistent order must explain in addition to the reads. The checks
+ * for levels weaker than sequential consistency ignore them.
+ */
 export interface FailedCasConstraints {
   /** The failed cas operations. `after` is the preceding operation of the same process, or -1. */
   readonly failedCas: readonly FailedCas[];
@@ -28,7 +31,10 @@ export interface FailedCasConstraints {
   readonly candidates: readonly (readonly number[] | undefined)[];
 }
 
-/** A failed cas and the versions in which it would have succeeded. */
+/**
+ * A failed cas. `versions` holds the IDs of the key's states that equal its expected value, in which it would have
+ * succeeded.
+ */
 interface FailedCas {
   readonly process: number;
   readonly after: number;
@@ -70,7 +76,7 @@ function noOrder({ layout }: ObservedHistory): Violation {
   };
 }
 
-/** The state for any version that no read observed. */
+/** In the search, a key's state is the ID of its current value. This ID stands for any value that no read observed. */
 const UNSEEN = 0x7fffffff;
 
 /**
@@ -113,8 +119,8 @@ function toMachine(
 }
 
 /**
- * Returns two flags per write. `seen` marks a write that is part of an observed version. `appended` marks a seen write
- * that extended an earlier version instead of overwriting it.
+ * Returns two flags per write. `seen` marks a write that contributed to a value that some read returned. `appended`
+ * marks such a write if it appended to the previous value instead of replacing it.
  */
 function findSeen(
   reads: Int32Array,

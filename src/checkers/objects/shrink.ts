@@ -133,8 +133,11 @@ export function shrinkOperations(
 }
 
 /**
- * Removes the unwanted operations and those that depend on them. An operation is retained if removing it could create a
- * false violation.
+ * Returns `operations` without the operations in `unwanted` and without their dependents, such as the reads of a
+ * removed write.
+ *
+ * Exception: a write in `unwanted` is kept if the model cannot tell which reads observed it. Removing that write could
+ * leave a correct read unexplained, which would look like a violation.
  */
 export function removeWithDependents(
   operations: readonly Operation[],
@@ -192,12 +195,21 @@ class WriteDependents {
     }
   }
 
-  /** Returns the text that the operation observed, or undefined if it is not known to have observed anything. */
+  /** Returns the value that the operation read, as a string, or undefined if it is not known to have read anything. */
   #seenBy(operation: Operation): string | undefined {
     return operation.type === "fail" ? undefined : this.#texts.seen(operation);
   }
 
-  /** Returns the operations that depend on a write and that no earlier call has returned. */
+  /**
+   * Returns the operations that must be removed together with `write`. These are the following operations on its key:
+   *
+   * - Operations that read a value containing the written value.
+   * - Writes of the same value.
+   * - Failed cas operations.
+   *
+   * The failed cas operations and the operations indexed under exactly the written value leave the index, so later
+   * calls to this method do not return them again.
+   */
   take(write: Operation): Operation[] {
     const text = this.#texts.written(write);
     const group = this.#byKey.get(write.key);
@@ -219,7 +231,7 @@ class WriteDependents {
 
 interface KeyGroup {
   readonly failedCas: Operation[];
-  /** The operations that read or wrote each text. */
+  /** For each value of the key, as a string, the operations that read or wrote that value. */
   readonly byText: Map<string, Operation[]>;
   hasAppends: boolean;
 }

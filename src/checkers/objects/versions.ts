@@ -7,7 +7,8 @@ export interface WritePosition {
 }
 
 /**
- * The first and last of one process's writes in a version, as ranks (see `WritePosition`). The version may lack writes
+ * The first and last write that one process contributed to a value (a value built by appends has several writes).
+ * `oldest` and `newest` are indexes into the list of that process's writes to the key. The value may lack writes
  * between those two.
  */
 export interface Span {
@@ -16,7 +17,10 @@ export interface Span {
   readonly newest: number;
 }
 
-/** The result of `firstStaleRank` when no write by the process can prove that a version is stale. */
+/**
+ * A write index higher than any real one. `firstStaleRank` returns it when none of the given process's writes is known
+ * to be newer than the given value.
+ */
 const NONE = 0x7fffffff;
 
 /**
@@ -32,7 +36,10 @@ export class Versions {
   readonly #writes: number[] = [];
   readonly #bases: number[] = [];
   readonly #rows: (Rows | undefined)[] = [];
-  /** Version numbers, keyed by `packKey`. */
+  /**
+   * Deduplicates versions. Maps the combination of a parent version and the write that extends it, packed into one
+   * number, to the ID of the resulting version. Initial values use negative map keys.
+   */
   readonly #numbers = new Map<number, number>();
   readonly #positionOf: (write: number) => WritePosition;
 
@@ -49,7 +56,7 @@ export class Versions {
     return this.#intern(-1 - key, -1, -1, -1);
   }
 
-  /** Returns the version that an overwriting write produces. */
+  /** Returns the ID of the value produced by a write that replaces the key's whole value (a put, not an append). */
   base(write: number): number {
     return this.#intern(packKey(-1, write), -1, write, write);
   }
@@ -59,7 +66,10 @@ export class Versions {
     return this.#intern(packKey(version, write), version, write, this.#bases[version]!);
   }
 
-  /** Returns `version` extended by one write if that version has been observed, or else -1. */
+  /**
+   * Returns the ID of the value that results from appending `write` to the value `version`. Unlike `append`, this never
+   * creates an ID. It returns -1 if the resulting value was not encountered while analyzing the reads.
+   */
   seenAfter(version: number, write: number): number {
     return this.#numbers.get(packKey(version, write)) ?? -1;
   }
@@ -68,17 +78,23 @@ export class Versions {
     return this.#parents[version]!;
   }
 
-  /** Returns a version's last write, or -1 for an initial value. */
+  /**
+   * A value (version) is produced by a put or the initial value, followed by any appends. Returns the last of these
+   * writes, or -1 if the value is just the initial value.
+   */
   lastOf(version: number): number {
     return this.#writes[version]!;
   }
 
-  /** Returns a version's base write, or -1 if it starts with the initial value. */
+  /**
+   * Returns the put that produced the value `version` before any appends were added to it. Returns -1 if the value
+   * builds on the key's initial value instead.
+   */
   baseOf(version: number): number {
     return this.#bases[version]!;
   }
 
-  /** Returns a version's writes, oldest first. */
+  /** Returns the writes that produced the value `version`, oldest first: the put, if any, and then the appends. */
   writesOf(version: number): number[] {
     const writes: number[] = [];
     for (let at = version; at >= 0; at = this.#parents[at]!)
@@ -92,7 +108,10 @@ export class Versions {
     return this.newestMissing(version, process, rank) < rank;
   }
 
-  /** Returns the highest rank of the process's writes in the version, or -1 if there are none. */
+  /**
+   * Returns the last write that `process` contributed to the value `version`, as an index into that process's writes to
+   * the key. Returns -1 if it contributed none.
+   */
   newest(version: number, process: number): number {
     const rows = this.#rows[version];
     if (rows !== undefined) return rows.get(process)?.newest ?? -1;
@@ -100,11 +119,11 @@ export class Versions {
   }
 
   /**
-   * Returns the rank of the process's first write that proves the version is stale. A write proves this if the version
-   * lacks it and one of these holds:
+   * Returns the first write by `process` that is definitely newer than the value `version`, as an index into that
+   * process's writes to the key. A write is definitely newer if the value does not include it and one of these holds:
    *
-   * - The version starts with the initial value.
-   * - The version contains an earlier write by the same process.
+   * - The value builds on the key's initial value.
+   * - The value includes an earlier write by the same process.
    */
   firstStaleRank(version: number, process: number): number {
     const fromInitial = this.#bases[version]! < 0;
@@ -115,8 +134,9 @@ export class Versions {
   }
 
   /**
-   * Returns the rank of the process's last write, at or below `limit`, that is missing from the version. Returns -1 if
-   * none is missing.
+   * Returns the last write by `process` that did not contribute to the value `version`, or -1 if there is none. Writes
+   * are identified by their index among that process's writes to the key. Only indexes up to and including `limit` are
+   * considered.
    */
   newestMissing(version: number, process: number, limit: number): number {
     const newest = this.newest(version, process);
@@ -126,7 +146,10 @@ export class Versions {
     return limit >= runFrom ? runFrom - 1 : this.#findMissing(version, process, limit);
   }
 
-  /** Returns the rank of the process's first write, at or above `rank`, that is missing from the version. */
+  /**
+   * Returns the first write by `process` that did not contribute to the value `version`. Writes are identified by their
+   * index among that process's writes to the key. The search starts at index `rank`.
+   */
   nextMissing(version: number, process: number, rank: number): number {
     const newest = this.newest(version, process);
     if (rank > newest) return rank;
@@ -138,7 +161,7 @@ export class Versions {
     return missing;
   }
 
-  /** Returns the range of ranks for each process that has a write in the version. */
+  /** Returns, for each process that contributed writes to the value `version`, the first and last of those writes. */
   spansOf(version: number): readonly Span[] {
     const rows = this.#rows[version];
     if (rows !== undefined)
@@ -198,13 +221,22 @@ export class Versions {
   }
 }
 
-/** A summary of one process's writes in a multi-write version. */
+/**
+ * A summary of the writes that one process contributed to a value built by appends. Each field is an index into the
+ * list of that process's writes to the key.
+ */
 interface Row {
   readonly oldest: number;
   readonly newest: number;
-  /** The lowest rank such that the version contains every write from this rank through `newest`. */
+  /**
+   * The start of the final run of consecutive writes that the value includes. For example, it is 3 if the value
+   * includes the process's writes number 0, 3 and 4.
+   */
   readonly runFrom: number;
-  /** The rank of the process's first write whose absence proves that the version is stale (see `firstStaleRank`). */
+  /**
+   * The index of this process's first write that the value lacks, counting from `oldest` (or from 0 if the value builds
+   * on the initial value). That write is definitely newer than the value.
+   */
   readonly firstGap: number;
 }
 
@@ -222,7 +254,10 @@ function toRow(ranks: readonly number[], fromInitial: boolean): Row {
   return { oldest, newest, runFrom, firstGap };
 }
 
-/** Extends a row with a rank above `newest`, which is the common case. */
+/**
+ * Updates the summary of a process's writes in a value after one more append. Handles the common case in which the
+ * append's index (`rank`) is higher than that of all the summarized writes.
+ */
 function extendRow({ oldest, newest, runFrom, firstGap }: Row, rank: number): Row {
   return {
     oldest,
@@ -235,26 +270,32 @@ function extendRow({ oldest, newest, runFrom, firstGap }: Row, rank: number): Ro
 /** The maximum number of operations in a history. */
 const MAX_WRITES = 1 << 26;
 
-/** Packs a version (or -1 for none) and the write that extends it into one number. */
+/**
+ * Packs a value's ID (or -1 for none) and the index of a write applied to that value into one number, for use as a map
+ * key.
+ */
 function packKey(version: number, write: number): number {
   return (version + 1) * MAX_WRITES + write;
 }
 
 /**
- * Returns the newest write by `process` that is definitely newer than the value `reader` observed, or undefined if
- * there is none. Only the process's writes to the key up to the zero-based position `limit` are considered. All four
- * session guarantees are defined in terms of this relation.
+ * Returns the last write by `process` that is definitely newer than the value that `reader` read, or undefined if there
+ * is none. All four session guarantees are defined in terms of this relation.
  *
  * A value is definitely older than a write w to its key if it is the initial value, or if w's process wrote it before
  * w. Without a common clock, no other ordering holds for all observers.
  *
- * For example, suppose that a process reads v and then writes w. Then v is older than w only for that process (read
- * your writes) and under writes follow reads. PRAM lets other processes observe w before v.
+ * For example, suppose that a process reads v and then writes w. This function does not treat v as older than w,
+ * because PRAM lets other processes observe w before v. The checks for read your writes and writes follow reads handle
+ * that case separately.
  *
- * A value built by appends is older than w if both of these hold:
+ * With appends, a value is older than w if it skips a write m, which is w itself or an earlier write to the key by w's
+ * process. The value skips m if it lacks m although one of these holds:
  *
- * - It lacks w, or lacks an earlier write to the key by w's process.
- * - It starts with the initial value, or contains a write that the process made before the missing write.
+ * - The value builds on the initial value.
+ * - The value includes a write that the same process made before m.
+ *
+ * @param limit - The last write to consider, as an index into the list of the process's writes to the key.
  */
 export function findOlder(
   { layout, versions, reads }: ObservedHistory,

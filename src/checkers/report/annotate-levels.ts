@@ -112,7 +112,8 @@ function findNeighborOperations(
   const keys = new Set(witness.flatMap(objectsOf));
   const found = new Set(witness.map(({ index }) => index));
   const limit = found.size + MAX_NEIGHBORS;
-  // Use only the last operations as starting points, because a witness that was not minimized can be the whole history.
+  // Scan for neighbors only around the witness's last operations, because a witness that was not minimized can be the
+  // whole history.
   const origins = witness.slice(-MAX_NEIGHBORS);
   for (let step = 1; step <= SEARCH_RADIUS && found.size < limit; step++) {
     for (const { index } of origins) {

@@ -41,8 +41,10 @@ import { countObjectViolations, type FoundOccurrence } from "./occurrences.ts";
  * of each violation. Never throws because of a file's contents.
  *
  * An input error refers either to the file or to an option. For an option, the error's `file` is the flag's name.
- * Without a clock, the check is limited by step count instead of time. Per-client files are merged into one history
- * (see `historyFilesOf`).
+ * Per-client files are merged into one history (see `historyFilesOf`).
+ *
+ * @param clock - The wall clock used to enforce the time limit. If undefined, the check is limited by step count
+ *   instead.
  */
 export function checkHistoryFile(
   source: OneFile | readonly HistoryFile[],
@@ -138,8 +140,8 @@ function withoutCutLine(source: OneFile): OneFile {
 }
 
 /**
- * Changes a report's violations to `unknown` and drops their evidence, because they depend on a line that may be
- * truncated.
+ * Changes a report's `invalid` verdicts to `unknown` and drops their evidence. Used when the violations depend on the
+ * file's last line, which has no final newline and may have been cut off in the middle of a value.
  */
 function toUnknown({
   file,
@@ -226,7 +228,10 @@ function checkRecording(
   });
 }
 
-/** Returns the explanation for a verdict, preferring a level that was checked directly. */
+/**
+ * Returns the explanation for a verdict. Prefers a level that was actually checked over one whose verdict was inferred
+ * from a stronger or weaker level.
+ */
 function explainVerdict(verdict: LevelResult["verdict"], { results }: LevelsReport): string {
   const matching = Object.values(results).filter((result) => result.verdict === verdict);
   return (matching.find(({ follows }) => follows === undefined) ?? matching[0])?.why ?? "";

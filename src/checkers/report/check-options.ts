@@ -22,15 +22,18 @@ export interface HistoryCheckOptions {
   /** Maximum staleness of reads. Setting it adds the `bounded-staleness` level. */
   readonly staleBy?: StalenessBound;
   /**
-   * The initial value of every object. An object whose property names are keys of the history sets a value per key,
-   * with `*` for all other keys. Default: null.
+   * The initial value of every key. To set values per key, pass a record such as `{"x": 1, "*": 0}`, in which `*`
+   * stands for all other keys. Default: null.
    */
   readonly initial?: Value;
   /** Whether values are `[key value]` pairs, as written by `jepsen.independent`. Default: detected from the values. */
   readonly independent?: boolean;
   /** Wall-clock limit in microseconds, after which the verdict is `unknown`. Default: one minute. */
   readonly timeUs?: number;
-  /** Maximum number of leading operations to include in the report for display. Default: none. */
+  /**
+   * Maximum number of operations from the start of the history to include in the report for display. By default, no
+   * operations are included.
+   */
   readonly operations?: number;
 }
 
@@ -107,7 +110,10 @@ export function isRegisterLike({ singleValue, name }: AnyModel): boolean {
   return singleValue !== undefined || name === "kv";
 }
 
-/** Number of leading operations to sample. A history has only one kind of client, so a prefix is representative. */
+/**
+ * Number of operations at the start of a history from which the model is inferred. A history has only one kind of
+ * client, so its first operations are representative.
+ */
 const SAMPLE_SIZE = 10_000;
 
 /** Infers the model from the operation names and result types. Returns its name and a one-sentence explanation. */

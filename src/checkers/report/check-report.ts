@@ -60,9 +60,15 @@ export interface CheckReport {
 export interface ReportedOccurrence {
   /** An anomaly's name, or `stale read`, `unwritten value`, `key not linearizable`. */
   readonly name: string;
-  /** A lower bound on the number of independent instances: reads, keys, or cycles with no transaction in common. */
+  /**
+   * A lower bound on the number of separate violations of this kind. Depending on the kind, it counts reads, keys or
+   * dependency cycles. Cycles count separately only if they share no transaction.
+   */
   readonly count: number;
-  /** The number of reads or keys that were examined, if known. */
+  /**
+   * The total that `count` is out of, if known: the number of reads checked for `stale read` and `unwritten value`, or
+   * the number of keys decided for `key not linearizable`.
+   */
   readonly of?: number;
   /** The first operation that exhibits the violation, and the last if there are several. */
   readonly first: ReportedOperation;
@@ -78,7 +84,10 @@ export interface ReportedLevel {
   readonly budget?: BudgetExceeded;
   /** The counterexample, if the verdict is `invalid`. */
   readonly witness?: ReportedWitness;
-  /** The level from which this verdict was derived. Absent if this level was checked directly. */
+  /**
+   * The consistency level from which this verdict was inferred: a weaker level that is violated or a stronger level
+   * that holds. Absent if this level was checked directly.
+   */
   readonly follows?: string;
 }
 
@@ -91,8 +100,9 @@ export interface ReportedWitness {
   /** The anomaly's name in the literature. */
   readonly pattern?: string;
   /**
-   * Nearby operations to display as context, in invocation order. Absent if this level's verdict was derived from
-   * another level in the same report, whose witness already includes them.
+   * Other operations on the witness's keys that are close to it in the history, in invocation order. They are displayed
+   * as context. Absent if the witness is reused from another consistency level in the same report, which already lists
+   * them.
    */
   readonly around?: readonly ReportedOperation[];
 }
@@ -137,11 +147,17 @@ export interface ExpectedReadResult {
   readonly key?: string;
   /** The result, formatted and truncated for display. */
   readonly text: string;
-  /** The operation that produced this value. Absent for the initial value. */
+  /** The write that produced the result shown in `text`. Absent if that result is the initial value. */
   readonly after?: ReportedOperation;
-  /** Whether this is the result that the read actually returned. If so, another operation causes the violation. */
+  /**
+   * Whether the read actually returned this expected result. In that case, the read itself is correct, so another
+   * operation in the witness causes the violation.
+   */
   readonly isGiven?: true;
-  /** Whether `text` states an invariant, such as a bank's total balance, instead of a specific result. */
+  /**
+   * Whether the `text` field states a rule that the read must satisfy, such as a bank's total balance, instead of a
+   * value that the read could have returned.
+   */
   readonly isRule?: true;
 }
 
@@ -149,7 +165,10 @@ export interface ExpectedReadResult {
 export interface Comparison {
   /** `unknown` if no difference was found but some level is undecided or not applicable for one of the histories. */
   readonly verdict: "same" | "different" | "unknown";
-  /** Levels whose verdicts differ. A verdict is undefined if the level does not belong to that history's family. */
+  /**
+   * The consistency levels on which the two histories have different verdicts. A history's verdict is undefined if the
+   * level does not apply to it, such as an isolation level for a history without transactions.
+   */
   readonly levels: readonly {
     readonly name: string;
     readonly verdicts: readonly [Verdict | undefined, Verdict | undefined];

@@ -10,21 +10,24 @@ import type { ReportedOperation } from "./check-report.ts";
 
 /** The outcomes of set elements: counts, plus details for the anomalous elements. */
 export interface ElementsSummary extends Omit<ElementsReport, "elements"> {
-  /** A bounded list, ordered by outcome: lost, unexpected, duplicated, reappeared, stale, never read. */
+  /**
+   * Details for at most `MAX_ELEMENTS` anomalous set elements, ordered by outcome: lost, unexpected, duplicated,
+   * reappeared, stale, never read.
+   */
   readonly elements: readonly ReportedElement[];
 }
 
 export interface ReportedElement extends Pick<ElementHistory, "key" | "outcome" | "isStale" | "latencyUs"> {
-  /** The element, formatted and truncated for display. */
+  /** The value of the set or queue element, formatted and truncated for display. */
   readonly text: string;
   readonly add?: ReportedOperation;
   /** The first and last reads that contained the element, and the last read that did not. */
   readonly firstRead?: ReportedOperation;
   readonly lastRead?: ReportedOperation;
   readonly lastMissing?: ReportedOperation;
-  /** The read in which the element reappeared. */
+  /** A read that contained the element again after the element had been seen and had then gone missing. */
   readonly reappeared?: ReportedOperation;
-  /** A read that returned the element more than once. */
+  /** A read whose result contained this set element more than once. */
   readonly duplicated?: ReportedOperation;
 }
 
@@ -42,7 +45,13 @@ export interface ConvergenceReport {
   readonly disagreements: readonly Disagreement[];
 }
 
-/** Maximum numbers of elements, keys, and reads per distinct result to list in a report. */
+/**
+ * Limits on the lists in a report:
+ *
+ * - `MAX_ELEMENTS`: anomalous set elements.
+ * - `MAX_KEYS`: keys whose final reads disagree.
+ * - `MAX_READS`: example reads for each value returned from such a key.
+ */
 const MAX_ELEMENTS = 100;
 const MAX_KEYS = 20;
 const MAX_READS = 5;

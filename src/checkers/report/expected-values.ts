@@ -20,13 +20,16 @@ import {
 import { sharedObjects } from "./locate-operation.ts";
 import { findVersions, type Version } from "./versions.ts";
 
-/** A result that a read could have returned without being part of a violation. */
+/** A result that would have been correct for a read in a witness. */
 export interface ExpectedValueCandidate extends Version {
   /** In a transaction, the key that was read. */
   readonly key?: string;
   /** A description of the expected result, if it is not a single value. */
   readonly text?: string;
-  /** Whether this is the result that the read actually returned. If so, the read is not the cause of the violation. */
+  /**
+   * Whether the read actually returned this expected result. In that case, the read itself is correct and is not the
+   * cause of the violation.
+   */
   readonly isGiven?: true;
   /** Whether `text` states an invariant, such as a bank's total balance, instead of a specific result. */
   readonly isRule?: true;
@@ -41,7 +44,10 @@ const MAX_CANDIDATES = 8;
 const MAX_READS = 12;
 /** The maximum number of search steps for checking one alternative result. */
 const MAX_STEPS_PER_CANDIDATE = 20_000;
-/** The maximum number of operations for which alternative results are checked. */
+/**
+ * The maximum number of operations, from the start of the history, that are rechecked to test whether a different
+ * result for a read would have been linearizable.
+ */
 const MAX_OPERATIONS = 20_000;
 
 export interface ViolationContext {
@@ -130,11 +136,15 @@ function findCandidates(
 }
 
 /**
- * Deduplicates the versions by value, preferring a version whose write was acknowledged. Values written before the read
- * come first, and values of indeterminate writes come last.
+ * Deduplicates the values that `read` could have returned. Of equal values, the one whose write was acknowledged is
+ * kept. The result is ordered as follows:
  *
- * At most `MAX_CANDIDATES` versions are returned. Values in `observed` (those that the witness's reads returned) are
- * retained first, because those reads may rule out all other values.
+ * 1. Values written before the read began.
+ * 2. Values written concurrently with the read.
+ * 3. Values of indeterminate writes.
+ *
+ * At most `MAX_CANDIDATES` values are returned. If there are more, the values in `observed` take priority. Other reads
+ * in the witness returned those values, so they may be the only valid results for this read.
  */
 function distinctVersions(
   versions: readonly Version[],
@@ -157,11 +167,11 @@ function distinctVersions(
 }
 
 /**
- * Returns the versions that the read could have returned. A version qualifies if substituting it for the read's result
- * makes the key's history linearizable up to the end of the read.
+ * Filters candidate values down to those that the read could have returned. A candidate qualifies if substituting it
+ * for the read's result makes the key's history linearizable up to the end of the read.
  *
- * No version passes that test if the history is too large to check, or is not linearizable even without the read. In
- * those cases, a version qualifies if it removes the violation from the witness.
+ * That test rejects every candidate if the history is too large to check or is already non-linearizable without the
+ * read. The fallback for those cases accepts a candidate if substituting it removes the violation from the witness.
  */
 function filterLinearizableVersions(
   versions: readonly Version[],
@@ -183,7 +193,8 @@ function filterLinearizableVersions(
     return versions
       .filter((_, index) => verdicts[index] === "valid")
       .map((version) => (isGiven(version) ? { ...version, isGiven: true } : version));
-  // Skip the fallback for `kv`, because a string built by appends does not equal any single written value.
+  // The code below tests each candidate against the witness alone. Skip that test for `kv`, because a string built by
+  // appends does not equal any single written value.
   if (model.name === "kv") return [];
   const isValidBefore = verdictOf(past.filter(({ index }) => index !== read.index)) === "valid";
   return versions.filter(
@@ -194,15 +205,18 @@ function filterLinearizableVersions(
   );
 }
 
-/** Returns whether the witness has no violation if the read returns this version instead. */
+/**
+ * Returns whether the violation disappears from the witness when the result of the operation `read` is replaced by
+ * `value`.
+ */
 function repairsWitness(
   { value, after }: Version,
   read: Operation,
   { level, witness, model }: ViolationContext,
 ): boolean {
   const changed = witness.operations.map((one) => (one === read ? { ...read, output: value } : one));
-  // Add the operation that wrote the value. A cas is added as a plain write, because the write of its expected value
-  // may not be in the witness.
+  // Add `after`, the operation that wrote `value`, to the modified witness. A cas is added as a plain write, because
+  // the write of its expected value may not be in the witness.
   if (after !== undefined && !changed.some(({ index }) => index === after.index))
     changed.push(after.f === "cas" ? { ...after, f: "write", input: value, output: value } : after);
   changed.sort((a, b) => a.index - b.index);
@@ -243,8 +257,9 @@ function invariantCandidate(read: Operation, model: AnyModel): ExpectedValueCand
 }
 
 /**
- * Returns whether the witness has no violation if the transaction reads this version instead. This does not work for
- * lists, because a list depends on all its appends and a witness contains only some of them.
+ * Returns whether the violation disappears from the witness when the transaction `operation` reads `value` from `key`
+ * instead of its recorded result. This does not work for lists, because a list depends on all its appends and a witness
+ * contains only some of them.
  */
 function repairsTransactionWitness(
   { value, after }: Version,
@@ -264,8 +279,9 @@ function repairsTransactionWitness(
 }
 
 /**
- * Prepends a synthetic writer for each value that the transactions read but did not write. Otherwise those reads would
- * be reported as reads of unwritten values.
+ * `history` is a subset of the full history, so it may contain reads of values whose writers were left out. Prepends a
+ * synthetic transaction that writes each such value. Otherwise, those reads would be reported as reads of unwritten
+ * values.
  */
 function withSyntheticWriters(history: readonly Operation[]): readonly Operation[] {
   const steps = history.flatMap(({ f, type, input, output }) =>

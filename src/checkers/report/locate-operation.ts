@@ -12,8 +12,8 @@ import { describeOperation } from "../index.ts";
 const NO_KEYS: ReadonlySet<string | undefined> = new Set();
 
 /**
- * Adds source locations and display text to an operation. The text of a long transaction shows only its steps on
- * `objects`.
+ * Adds source locations and display text to an operation. For a long transaction, the text shows only the reads and
+ * writes of the keys in `objects`.
  */
 export function locateOperation(
   operation: Operation,
@@ -47,7 +47,10 @@ const MAX_STEPS = 4;
 /** Maximum length of a formatted operation, in characters. */
 const MAX_LENGTH = 160;
 
-/** Formats an operation briefly. For a long transaction, shows the steps on `objects` and counts the rest. */
+/**
+ * Formats an operation briefly. For a long transaction, shows only the reads and writes of the keys in `objects`,
+ * followed by a count of the others.
+ */
 export function summarizeOperation(operation: Operation, objects: ReadonlySet<string | undefined>): string {
   const steps = microOperationsOf(operation.input) ?? [];
   const isOn = (step: readonly Value[]): boolean => objects.has(toKeyString(step[1]!));

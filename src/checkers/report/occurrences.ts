@@ -13,9 +13,15 @@ import { toCanonicalJson, type Operation, type Value } from "../../history/index
 export interface FoundOccurrence {
   /** An anomaly's name, or `stale read`, `unwritten value`, `key not linearizable`. */
   readonly name: string;
-  /** A lower bound on the number of independent instances: reads, keys, or cycles with no transaction in common. */
+  /**
+   * A lower bound on the number of separate violations of this kind. Depending on the kind, it counts reads, keys or
+   * dependency cycles. Cycles count separately only if they share no transaction.
+   */
   readonly count: number;
-  /** The number of reads or keys that were examined, if known. */
+  /**
+   * The total that `count` is out of, if known: the number of reads checked for `stale read` and `unwritten value`, or
+   * the number of keys decided for `key not linearizable`.
+   */
   readonly of?: number;
   /** The first operation in invocation order that exhibits the violation, and the last if there are several. */
   readonly first: Operation;

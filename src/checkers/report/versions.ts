@@ -10,13 +10,13 @@ import {
 /** A value that an object may have held. */
 export interface Version {
   readonly value: Value;
-  /** The operation that produced the value, or undefined for the initial value. */
+  /** The write after which the object held `value`, or undefined if `value` is the initial value. */
   readonly after: Operation | undefined;
   /** Whether the value is a list built by appends. */
   readonly isList: boolean;
 }
 
-/** Number of operations to scan in each direction from a read. */
+/** Number of operations before and after a read to scan for writes whose values the read could have returned. */
 const SEARCH_RADIUS = 10_000;
 
 interface Write {
@@ -27,8 +27,10 @@ interface Write {
 
 /**
  * Returns the values that an object may have held during a read, newest first. These are the values that were not
- * definitely overwritten before the read began. The result is empty if the last write is outside the scanned range or
- * the object uses other kinds of operations.
+ * definitely overwritten before the read began.
+ *
+ * Only the `SEARCH_RADIUS` operations on each side of the read are examined, so the result is empty if the last write
+ * is farther away. Only write, put, cas and list appends are recognized as writes, including those in transactions.
  */
 export function findVersions(
   read: Operation,
@@ -102,9 +104,11 @@ function findLongest(operations: readonly Operation[], key: string | undefined):
 }
 
 /**
- * Returns the version that a write produced. If no read returned an appended element, its position in the list is
- * unknown. Such an element is placed at the end if it is the only unread one. If there are several, the result is
- * undefined.
+ * Returns the value that the object held after a write.
+ *
+ * For an append, this is the longest list that was read, cut off after the appended element. If no read returned the
+ * element, its position is unknown. The element is then placed at the end if it is the only unread element. If there
+ * are several, the function returns `undefined`.
  */
 function toVersion(
   { value, isAppend, writer }: Write,

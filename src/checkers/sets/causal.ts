@@ -35,12 +35,16 @@ class CausalSweep {
   readonly #clockIndexOf: Int32Array;
   #clockCount = 0;
   /**
-   * For each process, the number of operations visited (`#done`) and the number that the sweep has released for
-   * visiting so far (`#limits`).
+   * For each process, the number of its operations that have been visited (`#done`) and the number whose turn has come
+   * in the main loop of `run` (`#limits`). `#done` lags behind while a read waits for an add that it observed to be
+   * visited.
    */
   readonly #done: Int32Array;
   readonly #limits: Int32Array;
-  /** For each add that has not been visited yet, the processes whose next read observed it and must wait for it. */
+  /**
+   * A read cannot be processed until every add that it observed has been processed. Maps each unprocessed add to the
+   * processes whose next read is blocked on that add.
+   */
   readonly #waiting = new Map<number, number[]>();
   #violation: Violation | undefined;
 

@@ -3,8 +3,12 @@ import type { Violation } from "../objects/violation.ts";
 import { addOf, duplicatesOf, type SetHistory } from "./set-history.ts";
 
 /**
- * Returns a violation, undefined if there is none or the budget is exhausted, or `unknown` if there are too many
- * assignments of reads to adds.
+ * Checks a set history against one consistency level. The result is one of:
+ *
+ * - The violation that was found.
+ * - `undefined`, if there is no violation or the budget is exhausted.
+ * - `"unknown"`, if elements were added more than once and there are too many ways to choose which add each read
+ *   observed.
  */
 export type FindSetViolation = (history: SetHistory, budget: Budget) => Violation | undefined | "unknown";
 
@@ -40,7 +44,10 @@ export function withAssignmentSearch(
   };
 }
 
-/** Returns an earlier add of the element by the reader's own process, or else the first add. */
+/**
+ * Guesses which add of an element `read` observed. Prefers an add that the reading process itself issued before the
+ * read. Otherwise, returns `first`, the element's first add by any process.
+ */
 function findOwn({ layout, nextDuplicate }: SetHistory, read: number, first: number): number {
   const { process, position } = layout;
   for (let add = first; add >= 0; add = nextDuplicate[add]!)
@@ -81,7 +88,10 @@ function toExhausted({ layout }: SetHistory, assignmentCount: number): Violation
   };
 }
 
-/** Selects which add a read observed among several adds of the same element. Returns -1 to ignore the element. */
+/**
+ * Selects which add `read` observed when an element in its result was added more than once. `first` is the element's
+ * first add. Returns -1 if the check should not attribute the element to any add.
+ */
 export type ChooseAdd = (read: number, first: number) => number;
 
 /**
@@ -91,9 +101,12 @@ export type ChooseAdd = (read: number, first: number) => number;
 export class Tally {
   readonly #history: SetHistory;
   readonly #choose: ChooseAdd;
-  /** The processes with at least one observed add. */
+  /** The processes that added at least one element in the result of the read last passed to `loadRead`. */
   readonly writers: number[] = [];
-  /** For each process, the number of observed adds and the latest of them in process order. */
+  /**
+   * For each process, the number of its adds that the current read observed, and the latest of these adds in process
+   * order. `loadRead` sets the current read.
+   */
   readonly #counts: Int32Array;
   readonly #newest: Int32Array;
   #read = -1;
@@ -105,7 +118,10 @@ export class Tally {
     this.#newest = new Int32Array(history.layout.processes);
   }
 
-  /** Returns the latest observed add by a process in `writers`. */
+  /**
+   * Returns the latest add by `process` that the read last passed to `loadRead` observed. The read must have observed
+   * at least one add by that process.
+   */
   newestOf(process: number): number {
     return this.#newest[process]!;
   }
@@ -130,8 +146,8 @@ export class Tally {
   }
 
   /**
-   * Returns an add that the loaded read lacks, among the process's first `limit` adds to the key. Returns -1 if the
-   * read has them all.
+   * Returns an add whose element is absent from the read last passed to `loadRead`. Only the process's first `limit`
+   * adds to the key are considered. Returns -1 if the read contains them all.
    */
   findMissing(process: number, limit: number): number {
     const { layout, hasDuplicates } = this.#history;
@@ -144,7 +160,7 @@ export class Tally {
 
 /**
  * Returns the earliest add that the read lacks, among the process's first `limit` adds to the key. Returns -1 if the
- * read has them all. Does not require a `Tally`.
+ * read has them all.
  */
 export function findMissingAdd(
   { layout, reads, elementOf }: SetHistory,

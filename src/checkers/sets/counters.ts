@@ -43,7 +43,8 @@ export function isCounterConsistent(
       if (++tried > MAX_ATTEMPTS || !budget.spend(operations.length)) return undefined;
       assignedReads.push({ ...read, output: subset.map(({ index }) => index) });
       const isValid = find(toHistory(adds, assignedReads), budget) === undefined;
-      // `find` also returns undefined if it exhausts the budget.
+      // The checker `find` returns undefined both for a valid history and when it exhausts the budget. In the second
+      // case, the answer is unknown.
       if (isValid && budget.exceeded !== undefined) return undefined;
       const result = isValid ? isPossible() : false;
       if (result !== false) return result;
@@ -65,8 +66,8 @@ function toHistory(adds: readonly Operation[], reads: readonly Operation[]): Set
 }
 
 /**
- * Returns the subsets of adds that sum to the read's result, most likely first. The most likely subset is the one
- * closest to the set of all adds invoked before the read completed.
+ * Returns the subsets of adds that sum to the read's result, most likely first. An up-to-date replica would have
+ * observed roughly the adds invoked before the read completed, so subsets that differ least from that set come first.
  */
 function subsetsOf(adds: readonly Operation[], read: Operation, counter: Counter): Operation[][] {
   const sum = (typeof read.output === "number" ? read.output : 0) - counter.initialOf(read.key);

@@ -31,15 +31,22 @@ export interface ElementHistory {
   readonly firstRead?: number;
   readonly lastRead?: number;
   readonly lastMissing?: number;
-  /** Whether the element is stable but was missing from a read that began after it was known to be present. */
+  /**
+   * Whether the element became visible late. A read lacked the element although it began after the element was known to
+   * be present, but from some point on every read contains it.
+   */
   readonly isStale: boolean;
-  /** The read in which the element reappeared after having been observed and then missing. */
+  /** A read that contained the element again, after one read had contained it and a later read had lacked it. */
   readonly reappeared?: number;
   /** A read that returned the element more than once. */
   readonly duplicated?: number;
   /**
-   * The time from when the element was first known to be present until its outcome was settled. A stable element is
-   * settled once all later reads contain it. A lost element is settled once no later read contains it.
+   * The time that the element took to reach its final state, measured from when it was first known to be present:
+   *
+   * - For a `stable` element, until the invocation of the last read that lacked it.
+   * - For a `lost` element, until the invocation of the last read that contained it.
+   *
+   * It is 0 if there was no such read after the element was known to be present.
    */
   readonly latencyUs?: number;
 }
@@ -56,10 +63,16 @@ export interface ElementsReport {
   readonly unexpected: number;
   readonly reappeared: number;
   readonly duplicated: number;
-  /** The minimum, median, p95, p99 and maximum latency of stable elements and of lost elements. */
+  /**
+   * The minimum, median, p95, p99 and maximum of the time from when an element was first known to be present until
+   * reads always contained it (stable elements) or never contained it again (lost elements).
+   */
   readonly stableLatenciesUs?: readonly number[];
   readonly lostLatenciesUs?: readonly number[];
-  /** The notable elements, ordered by key and then by add. */
+  /**
+   * The elements that were lost, unexpected, never read, stale or duplicated, or that reappeared. Ordered by key and
+   * then by when the add was invoked.
+   */
   readonly elements: readonly ElementHistory[];
 }
 
@@ -177,7 +190,8 @@ function describeQueue(operations: readonly Operation[]): ElementsReport {
     const outcome = outcomeOf(queueElement, isDrained(queueElement.key));
     const { key, element, enqueues, dequeues } = queueElement;
     const surplus = enqueues.length === 0 ? undefined : dequeues[enqueues.length];
-    // A value can be enqueued several times. Count each enqueue, as `attempted` does.
+    // A value can be enqueued several times. Count each enqueue separately, to match the report's total of attempted
+    // enqueues.
     const taken = Math.min(enqueues.length, dequeues.length);
     const lost = outcome === "lost" ? queueElement.acknowledged - taken : 0;
     counts.taken += taken;

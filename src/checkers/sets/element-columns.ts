@@ -7,14 +7,17 @@ import { elementsOf, type SetHistory } from "./set-history.ts";
  * `layout.operations`, or -1 for none.
  */
 export class ElementColumns {
-  /** The first read to complete with the element. */
+  /** Among the reads that contained the element, the read that completed first. */
   readonly firstRead: Int32Array;
-  /** The last read invoked that contained the element, and the last one that lacked it. */
+  /**
+   * The most recently invoked read among those that contained the element (`lastRead`) and among those that lacked it
+   * (`lastMissing`).
+   */
   readonly lastRead: Int32Array;
   readonly lastMissing: Int32Array;
   /** The read in which the element reappeared. */
   readonly reappeared: Int32Array;
-  /** A read that returned the element more than once. */
+  /** Maps an element's index to a read whose result contained that element more than once. */
   readonly duplicated = new Map<number, number>();
   readonly #history: SetHistory;
 
@@ -104,7 +107,11 @@ export class ElementColumns {
     );
   }
 
-  /** Returns the latency of a stable or lost element, or undefined if the history has no timestamps. */
+  /**
+   * Returns the time from when an element was first known to be present until its final state. That is the invocation
+   * of the last read that lacked it (for a `stable` element) or that contained it (for a `lost` element). Returns
+   * undefined for other outcomes or if the history has no timestamps.
+   */
   latencyOf(elementIndex: number, outcome: ElementOutcome): number | undefined {
     if (outcome !== "stable" && outcome !== "lost") return undefined;
     const { operations } = this.#history.layout;
@@ -125,7 +132,10 @@ export class ElementColumns {
     return operation < 0 ? -1 : this.#history.layout.operations[operation]!.invokeEntry;
   }
 
-  /** Returns the entry at which the element is first known to be present, or Infinity if it never is. */
+  /**
+   * Returns the index of the history entry that first proves that the element is present: the completion of a
+   * successful add or of a read that contains the element. Returns Infinity if there is no such entry.
+   */
   #knownEntry(elementIndex: number): number {
     const { layout, adds, nextDuplicate } = this.#history;
     const first = layout.operations[this.firstRead[elementIndex]!];

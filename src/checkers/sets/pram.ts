@@ -56,11 +56,12 @@ function toFuture(read: number, add: number): Violation {
 }
 
 /**
- * Builds the violation for an add that `read` lacks. The add must be visible for one of two reasons:
+ * Builds the violation for a read whose result lacks the element of the add `missing`. That add must be visible to the
+ * read for one of two reasons:
  *
  * - The reading process issued it.
- * - The reading process has observed this add or a later add by the same writer. The explanation cites the first read
- *   that did so.
+ * - A read by the same process observed that add or a later add by the same writer. The explanation cites the first
+ *   such read.
  */
 function toMissing(history: SetHistory, read: number, missing: number, choose: ChooseAdd): Violation {
   const { layout, reads } = history;

@@ -20,19 +20,29 @@ export function findSequentialViolation(history: SetHistory, budget: Budget): Vi
 class GreedyScheduler {
   readonly #history: SetHistory;
   readonly #keys: readonly KeyVersions[];
-  /** For a read, the version that it returned. For an add, the first version that contains its element. */
+  /**
+   * A key's versions are the distinct sets that its reads returned, numbered from smallest to largest. For a read, this
+   * array holds the version that it returned. For an add, it holds the first version that contains the added element.
+   */
   readonly #versions: Int32Array;
   /**
-   * Three arrays indexed by key: the current version, the number of that version's elements not yet added, and the
-   * number of that version's reads not yet scheduled.
+   * The scheduler builds a total order that takes each set through its versions (its distinct read results) from
+   * smallest to largest. These arrays, indexed by key, track the progress:
+   *
+   * - `#current`: the version that is being built or read.
+   * - `#missing`: the number of that version's elements that have not been added yet.
+   * - `#unread`: the number of reads that returned that version and are not in the order yet.
    */
   readonly #current: Int32Array;
   readonly #missing: Int32Array;
   readonly #unread: Int32Array;
   readonly #isPresent: Uint8Array;
-  /** The number of scheduled operations in each process. */
+  /** For each process, the number of its operations that have been placed in the total order. */
   readonly #done: Int32Array;
-  /** The blocked processes, keyed by the version that they are waiting to add to or read. */
+  /**
+   * The blocked processes, grouped by the state of a set that their next operation is waiting for. A read waits until
+   * the set equals its result. An add waits until all reads that lack its element have been ordered.
+   */
   readonly #waiting = new Map<string, number[]>();
   readonly #ready: number[];
 
@@ -54,7 +64,8 @@ class GreedyScheduler {
     const { byProcess, operations } = this.#history.layout;
     for (let process = this.#ready.pop(); process !== undefined; process = this.#ready.pop())
       this.#advance(process);
-    // An unobserved indeterminate add need not have happened.
+    // An indeterminate add that could not be placed in the order is not a violation, because it may never have taken
+    // effect.
     const blocked = byProcess.flatMap((all, own) => all[this.#done[own]!] ?? []);
     const certain = blocked.find((operation) => operations[operation]!.type !== "info");
     return certain === undefined ? undefined : this.#explain(certain);
@@ -99,7 +110,10 @@ class GreedyScheduler {
     if (this.#versions[operation] === this.#current[key]) this.#missing[key]!--;
   }
 
-  /** Advances a key to its next version once the current one is fully added and read. */
+  /**
+   * Moves a key on to its next larger read result (version). This happens once the order contains an add for every
+   * element of the current result and all the reads that returned it.
+   */
   #advanceVersion(key: number): void {
     const { count, readsFrom, elementsFrom } = this.#keys[key]!;
     while (this.#current[key]! < count && this.#missing[key] === 0) {
@@ -180,12 +194,15 @@ function findVersionsOf(
  */
 interface KeyVersions {
   readonly count: number;
-  /** The reads, grouped by version. Those of version v start at `readsFrom[v]`. */
+  /**
+   * The key's reads, sorted by the size of their result. The reads that returned the v-th smallest distinct result
+   * start at index `readsFrom[v]`.
+   */
   readonly reads: readonly number[];
   readonly readsFrom: readonly number[];
   /**
-   * The elements, grouped by the first version that contains them. Those of version v start at `elementsFrom[v]`.
-   * Elements that no read returned come last.
+   * The key's elements, grouped by the smallest read result that contains them. The elements that first appear in the
+   * v-th smallest distinct result start at index `elementsFrom[v]`. Elements that no read returned come last.
    */
   readonly elements: readonly number[];
   readonly elementsFrom: readonly number[];

@@ -137,8 +137,10 @@ function toWritesFollowReadsViolation(
 }
 
 /**
- * Finds an element in the read's result that was added more than once and whose adds all satisfy `isWrong`. Returns
- * that element's first add.
+ * Finds an element in the read's result that was added more than once, and none of whose adds the read can legally have
+ * observed. Returns that element's first add.
+ *
+ * @param isWrong - Returns whether observing the given add would violate the guarantee being checked.
  */
 function findUnexplained(
   history: SetHistory,
@@ -158,8 +160,11 @@ function findUnexplained(
 class PastReads {
   readonly #history: SetHistory;
   /**
-   * A link from each operation to an earlier read of the same key by the same process, or -1. An add links to the
-   * previous read. A read links to the latest earlier read that contained an element that it lacks.
+   * A link from each operation to an earlier read of the same key by the same process, or -1. Following the links from
+   * an add covers every element that the process had read before the add.
+   *
+   * An add links to the previous read. A read R links to the latest earlier read that contained an element missing from
+   * R. Reads whose results are subsets of R's result are skipped, because they contribute nothing.
    */
   readonly #before: Int32Array;
 
@@ -179,8 +184,8 @@ class PastReads {
   }
 
   /**
-   * Returns an earlier read that contained an element that `read` lacks, or -1. Only reads made before `add` by the
-   * process that issued `add` are considered.
+   * Checks whether `read` contains everything that the issuer of `add` had read from the key before issuing it. Returns
+   * one of the issuer's reads that contained an element missing from `read`, or -1 if there is none.
    */
   findMissed(read: number, add: number, from = this.#before[add]!): number {
     const { reads } = this.#history;

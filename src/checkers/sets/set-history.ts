@@ -11,11 +11,17 @@ import { ElementNumbers, NumberSet } from "./element-numbers.ts";
  */
 export interface SetHistory {
   readonly layout: Layout;
-  /** The element numbers that each read returned, numbered per key. Undefined for an add. */
+  /**
+   * For each read, the IDs of the elements that it returned. Each key numbers its elements separately, from 0.
+   * Undefined for an add.
+   */
   readonly reads: readonly (NumberSet | undefined)[];
   /** The element of each add, or -1 for a read. */
   readonly elementOf: Int32Array;
-  /** The offset of each key's elements in `adds`. */
+  /**
+   * For each key, the index at which its elements start in the `adds` array. Element `e` of key `k` is at index
+   * `startOf[k] + e`.
+   */
   readonly startOf: Int32Array;
   /** The first add of each element, or -1 if it was never added. */
   readonly adds: Int32Array;
@@ -26,7 +32,7 @@ export interface SetHistory {
   readonly writersOf: readonly (readonly number[])[];
   /** A scratch buffer that is large enough for any read's result. */
   readonly buffer: Int32Array;
-  /** Returns the number of an element within the operation's key. */
+  /** Returns the integer ID of an element. IDs are specific to a key, and `operation` selects the key. */
   numberOf(operation: number, element: Value): number;
 }
 

@@ -16,9 +16,11 @@ type IsRead = (operation: Operation) => boolean;
 const MAX_STEPS = 3_000_000;
 
 /**
- * Shrinks a violating set history. It first removes every operation that the violation does not mention, then chunks
- * from half the remainder down to single operations, as long as a violation remains. Returns undefined if the mentioned
- * operations alone do not reproduce a violation.
+ * Shrinks a violating set history. It first removes every operation that the violation does not mention. It then tries
+ * removing runs of consecutive operations, and keeps each removal after which a violation remains. The run length
+ * starts at half of the remaining operations and is halved down to 1.
+ *
+ * Returns undefined if the mentioned operations alone do not reproduce a violation.
  */
 export function shrinkSets(
   whole: SetHistory,

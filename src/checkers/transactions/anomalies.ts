@@ -89,7 +89,10 @@ class AnomalyClassifier {
   readonly #budget: Budget;
   readonly #built: DependencyGraph;
   readonly #buffers: CycleSearchBuffers;
-  /** 0 for the nodes in the current component, and -1 for all others. */
+  /**
+   * A component ID for each node, in the form that `findCycle` expects. The nodes of the strongly connected component
+   * being searched have ID 0 and all others have -1, which confines the search to that component.
+   */
   readonly #within: Int32Array;
   readonly #found = new Map<string, Occurrence>();
 

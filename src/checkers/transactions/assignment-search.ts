@@ -19,22 +19,29 @@ import type { CheckState } from "./levels.ts";
  */
 const MAX_SEARCH_STEPS = 400_000;
 /**
- * The number of checker steps that count as one search step. A checker step, such as visiting an edge, costs much less
- * than tagging a micro-operation and inferring its dependencies.
+ * Converts the steps of an isolation level check to the units of the search budget. A search step is the work of
+ * preparing one micro-operation for a check, including inferring its dependencies. A checker step, such as visiting a
+ * graph edge, costs much less.
  */
 const CHECK_STEPS_PER_SEARCH_STEP = 8;
 /** The work limit for shrinking a witness. */
 const MAX_SHRINK_STEPS = 50_000;
 
 /**
- * The possible assignments of reads to writes in a history, with the check state of two special assignments that need
- * no search.
+ * The possible ways to match each read to the write that it observed. `certain` and `likely` are two such matchings
+ * that can be checked without a search.
  */
 interface Space {
   readonly assignments: Assignments;
-  /** The assignment with only the unambiguous reads. Any violation in it occurs in every assignment. */
+  /**
+   * The check state for the history without the reads that could have observed more than one write. A violation in this
+   * history exists whichever writes those reads observed.
+   */
   readonly certain: CheckState;
-  /** The assignment in which every read observes its most likely write. */
+  /**
+   * Returns the check state for the history in which each ambiguous read is matched to its most likely write. That is
+   * the write that it would have observed if the transactions had run serially in completion order.
+   */
   readonly likely: () => CheckState;
 }
 
@@ -55,11 +62,11 @@ export class AssignmentSearch {
   readonly #context: CheckContext;
   readonly #findings: readonly Finding[];
   /**
-   * The assignments that avoid dirty reads. Attributing a read to an aborted or intermediate write violates read
-   * committed, so that level and stronger ones need not try such writes.
+   * The ways to match each read to a write of its value, avoiding dirty reads. Matching a read to an aborted or
+   * intermediate write violates read committed, so that level and stronger ones need not try such writes.
    *
-   * Use these assignments only for verdicts, not for witnesses. A cycle found in them may not exist if a read was in
-   * fact dirty.
+   * Use these matchings only for verdicts, not for witnesses. A cycle found in them may not exist if a read was in fact
+   * dirty.
    */
   readonly #committed: Space;
   #all: Space | undefined;
@@ -109,8 +116,8 @@ export class AssignmentSearch {
       };
       return !known.names.has(name) && searchAssignments(assignments, lacksIt, budget) === "rejected";
     });
-    // The anomalies in `shared` get a name but no location, because different assignments may have them in different
-    // transactions.
+    // `shared` holds the anomalies that occur whichever writes the ambiguous reads observed. They are reported by name
+    // but without a location, because the transactions involved may depend on which writes those were.
     const names = new Set([...known.names, ...shared.map(({ name }) => name)]);
     if (this.#hasViolation && names.size === 0) names.add("no-order");
     for (const occurrence of known.occurrences) {
@@ -120,7 +127,10 @@ export class AssignmentSearch {
     return { names, occurrences: known.occurrences };
   }
 
-  /** Decides a level. Returns undefined if the search rejected every assignment, possibly for different reasons. */
+  /**
+   * Decides a level by trying the ways to match ambiguous reads to writes. Returns undefined if all of them violate the
+   * level, possibly for different reasons. The level is then violated, but the caller must build the witness.
+   */
   #decide(level: string, budget: Budget): LevelResult | undefined {
     const { assignments, certain } =
       level === "read-uncommitted" ? this.#spaceWithDirtyReads() : this.#committed;
@@ -174,8 +184,9 @@ export class AssignmentSearch {
   }
 
   /**
-   * Explains a violation whose witness holds only if no read was dirty. The result also includes every transaction
-   * whose writes the witness's reads may have observed.
+   * Explains a violation that has two possible causes: either a read observed an aborted or intermediate write, or the
+   * anomaly in the given witness occurred. The returned witness consists of the given witness's transactions and every
+   * transaction whose writes they may have read.
    */
   #explainDirtyAlternative(level: string, { operations, pattern = "no-order" }: LevelWitness): LevelResult {
     const readers = operations.map(this.#untag);
@@ -189,7 +200,10 @@ export class AssignmentSearch {
     );
   }
 
-  /** Builds an `invalid` result whose witness has no relations, because they depend on the assignment. */
+  /**
+   * Builds an `invalid` result whose witness lists transactions but no dependency edges. The edges would depend on
+   * which write each ambiguous read observed.
+   */
   #explainAmbiguity(level: string, operations: readonly Operation[], alternatives: string): LevelResult {
     const [choice] = new Assignments(operations, this.#context, true).choices;
     const example =
@@ -281,15 +295,20 @@ function searchAssignments(
   return extend(nextChoice()!);
 }
 
-/** Returns the anomalies of one assignment, regardless of which levels have been checked on it. */
+/**
+ * Returns the anomalies of a history in which each read has been matched to one write. Ignores the anomalies that
+ * earlier level checks recorded in `state`, so the result does not depend on which checks have run.
+ */
 function graphAnomalies(state: CheckState): Anomalies {
   return listAnomalies({ ...state, anomalies: new Set() }, false);
 }
 
 /**
- * Returns whether a finding holds regardless of which write each read observed. An `incompatible-order` finding
- * qualifies only if it has no relations: it then just compares two reads, whereas a relation depends on a guessed
- * writer.
+ * Returns whether a finding holds regardless of which write each read observed.
+ *
+ * An `incompatible-order` finding qualifies only if it has no dependency edges (`relations`), in which case it just
+ * compares the results of two reads. An edge names the transaction that wrote a value, which is only a guess when
+ * several transactions wrote that value.
  */
 function dependsOnlyOnValues({ anomaly, relations }: Finding): boolean {
   if (anomaly === "incompatible-order") return relations.length === 0;

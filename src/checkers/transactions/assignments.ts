@@ -20,14 +20,18 @@ import { identity, tagValue } from "./steps.ts";
 export interface Choice {
   /** Formats the key and value for messages. */
   readonly describe: () => string;
-  /** A choice that must be made before this one. */
+  /** Another ambiguous read or list position that must be matched to a write before this one is. */
   readonly after: Choice | undefined;
   /**
    * The unique tag of the most likely write. That is the write that the read would have observed if the transactions
    * had run serially in completion order.
    */
   readonly likely: Value;
-  /** Returns the tags of the writes that are possible given the earlier choices, most likely first. Never empty. */
+  /**
+   * Returns the unique IDs (tags) of the writes that may have produced this value, most likely first. `assignment`
+   * holds the writes already chosen for other reads and list positions, which may rule some out. The result is never
+   * empty.
+   */
   readonly candidates: (assignment: Assignment) => readonly Value[];
 }
 
@@ -41,8 +45,9 @@ interface Transaction {
   /** The write made by each step, if any. */
   readonly writes: (Write | undefined)[];
   /**
-   * For each read step, a function that returns the read's result with each value replaced by its write's unique tag.
-   * The function returns undefined if the result depends on a choice that has not been made.
+   * For each read step, a function that returns the read's result with each value replaced by the unique ID (tag) of
+   * the write that produced it. The function returns undefined if several writes could have produced a value and
+   * `assignment` does not select one yet.
    */
   readonly reads: (((assignment: Assignment) => Value | undefined) | undefined)[];
 }
@@ -53,17 +58,20 @@ interface Write {
   readonly tag: Value;
   /** The same transaction's next write to the key. */
   next: Write | undefined;
-  /** The list position at which the writing transaction itself later read this appended element. */
+  /**
+   * For an append, the element's position in the key's list, if a later read in the same transaction revealed it.
+   * Otherwise undefined.
+   */
   readAt: Position | undefined;
 }
 
 /** The writes of one value to one key. */
 interface Writers {
-  /** Writes that read committed lets other transactions see, in completion order. */
+  /** The writes that are visible to other transactions at the read committed level, in completion order. */
   readonly committed: Write[];
   /** Aborted writes and overwritten intermediate writes, in invocation order. */
   readonly dirty: Write[];
-  /** The maximum number of times that the value occurs in one list. */
+  /** The maximum number of times that the value occurs in the result of a single read of the list. */
   maxCount: number;
 }
 
@@ -71,7 +79,10 @@ interface Key {
   readonly name: Value;
   readonly initial: Value;
   readonly writers: Map<unknown, Writers>;
-  /** The root nodes of the trie of reads. Lists only. */
+  /**
+   * For a key that holds a list, all lists that reads returned are merged into a trie with one node per element. This
+   * map holds the nodes for the first elements, by value. It is empty for a register.
+   */
   readonly positions: Map<unknown, Position>;
   longestRead: readonly Position[];
 }
@@ -85,14 +96,23 @@ interface Position {
   readonly writers: Writers | undefined;
   readonly parent: Position | undefined;
   readonly children: Map<unknown, Position>;
-  /** The nearest ancestor with an equal value, and the number of such ancestors. */
+  /**
+   * The closest earlier position in the list that holds the same element value, and the number of such earlier
+   * positions.
+   */
   readonly previous: Position | undefined;
   readonly rank: number;
-  /** The appends that are known to be at this position because the appending transaction itself read them there. */
+  /**
+   * The appends that are known to have produced this list element. An append is known if its own transaction later read
+   * the list and saw the element at this index.
+   */
   readonly owners: Write[];
   tag: Value;
   choice: Choice | undefined;
-  /** The choice of the last ambiguous position on the path from the root to this position, inclusive. */
+  /**
+   * A list element is ambiguous if several appends could have produced it. This is the `Choice` for the last ambiguous
+   * element at or before this position in the list.
+   */
   lastChoice: Choice | undefined;
 }
 
@@ -100,7 +120,10 @@ export class Assignments {
   readonly choices: Choice[] = [];
   /** Whether some read could be attributed to either a dirty write or a committed one. */
   hasDirtyAlternatives = false;
-  /** The number of micro-operations and list elements, which measures the cost of one check. */
+  /**
+   * The total number of micro-operations and list elements in the history. It estimates the cost of checking one
+   * assignment of reads to writes.
+   */
   size = 0;
   readonly #transactions: readonly Transaction[];
   readonly #keys = new Map<string, Key>();
@@ -121,15 +144,15 @@ export class Assignments {
   }
 
   /**
-   * Returns the history with each value replaced by its write's unique tag. Reads that depend on a choice that has not
-   * been made are omitted. Omitting a read only removes constraints, so a violation in the result occurs however the
-   * remaining choices are made.
+   * Returns the history with each value replaced by the unique ID (tag) of its write. An ambiguous read is omitted if
+   * `assignment` does not select a write for it yet. Omitting a read only removes constraints, so a violation in the
+   * result exists whichever writes are selected later.
    */
   apply(assignment: Assignment): Operation[] {
     return this.#transactions.map(({ operation, steps, keys, writes, reads }) => {
       const tagged: MicroOperation[] = [];
-      // When a read is omitted, also omit the earlier reads of that key. Cursor stability treats the last read before a
-      // write specially, so an earlier read must not take that role.
+      // If a read is left out of the rewritten transaction, also leave out the transaction's earlier reads of that key.
+      // Cursor stability treats the last read before a write specially, so an earlier read must not take that role.
       const omitted = new Set<Key>();
       for (let at = steps.length - 1; at >= 0; at--) {
         const [f, name, plain] = steps[at]!;
@@ -144,9 +167,11 @@ export class Assignments {
   }
 
   /**
-   * Returns, for each list whose elements are only partly assigned to writes, a synthetic transaction that reads the
-   * assigned prefix. That transaction is concurrent with all others, so it constrains only the order of appends. This
-   * lets the search reject a wrongly assigned prefix before the whole list is assigned.
+   * Returns synthetic read-only transactions that let the search reject a bad partial assignment early.
+   *
+   * The search decides which append produced each element of a list, from first to last. `apply` omits a read until all
+   * of its elements are decided. For each partly decided list, a synthetic transaction therefore reads just the decided
+   * prefix. That transaction is concurrent with all others, so it constrains only the order of the appends.
    */
   prefixReaders(assignment: Assignment): Operation[] {
     const completeEntry = 2 * this.#transactions.length;
@@ -154,8 +179,8 @@ export class Assignments {
       const open = longestRead.findIndex(({ choice }) => choice !== undefined && !assignment.has(choice));
       if (open <= 0) return [];
       const prefix = longestRead.slice(0, open).map((position) => tagAt(position, assignment));
-      // If the transaction that wrote the prefix's final element appended more elements, add them too. Only the list
-      // after a transaction's last append is a committed version.
+      // The transaction that appended the last element of `prefix` may have appended more elements to this list. Extend
+      // `prefix` with them, because only the list after a transaction's last append is a committed version.
       for (let write = this.#writeOf.get(prefix.at(-1)!)?.next; write !== undefined; write = write.next)
         if (!prefix.includes(write.tag)) prefix.push(write.tag);
       const steps = [["r", name, prefix]];
@@ -252,7 +277,8 @@ export class Assignments {
     const { completeEntry } = reader.operation;
     const before = countLeading(committed.length, (at) => endOf(committed[at]!) < completeEntry);
     const isOther = ({ transaction }: Write): boolean => transaction !== reader;
-    // Use generators because a long history has thousands of candidates per read and needs only the first.
+    // Generate the writes that the read may have observed lazily. A long history has thousands of them per read, and
+    // only the first few are needed here.
     function* committedTags(): Generator<Value> {
       for (let at = before - 1; at >= 0; at--) yield committed[at]!.tag;
       if (id === identity(key.initial)) yield value;
@@ -266,8 +292,8 @@ export class Assignments {
       }
     }
     const isExplained = committedTags().next().done !== true;
-    // A dirty write that began after the read ended is a candidate only if all committed writes of the value also began
-    // after the read ended.
+    // An aborted or intermediate write may have begun after the read's transaction ended. Consider such a write as the
+    // source of the read only if all committed writes of the value also began that late.
     const hasEarlierSource =
       before > 0 ||
       id === identity(key.initial) ||
@@ -343,7 +369,10 @@ export class Assignments {
     return position;
   }
 
-  /** Creates a choice for an ambiguous list position. Its ancestors must already have been processed. */
+  /**
+   * If several appends could have produced the list element at `position`, adds a decision between them to `choices`.
+   * Must be called for the earlier elements of the list first.
+   */
   #addListChoice(position: Position): void {
     const { writers, owners, rank, value } = position;
     const after = position.parent?.lastChoice;

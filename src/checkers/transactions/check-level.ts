@@ -99,14 +99,18 @@ function checkReadUncommitted(state: CheckState): LevelResult {
   };
 }
 
-/** Checks a level at which a transaction reads its own writes and observes other transactions atomically. */
+/**
+ * Checks read atomic or a stronger level. These levels require a transaction to read its own writes and to observe
+ * either all or none of another transaction's writes.
+ */
 function checkAtomicLevel(name: string, state: CheckState): LevelResult {
   if (name === "read-atomic") return checkReadAtomic(state);
   if (name === "causal") return checkTransactionalCausality(state);
   const lostUpdate = name.endsWith("snapshot-isolation") ? checkLostUpdate(state) : undefined;
   if (lostUpdate !== undefined) return lostUpdate;
   const result = checkTotalOrder(state, name as OrderLevel);
-  // A lost update also forms a G2-item cycle, so prefer the more specific name. Prefix consistency allows lost updates.
+  // A G2-item cycle may be a lost update. If so, report it as a lost update, which is more specific. Skip this for
+  // prefix consistency, because lost updates do not violate that level.
   const mayBeLostUpdate = result.witness?.pattern === "G2-item" && name !== "prefix";
   return (mayBeLostUpdate ? checkLostUpdate(state) : undefined) ?? result;
 }
@@ -177,7 +181,9 @@ function restrictToCursorReads(inference: Inference): Inference {
   return { ...inference, keys, versions, links: versions, reads, writes, shownBy };
 }
 
-/** Returns the last version that a transaction read of each key before writing that key. */
+/**
+ * For each key that a transaction both reads and writes, returns the version seen by its last read before the write.
+ */
 function cursorReadsOf(inference: Inference, reader: number): ReadonlySet<Version> {
   const latest = new Map<number, Version>();
   for (const { read, isAfterWrite } of externalReads(inference, reader))

@@ -9,7 +9,10 @@ export interface Dependency {
   readonly kind: number;
 }
 
-/** A cycle pattern: the kind masks for the first edge and for the remaining edges. */
+/**
+ * A cycle pattern. `first` holds the edge kinds (such as ww, wr or rw) allowed for the first edge, and `rest` holds
+ * those allowed for the remaining edges. Both are bitwise ORs of `KIND` values.
+ */
 export interface CycleForm {
   readonly first: number;
   readonly rest: number;
@@ -74,7 +77,7 @@ class CycleSearch {
   readonly #form: CycleForm;
   readonly #buffers: CycleSearchBuffers;
   steps = 0;
-  /** The source node of each edge on a returned path. */
+  /** Maps each edge of the cycles found, by edge index, to its source node. */
   readonly sources = new Map<number, number>();
 
   constructor(graph: Graph, of: Int32Array, form: CycleForm, buffers: CycleSearchBuffers) {
@@ -174,13 +177,15 @@ function classifyCycle(cycle: readonly Dependency[]): string {
 }
 
 /**
- * Returns Adya's name for a cycle, taking its history into account. A write-only cycle is G0 only if every version in
- * it was definitely installed in that order. That is uncertain in two cases:
+ * Returns Adya's name for a cycle, but reports G1c instead of G0 if the history cannot prove G0.
+ *
+ * G0 (a cycle of ww edges) requires that the writes were definitely installed in that order. That is uncertain in two
+ * cases:
  *
  * - The cycle includes an indeterminate transaction, which may have aborted.
  * - The history uses registers, whose version order is inferred from reads.
  *
- * The cycle is then reported as G1c, because the reads that reveal it either form a G1c cycle or are dirty.
+ * In both cases, the evidence for the cycle comes from reads. Those reads either form a G1c cycle or are dirty reads.
  */
 export function classifyCycleInHistory(
   { style, transactions }: Inference,

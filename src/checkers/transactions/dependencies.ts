@@ -46,7 +46,10 @@ export interface DependencyOptions {
    * Whether the later of two writers of a key must have the earlier one in its snapshot, as under snapshot isolation.
    */
   readonly writersSeeEachOther?: boolean;
-  /** The additional ordering. With `real-time`, process-order edges are still labeled as such. Default: `none`. */
+  /**
+   * The ordering edges to add besides the ww, wr and rw dependencies. With `real-time`, edges between transactions of
+   * one process are still labeled as process order. Default: `none`.
+   */
   readonly time?: TimeOrder;
 }
 
@@ -117,11 +120,14 @@ function addOverwrites(
 }
 
 /**
- * Adds edges for transactions that both read a version and write a later one. Routing their edges through the shared
- * intermediate node (the gate) would make each depend on itself, so the first of them gets direct edges.
+ * Adds rw edges for the transactions in `readerWriters`, which both read a version and write a later one.
  *
- * If there are several such transactions, each must precede the others. That is a lost update, and a ring of edges is
- * enough to show it.
+ * Other readers reach the later writers through one shared intermediate node. These transactions cannot use that node,
+ * because each would get a false cycle back to itself. Instead, `readerWriters[0]` gets a direct edge to every other
+ * later writer.
+ *
+ * If there are several such transactions, each must precede the others, which is a lost update. Each gets an edge to
+ * its predecessor in the list, which is enough to form a cycle.
  */
 function addReadersThatWrite(
   readerWriters: readonly number[],

@@ -7,7 +7,10 @@ import type { Inference, Version } from "./inference.ts";
 
 /** A dependency with a custom explanation, for edges that do not follow from the versions alone. */
 export interface ExplainedDependency extends Dependency {
-  /** Formats the explanation, given a function that names `from`, `to` and the transactions in `evidence`. */
+  /**
+   * Returns the text that explains why transaction `from` must precede transaction `to`. `names` returns the display
+   * name, such as "T1", of either transaction or of a transaction in `evidence`.
+   */
   readonly formatReason?: (names: (transaction: number) => string) => string;
   /** Returns the other transactions that the explanation mentions. */
   readonly evidence?: () => readonly number[];
@@ -45,7 +48,10 @@ export function explainCycle(
   return explainCases(inference, [{ cycle }], pattern, callerOf);
 }
 
-/** Explains the cycle of each case in turn. */
+/**
+ * Explains an anomaly by case analysis. Each case is an optional assumption, such as "If T1 wrote x first", and the
+ * dependency cycle that follows from it.
+ */
 export function explainCases(
   inference: Inference,
   cases: readonly CycleCase[],
@@ -107,7 +113,10 @@ function shownBy(inference: Inference, { from, to, kind }: Dependency): number[]
   return reader === undefined || reader < 0 ? [] : [reader];
 }
 
-/** Formats the reason for a dependency, without its conclusion. */
+/**
+ * Formats the reason for a dependency, such as "T1 had ended before T2 began". The text does not include the resulting
+ * order ("T1 comes before T2").
+ */
 export function formatDependency(
   inference: Inference,
   { from, to, kind }: Dependency,
@@ -132,7 +141,7 @@ function findRead({ reads }: Inference, reader: number, writer: number): Version
   return reads[reader]!.find((version) => version.writer === writer);
 }
 
-/** Returns the element of `versions` that `writer` superseded by writing a later version of the same key. */
+/** Returns the version in `versions` for which the transaction `writer` wrote a later version of the same key. */
 function findLater({ writes }: Inference, versions: readonly Version[], writer: number): Version | undefined {
   const isWritten = (version: Version): boolean =>
     writes[writer]!.some(

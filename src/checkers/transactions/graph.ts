@@ -30,7 +30,7 @@ export class Graph {
 
 /** The strongly connected components of a graph, restricted to certain edge kinds. */
 export interface Components {
-  /** The component number of each node. */
+  /** For each node, the ID of its strongly connected component. */
   readonly of: Int32Array;
   /** The nodes of each component that has more than one node. */
   readonly cyclic: readonly (readonly number[])[];
@@ -121,7 +121,8 @@ export const KIND = {
   /** The first transaction ended before the second began. */
   realTime: 16,
   /**
-   * An edge from a gate to one of its targets. A gate is an intermediate node that replaces many edges of one kind. See
+   * An edge out of a gate. A gate is an intermediate node that reduces the number of edges: instead of linking each of
+   * m readers to each of n writers, the graph links the readers to the gate and the gate to the writers. See
    * `buildGraph`.
    */
   gate: 32,

@@ -12,11 +12,13 @@ export { styleOf, type TransactionStyle } from "./steps.ts";
 /**
  * The order in which levels are checked:
  *
- * 1. Cheap levels come first.
- * 2. Levels that always finish precede those that may exhaust the budget.
- * 3. Otherwise, strong levels precede weak ones, because a level that holds decides every level that it implies.
+ * 1. Levels that are cheap to check come first.
+ * 2. Levels whose check always finishes precede those that may exhaust the budget.
+ * 3. Otherwise, strong levels precede weak ones. If a strong level holds, the weaker levels that it implies need no
+ *    check.
  *
- * Strong levels are cheap for lists, which reveal their version order, but require a search for registers.
+ * The order depends on the workload. In a list-append history, reads reveal the order of the writes, so the strong
+ * levels are cheap. In a register history, the strong levels require a search for that order.
  */
 const TOTAL_ORDER_LEVELS = [
   "strict-serializable",

@@ -115,7 +115,7 @@ function checkRead(
   key: number,
   value: Value,
   write: Write | undefined,
-  /** Whether the transaction itself wrote the value earlier. */
+  /** Whether the reading transaction itself wrote `value` to the key in a step before this read. */
   isOwn: boolean,
   { operations, keys, findings }: ReadContext,
 ): void {
@@ -182,7 +182,10 @@ function lastWrites(steps: readonly Step[]): Step[] {
   return Array.from(last.values());
 }
 
-/** Orders each reader after the transactions that it read from, on every key that both write. */
+/**
+ * Infers version order from reads. If transaction B read anything that transaction A wrote, then for every key that
+ * both write, B's version comes after A's.
+ */
 function addLater(reads: Inference["reads"], written: Inference["writes"]): void {
   for (const [number, versions] of reads.entries()) {
     if (written[number]!.length === 0) continue;

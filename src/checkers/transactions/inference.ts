@@ -51,8 +51,9 @@ export interface Inference {
   readonly keys: readonly string[];
   readonly versions: readonly Version[];
   /**
-   * The writer, readers and later writers of each element of `versions`, in the same order. For lists they are
-   * generated on each iteration, so that a long history need not store its versions.
+   * The writer, readers and later writers of each element of `versions`, in the same order. For list-append histories,
+   * this iterable recomputes its elements every time it is traversed, so that a long history need not store its
+   * versions.
    */
   readonly links: Iterable<VersionLinks>;
   /**
@@ -63,11 +64,15 @@ export interface Inference {
   /** Each transaction's final version of every key that it wrote. */
   readonly writes: readonly (readonly Version[])[];
   readonly findings: readonly Finding[];
-  /** For each key, the transaction with the longest read, which reveals the version order. Lists only. */
+  /**
+   * For each key of a list-append history, the transaction that read the longest list from that key. That list reveals
+   * the order of the appends. The entries are undefined for register histories.
+   */
   readonly shownBy: readonly (number | undefined)[];
   /**
-   * Whether a value is written to a key more than once, or equals its initial value. If so, a read does not identify
-   * its write and the other fields are a guess; see `assignment-search.ts`.
+   * Whether some write stores a value that another write also stores in that key, or that equals the key's initial
+   * value. If so, a read's result does not identify the write that it observed. The dependencies in this object then
+   * rest on one arbitrary choice of writer; see `assignment-search.ts`.
    */
   readonly hasRepeatedWrites: boolean;
 }

@@ -22,7 +22,10 @@ import { findVisibilityCycle } from "./visibility.ts";
 /** The state shared by all level checks of one history. The names of detected anomalies accumulate in `anomalies`. */
 export interface CheckState {
   readonly inference: Inference;
-  /** Infers the dependencies assuming that every indeterminate transaction aborted. */
+  /**
+   * Infers the dependencies among only the transactions that are known to have committed, treating every indeterminate
+   * transaction as aborted.
+   */
   readonly inferCertain: () => Inference;
   readonly budget: Budget;
   readonly callerOf: (operation: Operation) => string;
@@ -38,9 +41,11 @@ const ORDERS = {
   "strict-serializable": { isSplit: false, isExclusive: false, time: "real-time" },
   "strong-session-serializable": { isSplit: false, isExclusive: false, time: "sessions" },
   serializable: { isSplit: false, isExclusive: false, time: "none" },
-  // Differs from serializable (PL-3) only in phantoms, and these histories have no predicate reads.
+  // Checked in the same way as serializable. The two levels differ only in phantoms, which require predicate reads, and
+  // the supported workloads read only by key.
   "repeatable-read": { isSplit: false, isExclusive: false, time: "none" },
-  // Checked on a history rewritten by `restrictToCursorReads`.
+  // Checked like serializable, but on a rewritten history in which only a transaction's last read of a key before
+  // writing it excludes other writers (see `restrictToCursorReads`).
   "cursor-stability": { isSplit: false, isExclusive: false, time: "none" },
   "strong-snapshot-isolation": { isSplit: true, isExclusive: true, time: "real-time" },
   "strong-session-snapshot-isolation": { isSplit: true, isExclusive: true, time: "sessions" },
@@ -206,9 +211,9 @@ function explainUnsatisfiable(
   const part = findCore(state.inference, formOfPart, evidence, budget);
   const form = formOf(level, part.transactions.length);
   const ofPart = { ...state, inference: part };
-  // Try no time order first, then session order, then real-time order. The anomaly should get the `-process` or
-  // `-realtime` suffix only if it needs that order. The cycle's edges do not show this, because a derived edge can
-  // itself depend on session or real-time order.
+  // Look for a cycle first without any time-based edges, then with session order, then with real-time order. The
+  // anomaly should get the `-process` or `-realtime` suffix only if it needs that order. The kinds of the cycle's edges
+  // do not show this, because an inferred ww or rw edge may itself follow from session or real-time order.
   for (const time of TIMES.slice(0, TIMES.indexOf(form.time) + 1)) {
     if (budget.exceeded !== undefined) break;
     const result = explainNoOrder(ofPart, { ...form, time }, budget);
@@ -216,8 +221,9 @@ function explainUnsatisfiable(
   }
   const { transactions } = part;
   const why = `No order of these ${transactions.length} transactions satisfies ${level}.`;
-  // The violation is proven, but the time limit interrupted the search for a cycle. Omit the pattern, because
-  // `no-order` would claim that the search finished without finding one.
+  // The violation is proven, but the time limit interrupted the search for a cycle that names the anomaly. Leave the
+  // witness's anomaly name (`pattern`) unset. The fallback name `no-order`, used below, means that the search finished
+  // without finding a cycle.
   if (budget.exceeded?.kind === "stopped")
     return {
       verdict: "invalid",

@@ -15,8 +15,9 @@ export function hasRealTimeOrder(
 ): boolean {
   const { nodes, starts, targets, kinds } = graph;
   /**
-   * For each node, the number of unscheduled predecessors. A transaction's start node counts 1 more until the time
-   * cursor reaches the transaction's invocation.
+   * For each node, the number of its predecessors that are not in the order yet. A transaction's start node has one
+   * extra count, which stands for real-time order. That count is removed once every transaction that completed before
+   * its invocation is in the order.
    */
   const waiting = new Int32Array(nodes);
   for (let edge = 0; edge < targets.length; edge++)
@@ -45,7 +46,10 @@ export function hasRealTimeOrder(
   return true;
 }
 
-/** A cursor over real time that advances to the completion of the next unscheduled transaction. */
+/**
+ * Enforces real-time order during a topological sort. The cursor is a point in the history: the earliest completion of
+ * a transaction that the sort has not output yet. Only transactions invoked before that point may start.
+ */
 class TimeCursor {
   readonly #transactions: Transactions;
   readonly #inOrderOfEnds: Int32Array;
@@ -57,7 +61,11 @@ class TimeCursor {
     this.#inOrderOfEnds = sortByEnd(transactions);
   }
 
-  /** Advances the cursor and calls `onBegin` once for each transaction invoked before the new position. */
+  /**
+   * Moves forward through the history to the first completion of a transaction for which `isInOrder` is false. Calls
+   * `onBegin` for each transaction that was invoked before that completion and has not been reported by an earlier
+   * call.
+   */
   advance(isInOrder: (transaction: number) => boolean, onBegin: (transaction: number) => void): void {
     const ends = this.#inOrderOfEnds;
     while (this.#ended < ends.length && isInOrder(ends[this.#ended]!)) this.#ended++;

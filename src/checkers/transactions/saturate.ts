@@ -13,7 +13,10 @@ export interface SaturationForm {
   readonly time: TimeOrder;
 }
 
-/** Either a cycle of forced edges or the write orders that saturation inferred. */
+/**
+ * The result of `saturate`, which repeatedly infers which of two writers of a key must come first. It is either a cycle
+ * of known and inferred dependencies, which proves a violation, or the inferred pairs of writers.
+ */
 export type Saturation =
   | { readonly cycle: readonly ExplainedDependency[] }
   | { readonly orders: readonly (readonly [before: number, after: number])[] };
@@ -31,7 +34,10 @@ export function saturate(inference: Inference, form: SaturationForm, budget: Bud
   return new Saturator(inference, form, budget).run();
 }
 
-/** The final versions that transactions wrote to one key. */
+/**
+ * The versions of one key, one for each transaction that wrote it. If a transaction wrote the key several times, only
+ * its last write is included.
+ */
 type Written = readonly Version[];
 
 class Saturator {
@@ -94,8 +100,9 @@ class Saturator {
   }
 
   /**
-   * Returns the graph node of `writer` that must follow the commit of any earlier writer of the same key. This is the
-   * snapshot node under snapshot isolation, and the commit node otherwise.
+   * Returns the graph node at which a ww edge into the transaction `writer` ends. Under snapshot isolation, this is the
+   * node for the transaction's start, because its snapshot must include the earlier write. Otherwise, it is the node
+   * for its commit.
    */
   #writeOrderNode(writer: number): number {
     const { begin, end } = this.#form.layout;
@@ -167,7 +174,11 @@ class Saturator {
     }
   }
 
-  /** Returns the transactions that justify an inferred order, using the first `arrows` edges. */
+  /**
+   * Returns the transactions that show why version `first` must precede version `second`. `arrows` is the number of
+   * edges that the dependency graph had when this order was inferred. Later edges are ignored, so that the
+   * justification is not circular.
+   */
   #evidenceFor(first: Version, second: Version, reader: number, arrows: number): number[] {
     const { begin, end } = this.#form.layout;
     const path =
@@ -180,7 +191,10 @@ class Saturator {
     return reader >= 0 ? [reader, ...found] : found;
   }
 
-  /** Returns the path from the earlier writer to the later one. */
+  /**
+   * Returns a shortest path in the dependency graph from the transaction that wrote `first` to the transaction that
+   * wrote `second`. Only the graph's oldest edges are used, and `arrows` is their count.
+   */
   #pathBetween(first: Version, second: Version, arrows: number): readonly Arrow[] {
     const { begin, end } = this.#form.layout;
     const start = this.#form.writersSeeEachOther ? begin(first.writer) : end(first.writer);
@@ -239,7 +253,10 @@ class Reachability {
   readonly #rows: Uint32Array;
   readonly #nodes: number;
   readonly arrows: Arrow[] = [];
-  /** The work done. Sixteen words count as one step, because they take about as long as a search step. */
+  /**
+   * The work done so far, in budget steps. Merging sixteen 32-bit words of the bit matrix counts as one step, because
+   * it takes about as long as a search step.
+   */
   steps = 0;
 
   constructor(nodes: number) {

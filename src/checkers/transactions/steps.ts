@@ -81,7 +81,11 @@ class TaggedValue {
   }
 }
 
-/** Wraps `value` so that it has a unique {@link identity}. The wrapper must not be exposed outside this folder. */
+/**
+ * Wraps `value` so that the checkers treat it as different from every other value, including an equal value from
+ * another write. This makes each write identifiable when a history writes the same value twice. The wrapper must not be
+ * exposed outside this folder.
+ */
 export function tagValue(value: Value): Value {
   return new TaggedValue(value) as unknown as Value;
 }
@@ -92,7 +96,7 @@ export function identity(value: Value): unknown {
   return typeof value === "string" ? `"${value}` : toCanonicalJson(value);
 }
 
-/** The effect of a transaction's writes: appending to a list or replacing a value. */
+/** The kind of transactional workload, as in Elle. Writes either append to lists or replace register values. */
 export type TransactionStyle = "list-append" | "rw-register";
 
 const WRITES: Readonly<Record<TransactionStyle, string>> = { "list-append": "append", "rw-register": "w" };
@@ -101,7 +105,10 @@ const EXAMPLES: Readonly<Record<TransactionStyle, string>> = {
   "rw-register": '[["w", "x", 1], ["r", "y", 2]]',
 };
 
-/** Infers the style of a valid history from its first write. Returns the given default if there are no writes. */
+/**
+ * Infers whether a valid history is a list-append or a register workload from its first write. Returns `defaultStyle`
+ * if there are no writes.
+ */
 export function styleOf(
   operations: readonly Operation[],
   defaultStyle: TransactionStyle = "list-append",

@@ -11,18 +11,18 @@ import { identity } from "./steps.ts";
 export type VisibilityResult = readonly ExplainedDependency[] | "valid" | "running";
 
 /**
- * The rule for which transactions are visible to a reader.
+ * The rule for which transactions' writes a reading transaction T must observe.
  *
- * - `monotonic`: those observed by its earlier reads, and its own writes.
- * - `direct`: those that it read from.
- * - `transitive`: also those that they observed, recursively.
- * - `causal`: also the earlier transactions of the same process.
+ * - `monotonic`: each read must observe the transactions that T's earlier reads observed, and T's own earlier writes.
+ * - `direct`: every transaction that T read from.
+ * - `transitive`: as `direct`, plus the transactions that those read from, recursively.
+ * - `causal`: as `transitive`, but also following links to the earlier transactions of the same process.
  */
 export type VisibilityRule = "monotonic" | "direct" | "transitive" | "causal";
 
 /**
- * An inferred write order. `reader` observed the transaction `before`, which wrote some key. Yet `reader` read a
- * different version of that key, `read`. So `before` must precede the writer of `read`.
+ * An inferred order of two writes to a key. Transaction R (`reader`) observed transaction A (`before`), which wrote the
+ * key. However, R read a version of that key (`read`) that transaction B wrote. A must therefore commit before B.
  */
 interface InferredOrder {
   readonly before: number;
@@ -74,8 +74,9 @@ function* inferOrders(
 }
 
 /**
- * Infers write orders for each read from the transactions observed before it. A transaction's own writes are visible
- * immediately.
+ * Infers which writers must commit before others under monotonic atomic view. Once the transaction `reader` has read
+ * from a transaction A, each later read of a key that A wrote must return A's version or a newer one. The same applies
+ * to the reader's own earlier writes.
  */
 function* inferMonotonicOrders(inference: Inference, reader: number): Generator<InferredOrder> {
   const { writes } = inference;
@@ -90,8 +91,12 @@ function* inferMonotonicOrders(inference: Inference, reader: number): Generator<
 }
 
 /**
- * Returns whether an inferred order contradicts the known version order. It does if it places a write before the
- * initial version, or orders two appends differently than a read showed them.
+ * Returns whether it is impossible for the transaction `before` to have written the key earlier than the version
+ * `read`. It is impossible in these cases:
+ *
+ * - `read` is the initial version.
+ * - `before` is the reader itself, which missed its own write.
+ * - A list read showed the two appends in the opposite order.
  */
 function isContradiction({ writes }: Inference, { before, read, reader }: InferredOrder): boolean {
   if (read.writer === INITIAL || before === reader) return true;
@@ -210,7 +215,10 @@ class VisibilityWalk {
     return queue.slice(1);
   }
 
-  /** Returns a shortest path from a visible transaction to the reader. */
+  /**
+   * Returns the shortest chain of transactions through which `reader` observed the transaction `seen`, starting with
+   * `seen`. Each transaction in the chain read from the previous one or followed it in the same session.
+   */
   path(reader: number, seen: number): number[] {
     this.seenBy(reader);
     const chain = [seen];
@@ -230,7 +238,10 @@ const MAX_CLOCK_CELLS = 1 << 24;
  * session order. Only the last visible writer of a key in each session matters, because the earlier ones precede it.
  */
 export interface SessionClocks {
-  /** Returns the last visible writer in each session for each key that a transaction reads. */
+  /**
+   * Returns the writers that the transaction `reader` must have observed: for each key that it reads and each session,
+   * the session's last writer of that key in the reader's causal past.
+   */
   readonly latestSeen: (reader: number) => readonly number[];
   readonly steps: number;
 }
@@ -340,7 +351,7 @@ function lastBelow(members: readonly number[], positionOf: Int32Array, limit: nu
  */
 export interface OrderedExternalRead {
   readonly read: Version;
-  /** Whether the transaction had already written the key. */
+  /** Whether the transaction wrote the key in a step before this read. */
   readonly isAfterWrite: boolean;
   /**
    * Whether the read failed to return the transaction's own latest write to the key. For a list, that write must be the
@@ -385,7 +396,10 @@ function endsWith(list: Value, own: unknown): boolean {
   return last !== undefined && identity(last) === own;
 }
 
-/** Returns the last element of a list that the reader did not append itself, or null if there is none. */
+/**
+ * Returns the last list element that another transaction appended, skipping the reader's own appends. Returns null if
+ * there is no such element.
+ */
 function lastOfOthers(list: Value, ownWrites: OwnWrites | undefined): Value {
   const elements = (list ?? []) as readonly Value[];
   return elements.findLast((one) => ownWrites?.all.has(identity(one)) !== true) ?? null;

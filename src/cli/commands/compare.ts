@@ -58,8 +58,9 @@ async function compareVariants(
     const { scenario, limits } = variant.value;
     const run = createRun(scenario, limits);
     await complete(run, limits.shouldStop, cancellation);
-    // A violation that the scenario expects is required only in its unmodified run. In a variant it is allowed but not
-    // required, unless the variant overrides `checks`.
+    // A scenario can declare that it expects a check to be violated, and the unmodified run then fails if the violation
+    // does not occur. A run with overridden settings (a variant) passes with or without that violation, unless the
+    // overrides change `checks` itself.
     const isVariant = set.length > 0 && !set.some(([path]) => path.startsWith("checks"));
     // Omit an interrupted variant, because its metrics cover less time than the others.
     const result =

@@ -51,7 +51,7 @@ async function exportFile(
     if (saved !== undefined && facts.fingerprint !== undefined)
       warnOnFingerprintMismatch(saved, facts.fingerprint);
     if (cancellation.why !== undefined) {
-      // Say where the run stopped, unless it has more than `PREFIX_EVENTS` events. In that case, `writeExport` has
+      // For a short run, say where the run stopped. For a run of more than `PREFIX_EVENTS` events, `writeExport` has
       // already reported which events the file covers.
       const { events, nowUs } = run.cluster;
       const extent =

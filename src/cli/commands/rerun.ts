@@ -97,7 +97,10 @@ function checkPlugins(
   return [];
 }
 
-/** Makes the recorded scenario readable under its original name, and returns the command line that runs it. */
+/**
+ * Returns the command line that repeats the recorded command. Also registers the recorded scenario text as an in-memory
+ * input under its original file name, so that the command reads that text instead of the disk.
+ */
 function prepare({ engine, rerun }: Recorded, extraFlags: readonly string[]): string[] {
   if (engine !== ENGINE)
     printLine(

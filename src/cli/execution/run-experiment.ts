@@ -33,7 +33,10 @@ export interface ExecutionOutcome {
 export interface ExecutionOptions<Output> {
   /** Wall-clock limit. Default: none. */
   readonly timeLimitMs?: number | undefined;
-  /** How long to wait for one more result after cancellation, for jobs that return a partial result. Default: 0. */
+  /**
+   * How long to keep waiting for the workers after cancellation, for jobs that return a partial result when canceled.
+   * The wait ends early, at the next progress update. Default: 0.
+   */
   readonly graceMs?: number;
   /** What the progress line counts. Default: `runs`. */
   readonly unit?: string;
@@ -152,7 +155,10 @@ export async function executeRuns(
 
 /** Returns an experiment that runs only the jobs whose rows are not in `resumedRows`. */
 function resume(experiment: Experiment, resumedRows: RowsReader): Experiment {
-  /** The rows of the current round that were read from the checkpoint instead of being computed. */
+  /**
+   * The experiment hands out jobs in batches and expects one result row per job. If an interrupted sweep saved only the
+   * first rows of a batch, they are held here until the rest of the batch has been computed.
+   */
   let prefix: readonly SweepRow[] = [];
   return {
     next() {

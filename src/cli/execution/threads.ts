@@ -13,7 +13,10 @@ export interface ManagedExecutor<Job, Output> extends Executor<Job, Output> {
 
 interface ThreadOptions {
   readonly threads: number;
-  /** See `Cancellation.stopFlag`. */
+  /**
+   * Shared memory whose first element becomes nonzero when the command is canceled. Worker threads poll it during
+   * synchronous work.
+   */
   readonly stopFlag?: Int32Array;
   /** The build output of `workers/experiment.node.ts`. */
   readonly worker?: URL;

@@ -71,7 +71,9 @@ function readTextChunks(file: string): Generator<string> {
 }
 
 /**
- * Realigns chunks to line boundaries. Text that is decoded in one piece parses twice as fast as concatenated strings.
+ * Regroups chunks of bytes so that each ends at a line boundary. Every line is then decoded as part of one string. A
+ * line that spans two chunks would have to be joined from two strings, and such concatenated strings parse half as
+ * fast.
  */
 function* wholeLines(parts: Iterable<Uint8Array>): Generator<Uint8Array> {
   let pending: Uint8Array[] = [];

@@ -70,8 +70,10 @@ export function openScenario(
 }
 
 /**
- * Returns the conflicts among the settings. If there are none, prints a warning for each ignored key: a key inside a
- * map-valued `--set` that the command overrides.
+ * Returns the conflicts among the `--set` values and the values that the command sets itself.
+ *
+ * If there are none, prints a warning for each ignored key. A key is ignored if a `--set` assigns a whole map, such as
+ * `workload`, and the command then overrides that key of the map.
  */
 function checkSettings(source: SweepSource, later: LaterSettings): InputError[] {
   const conflicts = findSettingConflicts(source, later);
@@ -113,7 +115,8 @@ function openSavedRun(saved: SavedRun, settings: Settings): Result<OpenedScenari
   if (settings.length === 0) return { ok: true, value: { scenario, ...origin } };
   const set = parseScenario(scenario.text, scenario.file, { set: settings, original: scenario.original });
   if (!set.ok) return set;
-  // The saved seed applies unless a setting overrides it.
+  // Use the seed stored in the saved run's file, unless a `--set` value or one of the command's overrides sets the
+  // seed.
   const setsSeed = settings.some(
     ([name]) => (scenario.params.find((param) => param.name === name)?.path ?? name) === "seed",
   );

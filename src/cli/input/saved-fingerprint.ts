@@ -14,7 +14,7 @@ export interface Comparison {
    * The verdict. A mismatch between different engine versions is `unknown`, because their runs may legitimately differ.
    */
   readonly verdict: Verdict;
-  /** A one-sentence description without a final period. */
+  /** One sentence, without a final period, that says whether this run matches the saved run. */
   readonly text: string;
 }
 

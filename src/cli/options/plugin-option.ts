@@ -16,7 +16,12 @@ type Location = Pick<InputError, "file" | "line" | "column">;
  */
 const WITHOUT_PLUGINS = ["list", "serve", "check", "cache-replay", "rerun"];
 
-/** Adds `--plugin`, and records the plugins in the `invocation` option. Its hook must precede every hook that parses a scenario. */
+/**
+ * Adds the `--plugin` option and a `preAction` hook that loads the plugins. The hook also lists the plugins in the
+ * command's `invocation` value, which records how a result was computed.
+ *
+ * Call this function before adding any hook that parses a scenario, so that the plugins are loaded first.
+ */
 export function addPluginOption(command: Command): void {
   if (WITHOUT_PLUGINS.includes(command.name())) return;
   command.option(

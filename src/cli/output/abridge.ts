@@ -29,7 +29,9 @@ export function withoutNumbers(text: string): string {
   return text.replaceAll(/(?<![\w-])\d[\w.]*/g, "");
 }
 
-/** Formats static warnings, abridged. */
+/**
+ * Formats warnings as lines that start with `Warning:`. If many are similar, shows the first few and counts the rest.
+ */
 export function formatWarnings(warnings: readonly string[]): string[] {
   return abridge(warnings, (warning) => `Warning: ${warning}`);
 }

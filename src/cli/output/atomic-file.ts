@@ -174,7 +174,10 @@ function markerOf(out: string): string {
   return `${out}.incomplete`;
 }
 
-/** Identifies one version of a file, so that a marker does not apply to a file that replaced it. */
+/**
+ * Returns the size and modification time of a file. They are stored in `NAME.incomplete`, which marks the file as
+ * partial, so that the mark no longer applies once the file has been replaced.
+ */
 function stampOf(file: string): string {
   const { size, mtimeMs } = statSync(file);
   return `${size} ${mtimeMs}\n`;

@@ -119,7 +119,7 @@ function formatExcludedRuns({ runs, missing }: MeanOfRuns, totalRuns: number): s
   return [runs === 0 ? `no run gave a value: ${excluded.join(", ")}` : `left out: ${excluded.join(", ")}`];
 }
 
-/** Formats the warning about runs that exhausted a budget. */
+/** Formats the warning about runs that stopped early because they exceeded the scenario's `run.limits`. */
 export function formatStoppedRuns(stoppedEarly: number, totalRuns: number): string {
   return `${formatThousands(stoppedEarly)} of ${formatThousands(totalRuns)} runs stopped early and are left out, which can bias the results; raise run.limits`;
 }

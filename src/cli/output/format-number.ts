@@ -49,7 +49,10 @@ export function formatEstimateValue(value: number, halfWidth: number): string {
   return withSeparators(value.toFixed(decimals).replace(/\.?0+$/, ""));
 }
 
-/** Returns the number of decimals that show two significant digits of `size`. */
+/**
+ * Returns how many decimal places are needed to print the number `size` with two significant digits, such as 3 for
+ * 0.012.
+ */
 export function decimalPlacesFor(size: number): number {
   return Math.min(12, Math.max(0, 1 - Math.floor(Math.log10(size))));
 }

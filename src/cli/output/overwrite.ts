@@ -30,7 +30,8 @@ function inputsOf(command: Command): string[] {
 
 /** Returns the lesson file that a scenario file names, if any. */
 function lessonOf(file: string): string[] {
-  // A pipe or a device can be read only once.
+  // Do not look for a lesson unless the scenario is a regular file. A pipe or a device can be read only once, so
+  // reading it here would leave nothing for the command.
   if (fileId(file) === undefined) return [];
   const bytes = readInput(file);
   const text = bytes.ok ? decodeScenarioFile(bytes.value, file) : bytes;

@@ -62,8 +62,9 @@ export function addWarnings(command: Command): void {
       minimize?: string;
       condition?: string;
     }>();
-    // Add the settings that make the runs evaluate the search condition, as the command will. Some scenario settings
-    // have an effect only if a metric of the condition is measured.
+    // The command changes the scenario so that each run evaluates `--condition` or `--constraint`. Make the same
+    // changes here. Otherwise, a setting that affects only the condition's metrics would be reported as having no
+    // effect.
     const measured = condition === undefined ? [] : conditionSettings(parseSearchCondition(condition));
     const file = command.args[0]!;
     // A single run prints its own warnings.
@@ -82,7 +83,10 @@ export function addWarnings(command: Command): void {
   });
 }
 
-/** Returns combinations of the varied values: all of them if there are few, otherwise a sample that includes both extremes. */
+/**
+ * Returns combinations of the values in the `--vary` options. If there are more than `MAX_VARIANTS`, returns an evenly
+ * spaced sample. The sample includes the combination of all first values and the combination of all last values.
+ */
 function variantsOf(varied: readonly string[]): Settings[] {
   const choices = varied.map(parseVaried).map(([path, text]) => {
     const [factor, list] = [parseFactorValues(path, text), parseValueList(text)];
@@ -100,8 +104,12 @@ function variantsOf(varied: readonly string[]): Settings[] {
 }
 
 /**
- * Returns the warnings common to all variants, and the metric warnings of any variant. Skips invalid variants, which
- * the command itself reports.
+ * Returns the warnings for a scenario that is run in several variants, one for each combination of `--vary` values.
+ *
+ * - A warning about a misleading metric is returned if it applies to any variant.
+ * - Any other warning is returned only if it applies to all variants.
+ *
+ * Skips invalid variants, which the command itself reports.
  */
 function warningsOfVariants(
   name: string,

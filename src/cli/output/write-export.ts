@@ -15,11 +15,15 @@ export interface ExportedRun {
 }
 
 /**
- * Writes an export to `target`, or to stdout with backpressure.
+ * Writes an export to `target`, or to stdout with backpressure. `partsOf` generates the export as a sequence of text
+ * chunks.
  *
- * If a signal interrupts the export of a large run, the output is rewritten with only the run's first events, so that
- * the file is still valid. Output that cannot be rewound, such as stdout, ends after the current part instead. The file
- * of an unfinished run is marked as partial and never replaces a complete file.
+ * If a signal interrupts the export of a large run, the result depends on the output:
+ *
+ * - A regular file is rewritten with only the run's first events, so that it is still valid.
+ * - Output that cannot be rewound, such as stdout, is cut off after the chunk that is being written.
+ *
+ * The file of an unfinished run is marked as partial and never replaces a complete file.
  */
 export async function writeExport(
   target: AtomicFile | undefined,
@@ -57,7 +61,8 @@ export async function writeExport(
     }
     return false;
   };
-  // Collecting the export input scans the whole trace, so defer it to the first part, which a signal can skip or abort.
+  // `exportFactsOf` scans the whole trace, which is slow. Call it inside the generator, so that it runs only when the
+  // first chunk of output is requested and a signal can skip or abort it.
   const parts = (function* () {
     yield* partsOf(exportFactsOf(run, outcome));
   })();
@@ -76,7 +81,10 @@ export async function writeExport(
   writeSidecar(file, record);
 }
 
-/** Number of events that can be replayed, evaluated and exported in a fraction of a second. */
+/**
+ * Maximum number of events in the shortened export that is written after a signal interrupts a larger one. This many
+ * events can be replayed, evaluated and exported in a fraction of a second.
+ */
 export const PREFIX_EVENTS = 5_000;
 
 /** Wall-clock limit for replaying the first events of an interrupted run, in milliseconds. */
@@ -111,11 +119,13 @@ export function advanceSlice(
 }
 
 /**
- * Replays the start of an interrupted run that is too large to process within a second, and prints how to reproduce the
- * whole run.
+ * Simulates the start of a run again, for at most `PREFIX_EVENTS` events or `PREFIX_MS` of wall-clock time, and returns
+ * this shorter run. After an interrupt, it replaces a run that is too large to process within a second. Also prints how
+ * to reproduce the whole run.
  *
- * @param outputLabel - The output that will be generated from the replay, such as "The export".
- * @param isSimulated - Whether the simulation reached its end, in which case no `--until` hint is needed.
+ * @param outputLabel - The output that will be generated from the shorter run, such as "The export".
+ * @param isSimulated - Whether the original run reached its end before the interrupt. If so, no `--until` hint is
+ *   printed.
  */
 function replayPrefix({ scenario, seed, cluster }: Run, outputLabel: string, isSimulated: boolean): Run {
   const prefix = createRun(scenario, { seed, untilUs: cluster.spec.untilUs, record: "full", trace: "full" });

@@ -183,8 +183,10 @@ export class RedisWatchdog {
 }
 
 /**
- * The kind of process that owns a Redis connection. `sweep` is used for every kind of experiment. Other engine versions
- * look for these names to report a version mismatch.
+ * The kind of process that owns a Redis connection. Every experiment uses the role "sweep", even if it is not a sweep.
+ *
+ * A connection's name contains the engine version and the role. Processes of other engine versions search the Redis
+ * client list for these role names, and report a mismatch if the version differs from their own.
  */
 type Role = "sweep" | "worker";
 
@@ -214,7 +216,10 @@ export class VersionMismatchMonitor {
     this.#redis = redis;
   }
 
-  /** Prints one message for each other engine version that is connected. */
+  /**
+   * Looks for experiments that are connected to Redis with a different engine version than this worker's. Prints a
+   * message the first time that it finds each such version.
+   */
   async poll(): Promise<void> {
     const experiments = await countPresent(this.#redis, "sweep");
     for (const engine of experiments.keys()) {

@@ -46,7 +46,8 @@ class WorkerMonitor {
             `no worker of ${ENGINE} is connected yet; start one with: npx lightcone worker --redis ${this.#displayUrl}`,
           ]),
     ].join("\n");
-    // Warn only if two consecutive polls agree, because workers reconnect shortly after a Redis outage.
+    // Warn about missing or incompatible workers only if two consecutive polls produce the same warning. After a Redis
+    // outage, workers are briefly missing until they reconnect.
     if ((this.#previousText ?? text) === text && text !== this.#lastWarning) {
       if (text !== "") printLine(text, true);
       this.#lastWarning = text;

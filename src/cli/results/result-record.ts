@@ -5,7 +5,7 @@ import type { Invocation, ResultRecord } from "../../experiments/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
 import { AtomicFile } from "../output/atomic-file.ts";
 
-/** The commands whose result files record how to compute them again. */
+/** The commands whose result files record how the result was computed, so that it can be computed again. */
 export const RECORDED_COMMANDS = [
   "compare",
   "export",

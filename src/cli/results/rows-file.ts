@@ -102,7 +102,7 @@ export class RowsReader {
     return this.#lastRowEndByte;
   }
 
-  /** Whether the closing line has been read. */
+  /** Whether the file's final `]}` line has been read. That line is written only after all rows. */
   get isComplete(): boolean {
     return this.#isComplete;
   }
@@ -213,7 +213,8 @@ export class RowsWriter {
     if (resumed !== undefined) {
       while (resumed.next() !== undefined);
       this.#expectSize(resumed.bytes);
-      // Only the closing line or an incomplete row is removed.
+      // Cut off whatever follows the last complete row, so that new rows can be appended. That can only be the file's
+      // final `]}` line or a partly written row.
       if (resumed.lastRowEndByte < resumed.bytes) truncateSync(file, resumed.lastRowEndByte);
     } else if (existsSync(file)) {
       if (!isWrittenToEnd(file)) throw concurrentWriteError(file);
@@ -307,7 +308,9 @@ function* wholeLines(file: string): Generator<Line, undefined> {
   return undefined;
 }
 
-/** The header of a rows file: all inputs that determine its rows. */
+/**
+ * The header of the JSON file to which a sweep appends one row per run. It holds all inputs that determine those rows.
+ */
 export interface RowsHeader extends ResultRecord {
   readonly shard: Shard;
   /** The scenario with the settings of `--set`. */

@@ -92,7 +92,9 @@ export class RowSink {
     this.#target?.finish();
   }
 
-  /** Terminates JSON output that has already started by appending the input errors. Returns whether it did so. */
+  /**
+   * If JSON output has already started, appends the input errors and closes the JSON object. Returns whether it did so.
+   */
   fail(errors: readonly InputError[]): boolean {
     if (!this.#json || this.#isFirst) return false;
     this.#emit(`],"errors":${JSON.stringify(errors)}}\n`);

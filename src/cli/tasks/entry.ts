@@ -2,7 +2,11 @@
 import { isMainThread, type MessagePort } from "node:worker_threads";
 import { pipedInputs } from "../files.ts";
 
-/** A task takes its input and a function that publishes partial results. All values must be cloneable. */
+/**
+ * The tasks that can run in the worker thread. Each module exports a function with two parameters: the task's input,
+ * and a callback that publishes partial results. Inputs and results cross threads, so they must support structured
+ * cloning.
+ */
 const TASKS = {
   cache: () => import("./cache.ts"),
   check: () => import("./check.ts"),
@@ -18,7 +22,7 @@ export interface TaskJob {
   readonly input: unknown;
   /** The contents of the pipes that the main thread has read. */
   readonly pipes: typeof pipedInputs;
-  /** Receives the partial results. */
+  /** The port on which the task sends its partial results to the main thread while it runs. */
   readonly port: MessagePort;
 }
 

@@ -10,8 +10,8 @@ await loadThreadPrograms();
 export interface Verified {
   readonly result: DeterminismReport;
   /**
-   * The comparison with the saved fingerprint. Present only if the file is a saved run and both executions gave the
-   * same result.
+   * The comparison with the fingerprint stored in the file. Present only if the file is a saved run and the determinism
+   * check, which runs the scenario twice, got the same result both times.
    */
   readonly comparison?: Comparison;
 }

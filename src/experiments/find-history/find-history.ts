@@ -10,7 +10,10 @@ import type { Operation, Value } from "../../history/index.ts";
 import { shapesOf, toCausalOrder, type Shape } from "./history-shapes.ts";
 import { transactionShapesOf, type TransactionShape } from "./transaction-shapes.ts";
 
-/** A query for a history in `family` that satisfies the model `holds` and violates the model `broken`. */
+/**
+ * A query for a history that satisfies one consistency model (the `holds` field) and violates another (the `broken`
+ * field). The `family` field selects histories of single-object operations or of transactions.
+ */
 export interface HistoryQuery {
   readonly family: Family;
   readonly holds: string;
@@ -29,12 +32,14 @@ export interface SearchOptions {
 }
 
 export interface SearchProgress {
-  /** The current history size. All smaller histories have been checked. */
+  /**
+   * The number of reads and writes in the histories that are being tried now. All histories with fewer have been tried.
+   */
   readonly operations: number;
   readonly checked: number;
 }
 
-/** The result of a search. */
+/** The result of searching for a history that satisfies one consistency model and violates another. */
 export type HistorySearchResult =
   | {
       readonly kind: "found";
@@ -44,7 +49,7 @@ export type HistorySearchResult =
       readonly holds: LevelResult;
       readonly broken: LevelResult;
     }
-  /** The first model implies the second, so no such history exists. */
+  /** The model to satisfy implies the model to violate, so no history can match the query. */
   | { readonly kind: "implied" }
   /** No history up to the maximum size matches. */
   | { readonly kind: "none"; readonly operations: number; readonly checked: number }
@@ -61,7 +66,9 @@ const POLL_INTERVAL = 512;
  * writes, up to renaming of processes, keys and values. Among histories of equal size, those with fewer transactions
  * come first.
  *
- * For real-time models, transactions run sequentially, which is the strictest case. Other models ignore time.
+ * If the model to violate respects real-time order, as strict serializability does, the generated transactions never
+ * overlap in time. Real time then orders every pair of transactions, which makes that model easiest to violate. Other
+ * models ignore time.
  */
 export function findHistory(
   { family, holds, broken }: HistoryQuery,
@@ -121,7 +128,10 @@ function checkCandidate(
   return satisfied.verdict === "valid" ? { operations, holds: satisfied, broken: violated } : undefined;
 }
 
-/** A completed call in a time slot. Slots have equal length and are separated by gaps. */
+/**
+ * A completed operation in a generated history. Time is divided into numbered slots of equal length, separated by gaps.
+ * An operation lasts for its whole slot, so two operations overlap only if they have the same slot.
+ */
 interface TimedCall {
   readonly process: number;
   readonly slot: number;
@@ -175,7 +185,10 @@ function readsTheFuture(shape: TransactionShape): boolean {
   return false;
 }
 
-/** Numbers the history entries in time order. Calls in the same slot are invoked and completed in the given order. */
+/**
+ * Builds a history, numbering the invocations and completions in time order. Calls with the same `slot` number are
+ * concurrent: all are invoked in the given order, and then all complete in that order.
+ */
 function buildHistory(calls: readonly TimedCall[]): Operation[] {
   const inOrder = calls.toSorted((a, b) => a.slot - b.slot);
   return inOrder.map((call, index): Operation => {

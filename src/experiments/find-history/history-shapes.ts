@@ -32,7 +32,10 @@ interface Slot {
   readonly key: string;
 }
 
-/** Enumerates the processes, operations and keys, without read results. */
+/**
+ * Enumerates outlines of candidate histories. An outline fixes each operation's process, type (read or write) and key,
+ * but not the value that a read returns.
+ */
 function* skeletonsOf(
   size: number,
   usesRealTime: boolean,
@@ -97,7 +100,12 @@ export function toCausalOrder(shape: Shape): Shape | undefined {
   return ordered;
 }
 
-/** Returns whether the earlier operations of the step's process and the write that it reads from have completed. */
+/**
+ * Returns whether an operation can run next, which requires both of the following:
+ *
+ * - No earlier operation of the same process is still waiting.
+ * - If the operation reads a written value, the write of that value has completed.
+ */
 function isReady({ process, f, key, value }: Step, earlier: Shape, done: Shape): boolean {
   if (earlier.some((other) => other.process === process)) return false;
   if (f === "write" || value === null) return true;

@@ -36,7 +36,10 @@ export interface CampaignResult {
   readonly coverage: FuzzCoverage;
   /** The coarse cluster states reached (see `abstractState`). */
   readonly states: readonly string[];
-  /** The pairs of fault kind and message type that coincided in the first trial, such as `crash × AppendEntries`. */
+  /**
+   * Pairs of fault kind and message type, such as `crash × AppendEntries`, for which such a message was delivered or
+   * dropped while such a fault was active. Covers only the campaign's first run, the only one that is traced.
+   */
   readonly coincidences: readonly string[];
 }
 
@@ -120,7 +123,10 @@ interface Attempt {
   readonly run: Trial | undefined;
 }
 
-/** Runs a trial whose faults are generated in advance, either from the start or from a branch point. */
+/**
+ * Executes one fuzz run whose faults are all generated before it starts. The run starts at time 0 or, if `branchPoint`
+ * is given, resumes from that checkpoint of an earlier run.
+ */
 function runPlannedTrial(
   { target, campaign, trial, random, runner }: TrialContext,
   branchPoints: BranchPoints,
@@ -164,14 +170,15 @@ interface BranchPoint {
   readonly atUs: number;
   readonly checkpoint: Checkpoint;
   /**
-   * Number of times that this point's `abstractState` was observed in any trial, plus the number of trials that
-   * branched from it.
+   * How often the coarse cluster state at this checkpoint (see `abstractState`) was observed in any run of the
+   * campaign, plus the number of runs that resumed from this checkpoint.
    */
   visits: number;
 }
 
 /**
- * No branch point is created this close to the end of the fault period, the part of a run in which faults can occur.
+ * Faults can occur only in the first part of a fuzz run. Within this margin of the end of that part, no checkpoint is
+ * saved for later runs to resume from.
  */
 const END_MARGIN_US = 20_000;
 
@@ -202,7 +209,10 @@ export class BranchPoints {
     this.#points.set(state, point);
   }
 
-  /** Picks one of the least visited branch points. */
+  /**
+   * Picks a checkpoint for the next fuzz run to resume from, at random among those with the fewest visits. Observing a
+   * checkpoint's cluster state and resuming from the checkpoint each count as a visit.
+   */
   pick(rng: FuzzRandom): BranchPoint | undefined {
     const points = Array.from(this.#points.values()).filter((point) => point !== undefined);
     if (points.length === 0) return undefined;

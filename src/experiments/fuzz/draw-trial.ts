@@ -20,8 +20,11 @@ export interface Campaign {
 }
 
 /**
- * Time from the end of the fault period to the liveness probe, an operation that must succeed. `PROBE_WAIT_US` is the
- * time from the probe to the end of the run.
+ * A fuzz run has three phases:
+ *
+ * 1. The fault period, in which faults can occur.
+ * 2. `RECOVERY_US` without faults, after which a client sends the liveness probe, an operation that must succeed.
+ * 3. `PROBE_WAIT_US` for the probe to complete.
  */
 const RECOVERY_US = 700_000;
 const PROBE_WAIT_US = 1_050_000;
@@ -83,7 +86,10 @@ export function drawTrial(
   );
 }
 
-/** Returns a trial's scenario with new faults after `atUs`. The two runs are identical up to that time. */
+/**
+ * Returns a copy of a fuzz run's scenario in which the faults after `atUs` are replaced by new random ones. The copy
+ * runs exactly like the original up to that time.
+ */
 export function branchTrial(
   data: RawScenario,
   atUs: number,
@@ -113,7 +119,8 @@ function drawWorkload(
   if (workload === undefined) return undefined;
   const { clients } = traffic;
   const script = drawScript(workload, traffic, faultPeriodUs, rng);
-  // Create every client that the scenario's settings refer to by name, plus one for the liveness probe.
+  // Create enough clients that every client named in the scenario exists, such as `c7` in a network link. Add one more,
+  // which sends a final operation to test whether the system has recovered from the faults.
   const total = Math.max(clients, highestClientIn(preserved)) + 1;
   const last = `c${total}`;
   const end = { at: formatDuration(faultPeriodUs + RECOVERY_US), client: last, ...probeOperation(workload) };
@@ -142,9 +149,7 @@ interface Traffic {
   readonly gapUs: number;
 }
 
-/**
- * Generates the action of a scripted operation. `uniqueValue` is a number that no other operation in the script uses.
- */
+/** Generates the action of a scripted operation. `fresh` is a number that no other operation in the script uses. */
 type DrawOperation = (workload: FuzzWorkload, key: string, fresh: number, random: FuzzRandom) => RawScenario;
 
 const register: DrawOperation = ({ mix = { read: 50, write: 40, cas: 10 } }, key, uniqueValue, rng) => {
@@ -218,7 +223,10 @@ function drawScript(
   return script;
 }
 
-/** Returns an update whose success shows that the system has recovered. */
+/**
+ * Returns the operation that tests whether the system has recovered from the faults. It always modifies data, such as a
+ * write or an add.
+ */
 function probeOperation({ kind, preserved }: FuzzWorkload): RawScenario {
   const value = 1_000_000;
   switch (kind) {

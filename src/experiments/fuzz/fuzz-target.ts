@@ -15,8 +15,8 @@ export interface FuzzTarget {
   readonly preserved: RawScenario;
   readonly replicas: readonly string[];
   /**
-   * The same system with three replicas, if the scenario has more and stays valid with three. A smaller cluster needs
-   * fewer faults to expose a bug.
+   * The scenario under test, reduced to three replicas. Present only if the scenario has more and stays valid with
+   * three. A smaller cluster needs fewer faults to expose a bug.
    */
   readonly smaller?: Pick<FuzzTarget, "preserved" | "replicas">;
   /** Whether a fault can target `leader`. */
@@ -34,14 +34,14 @@ export interface FuzzTarget {
 /** The workload of a single-system scenario. */
 export interface FuzzWorkload {
   readonly kind: string;
-  /** The client settings that trials preserve, as written. */
+  /** The settings in the scenario's `workload` section that every fuzz run copies unchanged, such as timeouts. */
   readonly preserved: RawScenario;
   /** Operation weights, if the scenario specifies them. */
   readonly mix: Readonly<Record<string, number>> | undefined;
   readonly keys: readonly string[];
 }
 
-/** A declared parameter and the values to try. */
+/** A parameter from the scenario's `params` section, and the values that the fuzzer tries for it. */
 export interface VariedParam {
   readonly path: string;
   readonly values: readonly unknown[];
@@ -127,7 +127,8 @@ function smallerOf(
   )
     return {};
   const cluster = { ...(preserved["cluster"] as RawScenario), nodes: SMALL_CLUSTER_SIZE };
-  // Validate with the clients included, because they may name a removed replica as their target.
+  // Check that the scenario is still valid with three replicas. Include the clients, because their `target` may name a
+  // replica that the smaller cluster does not have.
   const clients = workload && {
     workload: { ...workload.preserved, clients: Math.max(1, highestClientIn(preserved)) },
   };

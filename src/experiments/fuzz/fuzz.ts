@@ -35,12 +35,18 @@ export function runFuzzJob(job: FuzzJob, runner: TrialRunner): FuzzJobResult {
 export interface FuzzResult {
   readonly runs: number;
   readonly events: number;
-  /** The shrunk failures. Properties that the same minimal scenario violates are reported as one failure. */
+  /**
+   * The failures, each shrunk to a minimal scenario. If one minimal scenario violates several properties, it is
+   * reported as one failure.
+   */
   readonly failures: readonly Failure[];
   /** A failure that was found but not shrunk because time ran out. */
   readonly unfinished?: FuzzFinding;
   readonly coverage: FuzzCoverage;
-  /** The pairs of fault kind and message type that coincided, such as `crash × AppendEntries`. */
+  /**
+   * Pairs of fault kind and message type, such as `crash × AppendEntries`, for which such a message was delivered or
+   * dropped while such a fault was active.
+   */
   readonly coincidences: readonly string[];
   /**
    * `count` is the number of distinct coarse cluster states reached (see `abstractState`). `recent` is how many of them
@@ -73,7 +79,7 @@ export class Fuzzer implements Experiment<FuzzJob, FuzzJobResult> {
   #coverage = EMPTY_COVERAGE;
   readonly #coincidences = new Set<string>();
   readonly #states = new Set<string>();
-  /** The cumulative numbers of runs and of distinct states after each campaign. */
+  /** The cumulative numbers of runs and of distinct cluster states, recorded after each batch of runs (campaign). */
   readonly #growth = [{ runs: 0, states: 0 }];
 
   constructor(plan: FuzzPlan) {
@@ -152,8 +158,8 @@ export class Fuzzer implements Experiment<FuzzJob, FuzzJobResult> {
   }
 
   /**
-   * Returns whether an already shrunk failure violates the property, in which case the property needs no failure of its
-   * own.
+   * Returns whether a failure that has already been shrunk violates the property. If so, further violations of that
+   * property are not shrunk or reported.
    */
   #isKnown(property: string): boolean {
     return this.#failures.some(({ properties }) => properties.includes(property));
@@ -186,8 +192,9 @@ export function whyInconclusive(
 ): string | undefined {
   if (runs === 0) return "no run finished";
   const unchecked = checked.filter((name) => coverage.undecided[name] === runs);
-  // A program's invariants (named `program/name`) are checked by default, even those that the program's options turn
-  // off. So an invariant without a verdict makes the search inconclusive only if no property at all has a verdict.
+  // A check without a verdict in any run normally makes the search inconclusive. Invariants (named `program/name`) are
+  // an exception, because the default checks include invariants that do not apply with the program's options. Those
+  // never give a verdict. Invariants therefore make the search inconclusive only if no property at all has a verdict.
   const isMissing = unchecked.length === checked.length || unchecked.some((name) => !name.includes("/"));
   return isMissing ? `no run gave a verdict on ${unchecked.join(", ")}` : undefined;
 }

@@ -11,7 +11,10 @@ const KINDS = ["crash", "pause", "isolate"] as const satisfies readonly FaultKin
 
 /** Probability that a state change triggers a fault. */
 const INJECTION_PROBABILITY = 0.3;
-/** Maximum delay from a state change to its fault: about two message latencies. */
+/**
+ * Maximum delay between a change in the replicas' state and the fault that is injected in response: about two message
+ * latencies.
+ */
 const MAX_DELAY_US = 12_000;
 /** Minimum fault duration. Faults must last long enough for other nodes to detect them and take over. */
 const MIN_DURATION_US = 50_000;

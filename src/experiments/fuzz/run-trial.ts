@@ -6,8 +6,9 @@ import type { RawScenario } from "./fuzz-target.ts";
 const FILE = "trial.yaml";
 
 /**
- * Number of `shouldStop` calls after which an expensive check is aborted. A checker calls it every few thousand steps.
- * Many short runs find more bugs than a few long ones.
+ * Limits the work spent checking one run's history, for example for linearizability. A checker calls `shouldStop` every
+ * few thousand steps, and is aborted after this many calls. The time is better spent on further runs, because many
+ * short runs find more bugs than a few long ones.
  */
 const MAX_CHECK_POLLS = 30;
 
@@ -34,7 +35,7 @@ export interface TrialOptions {
   readonly isTraced?: boolean;
   /** Called periodically to observe the run. */
   readonly onObserve?: (cluster: Run["cluster"]) => void;
-  /** Number of events between observations. */
+  /** Number of events between calls to `onObserve`. */
   readonly observeInterval?: number;
 }
 
@@ -96,11 +97,17 @@ function timeOf(event: number | undefined, { violations, history, spec }: Run["c
   return entry?.timeUs ?? spec.untilUs;
 }
 
-/** The liveness property that a system recovers once all faults have ended. All other properties are check names. */
+/**
+ * The name of the liveness property: once all faults have ended, the system must recover. Every other property that the
+ * fuzzer tests is named after one of the scenario's checks.
+ */
 export const PROGRESS = "progress";
 
 export const PROGRESS_CLAIM = "Operations succeed after the last fault.";
-/** The claim of a saved liveness failure. */
+/**
+ * When the fuzzer finds that a system never recovers, it saves a scenario that asserts this failure as a claim. This is
+ * the description of that claim.
+ */
 export const STUCK_CLAIM = "Long after the last fault, no operation succeeds.";
 
 /** Returns the liveness claim's expression, given the client that probes the system after all faults have ended. */

@@ -25,7 +25,7 @@ export function shrinkFailure(
   return ok(reduce({ finding, requiredChecks: scenario.checks, maxRuns: maxRuns }, runner, onFinding));
 }
 
-/** A failure to shrink, as plain data. */
+/** The input for shrinking one failure, as plain data. */
 export interface ShrinkJob {
   readonly finding: FuzzFinding;
   /** All required checks, used to find the other properties that the shrunk scenario violates. */
@@ -56,12 +56,14 @@ export function reduce(
     ),
   );
   if (property === PROGRESS) return { ...stuckFinding(value), properties: [PROGRESS], isSmallest: isDone };
-  // Rerun the shrunk scenario with all required checks. If some of those checks no longer apply, the scenario fails
-  // validation. In that case, run it with only the checks that it lists.
+  // Rerun the shrunk scenario with all checks that the original had to pass, to find every property that it violates.
+  // If some of those checks no longer apply, the scenario fails validation. In that case, run it with only the checks
+  // that it lists.
   const violations = trialViolations(runner.run({ ...value, checks: requiredChecks }) ?? runner.run(value)!);
   const properties = violations.map((one) => one.property);
   const violation = violations.find((one) => one.property === property);
-  // Fuzz runs abort expensive checks, so this run may not confirm a violation that a full run has shown.
+  // The rerun above can miss the violation, because `TrialRunner` aborts checks that take too long, whereas the
+  // violation may have been found without that limit. In that case, return the original, unshrunk failure.
   if (violation === undefined) return { ...finding, properties: [property], isSmallest: false };
   const savedScenario = {
     ...expectViolations(value, properties),
@@ -78,11 +80,12 @@ function expectViolations(data: RawScenario, properties: readonly string[]): Raw
 }
 
 /**
- * Runs a scenario as written and returns its first violation, prepared for shrinking, or undefined if there is none. A
- * liveness failure saved by the fuzzer (a scenario with `STUCK_CLAIM`) also counts as a violation.
+ * Runs a scenario unmodified and returns its first violation, or undefined if there is none. A liveness failure saved
+ * by the fuzzer (a scenario with `STUCK_CLAIM`) also counts as a violation.
  *
- * Preparation takes additional runs. `onReproduced` receives the violation before them, for callers that may be
- * interrupted.
+ * Where possible, the returned scenario has a fixed list of operations instead of a random workload, so that shrinking
+ * can remove them one by one. Finding a seed with which that list still fails takes additional runs. `onReproduced`
+ * receives the violation before those runs start, for callers that may be interrupted.
  */
 export function knownFailure(
   scenario: Scenario,
@@ -110,8 +113,8 @@ export function knownFailure(
 }
 
 /**
- * Number of seeds to try. Scripting the operations changes the run's random draws, so the original seed may no longer
- * fail.
+ * Number of seeds to try after a random workload has been replaced by a fixed list of operations. The replacement
+ * changes the run's random draws, so the original seed may no longer fail.
  */
 const SEEDS = 20;
 

@@ -5,7 +5,10 @@ import type { RawScenario } from "./fuzz-target.ts";
 
 /** Number of consecutive unsuccessful operations after which a system is considered unable to recover. */
 const ATTEMPTS = 12;
-/** Minimum time between attempts. It covers the default timeouts of all programs. */
+/**
+ * Minimum time between retries of the operation that tests whether the system has recovered. It covers the default
+ * timeouts of all programs.
+ */
 const MIN_GAP_US = 3_000_000;
 
 /**
@@ -33,7 +36,10 @@ export function stuckFinding(data: RawScenario): FuzzFinding {
   return { property: PROGRESS, why: STUCK_CLAIM, atUs: timeOf((data["run"] as RawScenario)["until"]), data };
 }
 
-/** Replaces the last operation of a trial with `ATTEMPTS` copies of it, `gapUs` apart. */
+/**
+ * Replaces the last operation of a fuzz run, which tests whether the system has recovered, with `ATTEMPTS` copies that
+ * are `gapUs` apart. The copies give a slowly recovering system more chances to succeed.
+ */
 function withAttempts(data: RawScenario, gapUs: number): RawScenario {
   const workload = data["workload"] as RawScenario;
   const script = workload["script"] as readonly RawScenario[];
@@ -50,7 +56,10 @@ function withAttempts(data: RawScenario, gapUs: number): RawScenario {
   };
 }
 
-/** Returns the time between attempts: twice the longest duration in the system, network and client settings. */
+/**
+ * Returns the time between retries of the operation that tests for recovery. It is twice the longest duration, such as
+ * a timeout or latency, in the scenario's `cluster`, `network` and `workload` sections, and at least `MIN_GAP_US`.
+ */
 function requiredGapUs(data: RawScenario): number {
   const { script: _, ...clients } = (data["workload"] ?? {}) as RawScenario;
   // Durations also occur inside ranges and distributions: `30s..60s`, `uniform(1s, 2min)`.

@@ -10,8 +10,9 @@ export interface Bounds {
    * - `set`: a message stays in flight and can be delivered any number of times, as in most TLA+ specifications.
    * - `late`: like `once`, but a message that its receiver would ignore is not delivered and stays in flight.
    *
-   * The `late` model cannot check liveness, but it misses no invariant violation. A message need never arrive, so
-   * anything that can happen after an ignored delivery can also happen without it.
+   * The `late` model cannot check liveness, but it misses no invariant violation. Delivering an ignored message only
+   * removes it from the network. Leaving it in flight forever has the same effect on the nodes, and the model allows
+   * that.
    */
   readonly messages: "late" | "once" | "lossy" | "set";
   /** Whether an fsync completes in the step that issues it, so that no crash can intervene. */
@@ -19,15 +20,19 @@ export interface Bounds {
   /** Client operations. Each is sent at most once, at any time, to any replica. */
   readonly operations: readonly Operation[];
   readonly maxCrashes: number;
-  /** Maximum number of duplicated messages. Does not apply to the `set` model. */
+  /**
+   * Maximum number of duplicated messages. Does not apply if `messages` is `set`, the network model in which every
+   * message can be delivered any number of times.
+   */
   readonly maxDuplicates: number;
   /**
-   * Maximum number of timers that fire, across all nodes. If this is unlimited and `messages` is `late`, identical
-   * in-flight messages to a node are merged into one, because repeated heartbeats would otherwise make the state space
-   * infinite.
+   * Maximum number of timers that fire, across all nodes.
+   *
+   * Without a limit, repeated heartbeats could pile up in flight and make the state space infinite. The `late` network
+   * model (see `messages`) then merges identical in-flight messages to a node into one.
    */
   readonly maxTimeouts: number;
-  /** The highest term, ballot or epoch. */
+  /** The highest term, ballot or epoch that a node is allowed to reach. */
   readonly maxTerms: number;
   /** Maximum number of commands in one node's log, including leaders' no-op entries. */
   readonly maxEntries: number;
@@ -50,7 +55,10 @@ export const NO_BOUNDS: Bounds = {
 /** The bounded resource that an event consumes, if any. Operation `i` has the cost `Cost.operation + i`. */
 export const Cost = { none: 0, crash: 1, duplicate: 2, timeout: 3, operation: 4 } as const;
 
-/** Bits per counter. A counter is at most 100, and there are at most 8 operations, so everything fits in 32 bits. */
+/**
+ * Bits for each of the three counters of crashes, duplicates and timeouts. Each counts to at most 100. The three
+ * counters (21 bits) and one bit for each of at most 8 client operations fit in a 32-bit integer.
+ */
 const COUNTER_BITS = 7;
 const COUNTER_MASK = (1 << COUNTER_BITS) - 1;
 

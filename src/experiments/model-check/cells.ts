@@ -79,26 +79,38 @@ export const MOVE_WIDTH = 5;
 export class Cells {
   readonly events = new Events();
   readonly localOf = new IntList();
-  /** For each cell, the offset in `moves` of its first move, or -1 until `endOf` has computed its moves. */
+  /**
+   * For each cell (a node's state and inbox), the offset in `moves` of its first outgoing transition. It is -1 until
+   * `endOf` has computed the cell's transitions.
+   */
   readonly firstMove = new IntList();
   readonly moves = new IntList();
   /** Packed message lists: a length, followed by pairs of receiver and message. The list at offset 0 is empty. */
   readonly sent = new IntList();
-  /** Which of `maxTerms` and `maxEntries` have prevented at least one step. */
+  /**
+   * Which of the limits `maxTerms` and `maxEntries` have kept the model checker from exploring at least one transition.
+   */
   readonly reachedBounds = new Set<"maxTerms" | "maxEntries">();
-  /** A bit mask of the client operations that succeed in some interleaving. */
+  /**
+   * Bit `i` is set if the client operation at index `i` of `Bounds.operations` succeeds in at least one explored
+   * interleaving.
+   */
   succeeded = 0;
   /**
-   * For each move that fires a timer, the bit mask of the client operations that succeed in it. These bits are added to
-   * `succeeded` only when `maxTimeouts` allows the move.
+   * For each transition that fires a timer, the bit mask of the client operations that the timer's handler completes
+   * successfully. The key is the transition's offset in `moves`. The `maxTimeouts` limit may forbid the transition, so
+   * these operations count as successful only once the search actually takes it.
    */
   readonly succeededByTimeout = new Map<number, number>();
-  /** The end offset of each cell's moves, or -1 if the cell is not expanded yet. */
+  /**
+   * For each cell (a node's state and inbox), the offset in `moves` just past its last outgoing transition, or -1 if
+   * its transitions have not been computed yet.
+   */
   readonly #endOfMoves = new IntList();
   readonly inboxes = new Inboxes();
-  /** The inbox of each cell. */
+  /** For each cell (a pair of a node's state and its inbox), the ID of the inbox. */
   readonly #inboxOf = new IntList();
-  /** Cell IDs by local state and inbox. */
+  /** Maps the ID of one node's state and the ID of its inbox to the ID of that pair, which is called a cell. */
   readonly #ids = new PairTable();
   readonly #received = new PairTable();
   readonly #steps = new PairTable();
@@ -124,7 +136,7 @@ export class Cells {
     return this.localOf.length;
   }
 
-  /** Approximate memory used by cells, local states and moves. */
+  /** Approximate memory used by the node states, inboxes and transitions stored so far. */
   get bytes(): number {
     const { images } = this.#locals;
     return (
@@ -148,7 +160,7 @@ export class Cells {
     return cell;
   }
 
-  /** Returns the cell that results from adding a message to the inbox. */
+  /** Adds a message to the inbox of a cell (a node's state and inbox), and returns the ID of the resulting cell. */
   receive(cell: number, message: number): number {
     const known = this.#received.get(cell, message);
     if (known >= 0) return known;
@@ -161,7 +173,7 @@ export class Cells {
     return next;
   }
 
-  /** Returns the IDs of the messages in a cell's inbox. */
+  /** Returns the IDs of the messages in flight to a node, given its cell (the ID of its state and inbox). */
   inboxOf(cell: number): readonly number[] {
     return this.inboxes.lists[this.#inboxOf.data[cell]!]!;
   }
@@ -170,7 +182,10 @@ export class Cells {
     return this.events.all[message] as Extract<NodeEvent, { do: "deliver" }>;
   }
 
-  /** Returns the end offset of a cell's moves, computing them on first use. */
+  /**
+   * Returns the offset in `moves` just past the last outgoing transition of a cell (a node's state and inbox). Computes
+   * the cell's transitions on first use.
+   */
   endOf(cell: number): number {
     const end = this.#endOfMoves.data[cell]!;
     if (end >= 0) return end;
@@ -225,7 +240,10 @@ export class Cells {
     });
   }
 
-  /** Adds the move for `event`, after which the node's inbox is `inbox`. */
+  /**
+   * Records the transition that `event` causes from a cell (a node's state and inbox). `inbox` is the ID of the node's
+   * inbox after the event.
+   */
   #add(cell: number, event: number, inbox: number, cost: number): void {
     const local = this.localOf.data[cell]!;
     const step = this.#stepAt(local, event);
@@ -237,8 +255,8 @@ export class Cells {
     if (cost !== Cost.timeout) this.succeeded |= succeeded;
     const isIdle =
       next === local && sent === 0 && (inbox === this.#inboxOf.data[cell] || this.#skipsIgnoredMessages);
-    // Omit a move without any effect. For example, a client operation that the node ignores is equivalent to one that
-    // has not arrived yet.
+    // Omit a transition that has no effect. For example, a client operation that the node ignores is equivalent to one
+    // that has not arrived yet.
     if (isIdle && (isIgnored || cost !== Cost.none || this.#skipsIgnoredMessages)) return;
     if (cost === Cost.timeout && succeeded !== 0) this.succeededByTimeout.set(this.moves.length, succeeded);
     this.moves.push(isIdle ? cell : this.numberOf(next, inbox));
@@ -249,8 +267,11 @@ export class Cells {
   }
 
   /**
-   * Returns the encoded node state that the invariants observe after an event, or -1 for a crash or a lost message. As
-   * in a simulation run, invariants observe a node after each of its events.
+   * Returns the node state to check the invariants against after an event, encoded by `encodeObservation`. `local` is
+   * the ID of the node's state after the event.
+   *
+   * As in a simulation run, the invariants are checked after each event that a node handles. A crash or a lost message
+   * is not such an event, so the result is then -1.
    */
   #observationAfter(local: number, event: number): number {
     const { do: kind } = this.events.all[event]!;
@@ -258,11 +279,11 @@ export class Cells {
   }
 
   /**
-   * Returns the offset in `#stepResults` of the result of applying an event to a local state. The result has four
-   * fields:
+   * Applies an event to one node's state, and returns the offset of the cached result in `#stepResults`. The result has
+   * four fields:
    *
-   * 0. The next local state, or -1 if it is out of bounds.
-   * 1. The offset of the sent messages.
+   * 0. The ID of the node's next state, or -1 if that state exceeds `maxTerms` or `maxEntries`.
+   * 1. The offset in `this.sent` of the list of messages that the node sent.
    * 2. 1 if the program ignored the event.
    * 3. The bit mask of the client operations that succeeded.
    */
@@ -287,13 +308,16 @@ export class Cells {
     return true;
   }
 
-  /** Returns the IDs of the messages in the list at the given offset in `sent`, in send order. */
+  /**
+   * Returns the IDs of the messages that a node sent in one step, in send order. `list` is the offset at which `listOf`
+   * stored them in `this.sent`.
+   */
   messagesIn(list: number): readonly number[] {
     const { data } = this.sent;
     return Array.from({ length: data[list]! }, (_, index) => data[list + 2 + 2 * index]!);
   }
 
-  /** Stores the messages that a node sent and returns the offset of the list. */
+  /** Appends the messages that a node sent in one step to `this.sent`, and returns the offset at which they start. */
   listOf(from: NodeId, sent: ReturnType<LocalSteps["step"]>["sent"]): number {
     if (sent.length === 0) return 0;
     const offset = this.sent.length;

@@ -47,7 +47,7 @@ export class Condition {
 /** A state from which a condition can no longer become true, reached by a path on which it never held. */
 export interface LivenessViolation {
   readonly state: number;
-  /** Each state's predecessor on a path on which the condition never holds. */
+  /** Each state's predecessor on a path along which the condition of the `eventually` property is never true. */
   readonly parents: Int32Array;
 }
 

@@ -4,7 +4,7 @@ import type { Search } from "./search.ts";
 import { Cost } from "./bounds.ts";
 import { MOVE_WIDTH } from "./cells.ts";
 
-/** The scenario sections that a counterexample preserves. */
+/** The sections that are copied unchanged from the checked scenario into the generated counterexample scenario. */
 const PRESERVED_SECTIONS = ["cluster", "services"] as const;
 
 /**
@@ -28,7 +28,7 @@ export function formatCounterexample(
     ...Object.fromEntries(
       PRESERVED_SECTIONS.filter((name) => data[name] !== undefined).map((name) => [name, data[name]]),
     ),
-    // Client k calls replica k. No client starts an operation on its own.
+    // Client k calls replica k. Clients send only the operations that are listed in `faults` below.
     ...(hasOperations
       ? { workload: { clients: scenario.replicas.length, thinkTime: "1s", target: "sticky", retry: false } }
       : {}),
@@ -90,8 +90,10 @@ class FaultPlanWriter {
   }
 
   /**
-   * Returns a `deliver` fault. If the path delivers the same message again later and no other copy is in flight, the
-   * fault delivers a copy and leaves the message in flight.
+   * Returns the `deliver` entry for the generated scenario's `faults` list, which delivers one in-flight message.
+   *
+   * `isCopy` means that the counterexample needs the message to stay in flight, for example to deliver it again later.
+   * If no identical message is in flight, the entry then delivers a copy and leaves the original in flight.
    */
   #deliver(to: string, message: number, isCopy: boolean): Entry {
     const same = this.#inFlight.filter((one) => one.message === message);
@@ -141,7 +143,10 @@ function formatYaml(data: Entry): string {
 /** One step on a path from the initial state. */
 export interface PathStep {
   readonly node: number;
-  /** The event's ID in `cells.events`. */
+  /**
+   * The ID of the event that the node handles, such as a delivery or a timer. It is an index into
+   * `search.cells.events.all`.
+   */
   readonly event: number;
   /** Whether the delivered message stays in flight. */
   readonly isCopy: boolean;

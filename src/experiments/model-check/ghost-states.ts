@@ -15,7 +15,10 @@ interface Monitor {
   readonly servesClients: boolean;
   readonly ghosts: unknown[];
   readonly ids: Map<string, number>;
-  /** Maps a ghost state and a node observation to the next ghost state. */
+  /**
+   * Caches how the invariant's ghost state changes after a node takes a step. The key is the current ghost state and
+   * the node's new state (see `encodeObservation`), and the value is the next ghost state.
+   */
   readonly next: PairTable;
   /** A one-sentence description of the violation. */
   message?: string;
@@ -25,8 +28,8 @@ interface Monitor {
 const VIOLATED = 0;
 
 /**
- * Encodes what the invariants observe after a node's step: twice the ID of its local state, plus 1 if the node has just
- * restarted.
+ * Packs the two inputs for checking the invariants after a node's step into one integer. The lowest bit says whether
+ * the node has just restarted. The other bits hold `local`, the ID of the node's new state.
  */
 export function encodeObservation(local: number, isRestart: boolean): number {
   return 2 * local + (isRestart ? 1 : 0);
@@ -38,7 +41,10 @@ export function encodeObservation(local: number, isRestart: boolean): number {
  */
 export class GhostStates {
   readonly monitors: readonly Monitor[];
-  /** For each combined state, the ghost state of each invariant. */
+  /**
+   * The distinct combinations of the invariants' ghost states (history variables), indexed by the combination's ID.
+   * Each has one ghost state ID per invariant.
+   */
   readonly #combinedStates: number[][] = [];
   readonly #ids = new Map<string, number>();
   readonly #next = new PairTable();
@@ -67,7 +73,10 @@ export class GhostStates {
     return next;
   }
 
-  /** Returns the first invariant that is violated in a combined ghost state. */
+  /**
+   * Returns the first violated invariant, if any. `combined` is the ID of the ghost states (history variables) of all
+   * invariants taken together.
+   */
   violatedIn(combined: number): Monitor | undefined {
     // Fast path: no violation has been recorded yet.
     if (this.monitors.every(({ message }) => message === undefined)) return undefined;

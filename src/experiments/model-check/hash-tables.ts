@@ -11,7 +11,7 @@ export class StateTable {
   /** The state from which each state was first reached, or -1 for the initial state. */
   parents: Int32Array;
   count = 0;
-  /** Two integers per slot: state + 1 and the hash. */
+  /** Two integers per slot: the state's index plus 1, so that 0 means an empty slot, and the state's hash. */
   #slots = new Int32Array(2 * 4_096);
   #mask = 4_095;
 

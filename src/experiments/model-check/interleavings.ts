@@ -1,7 +1,11 @@
 import { MOVE_WIDTH } from "./cells.ts";
 import type { Search } from "./search.ts";
 
-/** A node's move, identified by event and cost. The cost distinguishes a duplicate from the final delivery. */
+/**
+ * One step of a node, identified by its event and by the bounded resource that it consumes, such as a crash or a
+ * duplicate (`cost`). The same event can deliver a copy of a message or the message itself, and only `cost` tells the
+ * two apart.
+ */
 interface Transition {
   readonly node: number;
   readonly event: number;
@@ -12,9 +16,9 @@ interface Transition {
 const MAX_DEPTH = 2_000;
 
 /**
- * Counts the complete interleavings that differ in what some node observes. Events at different nodes commute, so n
- * messages to n nodes have one interleaving, while n messages to one node have n!. Sleep sets (Godefroid 1996) visit
- * each interleaving once.
+ * Counts the interleavings of events that continue until no further step is possible. Two interleavings count as one if
+ * every node sees the same events in the same order. So n messages to n nodes have one interleaving, while n messages
+ * to one node have n!. Sleep sets (Godefroid 1996) visit each interleaving once.
  *
  * Returns -1 if counting takes more than `maxSteps` steps, as when a run need not terminate.
  */

@@ -87,7 +87,7 @@ export class LocalSteps {
     return isUp ? (program.store?.log?.(state)?.length ?? 0) : 0;
   }
 
-  /** Starts a node and returns its first step. */
+  /** Initializes a node's program, and returns the node's initial state and the messages that it sent at startup. */
   start(node: NodeId): LocalStep {
     const image = createImage();
     const context = this.#contexts[node]!;
@@ -181,8 +181,9 @@ export class LocalSteps {
   }
 
   /**
-   * Returns whether the handler only reads its state. It runs on a frozen copy, so even writing an unchanged value
-   * counts as accepting the event.
+   * Returns whether the program ignores the event, which means that its handler never writes to the node's state. The
+   * handler runs on a frozen copy of the state, where any write throws. So a handler that assigns a field its current
+   * value is not ignoring the event.
    */
   #isIgnored(local: number, event: NodeEvent): boolean {
     const node = this.nodeOf[local]!;

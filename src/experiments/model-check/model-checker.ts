@@ -17,12 +17,15 @@ export type Finding = "holds" | "violated" | "unknown";
 /** A property of all interleavings, and its current result. */
 export interface Property {
   readonly kind: "invariant" | "always" | "sometimes" | "eventually";
-  /** The invariant's name, or the condition. */
+  /** For an invariant, its name. For the other kinds, the text of the condition, as written in the scenario. */
   readonly name: string;
   finding: Finding;
   /** Explains the finding: what was violated, why the finding is `unknown`, or a caveat on `holds`. */
   why?: string;
-  /** Length of the shortest counterexample, or of the shortest witness for `sometimes`. */
+  /**
+   * Number of steps in the shortest counterexample. For a `sometimes` property, which requires a condition to hold in
+   * some reachable state, the number of steps to the nearest such state.
+   */
   steps?: number;
 }
 
@@ -40,7 +43,7 @@ export interface ModelCheckResult {
   readonly depth: number;
   readonly bytes: number;
   readonly ended: ModelCheckEnd;
-  /** The bounds that prevented at least one step. */
+  /** The names of the `modelCheck` limits, such as `maxCrashes`, that kept at least one step from being explored. */
   readonly reachedBounds: readonly string[];
   readonly properties: readonly Property[];
   /** Nodes that make random choices, of which only one outcome was explored. */
@@ -56,7 +59,7 @@ export function modelCheckVerdict({ properties }: ModelCheckResult): Verdict {
   return findings.length === 0 || findings.includes("unknown") ? "unknown" : "valid";
 }
 
-/** Maximum number of states that `advanceWithin` expands. */
+/** Maximum number of states that one call to `advanceWithin` expands. */
 const MAX_BATCH = 500;
 
 const RUN_ONLY_SECTIONS = ["network", "workload", "clients", "faults", "nemesis", "claims"];
@@ -67,7 +70,10 @@ export class ModelChecker {
   readonly search: Search;
   readonly #scenario: Scenario;
   readonly #properties: readonly Property[];
-  /** The conditions of the properties that are not invariants. */
+  /**
+   * For each `always`, `sometimes` and `eventually` property, the predicate on cluster states that the scenario
+   * specifies.
+   */
   readonly #conditions = new Map<Property, Condition>();
   /**
    * For each invariant, the number of distinct ghost states (history variable values) after the nodes have started. If
@@ -121,7 +127,8 @@ export class ModelChecker {
   /** Expands the next batch of states. Returns why the search has to stop, or undefined if it can continue. */
   advanceWithin(limits: { readonly states: number; readonly bytes: number }): ModelCheckEnd | undefined {
     const { table } = this.search;
-    // Each state has several successors, so batches get smaller near the limit.
+    // Expand fewer states per call as the number of states approaches `limits.states`. Each expanded state adds several
+    // new ones, so a full batch could overshoot the limit.
     const count = Math.max(1, Math.min(MAX_BATCH, Math.floor((limits.states - table.count) / 16)));
     if (!this.advance(count)) return "complete";
     if (table.count >= limits.states) return "states";

@@ -21,8 +21,9 @@ export function createImage(): NodeImage {
 }
 
 /**
- * Returns a key that is equal for two snapshots of a node if and only if they are equivalent. The key omits two fields
- * of the program state: `options`, which never changes, and `observed`, which does not affect behavior.
+ * Returns a key for deduplicating snapshots of a node. Two snapshots have the same key if and only if they have the
+ * same program state, armed timers, disk contents and pending writes. The key omits two fields of the program state:
+ * `options`, which never changes, and `observed`, which does not affect behavior.
  */
 export function imageKey({ isUp, state, disk, timers }: NodeImage): string {
   if (!isUp) return `down ${diskKey(disk)}`;
@@ -34,7 +35,10 @@ export function imageKey({ isUp, state, disk, timers }: NodeImage): string {
   return text + diskKey(disk);
 }
 
-/** Returns a key for the disk's contents and pending writes. Without disk faults, nothing else matters. */
+/**
+ * Returns a key for the disk's contents and pending writes. The model checker injects no disk faults, so the other
+ * fields of `DiskState` cannot affect a node's behavior.
+ */
 function diskKey({ cells, files, pending, syncs }: DiskState): string {
   const waiting = pending.length + syncs.length === 0 ? "" : valueKey([pending, syncs]);
   return `${valueKey(cells)}${valueKey(files)}${waiting}`;

@@ -20,8 +20,8 @@ export interface Sent {
 }
 
 /**
- * The handler context for model checking, which records the handler's effects. Time does not advance, so every clock
- * returns its offset, and `random` returns a fixed value.
+ * The handler context for model checking, which records the handler's effects. Time stays at 0, so a node's wall clock
+ * always reads its configured skew (`clockOffsetUs`). `random` returns a fixed value.
  */
 export class RecordingContext implements Context {
   readonly self: NodeId;
@@ -50,7 +50,10 @@ export class RecordingContext implements Context {
     this.disk = this.#createDisk();
   }
 
-  /** Directs the effects of subsequent handlers to `image`. */
+  /**
+   * Makes subsequent handlers apply their timer and disk changes to `image`, a snapshot of this node. Also clears the
+   * record of sent messages and successful operations.
+   */
   enter(image: NodeImage): void {
     this.#image = image;
     this.sent = [];
@@ -69,7 +72,10 @@ export class RecordingContext implements Context {
     return this.#programOf(group)?.server?.cancels === true;
   }
 
-  /** Always false, because the model checker ignores `initiallyDown` and starts every node. */
+  /**
+   * Always false. In a simulation, a spare is a node that is listed in `initiallyDown`, but the model checker ignores
+   * that setting and starts every node.
+   */
   isStoppedSpare(): boolean {
     return false;
   }
@@ -91,7 +97,10 @@ export class RecordingContext implements Context {
       this.succeeded.push(operation);
   }
 
-  /** Records only whether the operation succeeded. Clients are not part of the explored state. */
+  /**
+   * Clients are not part of the explored state, so a response to a client is never delivered. `send` only records
+   * whether the operation succeeded.
+   */
   respond(to: NodeId, response: ClientResponse): void {
     this.send(to, { ...response, kind: "Response" });
   }

@@ -22,7 +22,10 @@ export class Search {
   readonly budget: EventBudget;
   readonly table: StateTable;
   readonly replicas: number;
-  /** For each node, the offset in `cells.sent` of the messages that it sent at startup. */
+  /**
+   * For each node, the list of messages that it sent at startup, as an offset that `Cells.messagesIn` resolves to
+   * message IDs.
+   */
   readonly sentAtStart: readonly number[];
   /** Number of transitions taken. The initial state counts as one, as in TLC. */
   transitions = 1;
@@ -89,8 +92,8 @@ export class Search {
   }
 
   /**
-   * Fast path for the common move that sends no message and consumes no budget, and so changes only one node and the
-   * invariants' ghost state. It updates the hash incrementally.
+   * Fast path for the common transition that sends no message and counts toward no limit, such as `maxCrashes`. Such a
+   * transition changes only one node and the invariants' ghost state, so the state's hash is updated incrementally.
    */
   #takeLocalMove(state: number, hash: number, node: number, next: number, observation: number): void {
     const vector = this.#vector;
@@ -131,7 +134,10 @@ export class Search {
     return true;
   }
 
-  /** Returns the index of the vector's canonical representative, or -1 if it was not reached. */
+  /**
+   * Returns the index of the cluster state `vector` in the table of visited states, or -1 if the search has not visited
+   * that state. With symmetry reduction, looks up the equivalent state in which the interchangeable nodes are sorted.
+   */
   stateOf(vector: Int32Array): number {
     if (this.#symmetry === undefined) return this.table.find(vector, this.hash(vector));
     const sorted = vector.slice();

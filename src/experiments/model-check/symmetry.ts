@@ -25,11 +25,14 @@ export class Symmetry {
   readonly #locals: LocalSteps;
   readonly #specs: readonly NodeSpec[];
   /**
-   * Interned signatures: descriptions of a cell, local state or message in which node IDs are replaced by placeholders.
+   * Maps each signature to an integer ID. A signature describes a node's state, a message, or a node's state together
+   * with its inbox, with node IDs replaced by placeholders.
    */
   readonly #signatureIds = new Map<string, number>();
   /**
-   * Cached signatures. Rows are the IDs of cells, local states or messages, and columns are the node being examined.
+   * Caches of signatures, which are descriptions with node IDs replaced by placeholders. There is one cache each for
+   * cells (a node's state and inbox), node states and messages. The row is the ID of the described item, and the column
+   * is the node that the placeholder `THIS` stands for.
    */
   readonly #cellSignatures: Grid;
   readonly #localSignatures: Grid;
@@ -37,7 +40,10 @@ export class Symmetry {
   readonly #permuter: CellPermuter;
   /** For each cell (a node's local state and inbox), whether it refers to an interchangeable node. */
   readonly #hasReference: Grid;
-  /** The sort key at each position, `#keyWidth` integers each. */
+  /**
+   * The sort keys of the interchangeable nodes, in the order of `#interchangeable`. Each key takes `#keyWidth`
+   * integers.
+   */
   readonly #keys: Int32Array;
   readonly #keyWidth: number;
   /** For each node, 1 if it can swap IDs with the preceding node without changing the state. See `findTwins`. */
@@ -80,21 +86,24 @@ export class Symmetry {
   }
 
   /**
-   * Finds the twins in a sorted state: nodes that can swap IDs with their predecessor without changing the state. The
-   * predecessor has equivalent moves and messages, so the moves of a twin can be skipped.
+   * Finds the twins in a cluster state that `sort` has put in canonical order. An interchangeable node is a twin if
+   * swapping its ID with that of the previous interchangeable node leaves the state unchanged. The previous node then
+   * has equivalent transitions and messages, so the search can skip the twin's transitions.
    */
   findTwins(vector: Int32Array): void {
     const interchangeable = this.#interchangeable;
     for (let position = 0; position < interchangeable.length; position++) this.#readKey(vector, position);
-    // In a sorted state, a key that is not greater than the previous one is equal to it.
+    // The nodes are already in order of their sort keys. So if a node's key is not greater than the previous node's,
+    // the two keys are equal.
     for (let index = 1; index < interchangeable.length; index++)
       this.#twins[interchangeable[index]!] =
         !this.#isBefore(index - 1, index) && this.#isTwin(vector, index) ? 1 : 0;
   }
 
   /**
-   * Returns whether a move is redundant by symmetry, because it occurs at a twin or delivers a message from a twin (see
-   * `findTwins`).
+   * Returns whether the search can skip an event because it explores a symmetric one. That is the case if the event
+   * occurs at a twin or delivers a message from a twin. A twin is a node that can swap IDs with the previous
+   * interchangeable node without changing the cluster state.
    */
   isTwinMove(node: NodeId, event: number): boolean {
     if (this.#twins[node] === 1) return true;
@@ -135,7 +144,11 @@ export class Symmetry {
     return false;
   }
 
-  /** Returns a signature of how a cell refers to a node, independent of that node's ID. */
+  /**
+   * Returns a number that identifies the contents of a cell (one node's state and inbox) after the IDs of
+   * interchangeable nodes are replaced by placeholders: `THIS` for `node`, and `OTHER` for the rest. Two nodes get the
+   * same number if they appear in the same places in the cell.
+   */
   #cellSignature(cell: number, node: NodeId): number {
     const known = this.#cellSignatures.get(cell, node);
     if (known >= 0) return known;
@@ -194,7 +207,10 @@ export class Symmetry {
     this.#keys.set(key, to * width);
   }
 
-  /** Returns whether a cell refers to an interchangeable node. If not, permuting other nodes leaves it unchanged. */
+  /**
+   * Returns whether a cell (one node's state and inbox) contains the ID of an interchangeable node. If not, the cell
+   * changes only when the node that it belongs to is renamed.
+   */
   #refersToInterchangeable(cell: number): boolean {
     const known = this.#hasReference.get(cell, 0);
     if (known >= 0) return known === 1;
@@ -243,7 +259,8 @@ class CellPermuter {
   readonly #specs: readonly NodeSpec[];
   readonly #nodes: readonly NodeId[];
   /**
-   * Cached results of permuting a cell, a local state or a message. Rows are their IDs, and columns are permutations.
+   * Cached results of renaming the node IDs in a cell (a node's state together with its inbox), in a node's state
+   * alone, and in a message. The row is the ID of the item, and the column is the permutation of node IDs.
    */
   readonly #movedCells: Grid;
   readonly #movedLocals: Grid;
@@ -294,8 +311,8 @@ class CellPermuter {
   }
 
   /**
-   * Applies a permutation to one ID. `permutation` encodes the source and destination positions as
-   * `from * nodes.length + to`.
+   * Returns a node's new ID under a permutation. The permutation moves the node at position `from` to the earlier
+   * position `to`, and shifts the nodes in between one position later. It is encoded as `from * nodes.length + to`.
    */
   #moveId(id: NodeId, permutation: number): NodeId {
     const position = this.#nodes.indexOf(id);
@@ -316,7 +333,7 @@ class Grid {
     this.#width = width;
   }
 
-  /** Returns the value, or -1 if there is none. */
+  /** Returns the integer stored at the given row and column, or -1 if there is none. */
   get(row: number, column: number): number {
     const at = row * this.#width + column;
     return at < this.#data.length ? this.#data[at]! - 1 : -1;

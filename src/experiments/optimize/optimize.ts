@@ -39,13 +39,15 @@ export interface OptimizePlan {
   readonly maxRuns: number;
 }
 
-/** The results so far for one setting. */
+/** The results so far for one combination of parameter values (called a setting in this file). */
 export interface EvaluatedSetting {
   readonly set: SweepSet;
   /**
-   * The cost. If it is measured from the runs, it has two special values:
+   * The quantity being minimized, for this combination of parameter values. If it is a metric measured from the runs,
+   * it has two special values:
    *
-   * - NaN if no run gave a usable value, because the metric had no value or the run ended in a transient.
+   * - NaN if no run gave a usable value, because the metric had no value or the run ended before the system had
+   *   settled.
    * - Infinity if a run was overloaded or left too many requests unserved.
    */
   readonly cost: number;
@@ -55,15 +57,15 @@ export interface EvaluatedSetting {
    */
   readonly costBounds?: readonly [low: number, high: number];
   /**
-   * Number of runs excluded from a finite measured cost because they had no value or ended in a transient. Absent if
-   * there are none.
+   * Number of runs that were left out of the mean cost, because the cost metric had no value or the run ended before
+   * the system had settled. Absent if there are none, or if `cost` is not finite.
    */
   readonly missingCosts?: number;
   /** The reason for an infinite cost, from the first run that had one. */
   readonly whyUnbounded?: string;
   /** If the cost is a latency metric, the counts of the requests that it is computed from, summed over the runs. */
   readonly coverage?: Coverage;
-  /** Absent before the first run. */
+  /** The numbers of completed and failed client requests, summed over the runs. Absent before the first run. */
   readonly requests?: RequestCounts;
   readonly passed: number;
   /**
@@ -71,31 +73,43 @@ export interface EvaluatedSetting {
    */
   readonly runs: number;
   readonly undecided: number;
-  /** The probability that the constraint holds. The interval allows for either outcome of the undecided runs. */
+  /**
+   * The estimated probability that a run meets the user's constraint, such as a latency limit. Runs without a verdict
+   * count as failures for the interval's lower bound and as passes for its upper bound.
+   */
   readonly passRate?: Estimate;
   /**
-   * Whether the setting meets the constraint.
+   * Whether this combination of parameter values meets the user's constraint in the required fraction of runs.
    *
    * - `holds`, `fails`: established with the requested confidence.
-   * - `undecided`: too many runs were undecided to establish either.
+   * - `undecided`: neither can be established, because too many individual runs could not tell whether the constraint
+   *   held.
    * - `open`: more runs are needed.
    */
   readonly verdict: "holds" | "fails" | "undecided" | "open";
   /**
-   * Evidence from one run, which need not be typical. It comes from the first run that agrees with the verdict. For an
-   * `open` setting, it comes from a run that met the constraint, if any did.
+   * A sentence that explains why the constraint held or failed in one run, which need not be typical. It comes from the
+   * first run that agrees with `verdict`. While more runs are needed for a verdict, it comes from a run that met the
+   * constraint, if any did.
    */
   readonly evidence?: string;
   /**
-   * The result of repeating this setting with much longer runs, which is done only for the best setting and for
-   * slightly cheaper ones. Long runs do not count toward `runs`. They can overturn a `holds` verdict, but no other.
+   * The result of testing these parameter values again with much longer runs. This is done only for the lowest-cost
+   * values that meet the constraint, and for failing values that cost slightly less.
+   *
+   * The longer runs do not count toward `runs`. They can overturn a verdict that the constraint holds, but no other
+   * verdict.
    */
   readonly longRuns?: LongRunResult;
-  /** Why `longRuns` is absent, if the first long run was skipped. */
+  /**
+   * Why these parameter values could not be tested with much longer runs, such as an exceeded run limit. Set only if
+   * the first such run was skipped.
+   */
   readonly longRunsSkipped?: string;
   /**
-   * Describes a backlog that kept growing in the longest runs that met the constraint, and that the constraint does not
-   * measure.
+   * Describes a backlog that kept growing even though the run met the user's constraint, because the constraint does
+   * not measure that backlog. If these parameter values also passed in much longer runs, the description comes from
+   * those runs.
    */
   readonly growingBacklog?: string;
 }
@@ -110,22 +124,29 @@ export interface OptimizeResult extends Scope {
    */
   readonly kind: "found" | "none" | "inconclusive";
   /**
-   * The cheapest setting that meets the constraint. If there is none, the cheapest setting that met it in some runs but
-   * needs more runs for a verdict.
+   * The cheapest combination of parameter values that meets the user's constraint, such as a latency limit. If there is
+   * none, the cheapest combination that met it in some runs but needs more runs for a verdict.
    */
   readonly best?: EvaluatedSetting;
-  /** All settings, cheapest first. */
+  /** All combinations of parameter values, cheapest first. */
   readonly tried: readonly EvaluatedSetting[];
   readonly runs: number;
-  /** The number of settings that have not failed and may cost less than `best`. It is 0 if there is no `best`. */
+  /**
+   * The number of parameter combinations that may cost less than `best` and have not been shown to violate the
+   * constraint. It is 0 if there is no `best`.
+   */
   readonly contenders: number;
 }
 
 interface Candidate {
   readonly set: SweepSet;
-  /** The range of each run's measured cost, in seed order. Undefined if the cost is missing or infinite. */
+  /**
+   * The lower and upper bound of each run's measured cost, in seed order. The bounds differ if the run could not
+   * measure the cost exactly, such as the time until an event that never occurred. An entry is undefined if the cost is
+   * missing or infinite.
+   */
   readonly costs: (readonly [low: number, high: number] | undefined)[];
-  /** The sums of those ranges. */
+  /** The sum of the lower bounds in `costs`, and the sum of the upper bounds. */
   readonly totals: { low: number; high: number };
   /** Statistics of the finite costs. `isUnbounded` is set if any run had an infinite cost. */
   readonly cost: Moments;
@@ -137,21 +158,30 @@ interface Candidate {
   /** Total number of runs. `decided` counts those with a definite outcome. */
   runs: number;
   decided: number;
-  /** The evidence of the first run with each outcome. */
+  /**
+   * The explanation from the first run in which the constraint held (key `true`), failed (`false`) or could not be
+   * evaluated (`undefined`).
+   */
   readonly evidence: Map<boolean | undefined, string | undefined>;
   growingBacklog?: string | undefined;
   longRuns?: LongRunCheck;
-  /** The number of long runs so far. */
+  /**
+   * The number of runs started so far to test this candidate over a much longer duration. It also numbers their seeds.
+   */
   longSeeds: number;
 }
 
 /** Number of runs per setting in the first round. */
 const INITIAL_RUNS = 4;
-/** Minimum number of runs before a setting is abandoned as undecided. */
+/**
+ * Minimum number of runs before the search gives up on a parameter combination whose runs too often cannot tell whether
+ * the constraint holds.
+ */
 const MIN_RUNS_UNDECIDED = 16;
 /**
- * Maximum number of failing settings to repeat with long runs, to test whether their failure is only temporary. The
- * settings chosen are those just cheaper than the best.
+ * Maximum number of parameter combinations that violate the constraint and are tested again with much longer runs, in
+ * case the violation is only temporary. The search picks those whose cost is just below that of the best passing
+ * combination.
  */
 const MAX_PROBES = 4;
 /**
@@ -172,7 +202,7 @@ const COST_TOLERANCE = 0.01;
 export class Optimizer implements Experiment {
   readonly #plan: OptimizePlan;
   readonly #candidates: readonly Candidate[];
-  /** Number of settings to run in the next round. */
+  /** Number of parameter combinations to run in the next round. */
   #roundSize: number;
   /** The candidate for each job of the current batch. */
   #batch: readonly Candidate[] = [];
@@ -230,7 +260,8 @@ export class Optimizer implements Experiment {
     for (const [index, row] of rows.entries()) {
       const one = this.#batch[index]!;
       if (this.#isLong) {
-        // A long run shows whether a backlog levels off, so its observation replaces that of the normal runs.
+        // Only a run much longer than the scenario's duration shows whether a backlog levels off. So its report of a
+        // growing backlog, or of none, replaces the report from the shorter runs.
         if (row.longRun?.whole === "valid") one.growingBacklog = row.growingBacklog;
         one.longRuns!.take(row);
         continue;
@@ -272,7 +303,10 @@ export class Optimizer implements Experiment {
     };
   }
 
-  /** Returns the settings that have not failed and may cost less than `best`. Measured costs are compared seed by seed. */
+  /**
+   * Returns the parameter combinations that may cost less than `best` and have not been shown to violate the
+   * constraint. Measured costs are compared seed by seed.
+   */
   #contendersOf(best: Candidate): Candidate[] {
     const { cost } = this.#plan;
     const bestCost = costOf(best);
@@ -287,9 +321,9 @@ export class Optimizer implements Experiment {
   }
 
   /**
-   * Returns a confidence interval for the cost of `one` minus the cost of `best`, paired by seed, plus the tolerance
-   * (see `COST_TOLERANCE`). For censored costs, it uses the smallest difference that the bounds allow. Returns
-   * undefined if there are too few runs.
+   * Returns a confidence interval for the mean of (cost of `one` − cost of `best` + tolerance), pairing runs with the
+   * same seed. The tolerance is `COST_TOLERANCE` times the cost of `best`. If a cost is known only within bounds, uses
+   * the smallest difference that the bounds allow. Returns undefined if there are too few runs.
    */
   #excessOf(one: Candidate, best: Candidate): Pick<Estimate, "low" | "high"> | undefined {
     if (best.totals.high === Infinity) return { low: -Infinity, high: -Infinity };
@@ -313,18 +347,20 @@ export class Optimizer implements Experiment {
     );
     const behind = contenders.filter(({ runs }) => runs < leader.runs);
     if (behind.length > 0) return behind;
-    // More runs cannot rank two censored costs whose bounds overlap.
+    // If two costs are known only within bounds and those bounds overlap, more runs cannot tell which is lower.
     const canSeparate = contenders.some((one) => (this.#excessOf(one, leader)?.high ?? 0) >= 0);
     return canSeparate && leader.runs < maxRuns ? [leader] : [];
   }
 
   /**
-   * Returns the next long-run jobs. The best setting, if there is one, is checked first. Then come slightly cheaper
-   * settings that failed in most of their runs.
+   * Returns the next jobs that test a parameter combination with runs much longer than the scenario's duration. The
+   * best combination, if there is one, is tested first. Then come slightly cheaper combinations that violated the
+   * constraint in most of their runs.
    */
   #nextLongRuns(best: Candidate | undefined): SweepJob[] {
     const { condition, probability, confidence } = this.#plan;
-    // Skip long runs if the constraint is a boolean metric, which has no time window to extend.
+    // Do not test with longer runs if the constraint is a boolean metric, such as `recovered`. Unlike a latency limit,
+    // it is not measured over a time window that a longer run would extend.
     if (condition.kind === "metric") return [];
     if (best !== undefined && this.#verdictOf(best) === "holds")
       best.longRuns ??= new LongRunCheck({ kind: "reliable", probability, confidence });
@@ -354,9 +390,9 @@ export class Optimizer implements Experiment {
   }
 
   /**
-   * Returns whether a setting is still under consideration. A setting that has no verdict after the maximum number of
-   * runs is dropped. The exception is a setting that passed in every run, because the run limit is then too low to
-   * confirm any setting.
+   * Returns whether a parameter combination is still under consideration. A combination that has no verdict after the
+   * maximum number of runs is dropped, unless it passed in every run. In that case no combination could have done
+   * better, and the maximum is simply too low to reach the requested confidence.
    */
   #isContender(one: Candidate): boolean {
     const verdict = this.#verdictOf(one);
@@ -478,7 +514,10 @@ export function formatCostNote({ costBounds, coverage, missingCosts, runs }: Eva
   return note === "" ? "" : ` (${note})`;
 }
 
-/** Formats the number of runs in which a setting met the constraint, for the CLI and the web app. */
+/**
+ * Formats how many runs of one parameter combination met the user's constraint, such as "28 of 30", for the CLI and the
+ * web app.
+ */
 export function formatPassCount({ passed, runs, undecided, longRuns }: EvaluatedSetting): string {
   const long = longRuns && `; ${formatLongRuns(longRuns)}`;
   return `${groupDigits(passed)} of ${groupDigits(runs)}${undecided === 0 ? "" : `, ${groupDigits(undecided)} undecided`}${long ?? ""}`;
@@ -486,8 +525,8 @@ export function formatPassCount({ passed, runs, undecided, longRuns }: Evaluated
 
 function addCost(candidate: Candidate, row: SweepRow, metric: string): void {
   const bounds = row.metricBounds?.[metric];
-  // If the cost is the time until an event that never occurred, use its lower bound. Omitting such censored runs would
-  // drop the most expensive ones.
+  // If the cost is the time until an event and the event never occurred, the run gives only a lower bound on the cost.
+  // Use that bound, because omitting such runs would drop the most expensive ones.
   const value = observedValue(row, { kind: "metric", name: metric }) ?? bounds?.[0] ?? null;
   const range = value === null || value === Infinity ? undefined : (bounds ?? ([value, value] as const));
   candidate.costs.push(range);

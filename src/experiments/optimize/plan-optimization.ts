@@ -133,7 +133,10 @@ export function settingText(set: SweepSet): string {
 /** What a name or call in a cost refers to. */
 type Term = { readonly parameter: string } | { readonly metric: string; readonly offset: number };
 
-/** Quantity parsers, each with the factor that converts the engine's unit to the cost unit. */
+/**
+ * Parsers for parameter values that have a unit. Each comes with a factor that converts the parsed value to the unit
+ * that cost formulas use, such as from microseconds to seconds.
+ */
 const UNITS = [
   [parseDuration, 1e-6],
   [parseRate, 1e6],
@@ -144,11 +147,14 @@ const UNITS = [
 const METRIC_IN_FORMULA = "a metric must be the whole cost, not part of a formula";
 
 /**
- * Parses a cost: a formula of varied parameters, such as `3*replicas + concurrency`, or one metric with or without
- * `metric(…)`. The clauses of a metric are validated later, against the scenario.
+ * Parses the cost that an optimization minimizes. It has one of two forms:
  *
- * Durations are measured in seconds, rates per second, sizes in bytes, and percentages as fractions. Any other
- * non-numeric value, or a division by zero, makes the cost NaN.
+ * - A formula over the parameters named in `varied`, such as `3*replicas + concurrency`.
+ * - One metric, with or without `metric(…)`. Its qualifiers, such as `of orders`, are validated later, against the
+ *   scenario.
+ *
+ * In a formula, durations count in seconds, rates per second, sizes in bytes, and percentages as fractions. A parameter
+ * value that is not a number or quantity, such as `fifo`, makes the cost NaN. So does a division by zero.
  */
 export function parseCost(text: string, varied: readonly string[]): Result<Cost, TextDiagnostic> {
   if (!varied.includes(text.trim()) && knownMetric(metricNameOf(text)) !== undefined)

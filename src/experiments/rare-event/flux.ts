@@ -8,33 +8,52 @@ import {
 import { RandomStreams, Trace, type RandomStream } from "../../kernel/index.ts";
 import { createGaugeReader, type WatchedGauge } from "./watched-gauge.ts";
 
-/** The parameters for estimating the mean time until a gauge reaches a rare level. */
+/**
+ * The parameters for estimating the mean time until a gauge, such as a queue length, first reaches a high value that is
+ * rare in normal operation.
+ */
 export interface RarePlan {
   readonly watched: WatchedGauge;
-  /** The baseline. At or below this level, the system is considered healthy. */
+  /** The value of the watched gauge (such as a queue length) at or below which the system is considered healthy. */
   readonly baseline: number;
-  /** The target level. */
+  /** The gauge value that counts as the rare event, such as a queue length of 100. Also called the target. */
   readonly threshold: number;
-  /** Number of branches (continuations of a run with a new seed) started from each intermediate level. */
+  /**
+   * The climb from `baseline` to `threshold` is divided into stages. This is the number of simulations per stage. Each
+   * resumes, with a new seed, a run that completed the previous stage.
+   */
   readonly splits: number;
 }
 
 /** The result of one independent splitting run. */
 export interface RareEstimate {
-  /** The probability that the gauge, once above the baseline, reaches the target before it returns to the baseline. */
+  /**
+   * The probability that the watched gauge (such as a queue length), once above its healthy range, climbs to
+   * `RarePlan.threshold` before it falls back into that range.
+   */
   readonly probability: number;
   /**
-   * Mean duration of one cycle. A cycle starts when the gauge returns to the baseline, and ends when the next excursion
-   * above the baseline returns or reaches the target.
+   * Mean duration of one cycle of the watched gauge (such as a queue length). In a cycle, the gauge first stays in its
+   * healthy range and then rises above it. The cycle ends when the gauge falls back into that range or reaches
+   * `RarePlan.threshold`.
    */
   readonly cycleUs: number;
-  /** For each requested intermediate level, the probability that an excursion above the baseline reaches it. */
+  /**
+   * For each gauge value (such as a queue length) that the caller asked about, the probability that the gauge reaches
+   * that value once it has risen above its healthy range.
+   */
   readonly probes: readonly number[];
-  /** The highest level that a branch reached. */
+  /** The highest value of the watched gauge in any of the runs that were resumed from checkpoints. */
   readonly maxLevel: number;
-  /** Whether the estimate was abandoned because the level stopped returning to the baseline. */
+  /**
+   * Whether the estimate was abandoned because the watched gauge stayed too long in its healthy range, or too long
+   * between that range and the threshold.
+   */
   readonly isStuck: boolean;
-  /** A run that reaches the target, as a seed and a sequence of reseeds. Absent if no branch reached it. */
+  /**
+   * How to reproduce one run in which the rare event occurs: the initial seed, and the times at which the run switches
+   * to other seeds. Absent if the event occurred in no run.
+   */
   readonly path?: RarePath;
 }
 
@@ -44,7 +63,10 @@ export interface RarePath {
   readonly reachedUs: number;
 }
 
-/** Records nothing, because only the gauge is needed. */
+/**
+ * Records nothing. A rare-event search needs only the gauge that it watches, such as a queue length, and reads that
+ * directly from the nodes.
+ */
 const NO_RECORDING: Recording = {
   notes: new Set(),
   observer: {
@@ -54,7 +76,7 @@ const NO_RECORDING: Recording = {
   },
 };
 
-/** A run that has just reached a level. */
+/** A checkpoint of a run, taken when the watched gauge (such as a queue length) has just risen to a given value. */
 interface Arrival {
   readonly seed: string;
   readonly checkpoint: Checkpoint;
@@ -62,19 +84,25 @@ interface Arrival {
 }
 
 /**
- * Target fraction of branches that reach the next level. A lower value increases the variance, and a higher one
- * requires more levels.
+ * The gauge's climb to the threshold is divided into stages. Each stage is sized so that about this fraction of the
+ * runs complete it. A lower fraction increases the variance, and a higher one requires more stages.
  */
 const TARGET_PASS_FRACTION = 0.14;
-/** Number of pilot branches that choose the next level, as a fraction of the branches used for the estimate. */
+/**
+ * Before each stage of the gauge's climb, preliminary runs choose the gauge value at which the stage ends. This is
+ * their number, as a fraction of `RarePlan.splits`.
+ */
 const PILOT_FRACTION = 0.2;
 /**
- * Maximum number of events to wait for the gauge to leave the baseline, or for an excursion to end. Beyond this, the
- * estimate is abandoned.
+ * Maximum number of events to wait for the watched gauge to rise above its healthy range or, once above, to fall back
+ * or reach its goal. Beyond this, the estimate is abandoned.
  */
 const MAX_EXCURSION_EVENTS = 2_000_000;
 
-/** Returns a cluster at time 0 that records nothing, and a function that reads its gauge. */
+/**
+ * Returns a cluster at time 0 that records nothing, and a function that reads the value that the plan watches in it,
+ * such as a queue length.
+ */
 export function startRun(
   spec: ClusterSpec,
   { watched }: RarePlan,
@@ -86,13 +114,17 @@ export function startRun(
 }
 
 /**
- * Estimates a rare event by forward flux sampling (Allen, Frenkel & ten Wolde, J. Chem. Phys. 124, 024102, 2006). The
- * probability that an excursion reaches the target is the product of the probabilities of getting from each level to
- * the next. A branch continues a run that has reached a level, with another seed. Separate pilot branches choose the
- * next level, so the choice does not bias the estimate.
+ * Estimates how often a gauge, such as a queue length, climbs from its healthy baseline to `plan.threshold`. Uses
+ * forward flux sampling (Allen, Frenkel & ten Wolde, J. Chem. Phys. 124, 024102, 2006).
  *
- * `probability` and `cycleUs` are both unbiased, and the mean time to the target is E[cycleUs] / E[probability]. The
- * mean of the quotients would be biased.
+ * The climb is divided at intermediate gauge values, called levels. Runs that reach one level are resumed many times
+ * with new seeds, and each continuation is called a branch. The fraction of branches that reach the next level before
+ * falling back to the baseline estimates the probability of that step. The product of these fractions is the
+ * probability of the whole climb. Separate preliminary branches choose each level, so the choice does not bias the
+ * estimate.
+ *
+ * The result has that probability and the mean time per attempted climb (`cycleUs`). Both are unbiased, and the mean
+ * time to the threshold is E[cycleUs] / E[probability]. The mean of the quotients would be biased.
  */
 export function estimateRareEvent(
   spec: ClusterSpec,
@@ -146,14 +178,14 @@ class Sampler {
   }
 
   /**
-   * Returns checkpoints of runs whose gauge has just exceeded the baseline, and the mean time that the gauge spent at
-   * or below the baseline before each.
+   * Simulates until the watched gauge (such as a queue length) has risen above its healthy range `plan.splits` times.
+   * Returns a checkpoint taken at each rise, and the mean time that the gauge spent in the healthy range before a rise.
    */
   #leaveBaseline(): { readonly arrivals: readonly Arrival[]; readonly timeAtBaselineUs: number } {
     const { baseline, threshold, splits } = this.#plan;
     const arrivals: Arrival[] = [];
     let timeAtBaselineUs = 0;
-    // A system may never recover from the target level, so start a new run whenever it is reached.
+    // A system may never recover once the watched gauge reaches `threshold`, so start a new run whenever that happens.
     for (let run = 0; arrivals.length < splits && !this.#isStuck; run++) {
       const seed = `${this.#seed}.0.${run}`;
       const { cluster, levelOf } = startRun(this.#spec, this.#plan, seed);
@@ -172,8 +204,9 @@ class Sampler {
   }
 
   /**
-   * Chooses the next intermediate level by running pilot branches from `arrivals`. Returns the level that about one in
-   * seven of them reaches.
+   * Chooses the gauge value that the next stage of the climb must reach. Runs preliminary simulations from the
+   * checkpoints in `arrivals`, which completed the previous stage. Returns the value that about one in seven of those
+   * simulations reaches.
    */
   #nextLevel(arrivals: readonly Arrival[], level: number): number {
     const { splits, threshold } = this.#plan;
@@ -192,7 +225,8 @@ class Sampler {
   }
 
   /**
-   * Continues from a checkpoint with a new seed, until the gauge reaches the level `until` or returns to the baseline.
+   * Continues a run from a checkpoint with a new seed, until the watched gauge (such as a queue length) rises to
+   * `until` or falls back into its healthy range.
    */
   #branch(
     from: Arrival,
@@ -205,7 +239,8 @@ class Sampler {
     const cluster = Cluster.restore(spec, seed, checkpoint, new Trace("off"), NO_RECORDING);
     const levelOf = createGaugeReader(cluster, this.#plan.watched);
     let level = levelOf();
-    // One event can raise the level by more than one.
+    // One event can raise the gauge by more than 1, so the checkpoint may already be at or above `until`. In that case,
+    // there is nothing to simulate.
     if (level >= until) return { highest: level, durationUs: 0, arrival: from };
     let highest = level;
     while (this.#plan.baseline < level && level < until && this.#step(cluster, checkpoint.events)) {
@@ -219,8 +254,9 @@ class Sampler {
   }
 
   /**
-   * Executes one event. Abandons the estimate and returns false if no event is left, or if more than
-   * `MAX_EXCURSION_EVENTS` have run since the event numbered `since`.
+   * Executes one event. Returns false and marks the whole rare-event estimate as stuck if no event is left, or if more
+   * than `MAX_EXCURSION_EVENTS` have run since the event numbered `since`. That event is where the run started or
+   * resumed, or where the gauge last rose above its healthy range.
    */
   #step(cluster: Cluster, since: number): boolean {
     this.#isStuck ||= cluster.events - since > MAX_EXCURSION_EVENTS || !cluster.step();

@@ -1,6 +1,6 @@
 /**
- * A random event that a scenario declares, such as a call with a low `probability`. A run may be too short to sample
- * it.
+ * A kind of event that the scenario's configuration makes possible, such as a downstream call with a low `probability`.
+ * A short run may contain too few such events to reflect their effect.
  */
 import { pluralize, formatDuration, pow, valuesOf } from "../../base/index.ts";
 import {
@@ -26,13 +26,19 @@ import { drawsNeeded, MIN_OCCURRENCES, type Estimand } from "./unsampled-tail.ts
 
 interface Branch {
   readonly description: string;
-  /** Expected number of occurrences in the run. */
+  /** The number of times that this event is expected to occur in the run. */
   readonly expected: number;
 }
 
-/** A run, with counts of the opportunities for each random choice. */
+/**
+ * A run and its request counts. The counts give the expected frequency of random events: a call with probability 1%
+ * from a node that received 500 requests is expected 5 times.
+ */
 interface Sample extends Pick<Run, "scenario" | "cluster"> {
-  /** The duration to extrapolate to, divided by this run's duration. Expected counts are multiplied by it. */
+  /**
+   * The run length that the caller asks about, divided by the length of this run. The expected number of each random
+   * event in this run is multiplied by it.
+   */
   readonly scale: number;
   readonly estimand: Estimand;
   /** By node, the requests that a client sent or a replica received. */
@@ -42,7 +48,9 @@ interface Sample extends Pick<Run, "scenario" | "cluster"> {
   readonly reads: number;
 }
 
-/** The workload options that determine how often each choice is drawn. */
+/**
+ * The workload options that determine how often clients send requests, and how often they pick each operation and key.
+ */
 interface Load {
   readonly rate?: number | readonly (readonly [atUs: number, perUs: number])[];
   readonly thinkTime?: Distribution;
@@ -55,27 +63,31 @@ interface Load {
 type ClientGroup = ReturnType<typeof clientGroupsOf>[number];
 type System = ReturnType<typeof systemsOf>[number];
 
-/** Options that give the time until a node acts on its own. */
+/**
+ * The names of the options that configure a timer, such as a TTL or a heartbeat interval. They are used to find timers
+ * that fire too few times in a run.
+ */
 const TIMERS = new Set(
   "pauses ttl negativeTtl tombstoneTtl interval heartbeatInterval antiEntropyInterval gossipInterval handoffInterval pollInterval commitInterval flushInterval deliveryDelay".split(
     " ",
   ),
 );
 /**
- * The minimum number of times that a timer must fire for a run to sample it. It is lower than `MIN_OCCURRENCES`, the
- * minimum for random events, because timers are regular.
+ * The minimum number of times that a timer must fire for a run to reflect its effect. It is lower than
+ * `MIN_OCCURRENCES`, the minimum for random events, because timers are regular.
  */
 const MIN_PERIODS = 10;
 
 /**
- * The kinds of run annotation (note) that record a reaction of the system, such as a failover. `perNote` is the number
- * of reactions that one note counts as.
+ * The kinds of run annotation (note) that record a reaction of the system, such as a failover. `perNote` is 1 if a
+ * reaction produces one note, and 0.5 if it produces two.
  */
 const NOTED_REACTIONS: Readonly<Record<string, { description: string; perNote: number }>> = {
   elected: { description: "a reelection in", perNote: 1 },
   failover: { description: "a failover in", perNote: 1 },
   rebalance: { description: "a rebalance of", perNote: 1 },
-  // Removing an unhealthy backend and restoring it produce one note each, so each note counts as half.
+  // Removing an unhealthy backend and later restoring it count as one reaction. The run records an annotation for each
+  // of the two steps, so each annotation counts as half a reaction.
   health: { description: "the removal of a backend by", perNote: 0.5 },
 };
 
@@ -90,9 +102,9 @@ const FEEDBACK_MEASURES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Describes the rarest event that the scenario declares, if it is expected too few times to be sampled. Such an event
- * can dominate a mean or an extreme value without appearing in the run. The run must have recorded its history. The
- * events considered are:
+ * Describes the rarest event that the scenario's configuration makes possible, if it is expected fewer than
+ * `MIN_OCCURRENCES` times in the run. Such an event can dominate a mean or an extreme value without appearing in the
+ * run. The run must have recorded its history. The events considered are:
  *
  * - The requests of a client group, each of its operations, and requests for its unpopular keys.
  * - Calls with a `probability`, and the choices of a weighted load balancer.
@@ -143,7 +155,8 @@ export function findRareReaction(run: Run): string | undefined {
   for (const { kind, node, timeUs } of valuesOf(cluster.notes)) {
     const reaction = NOTED_REACTIONS[kind];
     if (reaction === undefined || !nodes.has(cluster.nodes[node]!)) continue;
-    // The first election is part of every startup.
+    // Do not count elections before the first successful operation. They are part of every startup, not a reaction to a
+    // problem.
     if (kind === "elected" && timeUs <= firstSuccessUs) continue;
     const { description, perNote } = reaction;
     const key = `${description} "${cluster.spec.nodes[node]!.group ?? "cluster"}"`;
@@ -161,8 +174,8 @@ export function findRareReaction(run: Run): string | undefined {
  * reject more than `maxFraction` of the requests. By the rule of three, an event that did not occur in a run is
  * expected at most 3 times per run, with 95% confidence.
  *
- * @param stressed - A run of the scenario under stress. If nothing could trigger a reaction in either run, that
- *   reaction is considered impossible.
+ * @param stressed - A second run of the scenario under harsher conditions. A reaction is ignored as impossible if
+ *   neither run contains anything that could trigger it, such as a failed call for a circuit breaker.
  */
 export function findUnseenOutage(run: Run, stressed: Run, maxFraction: number): string | undefined {
   const { untilUs } = run.cluster.spec;
@@ -299,13 +312,15 @@ function clientBranches(group: ClientGroup, sample: Sample): Branch[] {
     ...tailBranches(group.workload, requests, owner, sample),
   ];
   const own = { description: `a request of ${owner}`, expected: requests };
-  // If the client group sends too few requests overall, report that instead of its individual choices.
+  // If the client group sends fewer than `MIN_OCCURRENCES` requests in total, report only that. Each of its operations
+  // and keys is rarer still, and is not reported separately.
   return requests * sample.scale < MIN_OCCURRENCES ? [own] : branches;
 }
 
 /**
- * Returns the expected number of requests from a client group in the run. A low-rate group may have sent none by
- * chance, so a small count is derived from the group's settings instead.
+ * Returns the expected number of requests from a client group in the run. This is normally the number that the group
+ * sent. If it sent fewer than `MIN_OCCURRENCES`, that number depends too much on chance, so the result is computed from
+ * the configured rate.
  */
 function expectRequests({ name = "clients", workload, clients }: ClientGroup, sample: Sample): number {
   const { cluster, requests } = sample;
@@ -406,8 +421,8 @@ function requestsAt(nodes: readonly NodeId[], { requests }: Sample): number {
 }
 
 /**
- * Returns the faults at time 0 that may target any of the named nodes or groups. Such faults are effectively part of
- * the configuration.
+ * Returns the faults at time 0 that target one of the given node or group names, or `all`, `clients` or `replicas`.
+ * Faults at time 0 are effectively part of the configuration.
  */
 function initialFaults({ cluster }: Sample, names: readonly string[]): Fault[] {
   const selectors = new Set([...names, "all", "clients", "replicas"]);
@@ -430,7 +445,10 @@ const DISTRIBUTION_KINDS: Readonly<Record<Distribution["kind"], true>> = {
   sum: true,
 };
 
-/** Returns the distributions within a value. Skips `queueTimeout`, because a long timeout delays no request. */
+/**
+ * Returns the probability distributions found at any depth in a configuration object. Skips the `queueTimeout` option,
+ * because drawing an unusually long timeout does not slow any request down.
+ */
 function distributionsIn(value: unknown): Distribution[] {
   if (typeof value !== "object" || value === null) return [];
   const distribution = value as Distribution;

@@ -9,8 +9,12 @@ import { parseWatchedGauge } from "./watched-gauge.ts";
 import { findRareBranch } from "./rare-branch.ts";
 
 /**
- * The parameters of a rare-event search, as plain data: the gauge expression, its baseline and target values, and the
- * number of runs to split off at each intermediate value.
+ * The parameters of a rare-event search, as plain data.
+ *
+ * - `gauge`: the quantity to watch, such as `queue-length of orders`.
+ * - `baseline`: the value up to which the system is healthy.
+ * - `threshold`: the value that counts as the rare event.
+ * - `splits`: the number of simulations for each stage of the climb from `baseline` to `threshold`.
  */
 export interface RareEventQuery {
   readonly gauge: string;
@@ -26,7 +30,10 @@ export interface RareJob {
   readonly source: SweepSource;
   readonly query: RareEventQuery;
   readonly seed: string;
-  /** For a splitting estimate, the intermediate levels for which it also reports a rate. Absent for the direct run. */
+  /**
+   * If present, the job runs `estimateRareEvent`, which also estimates the probability of reaching each of these gauge
+   * values. If absent, the job is an ordinary simulation that counts how often the rare event occurs.
+   */
   readonly probes?: readonly number[];
 }
 
@@ -34,7 +41,10 @@ export type RareJobResult =
   | { readonly kind: "direct"; readonly run: DirectRun }
   | { readonly kind: "splitting"; readonly seed: string; readonly estimate: RareEstimate };
 
-/** Settings for runs that end only when a level is reached and that measure nothing else. */
+/**
+ * Settings that effectively remove a run's time limit and turn off its checks, metrics and claims. The search ends each
+ * run itself, based on the gauge that it watches.
+ */
 const UNBOUNDED_RUN_SETTINGS: SweepSource["set"] = [
   ["run.until", "1000000h"],
   ["checks", "[]"],
@@ -57,9 +67,15 @@ export interface PreparedRare {
   readonly source: SweepSource;
   readonly query: RareEventQuery;
   readonly seed: string;
-  /** The scenario as written, with the settings applied. */
+  /**
+   * The user's scenario, including `--set` overrides. Unlike `scenario` below, it always keeps its own duration,
+   * checks, metrics and claims.
+   */
   readonly written: Scenario;
-  /** The scenario to run: extended indefinitely if it is stationary, otherwise as written. */
+  /**
+   * The scenario to run. If its load and configuration stay the same over time (it is stationary), its time limit is
+   * removed. Otherwise it is the same as `written`.
+   */
   readonly scenario: Scenario;
   readonly spec: ClusterSpec;
   readonly plan: RarePlan;
@@ -73,7 +89,8 @@ export function prepareRare(
 ): Result<PreparedRare, readonly InputError[]> {
   const written = parseCombination(source, []);
   if (!written.ok) return written;
-  // The runs continue past `run.until`, so a load that ends at any time is temporary.
+  // The search simulates past the scenario's `run.until`. So treat a load as temporary if it has any end time, even one
+  // after `run.until`.
   const nonstationaryReason =
     findScheduledChange(written.value) ??
     findTemporaryLoad({ ...written.value, untilUs: Infinity }) ??
@@ -107,8 +124,9 @@ function findReseed(scenario: Scenario): string | undefined {
 }
 
 /**
- * Returns the text of a scenario that reproduces the rare event, using the given seed and reseeds. It omits the checks,
- * claims and metrics of the original, which describe a run with another seed and length.
+ * Returns the text of a scenario that reproduces the rare event. It starts with `seed`, and has a `reseed` fault for
+ * each time at which the search switched the run to another seed. It omits the checks, claims and metrics of the
+ * original, which describe a run with another seed and length.
  */
 export function rareScenarioText(
   { written, nonstationaryReason }: PreparedRare,
@@ -140,7 +158,8 @@ export class RareRunner {
   /**
    * Executes a job.
    *
-   * @param shouldStop - Polled during the direct run, which returns a partial result once it is true.
+   * @param shouldStop - Polled only by a job without `probes`, which is an ordinary simulation. That job returns a
+   *   partial result once this function returns true.
    */
   run({ source, query, seed, probes }: RareJob, shouldStop = (): boolean => false): RareJobResult {
     const key = JSON.stringify([source, query]);
@@ -157,26 +176,39 @@ export class RareRunner {
 }
 
 /**
- * Results of direct simulation, without rare-event splitting. The level is the value of the watched gauge. An excursion
- * starts when the level exceeds the baseline and ends when it returns.
+ * The results of ordinary simulation, as opposed to splitting, which resumes promising runs from checkpoints. These
+ * terms apply:
+ *
+ * - The level is the current value of the quantity that the search watches, such as a queue length.
+ * - The baseline is the level up to which the system is healthy.
+ * - An excursion lasts from when the level rises above the baseline until it falls back.
  */
 export interface DirectRun {
-  /** Total over all runs. */
+  /** The simulated time, summed over all runs. */
   readonly durationUs: number;
-  /** The part of `durationUs` spent at or below the baseline. */
+  /**
+   * The part of `durationUs` during which the watched gauge (such as a queue length) was in its healthy range, at or
+   * below the baseline.
+   */
   readonly timeAtBaselineUs: number;
   readonly excursions: number;
-  /** For each run that reached the target level, the time at which it first did. */
+  /** For each run in which the watched gauge reached the threshold (the rare event), the time at which it first did. */
   readonly hitsUs: readonly number[];
   readonly maxLevel: number;
-  /** A few high levels, each with the number of excursions (rises above the baseline) that reached it. */
+  /**
+   * A few high values of the watched gauge (such as a queue length). `count` is the number of times that the gauge rose
+   * from its healthy range to at least that value.
+   */
   readonly peaks: readonly { readonly level: number; readonly count: number }[];
   /**
-   * Describes a random event that the scenario declares but that is too rare to be sampled by runs of this length, if
-   * there is one.
+   * Describes an event that the scenario's configuration makes possible, such as a call with a low `probability`, but
+   * that is expected fewer than `MIN_OCCURRENCES` times in `durationUs`. Undefined if there is none.
    */
   readonly rareBranch: string | undefined;
-  /** The seed and hit time of the first run, if that run reached the target level. */
+  /**
+   * How to reproduce the rare event: the seed of the first simulation run, and the time at which the event occurred in
+   * it. Undefined if it did not occur in that run.
+   */
   readonly path: RarePath | undefined;
   /**
    * Set if the run was stopped before it used its event budget. It is then too short to test the assumptions of
@@ -187,22 +219,24 @@ export interface DirectRun {
 
 const EVENTS_PER_SPLIT = 10_000;
 /**
- * The direct simulation stops after this many runs have reached the target level, which gives the mean time to about
- * ±6%.
+ * Ordinary simulation (without splitting) stops once the rare event has occurred in this many runs. That is enough to
+ * estimate the mean time until the event to about ±6%.
  */
 const MAX_HITS = 1_000;
 /**
- * Ranks of the excursions whose maximum levels are reported in `peaks`: the highest, and the 5th, 20th and 100th
- * highest.
+ * Each rise of the watched gauge above its healthy range has a peak value. The result reports the highest peak and the
+ * 5th, 20th and 100th highest.
  */
 const PEAK_RANKS = [1, 5, 20, 100];
 /** Number of events in the sample run from which `findRareBranch` estimates how often each random event occurs. */
 const BRANCH_SAMPLE_EVENTS = 10_000;
 
 /**
- * Simulates the scenario directly for `EVENTS_PER_SPLIT` times `plan.splits` events. A system may never recover from
- * the target level, so a new run with another seed starts each time the level is reached. A scenario that is not
- * stationary is run only once.
+ * Simulates the scenario normally, without resuming runs from checkpoints, and records how high the watched gauge
+ * rises. The total number of events is limited in proportion to `plan.splits`.
+ *
+ * A system may never recover once the gauge reaches `plan.threshold`, so a new run with another seed starts each time
+ * that happens. A scenario whose load or configuration changes over time is run only once.
  */
 function observeDirectly(
   { scenario, spec, plan, nonstationaryReason }: PreparedRare,
@@ -235,7 +269,8 @@ function observeDirectly(
   }
 
   heights.sort((one, other) => other - one);
-  // Also report the lowest level that no excursion reached. Its count of 0 can contradict a splitting estimate, too.
+  // These counts are later compared with the counts that splitting predicts. Include the lowest gauge value that was
+  // never reached, because a count of 0 can also show that a prediction is wrong.
   const levels = new Set([
     Math.min(threshold, maxLevel + 1),
     ...PEAK_RANKS.flatMap((rank) => heights[rank - 1] ?? []),

@@ -13,8 +13,8 @@ import type { RareEstimate, RarePath } from "./flux.ts";
 
 export interface RareResult {
   /**
-   * How `meanTimeS` was estimated: by counting how often a direct simulation reached the target, or by splitting (forward
-   * flux sampling). Absent if there is no estimate.
+   * How the mean time until the rare event was estimated: by counting its occurrences in an ordinary simulation
+   * (`direct`), or by forward flux sampling (`splitting`). Absent if there is no estimate.
    */
   readonly method?: "direct" | "splitting";
   /** The reason that splitting does not apply to this scenario, if any. */
@@ -28,11 +28,14 @@ export interface RareResult {
     readonly firstHitUs?: number;
     readonly maxLevel: number;
   };
-  /** Number of splitting estimates. */
+  /** Number of independent repetitions of forward flux sampling (see `estimateRareEvent`) that have completed. */
   readonly estimates: number;
-  /** The probability that the gauge, once above the baseline, reaches the target before it returns to the baseline. */
+  /**
+   * The probability that the watched gauge (such as a queue length), once above its healthy range, climbs to the user's
+   * threshold before it falls back into that range.
+   */
   readonly probability?: Estimate;
-  /** Mean time from the start of a run until it first reaches the target, in seconds. */
+  /** Mean time from the start of a run until the watched gauge first reaches the user's threshold, in seconds. */
   readonly meanTimeS?: Estimate;
   readonly isPrecise: boolean;
   readonly path?: RarePath;
@@ -46,24 +49,30 @@ interface Limits {
 
 type Finding = Pick<RareResult, "method" | "probability" | "meanTimeS" | "isPrecise">;
 
-/** The search stops if none of this many estimates reaches the target. */
+/** The search gives up if the rare event has not occurred in any run after this many calls to `estimateRareEvent`. */
 const MAX_EMPTY_ESTIMATES = 50;
 /**
- * Confidence level of the two intervals that are compared to check splitting against the direct run. It is high to keep
- * false alarms rare.
+ * The search checks the probabilities from `estimateRareEvent` against the frequencies seen in an ordinary simulation,
+ * by testing whether their confidence intervals overlap. This is the confidence level of those intervals. It is high to
+ * keep false alarms rare.
  */
 const CHECK_CONFIDENCE = 0.999;
 const UNFINISHED = "the direct run did not finish; allow more time";
 
 /**
- * Estimates the mean time until a gauge first reaches a target level.
+ * Estimates the mean time until a gauge, such as a queue length, first reaches a high threshold.
  *
- * A direct simulation runs first, and provides the result if it reaches the target often enough. Otherwise, independent
- * splitting estimates follow until their mean is precise enough. For seed S, they use the seeds S.1, S.2, and so on.
- * The result does not depend on the order in which the estimates arrive.
+ * An ordinary simulation (the direct run) comes first, and provides the result if it reaches the threshold often
+ * enough. Otherwise the search uses splitting, which repeatedly resumes runs from checkpoints at which the gauge was
+ * already high (see `estimateRareEvent`). It averages independent splitting estimates until their mean is precise
+ * enough. For seed S, they use the seeds S.1, S.2, and so on. The result does not depend on the order in which the
+ * estimates arrive.
  *
- * Splitting assumes a stationary system that regenerates whenever it returns to the baseline. It is not used if the
- * scenario violates that assumption, or if it disagrees with the direct run on the lower levels that both can measure.
+ * Splitting is not used in either of these cases:
+ *
+ * - The scenario violates its assumptions. Load and configuration must be constant, and the system must forget its past
+ *   whenever the gauge returns to its healthy range.
+ * - It disagrees with the direct run about how often the gauge reaches values below the threshold.
  */
 export class RareSearch implements Experiment<RareJob, RareJobResult> {
   readonly isPipelined = true;
@@ -81,12 +90,15 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
     this.#limits = limits;
   }
 
-  /** Counts the splitting estimates. Their final number is not known in advance. */
+  /** Progress is the number of completed calls to `estimateRareEvent`. Their final number is not known in advance. */
   get progress(): ExperimentProgress {
     return { runs: this.#estimates.length, expected: this.#estimates.length + 1 };
   }
 
-  /** Returns one job, or none if the search is finished or is waiting for the direct run. */
+  /**
+   * Returns one job, or none if the search is finished. Also returns none until the first job, an ordinary simulation,
+   * has finished, because later jobs depend on its result.
+   */
   next(): RareJob[] {
     const { source, query, seed } = this.#prepared;
     if (this.#started === 0) {
@@ -142,7 +154,8 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
     };
     const directResult = this.#fromDirectRun(direct);
     const splittingResult = this.#fromSplitting();
-    // A direct count needs no assumptions, so it is preferred whenever it is precise enough.
+    // Counting rare events in an ordinary simulation needs no assumptions about the system. So prefer that result to
+    // the one from splitting whenever it is precise enough.
     const isDirectPrecise = directResult?.isPrecise === true;
     const inapplicable =
       isDirectPrecise || direct.isPartial
@@ -189,8 +202,9 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
   }
 
   /**
-   * Suggests what to do about a scenario that is not stationary. A `time-until` metric is suggested only for a single
-   * measure at a single node, because such a metric cannot sum several.
+   * Suggests what to do about a scenario whose load or configuration changes over time. Suggests the `time-until`
+   * metric only if the search watches one value on one node, such as that node's `queue-length`. That metric cannot add
+   * up several values or nodes.
    */
   #alternative(): string {
     const { expression, nodes } = this.#prepared.plan.watched;
@@ -215,8 +229,8 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
       return 2 * timeAtBaselineUs > durationUs
         ? `the level seldom rises above ${baseline}: --baseline is above its usual level, or the load is very low`
         : `the level seldom returns to ${baseline}: the system is overloaded, or --baseline is below its usual level`;
-    // Each splitting estimate branches from only the first `splits` excursions of a run. Those cover too little time to
-    // average over a slow periodic effect, such as rare pauses or a long TTL.
+    // Each estimate starts from only the first `splits` times that the gauge rises above its healthy range. Those rises
+    // may cover too little simulated time to average over a slow periodic effect, such as rare pauses or a long TTL.
     const cycle = findSlowCycle(scenario, (durationUs * splits) / excursions);
     if (cycle !== undefined) return `${cycle.description}, so the risk varies over time`;
     // Splitting follows a gradual rise of the gauge. It misses a target that is reached in one jump, by a single
@@ -229,8 +243,9 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
   }
 
   /**
-   * Checks splitting against the direct run. For each level in `peaks`, both give the fraction of excursions that reach
-   * it. Returns a description of the first disagreement, if any.
+   * Checks the results of `estimateRareEvent` against an ordinary simulation. For each gauge value in `peaks`, both
+   * give the probability that the gauge reaches that value once it has left its healthy range. Returns a description of
+   * the first disagreement, if any.
    */
   #findDisagreement({ excursions, peaks }: DirectRun): string | undefined {
     for (const [index, { level, count }] of peaks.entries()) {
@@ -246,8 +261,8 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
 
   #fromDirectRun({ hitsUs, durationUs, excursions }: DirectRun): Finding | undefined {
     const samples = hitsUs.map((atUs): RatioSample => [atUs / 1e6, 1]);
-    // A run that ended without reaching the target is a censored sample: it adds time but no hit. If censored time
-    // dominates the total, the hits say nothing about the mean time.
+    // A run that ended before the rare event occurred adds to the total time but not to the number of occurrences. If
+    // such time dominates the total, the occurrences say nothing about the mean time until the event.
     const censoredUs = hitsUs.reduce((leftUs, atUs) => leftUs - atUs, durationUs);
     if (censoredUs > 0) samples.push([censoredUs / 1e6, 0]);
     const { confidence } = this.#limits;

@@ -6,42 +6,50 @@ import normalQuantile from "@stdlib/stats-base-dists-normal-quantile";
 import { exp, ln } from "../../base/index.ts";
 import type { Distribution } from "../../runtime/index.ts";
 
-/** Number of times that an outcome must be expected to occur for a run to represent it. */
+/**
+ * A random event, such as a very slow response, must be expected at least this many times in a run for the run's
+ * results to reflect it.
+ */
 export const MIN_OCCURRENCES = 30;
 
-/** The quantity estimated from the draws: a mean, or the probability of an extreme. */
+/**
+ * What the caller estimates from a run's random durations: a mean, or the probability of an extreme event, such as a
+ * very long queue.
+ */
 export type Estimand = "mean" | "extreme";
 
 type Point = readonly [probability: number, us: number];
 
-/** The tail is never more than this fraction of the draws. */
+/** At most this fraction of a distribution's values, the largest ones, is treated as its tail. */
 const MAX_TAIL = 0.1;
-/** Less probable values are ignored. */
+/** The part of a distribution's upper tail that has less than this probability is ignored. */
 const MIN_TAIL = 1e-15;
 /**
- * The tail matters if the true variance is more than this many times the variance without the tail. A confidence
- * interval would then be too narrow.
+ * A distribution's rarely drawn large values (its tail) matter if the variance with them is more than this many times
+ * the variance without them. A confidence interval from a run that missed them would then be too narrow.
  */
 const MAX_VARIANCE_FACTOR = 3;
 /**
- * The tail is negligible if it contributes less than these fractions of the mean and of the second moment (which
- * determines the wait in a queue).
+ * A distribution's rarely drawn large values (its tail) are negligible if they contribute less than these fractions of
+ * its mean and of its second moment. The second moment determines the wait in a queue.
  */
 const NEGLIGIBLE_MEAN = 0.001;
 const NEGLIGIBLE_SQUARE = 0.01;
 /**
- * A tail has a jump if the quantile that is ten times as rare (p99.9 instead of p99, say) is more than this many times
- * as large. For an exponential tail, that ratio is at most 2.
+ * A distribution's tail has a jump if going to the next "nine" multiplies the value by more than this factor, for
+ * example if p99.9 is more than 3 times p99. For an exponential tail, that ratio is at most 2.
  */
 const MAX_JUMP = 3;
 
 /**
- * Returns the number of draws needed to sample the tail of a distribution, to within a factor of 1.25, or undefined if
- * `draws` is enough.
+ * Returns how many random draws are needed to cover a distribution's upper tail, or undefined if `draws` is enough. The
+ * returned number is accurate to a factor of 1.25.
  *
- * The tail consists of the values that are expected fewer than `MIN_OCCURRENCES` times. For estimating a mean, the tail
- * matters if it holds most of the variance. For estimating an extreme, it also matters if its values rise abruptly (see
- * `MAX_JUMP`).
+ * The tail consists of the largest values, which together are expected fewer than `MIN_OCCURRENCES` times. Whether it
+ * must be covered depends on `estimand`:
+ *
+ * - To estimate a mean: if the tail holds most of the variance.
+ * - To estimate the probability of an extreme event: also if the tail's values rise abruptly (see `MAX_JUMP`).
  */
 export function drawsNeeded(
   distribution: Distribution,
@@ -72,7 +80,10 @@ function hasJump(points: readonly Point[], tail: number): boolean {
   return false;
 }
 
-/** Returns the moments of the values, each capped at `maxUs`. */
+/**
+ * Returns the mean, the mean square and the variance of a discrete distribution of durations, after capping each
+ * duration at `maxUs`.
+ */
 function momentsOf(
   points: readonly Point[],
   maxUs: number,
@@ -86,7 +97,10 @@ function momentsOf(
   return { mean, square, variance: square - mean * mean };
 }
 
-/** Returns the value that is reached with probability `tail`. The points are in descending order. */
+/**
+ * Returns the duration that a random draw equals or exceeds with probability `tail`. `points` is the distribution as
+ * pairs of probability and duration, longest duration first.
+ */
 function upperQuantile(points: readonly Point[], tail: number): number {
   let above = 0;
   return (points.find(([probability]) => (above += probability) >= tail) ?? points.at(-1)!)[1];
@@ -137,8 +151,11 @@ function uniformPoints(probability: number, lowUs: number, highUs: number): Poin
 const MAX_US = 1e12;
 
 /**
- * Discretizes a distribution, given its upper quantile function. Each point represents a tenth of the remaining upper
- * tail.
+ * Approximates a continuous distribution by pairs of probability and duration. `usAt(p)` must return the duration that
+ * is exceeded with probability p.
+ *
+ * The first pair stands for the shortest 10% of the durations, the second for the shortest 10% of the rest, and so on.
+ * The resolution therefore increases toward the tail.
  */
 function quantilePoints(usAt: (tail: number) => number): Point[] {
   const points: Point[] = [];
@@ -151,7 +168,10 @@ function convolve(one: readonly Point[], other: readonly Point[]): Point[] {
   return merge(one.flatMap(([p, us]) => other.map(([q, otherUs]): Point => [p * q, us + otherUs])));
 }
 
-/** Merges points whose values differ by less than about 2%, and preserves the mean. */
+/**
+ * Shrinks a list of pairs of probability and duration by merging pairs whose durations differ by less than about 2%.
+ * The distribution's mean is unchanged.
+ */
 function merge(points: readonly Point[]): Point[] {
   const bins = new Map<number, Point>();
   for (const [probability, us] of points) {

@@ -15,11 +15,14 @@ import {
   type TextDiagnostic,
 } from "../../scenario/index.ts";
 
-/** The gauge that a rare-event search tracks: a weighted sum of measures, added up over some nodes. */
+/**
+ * The quantity that a rare-event search tracks. It is a weighted sum of per-node gauges, such as
+ * `queue-length + 2*active`, added up over the nodes in `nodes`.
+ */
 export interface WatchedGauge {
   /** The value at one node. A measure that the node does not have counts as 0. */
   readonly expression: Expression<string>;
-  /** Node names. */
+  /** The names of the nodes whose values are added up. */
   readonly nodes: readonly string[];
 }
 
@@ -84,7 +87,10 @@ function gaugesOf({ program }: Pick<Nodes[number], "program">): string[] {
   );
 }
 
-/** Returns whether an operation on weighted sums of gauges, or on numbers, gives a weighted sum. */
+/**
+ * Returns whether a gauge expression may contain this arithmetic operation. Only two are allowed: adding two gauge
+ * expressions, and multiplying one by a positive integer.
+ */
 function isWeightedSum(operation: Operation<string>): boolean {
   if (operation.is !== "binary") return false;
   const numbers = [operation.left, operation.right].flatMap((operand) => literalNumber(operand) ?? []);

@@ -27,11 +27,17 @@ export interface RunExperimentOptions<Output> {
   readonly signal?: AbortSignalLike | undefined;
   /** Called with the results of each batch as soon as it finishes. `progress` counts all finished runs. */
   readonly onProgress?: ((progress: ExperimentProgress, results: readonly Output[]) => void) | undefined;
-  /** Called with results in job order, as soon as all earlier jobs of their round have finished. */
+  /**
+   * Called with results in job order. A result is passed as soon as all earlier jobs from the same call to
+   * `Experiment.next` have finished.
+   */
   readonly onResults?: ((results: readonly Output[]) => void) | undefined;
 }
 
-/** Each worker has a second batch queued, so that it is not idle between batches. */
+/**
+ * Number of batches submitted per worker at a time: one running and one queued, so that the worker is not idle between
+ * batches.
+ */
 const BATCHES_IN_FLIGHT_PER_WORKER = 2;
 
 /**
@@ -56,7 +62,10 @@ export async function runExperiment<Job, Output>(
   // compute.
   let progress = experiment.progress;
 
-  /** Starts one batch, from a new round if necessary. Returns false if none is available. */
+  /**
+   * Sends the next batch of jobs to the executor. If no job can be started from those that the experiment has already
+   * supplied, asks it for more, where that is allowed. Returns false if no job can be started now.
+   */
   function startBatch(): boolean {
     for (const round of rounds) if (startBatchOf(round)) return true;
     if (rounds.size > 0 && experiment.isPipelined !== true) return false;
@@ -126,7 +135,10 @@ class Round<Job, Output> {
   readonly results: Output[] = [];
   /** The number of finished jobs, including those that follow an unfinished one. */
   finished = 0;
-  /** The errors of an invalid job. They are set only after all earlier jobs have finished. */
+  /**
+   * The input errors of the first job whose scenario is invalid. They are set only after all earlier jobs have
+   * finished, so that the reported job does not depend on which worker finishes first.
+   */
   errors: readonly InputError[] | undefined;
   readonly #batches: Batches<Result<Output, readonly InputError[]>>;
 

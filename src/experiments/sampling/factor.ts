@@ -114,7 +114,7 @@ function parseSeries(text: string, isLogarithmic: boolean, argumentText: string)
   );
 }
 
-/** Returns the value at a fraction in [0, 1] of a range. */
+/** Interpolates linearly between `low` (at `fraction` 0) and `high` (at `fraction` 1). */
 function interpolateLinear({ low, high }: ValueRange, fraction: number): number {
   return low + fraction * (high - low);
 }
@@ -128,14 +128,18 @@ function interpolateLog(range: ValueRange, fraction: number, steps: number): num
   if (fraction <= 0) return low;
   if (fraction >= 1) return high;
   const value = low * exp(fraction * ln(high / low));
-  // A value that is exact apart from floating-point error, such as 1024 or 1.331, is not rounded further.
+  // If the interpolated value differs from an integer or a short decimal, such as 1024 or 1.331, only by floating-point
+  // error, return that number. Otherwise round it to as few as three significant digits.
   const exact = [Number(value.toPrecision(6)), Math.round(value)].find(
     (near) => Math.abs(near - value) <= 1e-13 * value,
   );
   return exact ?? roundWithin(range, value, 3, (value * ln(high / low)) / steps / 20);
 }
 
-/** Rounds to at least `minDigits` significant digits, and to more if the error would exceed `tolerance`. The result stays in the range. */
+/**
+ * Rounds `value` to `minDigits` significant digits, or to more if the absolute rounding error would exceed `tolerance`.
+ * The result is clamped to [`low`, `high`].
+ */
 function roundWithin({ low, high }: ValueRange, value: number, minDigits: number, tolerance: number): number {
   let digits = minDigits;
   while (digits < 12 && Math.abs(Number(value.toPrecision(digits)) - value) > tolerance) digits++;

@@ -4,24 +4,37 @@ import type { Estimate } from "../statistics/estimate.ts";
 import { difference, proportionInterval } from "../statistics/confidence-intervals.ts";
 import { factorValue, type Factor } from "./factor.ts";
 
-/** Sobol indices: fractions of the variance of a result's mean over seeds, from 0 to 1. */
+/**
+ * Sobol indices, each from 0 to 1. A metric is first averaged over seeds. An index is the fraction of that average's
+ * variance, across parameter values, that given parameters explain.
+ */
 export interface VarianceIndices {
   /** The first-order index of each group of factors. */
   readonly firstOrder: readonly Estimate[];
-  /** The total index of each group of factors, which includes interactions. */
+  /**
+   * The total-effect Sobol index of each group of varied parameters: the fraction of the variance that the group
+   * explains, including its interactions with other parameters.
+   */
   readonly total: readonly Estimate[];
-  /** Second-order indices: the variance that two groups explain only together. */
+  /**
+   * Second-order indices: for each two groups of varied parameters, the fraction of the variance that only their
+   * interaction explains.
+   */
   readonly pairs: readonly { readonly one: number; readonly other: number; readonly index: Estimate }[];
   /**
    * Whether the total variance is significantly greater than 0, given the sampling error. If not, every index has the
-   * interval 0 to 1. The point estimates then assume that a group matters only if screening has detected its effect.
+   * interval 0 to 1. Its point estimate is then 0, unless the earlier screening runs detected an effect of the index's
+   * parameters.
    */
   readonly isResolved: boolean;
   /** Standard deviation of the result between seeds at the same point. The Sobol indices exclude this variance. */
   readonly noise: number;
 }
 
-/** The results at the points of `sampleBlock`, once with each of two independent seeds. */
+/**
+ * A metric's values for one sample of a Sobol analysis, as two lists from independent seeds. Each list has one value
+ * per parameter combination in the sample, in the order that `sampleBlock` returns.
+ */
 export type BlockResults = readonly [readonly number[], readonly number[]];
 
 /**
@@ -41,7 +54,10 @@ export function sampleBlock(
   return [a, b, ...groups.flatMap((group) => [mix(a, b, group), mix(b, a, group)])];
 }
 
-/** Two indexes into the points of a block. They stand for the result at `point` minus the result at `minus`. */
+/**
+ * Two indexes into the parameter combinations that `sampleBlock` returns. They stand for the metric's value at index
+ * `point` minus its value at index `minus`.
+ */
 type Difference = readonly [point: number, minus: number];
 
 const [A, B] = [0, 1];
@@ -54,9 +70,12 @@ const bWith = (group: number): number => 3 + 2 * group;
  * averages out instead of being squared, and a factor that only changes which random numbers are drawn has an expected
  * index of 0.
  *
- * @param blocks - At least two independent blocks without NaN.
- * @param detected - Whether an effect is already known, by group.
- * @param confidence - Probability that the intervals of one kind hold for all groups together.
+ * An index is computed for each group of factors (varied parameters) that was passed to `sampleBlock`.
+ *
+ * @param blocks - The metric's values for at least two independent samples from `sampleBlock`, without NaN.
+ * @param detected - For each group, whether the earlier screening runs found that it affects the metric.
+ * @param confidence - Probability that the first-order intervals of all groups hold together. The same applies
+ *   separately to the total and the second-order intervals.
  */
 export function varianceIndices(
   blocks: readonly BlockResults[],
@@ -83,8 +102,8 @@ export function varianceIndices(
   const byPair = new SimultaneousIntervals(confidence, pairs.length);
   const isResolved = variances.every((variance) => byGroup.mean(variance).low > 0);
   const explained = groups.reduce((sum, i) => sum + (detected[i] ? Math.max(0, mean(totals[i]!)) : 0), 0);
-  // An effect that is confined to this fraction of the parameter space could have been missed by every sample, so the
-  // intervals must allow for it.
+  // `unseen` is the largest fraction of the parameter space that all samples could plausibly have missed. An effect
+  // could be confined to such a region, so each index's confidence interval is widened to allow for it.
   const unseen = proportionInterval(0, blocks.length, confidence)!.high;
   const index = (terms: readonly number[], i: number, j = i): Estimate => {
     const ratio = isResolved ? (i === j ? byGroup : byPair).ratio(terms, variances[i]!) : undefined;
@@ -136,10 +155,16 @@ export const MIN_TRAJECTORIES = 5;
 export interface MainEffect {
   /** The nonnegative effect size, in the unit of the result. */
   readonly size: Estimate;
-  /** Indexes of the levels with the lowest and the highest mean. */
+  /**
+   * Indexes, among the tested values of the parameter, of the values that gave the lowest and the highest mean of the
+   * metric.
+   */
   readonly lowest: number;
   readonly highest: number;
-  /** The trend over the ordered levels, or `none` if no two levels differ significantly. */
+  /**
+   * How the metric's mean changes from the parameter's first tested value to its last. `none` if no two tested values
+   * give significantly different means.
+   */
   readonly direction: "up" | "down" | "mixed" | "none";
 }
 
@@ -189,8 +214,9 @@ export function mainEffect(
 }
 
 /**
- * Returns the range (maximum minus minimum) of the results over a factor's levels, averaged over the trajectories, like
- * Morris's μ*. It includes noise, so a small value rules an effect out but a large value does not prove one.
+ * Returns how much a metric varies across the tested values of one parameter (maximum minus minimum), like Morris's μ*.
+ * The result is the average over the trajectories, each of which holds the other parameters at different fixed values.
+ * It includes noise, so a small value rules an effect out but a large value does not prove one.
  */
 export function meanSpread(trajectories: readonly (readonly number[])[]): number {
   const spreads = trajectories.map((trajectory) => {
@@ -208,7 +234,10 @@ class SimultaneousIntervals {
   readonly #probability: number;
   readonly #quantiles = new Map<number, number>();
 
-  /** @param count - Number of intervals that must all cover their true values with probability `confidence`. */
+  /**
+   * @param confidence - The probability that all confidence intervals cover their true values at the same time.
+   * @param count - The number of intervals that the caller will compute.
+   */
   constructor(confidence: number, count: number) {
     this.#probability = 1 - (1 - confidence) / 2 / Math.max(1, count);
   }
@@ -232,7 +261,9 @@ class SimultaneousIntervals {
     const residuals = numerators.map((numerator, index) => numerator - value * denominators[index]!);
     const t = this.#criticalValue(residuals);
     const weight = (t * t) / (count - 1) / count;
-    // The limits are value + x for the roots x of (x · scale)² = weight · Σ (residual − x · (denominator − scale))².
+    // Fieller's method: the bounds of the confidence interval are `value + x` for the two roots x of the quadratic
+    // equation below. It uses the variables above, with one residual and one denominator per sample.
+    // (x · scale)² = weight · Σ (residual − x · (denominator − scale))²
     const a = scale * scale - weight * squares;
     const b = weight * residuals.reduce((sum, one, index) => sum + one * (denominators[index]! - scale), 0);
     const root = Math.sqrt(b * b + a * weight * createMoments(residuals).squares);

@@ -13,19 +13,26 @@ export interface BlockDesign {
   readonly blocks: number;
   readonly pointsPerBlock: number;
   /**
-   * Number of independent results per point. They run consecutively, so the scenario is parsed once for all of them.
+   * Number of independent measurements of each parameter combination (point). All runs of a combination are
+   * consecutive, so its scenario is parsed only once.
    */
   readonly replicates: number;
-  /** Number of runs averaged for one result. */
+  /** Number of runs, each with its own seed, that are averaged into one measurement of a metric. */
   readonly seeds: number;
   readonly firstSeed: number;
   readonly pointsOf: (block: number) => readonly SweepSet[];
 }
 
-/** Runs the points of a design and collects the metric means at each. */
+/**
+ * Runs the parameter combinations (points) that a `BlockDesign` lists. For each combination, averages every metric over
+ * runs with different seeds.
+ */
 export class PointRuns {
   readonly #design: BlockDesign;
-  /** By metric, then by point and replicate. */
+  /**
+   * For each metric, the sum and the count of its values from the runs so far. The arrays have one entry per
+   * measurement, in the order in which the measurements are run.
+   */
   readonly #metrics: ReadonlyMap<string, { readonly sums: number[]; readonly counts: number[] }>;
   #done = 0;
 
@@ -73,8 +80,11 @@ export class PointRuns {
   }
 
   /**
-   * Returns the metric's means, indexed by completed block and then by point and replicate. A mean is NaN if all of its
-   * runs were excluded because they stopped early, were censored or gave no value.
+   * Returns the metric's means, with one array for each completed block of parameter combinations. Within a block, the
+   * entry at `point * replicates + replicate` is one independent measurement of one combination.
+   *
+   * A mean is NaN if all of its runs were excluded because they stopped early, ended with too many requests in flight
+   * or gave no value.
    */
   meansOf(metric: string): number[][] {
     const { sums, counts } = this.#metrics.get(metric)!;

@@ -29,8 +29,9 @@ export interface SensitivityPlan {
   readonly factors: readonly Factor[];
   readonly metrics: readonly string[];
   /**
-   * Number of screening trajectories. Each runs every level of every factor, with the other factors at a random base
-   * point.
+   * Number of repetitions (Morris trajectories) in the first phase, which screens out factors that have no effect. Each
+   * repetition picks random values for all factors. It then changes one factor at a time to each of that factor's test
+   * values.
    */
   readonly trajectories: number;
   /**
@@ -38,7 +39,7 @@ export interface SensitivityPlan {
    * four.
    */
   readonly points: number;
-  /** Number of runs averaged at each point. */
+  /** Number of runs, each with its own seed, that are averaged for each combination of parameter values. */
   readonly seeds: number;
   readonly confidence: number;
 }
@@ -50,20 +51,30 @@ export interface Effect {
    * runs were excluded to rule one out.
    */
   readonly verdict: "detected" | "not-detected" | "inconclusive";
-  /** The largest difference between the metric's means at two levels, in its unit. Undefined if too few runs gave a value. */
+  /**
+   * The largest difference between the metric's means at any two tested values of the factor, in the metric's unit.
+   * Undefined if too few runs gave a value.
+   */
   readonly size?: Estimate;
-  /** Present only if `size` is significant. A factor can also be detected by its total Sobol index alone. */
+  /**
+   * The direction in which the factor moves the metric, and the factor values that give the lowest and the highest
+   * mean. Present only if the metric's means at two tested values differ significantly. It can therefore be absent when
+   * `verdict` is `detected`, if only the Sobol analysis found the effect.
+   */
   readonly trend?: {
     readonly direction: "up" | "down" | "mixed";
     readonly lowestAt: string;
     readonly highestAt: string;
   };
   /**
-   * For each level (tested value) of the factor, the number of screening runs and how many of them were excluded
-   * because they stopped early, were censored or gave no value.
+   * For each tested value of the factor, the number of runs in the first (one-factor-at-a-time) phase, and how many of
+   * them were excluded. A run is excluded if it stopped early, ended with too many requests in flight or gave no value.
    */
   readonly levels: readonly { readonly value: string; readonly runs: number; readonly excluded: number }[];
-  /** Whether the factor significantly changes how many runs are excluded. */
+  /**
+   * Whether the factor significantly changes how many runs are left out of the metric's mean because they gave no
+   * usable value, for example by stopping early.
+   */
   readonly decidesExclusion: boolean;
 }
 
@@ -74,8 +85,8 @@ export interface MetricSensitivity extends Pick<MeanOfRuns, "missing" | "tooFew"
   /** The effect of each factor. */
   readonly effects: readonly Effect[];
   /**
-   * The Sobol indices. Each array has one entry per factor in `SensitivityResult.examined`. If any factors were
-   * screened out, a last entry covers all of them together.
+   * The Sobol indices. Each array has one entry per factor in `SensitivityResult.examined`. The other factors, which
+   * the first phase found to matter least, share one last entry.
    */
   readonly variance?: VarianceIndices;
   /** The reason that the Sobol indices are inconclusive. */
@@ -95,30 +106,42 @@ export interface SensitivityResult {
 const NEGLIGIBLE = 0.05;
 const MAX_EXAMINED = MAX_SOBOL_DIMENSIONS / 2;
 /**
- * The maximum fraction of excluded runs. Sobol indices describe the whole parameter space, so they need values almost
- * everywhere.
+ * The maximum fraction of runs that may lack a usable value for a metric, for example because they stopped early. Sobol
+ * indices describe the whole parameter space, so they need values almost everywhere.
  */
 const MAX_EXCLUDED_FRACTION = 0.1;
 const MIN_POINTS = 16;
 
 /**
- * Finds which factors change the mean of a metric over seeds, and which interact: first by Morris screening, then by
- * Sobol indices. Screened-out factors keep varying over their ranges as one group, so the indices are fractions of the
- * whole variance and show what screening missed. Every trajectory and base point has its own seeds, so the intervals
- * include the variation between seeds.
+ * Finds which factors (varied parameters) change the mean of a metric, and which of them interact. It has two phases:
+ *
+ * 1. Morris screening changes one factor at a time, to find the factors with a negligible effect.
+ * 2. A Sobol analysis computes the fraction of the metric's variance that each remaining factor explains.
+ *
+ * The negligible factors still vary in the second phase, as one group. The fractions therefore refer to the variance
+ * from all factors, and the group's fraction shows what screening missed.
+ *
+ * Each independent sample in either phase has its own seeds, so the confidence intervals include the variation between
+ * seeds.
  */
 export class Sensitivity implements Experiment {
   readonly #plan: SensitivityPlan;
   /**
-   * For each factor, its levels (tested values), and the index within a trajectory of the point that tests its first
-   * level.
+   * For each factor, the values to test. One screening pass (trajectory) tests all values of the first factor, then all
+   * values of the second, and so on. `offset` is the position in that sequence at which this factor's values start.
    */
   readonly #levels: readonly { readonly values: readonly string[]; readonly offset: number }[];
   readonly #screening: PointRuns;
   readonly #totals: Cell;
-  /** The number of censored runs by metric. */
+  /**
+   * For each metric, the number of runs that were excluded because too many of their requests were still in flight at
+   * the end.
+   */
   readonly #censored = new Map<string, number>();
-  /** Indexes of the factors that get Sobol indices of their own. Undefined until screening is complete. */
+  /**
+   * Indexes of the factors that each get separate Sobol indices. The remaining factors are analyzed together as one
+   * group. Undefined until screening is complete.
+   */
   #examined: readonly number[] | undefined;
   #sobolRuns: PointRuns | undefined;
 
@@ -197,7 +220,10 @@ export class Sensitivity implements Experiment {
     return { runs, stoppedEarly, examined, metrics: Object.fromEntries(entries) };
   }
 
-  /** Returns the part of each trajectory in which one factor changes. */
+  /**
+   * Each row of `results` is one screening pass, which changes every factor in turn. Returns, for each row, only the
+   * results for the tested values of the given factor.
+   */
   #trajectoriesOf(factor: number, results: readonly (readonly number[])[]): number[][] {
     const { values, offset } = this.#levels[factor]!;
     return results.map((trajectory) => trajectory.slice(offset, offset + values.length));
@@ -264,7 +290,10 @@ export class Sensitivity implements Experiment {
     return selected.length === factors.length - 1 ? Array.from(factors.keys()) : selected;
   }
 
-  /** One group per examined factor, followed by one group of all the others. */
+  /**
+   * The groups of factors for which Sobol indices are computed, as lists of factor indexes. Each factor that screening
+   * selected is a group by itself. The remaining factors, if any, form one last group.
+   */
   get #groups(): (readonly number[])[] {
     const examined = this.#examined ?? [];
     const others = Array.from(this.#plan.factors.keys()).filter((factor) => !examined.includes(factor));
@@ -313,7 +342,8 @@ export class Sensitivity implements Experiment {
       group.some((factor) => effects[factor]!.verdict === "detected"),
     );
     const indices = varianceIndices(blocks, detected, confidence);
-    // Each result is the mean of `seeds` runs.
+    // `indices.noise` is the standard deviation of a mean of `seeds` runs. Convert it to the standard deviation of a
+    // single run.
     const variance = { ...indices, noise: indices.noise * Math.sqrt(seeds) };
     return variance.isResolved ? { variance } : { variance, inconclusive: "sampling-error" };
   }

@@ -29,8 +29,9 @@ const changes: readonly Pass<Sketch>[] = [
 ];
 
 /**
- * The shrink passes for scenarios. The last pass applies two changes together, because the first change alone may not
- * help. Without that pass, different starting points would end in different local minima.
+ * The shrink passes for scenarios. The last pass tries every two entries of `changes` in sequence, because two changes
+ * together can give a smaller failing scenario when one alone does not. Without that pass, different starting points
+ * would end in different local minima.
  */
 const scenarioPasses: readonly Pass<Sketch>[] = [
   ...changes,
@@ -145,7 +146,10 @@ function* withPairsSwapped(list: readonly Entry[]): Iterable<readonly Entry[]> {
         .with(before, { ...other, action: entry.action });
 }
 
-/** Swaps node, client and key names, and merges keys, so that earlier names are preferred. */
+/**
+ * Swaps node, client and key names, and merges keys. The goal is a scenario that uses `n1` rather than `n2`, `c1`
+ * rather than `c2`, and `x` rather than `y` or `z`.
+ */
 function* withOtherNames(sketch: Sketch): Iterable<Sketch> {
   const used = Array.from(new Set(stringsIn([sketch.rest, sketch.faults, sketch.script])));
   for (const letter of ["n", "c"]) {
@@ -164,7 +168,10 @@ function* withOtherNames(sketch: Sketch): Iterable<Sketch> {
   }
 }
 
-/** Lowers the seed, and renumbers written values as 1, 2, 3 in order of use. */
+/**
+ * Yields variants with smaller numbers, which are easier to read: a lower seed (from 2 to 19), or written values
+ * renumbered toward 1, 2, 3 in order of use.
+ */
 function* withLowerNumbers(sketch: Sketch): Iterable<Sketch> {
   const seed = Number(sketch.rest["seed"] ?? 1);
   for (let lower = 2; lower < Math.min(seed, 20); lower++)
@@ -233,8 +240,8 @@ type MicroOperation = readonly [f: string, key: string, value?: unknown];
  *
  * - With fewer steps.
  * - With a write replaced by a read.
- * - With a step replaced by another write to an already written key. That write may do the work of several other steps,
- *   which can then be removed.
+ * - With a step replaced by another write to a key that the transaction already writes. The violation may then occur
+ *   without some of the other steps, which a later pass can remove.
  */
 function* simplerTransactions(steps: readonly MicroOperation[]): Iterable<RawScenario> {
   for (const some of shrinkList(steps)) if (some.length > 0) yield { txn: some };
@@ -265,7 +272,9 @@ function* withPinnedClient(sketch: Sketch, replicas: readonly string[]): Iterabl
 }
 
 /**
- * Swaps pairs of clients. Simultaneous operations are then sorted by client, and values are renumbered in order of use.
+ * Yields variants in which two clients exchange names, such as `c1` and `c2`. Each variant is then put in a canonical
+ * form, so that equivalent scripts shrink to the same text: simultaneous operations are sorted by client, and values
+ * are renumbered in order of use.
  */
 function* withClientsSwapped(sketch: Sketch): Iterable<Sketch> {
   const { clients = 1 } = (sketch.rest["workload"] ?? {}) as { readonly clients?: unknown };
@@ -300,8 +309,10 @@ function renumber(value: unknown, values: readonly number[]): unknown {
 }
 
 /**
- * Shrinks a scenario that expects a violation. A smaller candidate is kept if its verdict is still `valid`, which means
- * that the expected violation still occurs. Only candidates that pass `accepts` are run.
+ * Shrinks a scenario that is written as a regression test: it declares that a violation must occur, so its overall
+ * verdict is `valid` when the violation does occur. A smaller candidate is kept if it still has that verdict.
+ *
+ * @param accepts - A filter for candidates. A candidate for which it returns false is discarded without being run.
  */
 export function shrinkScenario(
   data: RawScenario,

@@ -11,13 +11,19 @@ export interface ShrinkLimits {
 export interface ShrinkResult<T> {
   readonly value: T;
   readonly tries: number;
-  /** Whether shrinking finished. If it hit the limit, a smaller value may also fail. */
+  /**
+   * False if shrinking stopped at the limit `ShrinkLimits.tries`. A candidate smaller than `value` may then still
+   * reproduce the failure.
+   */
   readonly isDone: boolean;
 }
 
 /**
- * Returns the smallest failing value that the passes can reach from `value`, which must fail. Each pass is repeated
- * until it makes no progress, and the passes cycle until none does. No candidate is tried twice.
+ * Shrinks `value` to the smallest candidate found for which `fails` returns true. `fails` must be true for `value`
+ * itself.
+ *
+ * Each function in `passes` proposes smaller candidates. It is applied repeatedly until it makes no progress, and the
+ * functions take turns until none does. No candidate is tried twice.
  */
 export function shrink<T>(
   value: T,

@@ -12,7 +12,7 @@ export interface Sketch {
   readonly untilUs: number;
 }
 
-/** A timed fault or operation. */
+/** A fault or client operation in the scenario that is being shrunk, with the fixed time at which it starts. */
 export interface Entry {
   readonly action: RawScenario;
   readonly atUs: number;
@@ -41,7 +41,10 @@ export function toSketch(data: RawScenario): Sketch {
   };
 }
 
-/** Converts a fault or operation. Returns undefined if its time is random or repeats. */
+/**
+ * Converts a fault or operation from scenario syntax to an `Entry` with numeric times. Returns undefined if its start
+ * or duration is random, or if it recurs (has `every`).
+ */
 function toEntry({ at, for: span, ...action }: RawScenario): Entry | undefined {
   const [atUs, forUs] = [toUs(at), toUs(span)];
   if (atUs === undefined || (span !== undefined && forUs === undefined) || "every" in action)
@@ -94,7 +97,7 @@ function gapsOf(sketch: Sketch): readonly number[] {
   return instants.slice(1).map((atUs, index) => atUs - instants[index]!);
 }
 
-/** Returns the distinct start and end times of all entries and of the run, sorted. */
+/** Returns the distinct times at which the run, a fault or a scripted operation starts or ends, sorted. */
 function instantsOf({ faults, script, untilUs }: Sketch): readonly number[] {
   const planned = [...faults, ...script].flatMap(({ atUs, forUs = 0 }) => [atUs, atUs + forUs]);
   return Array.from(new Set([0, ...planned, untilUs])).sort((a, b) => a - b);
@@ -126,7 +129,10 @@ function shiftTimes({ rest, faults, script, untilUs }: Sketch, fromUs: number, b
   return { rest, faults: faults.map(moveEntry), script: script.map(moveEntry), untilUs: move(untilUs) };
 }
 
-/** Ends the run earlier and removes the entries after the new end. */
+/**
+ * Yields variants in which the run ends earlier, one for each time at which a fault or operation starts or ends. Faults
+ * and operations that start at or after the new end are removed.
+ */
 export function* withEarlierEnd(sketch: Sketch): Iterable<Sketch> {
   const { rest, faults, script } = sketch;
   for (const untilUs of instantsOf(sketch).slice(1, -1)) {
@@ -143,8 +149,8 @@ export function complexityOfTimes(sketch: Sketch): number {
 const ROUND_MS = [0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 50_000];
 
 /**
- * Returns simpler replacements for a time, simplest first: all shorter round times and, if it is not round, the next
- * longer one.
+ * Returns simpler replacements for the duration `us`, simplest first. They are all values in `ROUND_MS` that are
+ * shorter than `us`. If `us` is not itself in that list, the next longer value is included too.
  */
 function rounderThan(us: number): readonly number[] {
   const ceilingIndex = ROUND_MS.findIndex((ms) => ms * 1_000 >= us);
@@ -154,7 +160,10 @@ function rounderThan(us: number): readonly number[] {
   );
 }
 
-/** Returns a complexity score that grows with the duration. Any round time is simpler than any other time. */
+/**
+ * Returns a complexity score for a duration. Durations in `ROUND_MS` (1, 2, 5, 10 ms and so on) score lower than all
+ * durations that are not in that list. Within each of the two groups, the score grows with the duration.
+ */
 function complexityOf(us: number): number {
   const at = ROUND_MS.findIndex((ms) => ms * 1_000 >= us);
   const rank = at < 0 ? ROUND_MS.length : at;

@@ -15,8 +15,8 @@ export interface SampleMean {
   readonly low?: number;
   readonly high?: number;
   /**
-   * The upper confidence limit on the fraction of runs that would give a different value. Present only if all runs gave
-   * the same value.
+   * Present only if the metric had the same value in all runs. It is the upper confidence limit on the fraction of
+   * further runs in which the metric would have a different value.
    */
   readonly maxDifferingFraction?: number;
 }
@@ -47,10 +47,11 @@ export function addToTally(tally: Tally, value: number): void {
  * Returns the mean with Student's t interval, corrected for rare events, which often make the sample variance too
  * small.
  *
- * - If most runs gave the same minimum or maximum value (say, 29 zeros and a one), the interval is widened. It then
- *   includes the exact binomial limits on the fraction of runs that deviate, multiplied by their mean deviation.
- * - If all runs gave the same value, nothing is known about the size of a deviation. There is then no interval, only
- *   `maxDifferingFraction`.
+ * - If most runs gave the same minimum or maximum value, the interval is widened. For example, suppose that 29 runs
+ *   gave 0 and one gave 5. The fraction of nonzero runs has an exact binomial confidence interval. The result also
+ *   covers that interval multiplied by 5, the mean of the nonzero runs.
+ * - If all runs gave the same value, nothing is known about how much another run could differ. There is then no
+ *   interval, only `maxDifferingFraction`.
  *
  * @returns Undefined if the tally is empty.
  */

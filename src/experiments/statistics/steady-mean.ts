@@ -3,17 +3,23 @@ import type { Estimate } from "./estimate.ts";
 import { createMoments, exp, ln } from "../../base/index.ts";
 
 /**
- * The mean of a series after its first `warmUp` values. If the series is too short, the length that it would need
- * instead.
+ * An estimate of a series' steady-state mean, which excludes the first `warmUp` values. If the series is too short for
+ * a reliable estimate, `atLeast` gives the number of values needed instead.
  */
 export type SteadyMean =
   | (Estimate & { readonly kind: "found"; readonly values: number; readonly warmUp: number })
   | { readonly kind: "too-short"; readonly values: number; readonly atLeast: number };
 
-/** A shorter series can miss the queueing of a multi-server system entirely, and then looks uncorrelated. */
+/**
+ * Minimum number of values, such as request latencies, for an estimate. In a multi-server system, fewer requests may
+ * include no period in which a queue builds up. Their latencies then wrongly appear uncorrelated.
+ */
 const MIN_VALUES = 10_000;
 const MIN_EFFECTIVE_SAMPLES = 400;
-/** Margin on the suggested length: a short series underestimates its own autocorrelation. */
+/**
+ * When a series is too short, the number of values that the result recommends is multiplied by this safety factor. A
+ * short series underestimates its own autocorrelation, and therefore the number of values needed.
+ */
 const LENGTH_MARGIN = 2;
 
 /**
@@ -34,8 +40,9 @@ export function steadyMean(
   const tooShort = (atLeast: number): SteadyMean => ({
     kind: "too-short",
     values: values.length,
-    // The pilot can be shorter than the series, so the length that it suggests may not exceed the current length. In
-    // that case, suggest a multiple of the current length.
+    // `atLeast` is derived from `pilot`, the second, independent series, which can be shorter than `values`. So
+    // `atLeast` might be no more than the number of values already available. In that case, recommend a multiple of
+    // that number.
     atLeast: Math.max(
       MIN_VALUES,
       Math.ceil((atLeast > values.length ? atLeast : LENGTH_MARGIN * values.length) / 1000) * 1000,
@@ -72,13 +79,14 @@ const TAIL_WEIGHT = 20;
  */
 export function seriesMean(values: readonly number[], confidence: number): Estimate {
   const batchSize = Math.floor(values.length / BATCHES);
-  // The remainder is dropped from the start, which is closest to the warm-up.
+  // If the values do not divide evenly into batches, drop the extra ones from the start, which is closest to the
+  // warm-up.
   const means = binMeans(values.slice(values.length - batchSize * BATCHES), batchSize);
   const { value, low, high } = correctedInterval(means, confidence);
   if (low === high) return { value, low, high };
-  // With a heavy tail, most series contain too few of the rare large values, and 20 batches are too few to reveal that.
-  // To compensate, the upper limit grows with skewness² / sample size, the ratio in Cochran's rule (Sampling
-  // Techniques, 1977, §2.15).
+  // If the distribution of the values has a heavy tail, a typical sample contains too few of the rare large values, so
+  // its mean is too low. The 20 batch means are too few to reveal that. To compensate, raise the upper confidence limit
+  // in proportion to skewness² / sample size, the ratio in Cochran's rule (Sampling Techniques, 1977, §2.15).
   const skewness = skewnessOf(binsOf(values));
   const allowance = (TAIL_WEIGHT * skewness * skewness) / effectiveSamples(values);
   return { value, low, high: high + (high - value) * allowance };
@@ -179,8 +187,8 @@ function binMeans(values: readonly number[], size: number): readonly number[] {
 export type WarmUp =
   | { readonly kind: "found"; readonly truncationPoint: number; readonly mean: number }
   /**
-   * The best truncation point is in the second half of the series, or the series is too short to look for one. The
-   * series may not have converged. `atLeast` is a suggested length.
+   * The warm-up appears to last into the second half of the series, or the series is too short to look for its end. The
+   * series may not have converged. `atLeast` is the number of values to collect for another attempt.
    */
   | { readonly kind: "too-short"; readonly values: number; readonly atLeast: number };
 
@@ -214,7 +222,8 @@ export function findWarmUp(values: readonly number[]): WarmUp {
     count++;
     mean += delta / count;
     squares += delta * (value - mean);
-    // Skip the last few batches, whose error can be small by chance.
+    // Do not let the warm-up end within the last few batches of the series. So few batches would remain that their
+    // standard error could be small by chance.
     if (count <= BATCH_SIZE) continue;
     const error = squares / (count * count);
     if (error > minError) continue;

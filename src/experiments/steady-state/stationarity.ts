@@ -2,7 +2,7 @@ import { formatDuration } from "../../base/index.ts";
 import { describeFault, type Distribution, type PlannedFault } from "../../runtime/index.ts";
 import { clientGroupsOf, compile, systemsInUse, type Scenario } from "../../scenario/index.ts";
 
-/** The workload options that tie load to a point in time. */
+/** The workload options that can make the load change over time, such as a start time, an end time or a rate curve. */
 interface LoadSchedule {
   readonly rate?: number | readonly (readonly [atUs: number, perUs: number])[];
   readonly from?: number;
@@ -13,8 +13,9 @@ interface LoadSchedule {
 }
 
 /**
- * Returns the reason that a scenario is not stationary (a fault, a nemesis, a script or a load curve), or undefined if
- * it schedules no change. A permanent fault at time 0 is part of the configuration, unless it repeats.
+ * Describes something that the scenario changes during the run: a fault, a nemesis, a scripted operation or a varying
+ * request rate. Returns undefined if there is no such change. A fault that starts at time 0 and never ends or repeats
+ * does not count, because the system is the same for the whole run.
  *
  * @param groups - The client groups to consider. Default: all.
  */
@@ -26,8 +27,8 @@ export function findScheduledChange(
   const change = [...faults, ...drawnFaults].find(isChange);
   if (change !== undefined)
     return `the fault "${describeFault(change.fault)}" at ${formatDuration(change.atUs)} changes the system during the run`;
-  // Also check for repeating faults. The compiled faults above include only those that one seed draws before the end of
-  // the run, and a longer run has more.
+  // A repeating fault also changes the system, but the check above can miss it. That check sees only the occurrences
+  // that one seed schedules before the end of the run, and a longer run has more.
   const repeating = scenario.document.faults.findIndex(
     ({ every, disabled }) => every !== undefined && !disabled,
   );
@@ -59,8 +60,8 @@ export function findTemporaryLoad(
 ): string | undefined {
   for (const { name = "workload", workload } of groups) {
     const { rate, from = 0, until = Infinity, maxOperations, overrides = {} } = workload as LoadSchedule;
-    // A start delay of at most one interarrival time only shifts the phase of the arrivals, so it does not make the
-    // load temporary.
+    // A group that starts within one interarrival time still counts as active for the whole run. Such a short delay
+    // only shifts its arrivals slightly.
     const maxPhaseUs = typeof rate === "number" && rate > 0 ? Math.round(1 / rate) : 0;
     if (from > Math.max(maxPhaseUs, warmUpUs) || until < untilUs)
       return `"${name}" sends requests during only part of the run`;
@@ -115,7 +116,8 @@ function findHeavyShape(value: unknown, maxShape: number): number | undefined {
   if (typeof value !== "object" || value === null) return undefined;
   const distribution = value as Distribution;
   if (distribution.kind === "pareto") return distribution.shape <= maxShape ? distribution.shape : undefined;
-  // A long interval between pauses, or a long `queueTimeout`, delays no request.
+  // Skip the options `interval` (such as the time between a node's pauses) and `queueTimeout`. A very large value of
+  // either slows no request down, so a heavy tail there does not affect latency.
   return Object.entries(value)
     .filter(([key]) => key !== "interval" && key !== "queueTimeout")
     .map(([key, part]) => findHeavyShape(part, key === "serviceTime" ? 3 : maxShape))

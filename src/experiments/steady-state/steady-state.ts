@@ -45,8 +45,8 @@ export type SteadyLatency =
       /** Fraction of the group's requests that succeeded. The mean covers only those. */
       readonly successRatio: number;
       /**
-       * Present if the scenario has a feedback loop that can cause a collapse after the run, so that the estimate may
-       * not last.
+       * A warning that the measured latency may not hold beyond the simulated time. Present if the scenario has a
+       * feedback loop, such as retries, through which a later burst of load could overload the system permanently.
        */
       readonly caveat?: string;
     })
@@ -77,11 +77,17 @@ interface Request {
  * slowest, so omitting more than a few would bias the mean.
  */
 const MIN_SUCCESS_RATIO = 0.999;
-/** To confirm an estimate, the run is continued to this multiple of its duration. */
+/** To confirm that the estimated mean latency is stable, the run is continued to this multiple of its duration. */
 const LOOKAHEAD_FACTOR = 4;
-/** Confidence level of the interval that is used to test whether the mean latency changes when the run is continued. */
+/**
+ * An estimate of the mean latency is verified by simulating past the end of the run and comparing the later latencies
+ * with the estimate. This is the confidence level of the interval used in that comparison.
+ */
 const LOOKAHEAD_CONFIDENCE = 0.99;
-/** When the run is continued, a change of the mean latency by less than this fraction is ignored. */
+/**
+ * An estimate of the mean latency is verified by simulating past the end of the run. If the later mean differs from the
+ * estimate by less than this fraction, the estimate still counts as confirmed.
+ */
 const MIN_SHIFT = 0.01;
 /**
  * The minimum number of latencies for detecting a trend. A shorter series may rise only because of one ordinary busy
@@ -91,9 +97,11 @@ const MIN_VALUES_FOR_TREND = 500;
 /** All client groups must start within this initial fraction of the run. */
 const MAX_START_FRACTION = 0.1;
 /**
- * Threshold for treating the timing of a closed-loop client as random instead of periodic. It is the variance, in
- * squared cycles, that the client's phase must accumulate over the run. A phase decorrelates at a variance of 1 /
- * (2π²), so at this threshold it has decorrelated about 100 times.
+ * Threshold for treating a closed-loop client's requests as random instead of periodic.
+ *
+ * The time between the client's requests (one cycle) varies, so its requests drift away from a fixed schedule. The
+ * threshold is the variance that this drift, measured in cycles, must reach by the end of the run. At a variance of 1 /
+ * (2π²), the position within a cycle is no longer predictable. The threshold is about 100 times that.
  */
 const MIN_PHASE_VARIANCE = 5;
 const TOO_RARE = "the run is too short to sample a rare event";
@@ -102,9 +110,13 @@ const TOO_RARE = "the run is too short to sample a rare event";
  * Estimates the steady-state mean latency of each client group from a finished run that recorded its history. Idle
  * groups are omitted.
  *
- * @param execute - Runs an auxiliary run to completion. There are up to three: a pilot with another seed (see
- *   `steadyMean`), a continuation of the main run, and a stress run (see `createStressRun`). They are created only if
- *   the main run can give an estimate.
+ * If the main run can give an estimate, up to three auxiliary runs support it:
+ *
+ * - A pilot run with another seed determines the warm-up and whether the run is long enough (see `steadyMean`).
+ * - A continuation of the main run checks that the latency stays the same later.
+ * - A stress run checks that the system recovers when its servers stall (see `createStressRun`).
+ *
+ * @param execute - Runs an auxiliary run to completion.
  */
 export async function steadyLatencies(
   run: Run,
@@ -194,8 +206,9 @@ function findCollapse(
 }
 
 /**
- * Describes how a client group's later requests deviate from its estimated mean latency: too many fail, or their mean
- * latency differs. Returns undefined if they do not deviate.
+ * Compares a client group's estimated mean latency with requests that the estimate did not cover, from a continuation
+ * of the run or from a stress run. Returns a description if too many of those requests fail or their mean latency
+ * differs, and undefined otherwise.
  */
 function findLaterChange(
   { low, high, values }: Extract<SteadyMean, { kind: "found" }>,
@@ -210,7 +223,8 @@ function findLaterChange(
     return `${toPercent(1 - succeeded / requests, 1)}% of the later requests fail or are still in flight`;
   if (succeeded === 0) return undefined;
   const [currentMs, laterMs] = [(low + high) / 2, sum("latencyUs") / succeeded / 1000];
-  // Allow for the sampling error of both means. The interval's full width is twice the margin of error of the estimate.
+  // Both the estimate (`currentMs`) and the mean of the later requests (`laterMs`) have sampling error, so allow for
+  // both. `high - low`, the width of the estimate's confidence interval, is twice its margin of error.
   const margin = Math.max((high - low) * Math.sqrt(1 + values / succeeded), MIN_SHIFT * currentMs);
   return Math.abs(laterMs - currentMs) > margin
     ? `the mean latency changes from ${Number(currentMs.toPrecision(3))} ms to ${Number(laterMs.toPrecision(3))} ms`
@@ -233,9 +247,10 @@ function estimate(
 ): SteadyLatency {
   if (pilot.kind === "inconclusive") return inconclusive(`in a pilot run with another seed, ${pilot.reason}`);
   const { values } = main;
-  // If the pilot run is identical, the scenario is deterministic, and batch means do not apply because they assume
-  // random errors. A deterministic run can still change after any length of time, when periodic events drift into
-  // another relative phase.
+  // `pilot` holds the latencies of a second run with another seed. If they equal those of the main run, the scenario is
+  // deterministic. The batch-means confidence interval then does not apply, because it assumes random errors. A
+  // deterministic run can still change after any length of time, when periodic events drift into another relative
+  // phase.
   if (
     values.length === pilot.values.length &&
     values.every((value, index) => value === pilot.values[index])
@@ -289,8 +304,8 @@ function findProblem(run: Run, groups: ClientGroups): string | undefined {
   if (!isDone(cluster)) return "the run stopped early";
   const change = findScheduledChange(scenario, groups);
   if (change !== undefined) return `there is no steady state: ${change}`;
-  // A temporary load matters only if there are several client groups, because it changes the load that the others see.
-  // A single group is simply measured while it is active.
+  // A client group that is active for only part of the run changes the load that other groups see, so they have no
+  // steady state. If it is the only group, it is simply measured while it is active.
   const temporary =
     groups.length > 1
       ? findTemporaryLoad(
@@ -322,7 +337,8 @@ function findProblem(run: Run, groups: ClientGroups): string | undefined {
 
 /**
  * Returns the mean time between a client's requests, in microseconds, for each closed-loop group with nearly periodic
- * requests. A group qualifies if that time varies too little to randomize its phase over the run.
+ * requests. A group qualifies if that time varies so little that its clients stay close to a fixed schedule for the
+ * whole run (see `MIN_PHASE_VARIANCE`).
  */
 function regularCycles({ cluster }: Run, groups: ClientGroups): Map<string, number> {
   const closed = groups.filter(
@@ -339,7 +355,8 @@ function regularCycles({ cluster }: Run, groups: ClientGroups): Map<string, numb
   return new Map(
     closed.flatMap(({ name = "clients", clients }) => {
       const { count, mean, squares } = gaps.get(name)!;
-      // The phase is a random walk, and `squares` is the sum of the variances of its steps.
+      // A client's drift from a fixed request schedule is a random walk with one step per request. `squares` is the sum
+      // of the variances of those steps, over all clients of the group.
       const isRegular = count > 0 && squares / clients.length < MIN_PHASE_VARIANCE * mean * mean;
       return isRegular ? [[name, mean] as const] : [];
     }),
@@ -351,7 +368,8 @@ function measure(requests: readonly Request[], untilUs: number): Latencies | Inc
   if (all.length === 0) return inconclusive("no request succeeded");
   if (isRising(all))
     return inconclusive("latency is still rising at the end: the system is overloaded or still warming up");
-  // Near the end only the fast requests have completed, so that part of the run is excluded.
+  // Exclude requests that started within `maxUs`, the longest latency, of the end of the run. Of those, only the fast
+  // ones have completed, which would bias the mean.
   const maxUs = requests.reduce((max, { latencyUs = 0 }) => Math.max(max, latencyUs), 0);
   const early = requests.filter(({ invokeUs }) => invokeUs + maxUs <= untilUs);
   const values = latenciesOf(early);
@@ -376,7 +394,7 @@ function isRising(values: readonly number[]): boolean {
   if (values.length < MIN_VALUES_FOR_TREND) return false;
   const fifth = Math.floor(values.length / 5);
   const earlier = values.slice(fifth, 2 * fifth).reduce((sum, value) => sum + value, 0) / fifth;
-  // The margin keeps rounding from making a constant series look like a rising one.
+  // Require a rise of more than 1%, so that rounding errors cannot make a constant series look like a rising one.
   return values.slice(-fifth).every((value) => value > earlier * 1.01);
 }
 

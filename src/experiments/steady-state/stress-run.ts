@@ -1,31 +1,42 @@
 /**
  * Builds a stress run, in which the servers stall for somewhat longer than the largest latency spike that the scenario
- * has shown. This reveals a collapse that a much longer run would eventually reach.
+ * has shown. A much longer run would eventually contain such a spike. The stress run shows whether the system would
+ * recover from it or stay overloaded, for example in a retry storm.
  */
 import { mean, valuesOf } from "../../base/index.ts";
 import { toOperations } from "../../history/index.ts";
 import { createRunWithFaults, sampledSystems, type Run } from "../../scenario/index.ts";
 
 /**
- * The length of a stall, as a multiple of the largest observed latency spike. With an exponential tail, the largest of
- * n delays grows with log n, so a run that is about √n times as long would contain a spike of this length.
+ * How long the servers are paused in a stress run, as a multiple of the largest latency spike observed so far.
+ *
+ * If latency has an exponential tail, the largest of n latencies grows with log n. A factor of 1.5 therefore gives the
+ * largest spike expected among n^1.5 requests, that is, in a run about √n times as long.
  */
 const STALL_FACTOR = 1.5;
-/** A stall starts a collapse only with some probability, so it is repeated. */
+/**
+ * Number of times that the servers are paused in a stress run. One pause is not enough, because it triggers a lasting
+ * overload only with some probability.
+ */
 const STALLS = 10;
 
 export interface StressRun {
   readonly run: Run;
   readonly stallUs: number;
-  /** The time by which the system has had a quarter of the run to recover from the last stall. */
+  /**
+   * The time from which the system should be back to normal: 75% of the way through the run. The last stall starts at
+   * 50%.
+   */
   readonly settledUs: number;
 }
 
 /**
- * Returns a run like `original`, except that the servers stall repeatedly during its first half. Queues and streams
- * keep running, so that their visibility and session timeouts can expire.
+ * Returns a run like `original`, except that the servers stall repeatedly during its first half, to test whether the
+ * system recovers. Queues and streams do not stall, so that the timeouts that they apply to stalled consumers
+ * (visibility and session timeouts) can expire.
  *
- * @param longer - A finished continuation of `original`. Its largest latency spike determines the length of the stalls.
+ * @param longer - A finished run that extends `original` past its end. Its largest latency spike determines the length
+ *   of the stalls.
  */
 export function createStressRun(original: Run, longer: Run): StressRun {
   const { nodes, untilUs } = original.cluster.spec;
@@ -42,7 +53,10 @@ export function createStressRun(original: Run, longer: Run): StressRun {
   return { run, stallUs, settledUs: 0.75 * untilUs };
 }
 
-/** Returns the largest amount by which a client group's latency or a queue's lag exceeded its mean after `fromUs`. */
+/**
+ * Returns the largest amount by which a client group's latency or a queue's lag exceeded its own mean. Both the peaks
+ * and the means use only data from `fromUs` on.
+ */
 function largestFluctuationUs({ cluster }: Run, fromUs: number): number {
   const entries = valuesOf(cluster.history);
   const latencies = new Map(cluster.spec.nodes.map(({ group }) => [group, [] as number[]]));

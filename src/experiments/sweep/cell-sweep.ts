@@ -22,7 +22,10 @@ export interface CellSweepPlan {
 /** The results for one combination of values. */
 export interface CellResult extends ReplicationResult {
   readonly set: SweepSet;
-  /** The difference from its baseline, by metric. Undefined if it is not compared. */
+  /**
+   * By metric, the difference between this combination's mean and that of the combination that it is compared with (see
+   * `CellSweepPlan.baseline`). Undefined if there is no such comparison.
+   */
   readonly difference?: Readonly<Record<string, MeanDifference>>;
 }
 
@@ -110,7 +113,10 @@ export class CellSweep implements Experiment {
     });
   }
 
-  /** Returns the index of each combination's baseline, or undefined if it has none. */
+  /**
+   * For each combination of values, returns the index of the combination to compare it with, or undefined if there is
+   * none. That combination is identical, except that one setting has the reference value from `plan.baseline`.
+   */
   #comparisons(): readonly (number | undefined)[] {
     const { points, baseline } = this.#plan;
     if (baseline === undefined) return [];
@@ -133,13 +139,20 @@ interface RunValue {
 
 /** The difference in a metric's mean between two variants. An interval requires at least two pairs. */
 export interface MeanDifference extends Partial<SampleMean> {
-  /** Number of seeds for which both runs finished and gave a value or a bound. */
+  /**
+   * Number of seeds for which the runs of both compared configurations finished and gave a value or a bound for the
+   * metric.
+   */
   readonly pairs: number;
-  /** Set if either variant left too many requests in flight to be compared. There is no value in that case. */
+  /**
+   * Set if the runs of either compared configuration ended with too many requests in flight for a fair comparison. The
+   * difference then has no `value` or interval.
+   */
   readonly isCensored?: true;
   /**
-   * Number of pairs in which at least one run's value is censored (known only within bounds). The interval allows for
-   * any values within those bounds. If a bound is infinite, the difference has no value.
+   * Number of seeds for which at least one of the two compared runs gave only bounds on the metric instead of an exact
+   * value. The confidence interval of the difference (`low` to `high`) allows for any values within those bounds. If a
+   * bound is infinite, `value` and the interval are absent.
    */
   readonly bounded?: number;
 }

@@ -56,15 +56,21 @@ export interface MeanOfRuns extends Partial<SampleMean> {
   /** Number of runs that finished but gave no value. */
   readonly missing: number;
   /**
-   * Number of runs in which the value is censored (known only within bounds), if any. The mean treats such a run's
-   * reported value as exact. A censored run that reports no value is omitted and counted in `missing`.
+   * Number of runs that could determine the metric only within bounds. Absent if there are none.
+   *
+   * Such a run may still report a single value, which the mean treats as exact. If it reports only the bounds, it is
+   * left out of the mean and also counted in `missing`.
    */
   readonly bounded?: number;
   /**
-   * For a latency or availability metric, the counts of the requests that it is based on, summed over finished runs.
+   * For a latency or availability metric, the total number of requests, the number that the metric is computed from,
+   * and the number still in flight at the end. Each is summed over finished runs.
    */
   readonly coverage?: Coverage;
-  /** Set if many of the metric's requests were still in flight at the end, so that the mean may be badly biased. */
+  /**
+   * Set if the runs ended with many of the requests that the metric measures still in flight, so that the mean may be
+   * badly biased.
+   */
   readonly isCensored?: true;
   /**
    * Set if the metric is a latency quantile and the runs have too few requests to estimate it. There is then no value
@@ -153,9 +159,11 @@ export function observedValue(row: SweepRow, { kind, name }: SweepColumns["resul
 }
 
 /**
- * Returns the bounds of a metric if its value is censored (known only within bounds) in a finished run, whether or not
- * the run also reports a value. Returns undefined for latency and availability metrics, which report request coverage.
- * `isCensored` detects their censoring instead.
+ * Returns the lower and upper bound of a metric if a finished run could determine it only within bounds. The run may
+ * also report a single value for it.
+ *
+ * Always returns undefined for latency and availability metrics. They report how many requests were still in flight
+ * instead, and `isCensored` uses that count to decide whether their value is unreliable.
  */
 export function observedBounds(
   row: SweepRow,
@@ -269,7 +277,10 @@ export function errorOfMean({ metrics }: Cell, metric: string, confidence: numbe
 
 const PERCENTILE = /^(?:(?:read|write|cas)-)?latency p([\d.]+)(?= |$)/;
 
-/** The mean number of successful requests per run, and the larger number that a quantile requires. */
+/**
+ * Explains why a latency percentile cannot be estimated. `operations` is the mean number of successful requests per
+ * run, and `required` is the number per run that the percentile needs.
+ */
 export interface TooFew {
   readonly operations: number;
   readonly required: number;

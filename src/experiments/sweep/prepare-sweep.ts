@@ -28,7 +28,7 @@ export interface SweepFormInfo {
   readonly title: string;
   readonly engine: string;
   readonly params: readonly Param[];
-  /** Additional scenario paths that can be varied. */
+  /** Paths of scenario settings that can be varied directly, in addition to the named parameters in `params`. */
   readonly paths: readonly string[];
   /** Metrics that can be measured even if the scenario does not list them. */
   readonly metrics: readonly string[];
@@ -59,7 +59,10 @@ export interface PreparedSweep {
   readonly columns: SweepColumns;
   /** The unit of each metric. */
   readonly units: Readonly<Record<string, Unit>>;
-  /** Warnings about metrics that can mislead in at least one of the validated combinations. */
+  /**
+   * Warnings about metrics that can mislead. A warning is included if it applies to any of the combinations of
+   * parameter values that `prepareSweep` checked.
+   */
   readonly warnings: readonly string[];
 }
 
@@ -69,7 +72,7 @@ export interface InvalidSweep {
   readonly errors: readonly InputError[];
   readonly invalidCount: number;
   readonly checkedCount: number;
-  /** A few valid combinations. */
+  /** A few combinations of parameter values that the scenario does accept, as examples for the user. */
   readonly validExamples: readonly SweepSet[];
 }
 
@@ -78,7 +81,7 @@ const MAX_VALID_EXAMPLES = 3;
 
 /**
  * Validates combinations of values before any is run. If there are at most `maxCombinations`, it validates all of them.
- * Otherwise it validates each value once, plus that many combinations spread over the whole sweep.
+ * Otherwise it validates each value once, plus `maxCombinations` combinations spread over the whole sweep.
  */
 export function prepareSweep(
   source: SweepSource,
@@ -146,8 +149,10 @@ export function metricsSetting(
 }
 
 /**
- * Returns the source with `metrics` added to the scenario's own. It parses only the first combination to find the
- * scenario's metrics. Other combinations are validated later.
+ * Returns `source` (a scenario's text and overrides) with an override that adds `metrics` to the scenario's own.
+ *
+ * To find the scenario's own metrics, it parses the scenario with the first value of each parameter in `vary`. The
+ * other values are validated later.
  */
 export function withMetrics(
   source: Result<SweepSource, readonly InputError[]>,

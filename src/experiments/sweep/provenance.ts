@@ -20,7 +20,10 @@ export function provenanceOf({ file, text, set }: SweepSource): Provenance {
 export interface Invocation {
   readonly command: string;
   readonly flags: readonly string[];
-  /** The `--plugin` files. They only identify the code: `rerun` never loads a file that a record names. */
+  /**
+   * The `--plugin` files. They only identify the code: `rerun` never loads a plugin merely because a result file lists
+   * it here.
+   */
   readonly plugins?: readonly {
     readonly file: string;
     /** The SHA-256 hash of the file, in hexadecimal. It does not cover the modules that the file imports. */
@@ -33,7 +36,10 @@ export interface Invocation {
 export interface ResultRecord extends Provenance {
   /** The seeds of the runs, such as `1 to 10`. */
   readonly seeds: string;
-  /** `text` is the scenario before the flags apply. */
+  /**
+   * What `lightcone rerun` repeats: the command, its flags and the scenario. The scenario's `text` is the original,
+   * without the changes that flags such as `--set` make.
+   */
   readonly rerun: Invocation & Pick<SweepSource, "file" | "text">;
 }
 

@@ -16,7 +16,10 @@ import type { SweepJob, SweepRow } from "./sweep.ts";
 export interface ReplicationPlan {
   /** The confidence level of each interval, such as 0.95. */
   readonly confidence: number;
-  /** The maximum half-width of an interval, relative to its mean. If absent, the maximum number of runs is executed. */
+  /**
+   * Runs are added until each metric's confidence interval has at most this half-width, relative to the metric's mean
+   * (0.05 means ±5%). If absent, `maxRuns` runs are executed.
+   */
   readonly precision?: number;
   readonly maxRuns: number;
   /** The metrics that must reach the precision. Default: all. */
@@ -34,11 +37,11 @@ export interface ReplicationResult extends CellSummary {
   /** The metric with the largest relative error, which needed the most runs. */
   readonly slowest?: string;
   /**
-   * The metrics that more runs cannot make precise, because they:
+   * The metrics that cannot reach the requested precision with any number of runs, for one of these reasons:
    *
-   * - are always 0 or never have a value,
-   * - are censored with wide bounds, or
-   * - are percentiles of too few requests.
+   * - The metric is always 0 or never has a value.
+   * - The runs determine it only within bounds that are too wide.
+   * - It is a percentile, and each run has too few requests for it.
    */
   readonly unattainable?: readonly string[];
 }
@@ -53,7 +56,10 @@ const INITIAL_RUNS = 30;
  * that it measures then occurs in fewer than about 1% of runs.
  */
 const MAX_RUNS_WITHOUT_EVIDENCE = 300;
-/** Minimum number of runs between precision checks, as a fraction of the completed runs. */
+/**
+ * After finding that the results are not yet precise enough, increase the number of runs by at least this fraction
+ * before testing again.
+ */
 const MIN_GROWTH = 0.1;
 /**
  * Maximum number of runs between precision checks, as a multiple of the completed runs. Early estimates of the required
@@ -86,7 +92,10 @@ export class Replication implements Experiment {
     return { runs, expected: Math.max(runs, this.#expected()) };
   }
 
-  /** Returns the runs up to the next precision check, at most `maxJobs` at a time. */
+  /**
+   * Returns the runs to execute before the confidence intervals are next compared with the requested precision. Returns
+   * at most `maxJobs` at a time.
+   */
   next(maxJobs = Infinity): SweepJob[] {
     const { runs } = this.#cell;
     if (runs >= this.#nextCheckAt) this.#nextCheckAt = this.#planNextCheck();
@@ -162,8 +171,9 @@ export class Replication implements Experiment {
     const cell = this.#cell;
     if (tooFewIn(cell, metric, this.#plan.confidence) !== undefined) return true;
     if (cell.runs >= INITIAL_RUNS && cell.stoppedEarly === cell.runs) return true;
-    // Give up if the bias from censored runs exceeds half the precision. The required number of runs grows without
-    // limit as the bias approaches the precision.
+    // Runs that determine the metric only within bounds can bias its mean, and more runs do not reduce that bias. Treat
+    // the requested precision as unattainable if the possible bias exceeds half of it. The required number of runs
+    // grows without limit as the bias approaches the precision.
     if (cell.runs >= INITIAL_RUNS && biasOfMean(cell, metric) > (this.#plan.precision ?? Infinity) / 2)
       return true;
     if (cell.runs < MAX_RUNS_WITHOUT_EVIDENCE) return false;
@@ -172,8 +182,9 @@ export class Replication implements Experiment {
   }
 
   /**
-   * Returns the error of a metric's mean: its sampling error plus the possible bias from censored runs. Returns
-   * Infinity until the metric has enough values for the first precision check.
+   * Returns the error of a metric's mean: its sampling error, plus the possible bias from runs that determined the
+   * metric only within bounds. Returns Infinity until the metric has `INITIAL_RUNS` values (or `maxRuns`, if that is
+   * lower).
    */
   #errorOf(metric: string): number {
     const { confidence, maxRuns } = this.#plan;
@@ -183,7 +194,10 @@ export class Replication implements Experiment {
       : Infinity;
   }
 
-  /** Returns the least precise of the metrics that more runs can improve. */
+  /**
+   * Returns the metric whose mean has the largest error, and which therefore needs the most additional runs. Skips
+   * metrics that no number of runs can make precise, such as one that is always 0.
+   */
   #slowest(): { readonly name: string; readonly relative: number } | undefined {
     let slowest: { name: string; relative: number } | undefined;
     for (const name of this.#metrics()) {
@@ -195,7 +209,11 @@ export class Replication implements Experiment {
   }
 }
 
-/** Returns Law's adjusted relative error, γ/(1+γ). */
+/**
+ * Converts the requested relative error γ (`precision`) to the stricter target γ/(1+γ). The error can be measured only
+ * relative to the sample mean, and this target keeps it within γ of the true mean (A. M. Law, Simulation Modeling and
+ * Analysis, §9.4.1).
+ */
 function adjustedPrecision(precision: number): number {
   return precision === Infinity ? Infinity : precision / (1 + precision);
 }

@@ -3,25 +3,35 @@ import { unitOfMetric } from "../../scenario/index.ts";
 import { observedBounds } from "./cell.ts";
 import type { SweepRow } from "./sweep.ts";
 
-/** A varied setting that has not shown an effect yet, with the runs needed to compare its values. */
+/**
+ * Tracks a varied parameter that has not changed any run's results so far. It stores the results of earlier runs, to
+ * compare them with later runs that differ only in this parameter.
+ */
 interface Candidate {
   /**
-   * For each combination of seed and other settings, the first run's value of this setting and a serialized summary of
-   * its results.
+   * The reference runs that later runs are compared with. The key is a seed and the values of all other parameters. The
+   * entry describes the first run received with that key: its value of the tracked parameter, and its serialized
+   * results.
    */
   readonly first: Map<string, { readonly value: string; readonly outcome: string }>;
-  /** The values that took part in a comparison. */
+  /**
+   * The values of the tracked parameter whose runs have been compared with an otherwise identical run that used another
+   * value.
+   */
   readonly compared: Set<string>;
 }
 
-/** Maximum number of runs stored per setting, which bounds memory use. A setting that needs more is not reported. */
+/**
+ * Maximum number of runs that are stored to test whether one varied parameter has any effect. This bounds memory use.
+ * If a parameter needs more, the test is dropped and no "changed no run" warning is given for it.
+ */
 const MAX_STORED_RUNS = 50_000;
 
 /** Finds varied settings that changed no run, by comparing the runs that have the same seed and differ only in that setting. */
 class IdenticalRuns {
   /**
-   * The comparison state for each varied setting, by path. Null once the setting can no longer be reported, for example
-   * because it changed a run.
+   * For each varied parameter, by path, the earlier runs that new runs are compared with. Null once a "changed no run"
+   * warning is ruled out for the parameter, for example because it did change a run.
    */
   readonly #candidates = new Map<string, Candidate | null>();
 
@@ -29,7 +39,10 @@ class IdenticalRuns {
     for (const row of rows) for (const [path, value] of row.set) this.#compare(row, path, value);
   }
 
-  /** Returns one sentence for each setting whose runs were identical in every comparison. */
+  /**
+   * Returns a warning for each varied parameter that had no effect: all runs that differed only in that parameter gave
+   * identical results.
+   */
   warnings(): string[] {
     return Array.from(this.#candidates).flatMap(([path, candidate]) =>
       candidate === null || candidate.compared.size === 0
@@ -58,7 +71,7 @@ class IdenticalRuns {
 export interface SkippedFaultRuns {
   /** Number of runs in which at least one entry of `faults` had no effect. */
   readonly some: number;
-  /** Number of those runs in which no fault had an effect. */
+  /** Number of runs in which none of the faults had an effect. These runs are also counted in `some`. */
   readonly all: number;
   /** Number of finished runs. */
   readonly total: number;
@@ -90,7 +103,9 @@ export class RunWarnings {
     }
   }
 
-  /** The counts, or undefined if every fault had an effect in every run. */
+  /**
+   * The numbers of runs in which some or all faults had no effect. Undefined if every fault had an effect in every run.
+   */
   get skippedFaultRuns(): SkippedFaultRuns | undefined {
     return this.#skippedCounts.some === 0 ? undefined : { ...this.#skippedCounts };
   }

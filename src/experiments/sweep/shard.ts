@@ -1,13 +1,19 @@
 import type { Experiment } from "../experiment.ts";
 import { countCombinations, planSweep, type SweepJob, type SweepRow, type Variations } from "./sweep.ts";
 
-/** One of several equal parts of a sweep: 1 ≤ `number` ≤ `of`. */
+/**
+ * One of several equal parts into which a sweep's runs are divided. For `--shard 2/4`, `number` is 2 and `of` is 4.
+ * Numbers start at 1.
+ */
 export interface Shard {
   readonly number: number;
   readonly of: number;
 }
 
-/** Number of runs of the whole sweep to plan per batch. This shard's rows from one batch are held in memory. */
+/**
+ * Number of the sweep's runs, across all shards, that are enumerated at a time. This shard executes its share of them
+ * as one batch and holds their results in memory.
+ */
 const PLAN_BATCH_SIZE = 50_000;
 
 /**

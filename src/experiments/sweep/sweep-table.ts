@@ -19,7 +19,10 @@ export function rowObject(columns: SweepColumns, { set, ...row }: SweepRow): obj
   return { parameters: Object.fromEntries(set), quantities: quantitiesOf(columns, set), ...row };
 }
 
-/** Number of rows per Parquet row group. Batches of this size give the same file as a single batch. */
+/**
+ * Number of rows per Parquet row group. A caller that streams rows to `parquetTable` in batches of this size gets the
+ * same file as a caller that passes all rows at once.
+ */
 export const ROWS_PER_BATCH = 5_000;
 
 /**
@@ -64,8 +67,8 @@ export interface SweepColumns {
   /** The unit of each parameter, or undefined if it is not numeric. */
   readonly quantities: readonly (SettingQuantity | undefined)[];
   /**
-   * The metrics that are computed from only some of the requests, such as latency. They get extra columns that show how
-   * many.
+   * The metrics that are computed from only some of the requests, such as latency. Each gets extra columns for the
+   * fraction of requests that it covers and the number of requests still in flight.
    */
   readonly withCoverage: readonly string[];
   /** Every metric, check and claim that occurs in any combination. */
@@ -89,11 +92,14 @@ const AFTER_RESULTS: readonly TableColumn[] = [
   { name: "exceededLimit", type: "text", valueOf: ({ exceededLimit }) => exceededLimit ?? null },
 ];
 
-/** Returns the columns of a sweep over these scenarios. The varied values may change which metrics and checks exist. */
+/**
+ * Returns the columns of a sweep's result table. `scenarios` holds the scenario as parsed with different combinations
+ * of the varied values, because those values may change which metrics and checks exist.
+ */
 export function sweepColumns(parameters: readonly string[], scenarios: readonly Scenario[]): SweepColumns {
   const results = new Map<string, Pick<Column, "kind" | "name">>();
-  // If parameters are varied and some claims are written for specific settings, omit all claim columns, because such
-  // claims do not apply to the sweep's settings.
+  // A claim can specify its own setting overrides, and is then true only for those values. If the scenario has such
+  // claims and parameters are varied, omit all claim columns, because the sweep runs with other values.
   const haveClaims =
     parameters.length === 0 || scenarios.every(({ variantClaims }) => variantClaims.length === 0);
   for (const { kind, name } of scenarios.flatMap(columnsOf))
@@ -199,7 +205,11 @@ export function unitsOf({
   };
 }
 
-/** Returns each parameter that is a quantity as a number in its unit; null for a value such as a distribution. */
+/**
+ * Converts the values of a run's numeric parameters, such as durations and rates, from text to numbers. Each number is
+ * in the unit listed for the parameter in `columns.quantities`. A value that is not a single number, such as a
+ * distribution, becomes null.
+ */
 export function quantitiesOf({ quantities }: SweepColumns, set: SweepSet): Record<string, number | null> {
   return Object.fromEntries(
     set.flatMap(([name, text], index) =>

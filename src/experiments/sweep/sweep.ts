@@ -43,8 +43,8 @@ export interface SweepSource {
 }
 
 /**
- * The seed setting, which `--set` must not change because every experiment chooses the seeds of its runs. See
- * `findSettingConflicts`.
+ * Maps the scenario path `seed` to the reason that `--set` must not change it: every experiment chooses the seeds of
+ * its runs. See `findSettingConflicts`.
  */
 export const RESERVED_SEED = {
   seed: "the experiment chooses the seed of each run (in a sweep, see --seeds)",
@@ -57,15 +57,17 @@ export interface SweepJob {
   readonly seed: string;
   readonly set: SweepSet;
   /**
-   * Set for the runs of a search (such as `threshold` or `optimize`), whose scenario has the search condition as its
-   * only claim or first metric. It has two effects:
+   * Set if the run belongs to a search, such as `threshold` or `optimize`, that tests a condition in each run. The
+   * condition is the scenario's only claim or, if there is none, its first metric. Setting this has two effects:
    *
-   * - The claim and metrics are evaluated as objectives (see `EvaluateOptions.isObjective`).
-   * - A run that ends during a recovery or another transient is repeated with a later end.
+   * - The claim and metrics are evaluated more strictly. For example, failed requests can count as infinitely slow (see
+   *   `EvaluateOptions.isObjective`).
+   * - A run that ends before the system has recovered or settled is repeated with a later end.
    */
   readonly isSearch?: true;
   /**
-   * Set for a search's long runs, which last `LONG_RUN_FACTOR` times as long. The row has `longRun` if the condition can be
+   * Set for the runs with which a `threshold` or `optimize` search verifies its result. They last `LONG_RUN_FACTOR`
+   * times the scenario's duration. Their result has a `longRun` field if the condition that the search tests can be
    * evaluated in such a run.
    */
   readonly isLong?: true;
@@ -85,17 +87,29 @@ export interface SweepRow {
   readonly coverage?: RunResult["coverage"];
   /** The reason for each null metric, if known. */
   readonly whyUnknown?: RunResult["whyUnknown"];
-  /** The reason for each infinite metric. Present only in a search. */
+  /**
+   * For each metric whose value is Infinity, the reason, such as overload. Present only in the runs of a `threshold` or
+   * `optimize` search.
+   */
   readonly whyUnbounded?: RunResult["whyUnbounded"];
   /** The bounds of each metric whose value is censored in this run. */
   readonly metricBounds?: RunResult["metricBounds"];
-  /** Request outcomes across all clients. Present only in a search. */
+  /**
+   * Request outcomes across all clients. Present only in the runs of a `threshold` or `optimize` search, not in those
+   * of a plain sweep.
+   */
   readonly requests?: RunResult["requests"];
-  /** The queues, streams and caches that discarded messages or lost writes. Present only in a search. */
+  /**
+   * The queues, streams and caches that discarded messages or lost writes. Present only in the runs of a `threshold` or
+   * `optimize` search.
+   */
   readonly discards?: RunResult["discards"];
   /** The verdict of each check. */
   readonly verdicts: Readonly<Record<string, string>>;
-  /** The verdict of each claim, by column name: its description, numbered if it is not unique. */
+  /**
+   * The verdict of each claim. The key is the claim's description, with a number added if several claims have the same
+   * description.
+   */
   readonly claims: Readonly<Record<string, string>>;
   /** The overall verdict as in `RunResult`, which accounts for claims and limits. */
   readonly verdict: RunResult["verdict"];
@@ -105,25 +119,40 @@ export interface SweepRow {
    * The first entry of `faults` that had no effect. Absent if every entry had an effect, or if the run stopped early.
    */
   readonly skippedFault?: SkippedFaultEntry;
-  /** In a search, the values that the condition was evaluated on, or the reason that the run does not decide it. */
+  /**
+   * In a `threshold` or `optimize` search, text that explains this run's verdict on the user's condition. It gives the
+   * measured values, or the reason that the run could not tell whether the condition holds.
+   */
   readonly evidence?: string;
-  /** In a search whose condition holds, a description of a growing backlog that the condition does not measure. */
+  /**
+   * Describes a backlog, such as a queue, that kept growing even though the run met the user's condition, because the
+   * condition does not measure that backlog. Present only in a `threshold` or `optimize` search.
+   */
   readonly growingBacklog?: string;
-  /** In a search, the `run.until` of a run that had to be extended. */
+  /**
+   * A `threshold` or `optimize` search repeats a run with a later end if the system had not settled. This is the
+   * duration of the repeated run, such as `60s`. Absent if the run was not repeated.
+   */
   readonly extendedTo?: string;
-  /** In a search, the scenario's duration, unless it is varied. */
+  /**
+   * The scenario's duration, before any extension. Present only in a `threshold` or `optimize` search, and only if the
+   * duration is not one of the varied parameters.
+   */
   readonly untilUs?: number;
   readonly longRun?: LongRun;
   /**
-   * For a job with `isLong`, the reason that the row has no `longRun`, such as an exceeded limit or a load that had
-   * ended.
+   * If the job asked for a run of `LONG_RUN_FACTOR` times the scenario's duration, why that run gave no usable verdict.
+   * For example, it exceeded a limit, or the clients stopped sending before its end.
    */
   readonly longRunSkipped?: string;
 }
 
 /**
- * The verdicts on a search's condition in a long run. `whole` covers the entire run. `last` covers only a final time
- * window that is as long as the scenario's normal duration.
+ * The result of a run that a `threshold` or `optimize` search makes `LONG_RUN_FACTOR` times as long as the scenario
+ * specifies. It has two verdicts on the user's condition:
+ *
+ * - `whole` covers the entire run.
+ * - `last` covers only the run's final part, which is as long as the scenario's own duration.
  */
 export interface LongRun {
   readonly untilUs: number;
@@ -139,8 +168,8 @@ type ClaimVerdict = RunResult["claims"][number]["verdict"];
 const LONG_RUN_FACTOR = 10;
 
 /**
- * If a search's run ends during a recovery or another transient, it is repeated with these multiples of the scenario's
- * duration, in order.
+ * In a `threshold` or `optimize` search, a run can end before the system has recovered or settled. The run is then
+ * repeated with each of these multiples of the scenario's duration, until one gives a verdict.
  */
 const EXTENSIONS = [2, 8];
 
@@ -199,7 +228,7 @@ export function combinationAt(vary: Variations, index: number): SweepSet {
     .reverse();
 }
 
-/** Returns all combinations in order. */
+/** Returns all combinations of the varied parameters' values. The last parameter varies fastest. */
 export function combinationsOf(vary: Variations): SweepSet[] {
   return Array.from({ length: countCombinations(vary) }, (_, index) => combinationAt(vary, index));
 }
@@ -299,8 +328,10 @@ export class JobRunner {
   }
 
   /**
-   * Runs a search job and evaluates its condition. If a recovery, a transient or unfinished requests leave the
-   * condition undecided, the run is repeated with each multiple of its duration in `factors` until it is decided.
+   * Executes one run of a `threshold` or `optimize` search and evaluates the user's condition.
+   *
+   * The run may end too early for a verdict, because the system is still recovering or settling, or requests are
+   * unfinished. It is then repeated with each multiple of its duration in `factors`, until there is a verdict.
    *
    * A longer run is evaluated twice: as a whole, and over a final window as long as the original run. The two verdicts
    * must agree, because the whole run dilutes averages and inflates counts, while the final window misses earlier
@@ -318,8 +349,9 @@ export class JobRunner {
       const verdicts = new Set(result.claims.map(({ verdict }) => verdict));
       const isUndecided = verdicts.has("unknown") || (verdicts.size === 0 && needsLongerRun(result));
       if (!isUndecided && verdicts.size < 2) {
-        // Take the metrics from the original run, because costs are comparable only at the same duration. Only metrics
-        // that describe the recovery come from the longer run.
+        // Take the metrics from `first`, the run of normal duration, and not from the extended run. `optimize` ranks
+        // parameter values by a metric, which is comparable only between runs of the same duration. Only metrics that
+        // describe the recovery come from the extended run.
         const sources = scenario.metrics.map(
           ({ name, text }) => [text, knownMetric(name)!.readsRecovery ? result : first] as const,
         );
@@ -344,9 +376,13 @@ export class JobRunner {
   }
 
   /**
-   * Repeats a run with a multiple of its duration. If the condition is a claim, the result has two claims: one over the
-   * whole run and one over its final window. Returns undefined if the longer scenario is invalid, and a message if the
-   * run stops early.
+   * Repeats a run with `factor` times its duration.
+   *
+   * If the search condition is a claim, the result has two verdicts for it. The first covers the whole run. The second
+   * covers only the run's last part, which is as long as the original duration.
+   *
+   * @returns The result, a message if the run stopped early, or undefined if the scenario is invalid with the longer
+   *   duration.
    */
   #runLonger(source: SweepSource, { untilUs }: Scenario, job: SweepJob, factor: number) {
     const extendedTo = formatDuration(factor * untilUs);
@@ -372,8 +408,10 @@ export class JobRunner {
       seed: job.seed,
       trace: "off",
       record: "least",
-      // A search needs the backlog analysis if its condition is a claim or if it measures a cost. A boolean condition
-      // is the first metric, so a second metric must be the cost.
+      // The recovery analysis also detects growing backlogs. A `threshold` or `optimize` search needs it in two cases:
+      // - The user's condition is a comparison, which is stored as the scenario's claim.
+      // - The search minimizes a metric. Without a claim, the first metric is the condition, so a second one must be
+      //   the metric to minimize.
       analyzesRecovery: job.isSearch === true && (scenario.claims.length > 0 || scenario.metrics.length > 1),
       ...(used === undefined ? {} : { used }),
     });
@@ -426,7 +464,10 @@ export class JobRunner {
   }
 }
 
-/** Returns whether a longer run may decide a condition that this one leaves undecided. */
+/**
+ * Returns whether this run ended too early to tell if the search condition holds, so that a longer run might give a
+ * verdict.
+ */
 function needsLongerRun({ claims: [claim], recovery }: RunResult): boolean {
   const isRecovering = recovery?.kind === "inconclusive" && recovery.needsLongerRun;
   return claim?.isUnconfirmed === true || (isRecovering && (claim?.verdict ?? "unknown") === "unknown");

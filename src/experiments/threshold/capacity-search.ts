@@ -8,7 +8,7 @@ import { rangeValue } from "./range.ts";
 export interface Capacity {
   /** Lower bound: a load that the system sustained according to its measured goodput, or 0 if no such load is known. */
   readonly low: number;
-  /** The lowest load at which a run failed, or Infinity if none did. */
+  /** The lowest load at which a fault-free run was overloaded or shed requests, or Infinity if none did. */
   readonly high: number;
 }
 
@@ -20,9 +20,11 @@ const MAX_ROUNDS = 6;
 const RESOLUTION = 0.05;
 
 /**
- * Estimates the capacity with one fault-free run per load, searching from `from` up to twice the top of the search
- * range. A short run can pass under slight overload, so the lower bound comes from the measured goodput, not from the
- * load that passed.
+ * Estimates the highest request rate that the system sustains without faults, using one run per rate. It tries rates
+ * between the constructor's `from` argument and twice the upper end of the plan's range.
+ *
+ * A short run can look healthy under slight overload. The lower bound on the capacity therefore comes from the goodput
+ * measured in healthy runs, not from the rate offered to them.
  */
 export class CapacitySearch implements Experiment {
   /** The scenario that the jobs run: without faults, and with the metrics that the search needs. */
@@ -36,7 +38,7 @@ export class CapacitySearch implements Experiment {
   #highestPassingLoad: number;
   /** The availability at the lowest load. */
   #baseline: number | undefined;
-  /** The loads of the current round. */
+  /** The request rates, per second, of the jobs that the last call to `next` returned. */
   #loads: number[] = [];
   #rounds = 0;
   #runs = 0;
@@ -79,8 +81,8 @@ export class CapacitySearch implements Experiment {
       const load = this.#loads[index]!;
       this.#baseline ??= row.metrics["availability"] ?? 0;
       const hasFailed = isSatisfied(this.#condition, row) === false || isShedding(row, this.#baseline);
-      // The search for the recovery threshold has already classified the load `from`. The run at that load is used only
-      // to measure goodput and never counts as a failure.
+      // The starting rate `#from` is the recovery threshold that an earlier search found. A run at that rate only
+      // measures goodput here, and never counts as overloaded.
       if (load > this.#from * 1.01 && hasFailed) {
         this.#high = load;
         return;
@@ -124,7 +126,8 @@ function sustainedLoad(load: number, { metrics, coverage, exceededLimit }: Sweep
   const counts = coverage?.["availability"];
   if (goodput === 0 || counts === undefined || exceededLimit !== undefined) return 0;
   const succeeded = counts.covered * (metrics["availability"] ?? 0);
-  // Arrivals and exponential service times each add a variance equal to the count.
+  // Add a margin of three standard errors. With n requests, random arrivals and exponential service times each add a
+  // variance of n to the number of unfinished requests, so the standard error is √(2n).
   const shortfall = counts.requests - succeeded + 3 * Math.sqrt(2 * counts.requests);
   return load - (shortfall * goodput) / succeeded;
 }

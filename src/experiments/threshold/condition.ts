@@ -6,7 +6,11 @@ export type Condition =
   | { readonly kind: "expression"; readonly text: string }
   | { readonly kind: "metric"; readonly text: string };
 
-/** Classifies a condition. Every expression contains parentheses or a comparison operator, and no metric name does. */
+/**
+ * Determines whether a search condition is an expression, such as `metric(latency p99) < 50`, or the name of a boolean
+ * metric, such as `recovered`. It is an expression if it contains parentheses or a comparison operator, which no metric
+ * name does.
+ */
 export function parseSearchCondition(text: string): Condition {
   const trimmed = text.trim();
   return { kind: /[()<>=!]/.test(trimmed) ? "expression" : "metric", text: trimmed };
@@ -16,7 +20,8 @@ export function parseSearchCondition(text: string): Condition {
 const CLAIM_NAME = "holds";
 
 /**
- * Returns settings with which a run measures only the condition. Runs that record no history are several times faster.
+ * Returns scenario overrides that replace all checks, metrics and claims with the given search condition. Without
+ * checks, a run need not record its history, which makes it several times faster.
  */
 export function conditionSettings({ kind, text }: Condition): (readonly [path: string, value: string])[] {
   const isClaim = kind === "expression";
@@ -36,8 +41,8 @@ export const RESERVED_BY_CONDITION = Object.fromEntries(
 );
 
 /**
- * Returns whether the condition held, or undefined if the run stopped early, the claim is unknown, or the metric is
- * neither 1 nor 0.
+ * Returns whether a search's condition held in one run. An expression is evaluated as a claim of the scenario, and a
+ * boolean metric is 1 for true and 0 for false. Returns undefined if the run stopped early or gave no such verdict.
  */
 export function isSatisfied({ kind, text }: Condition, row: SweepRow): boolean | undefined {
   const value = observedValue(

@@ -10,17 +10,26 @@ import { pool, type Trials } from "./trials.ts";
 
 /** The estimate of a threshold from a set of trials. */
 export interface ThresholdEstimate extends ThresholdInterval {
-  /** The trials as measured, in ascending order. */
+  /**
+   * The pass counts at each tried parameter value, sorted by that value. Unlike in `falling`, passes and failures are
+   * never swapped.
+   */
   readonly trials: readonly Trials[];
-  /** False if the condition holds more often at higher values. */
+  /**
+   * True if the search condition holds less often as the varied parameter increases, or if there is no trend. False if
+   * it holds more often.
+   */
   readonly isFalling: boolean;
   /**
-   * The trials, oriented so that the pass rate falls as the value rises. If `isFalling` is false, `passed` counts the
-   * failures instead.
+   * The same data as `trials`, transformed so that the pass rate always falls as the varied parameter increases. If the
+   * real pass rate rises, passes and failures are swapped.
    */
   readonly falling: readonly Trials[];
   readonly point: number;
-  /** The width of the fitted logistic curve. */
+  /**
+   * The scale of the logistic curve fitted to the pass rate, in the varied parameter's unit. Over this distance, the
+   * odds of passing change by a factor of e, so a smaller width means a sharper threshold.
+   */
   readonly width: number;
   /**
    * What the interval assumes about the pass rate as a function of the value: only that it is monotonic (`falling`), or
@@ -28,7 +37,10 @@ export interface ThresholdEstimate extends ThresholdInterval {
    */
   readonly assumes: "falling" | "logistic";
   readonly isPrecise: boolean;
-  /** Whether the interval is narrow enough, or would be without the undecided runs. */
+  /**
+   * Whether the threshold's confidence interval meets the requested precision, or would if the runs without a verdict
+   * were ignored.
+   */
   readonly isSettled: boolean;
 }
 
@@ -61,10 +73,12 @@ export function locateThreshold(trials: readonly Trials[], plan: ThresholdPlan):
 }
 
 /**
- * Corrects an estimate that `trials` contradict, either because the fitted curve matches them badly or because they
- * finished after the estimate was made. The point estimate moves to the nearest gap between tried values that is
- * consistent with the trials. If the estimate's interval contains no such gap, the interval is recomputed without
- * assuming a logistic curve.
+ * Corrects a threshold estimate if the run results in `trials` contradict it. That can happen if the fitted curve
+ * matches the results badly, or if some runs finished after the estimate was made.
+ *
+ * The point estimate moves to the midpoint between two adjacent tried parameter values, choosing the nearest pair that
+ * is consistent with the results. If the estimate's confidence interval contains no such pair, the interval is
+ * recomputed without assuming a logistic curve.
  */
 export function reconcile(
   estimate: ThresholdEstimate,
@@ -73,7 +87,9 @@ export function reconcile(
 ): ThresholdEstimate {
   const falling = toDecreasing(trials, estimate.isFalling);
   const probability = estimate.isFalling ? plan.probability : 1 - plan.probability;
-  // A logistic fit averages out the noise at single values, so overruling it takes two standard errors instead of one.
+  // Find the thresholds that are within one standard error of the raw pass counts. If the estimate comes from a
+  // logistic fit, allow two standard errors before moving it, because the fit averages out the noise at single
+  // parameter values.
   const allowed = likelihoodInterval(falling, probability, estimate.assumes === "logistic" ? 2 : 1);
   const low = Math.max(estimate.low ?? -Infinity, allowed.low ?? -Infinity);
   const high = Math.min(estimate.high ?? Infinity, allowed.high ?? Infinity);
@@ -107,15 +123,15 @@ export function toleranceAt(value: number, { range, precision }: ThresholdPlan):
 }
 
 /**
- * Returns whether a confidence interval meets the precision. An interval with an open end does so only if it lies
- * entirely outside the search range.
+ * Returns whether the threshold's confidence interval is as narrow as `plan.precision` requires. If `low` or `high` is
+ * unknown, returns true only if the interval lies entirely outside the searched parameter range.
  */
 function isNarrow({ low, high }: ThresholdInterval, plan: ThresholdPlan): boolean {
   if (low === undefined || high === undefined) return low === plan.range.high || high === plan.range.low;
   return (high - low) / 2 <= toleranceAt((low + high) / 2, plan) || (plan.isInteger && high - low <= 1);
 }
 
-/** Returns true unless the condition holds more often at higher values. */
+/** Returns true unless the search condition holds more often at higher values of the varied parameter. */
 function isDecreasing(trials: readonly Trials[]): boolean {
   const all = pool(trials);
   if (all.passed === 0 || all.passed === all.runs) return true;

@@ -3,7 +3,10 @@ import { exp, ln } from "../../base/index.ts";
 import { pool, type Trials } from "./trials.ts";
 import { fallingBlocks, logLikelihood, type ThresholdInterval } from "./threshold-interval.ts";
 
-/** A logistic curve that falls from 1 to 0 around `middle`. A smaller `width` makes it steeper. */
+/**
+ * A model of the probability that a run passes, as a function of the varied parameter x: 1 / (1 + exp((x − middle) /
+ * width)). It falls from 1 to 0 around `middle`. A smaller `width` makes it steeper.
+ */
 export interface LogisticCurve {
   readonly middle: number;
   readonly width: number;
@@ -65,7 +68,10 @@ function newtonStep(points: readonly Point[], a: number, b: number): readonly [n
   return [(bb * byA - ab * byB) / determinant, (aa * byB - ab * byA) / determinant];
 }
 
-/** Returns the logit of a probability. The curve reaches that probability at `middle - logit * width`. */
+/**
+ * Returns the logit (log odds) of a probability. A `LogisticCurve` has that probability at the parameter value
+ * `curve.middle - logit * curve.width`.
+ */
 export function logitOf(probability: number): number {
   return ln(probability / (1 - probability));
 }
@@ -76,15 +82,18 @@ function softPlus(x: number): number {
 }
 
 /**
- * Maximum distance from the threshold at which a tried value is used, in multiples of the logistic curve's `width`.
- * Farther away, real responses do not follow a logistic curve.
+ * The threshold's confidence interval uses only the tried parameter values within this distance of the threshold, in
+ * multiples of the logistic curve's `width`. Farther away, the real pass rate does not follow a logistic curve.
  */
 const MAX_DISTANCE_WIDTHS = 2;
 /** The logistic model is rejected if its deviance relative to the isotonic (monotonic) fit exceeds this value. */
 const MAX_DEVIANCE = 12;
 /**
- * Tried values within this many curve widths of each other are pooled for the isotonic fit. Without pooling, the fit
- * has one probability per value, and at about thirty values it would reject the true curve by chance alone.
+ * The logistic model is tested by comparing it with a fit that assumes only a falling pass rate. For that fit, tried
+ * parameter values are merged if they are closer than this multiple of the logistic curve's `width`.
+ *
+ * Without merging, that fit has one free probability per value. With about thirty values, it would follow the noise so
+ * closely that the test would reject even a correct logistic model.
  */
 const POOL_WIDTHS = 0.5;
 /**
@@ -92,7 +101,10 @@ const POOL_WIDTHS = 0.5;
  * requested precision.
  */
 const SEARCH_ITERATIONS = 12;
-/** Maximum slope, relative to that of the initial fit. */
+/**
+ * When the logistic curve is refitted to compute the confidence interval, it may be at most this many times as steep as
+ * the curve from `fitCurve`.
+ */
 const MAX_SLOPE = 20;
 
 /**
@@ -146,7 +158,7 @@ function profileLogLikelihood(trials: readonly Trials[], at: number, width: numb
   );
 }
 
-/** Pools neighboring trials that are less than `span` apart. */
+/** Merges the run counts of neighboring parameter values that differ by less than `span`. */
 function poolNeighbors(trials: readonly Trials[], span: number): readonly Trials[] {
   const groups: Trials[] = [];
   for (const one of trials) {

@@ -22,7 +22,7 @@ export function parseRange(text: string): Result<ValueRange, string> {
   const unit = to[2]!;
   const scale = from[2] === "" || from[2] === unit ? 1 : scaleOf(from[2]!, unit);
   if (scale === undefined) return err(`the ends of "${text}" have different units`);
-  // Express both bounds in the smaller unit.
+  // If the two bounds have different time units, as in `50ms..2s`, express both in the smaller unit (here, ms).
   const range =
     scale <= 1
       ? { low: Number(from[1]), high: Number(to[1]) / scale, unit: from[2] === "" ? unit : from[2]! }

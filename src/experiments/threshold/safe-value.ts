@@ -5,42 +5,64 @@ import { toleranceAt, type ThresholdEstimate } from "./locate-threshold.ts";
 import { roundStep } from "./range.ts";
 import { logitOf } from "./logistic-curve.ts";
 
-/** A value at which the condition holds in at least `probability` of the runs, with the confidence of the search. */
+/**
+ * A value of the varied parameter that is safe to use. At this value, the user's condition (such as a latency limit)
+ * holds in at least the fraction `probability` of the runs. That was established at the search's confidence level.
+ */
 export interface SafeValue {
   readonly value: number;
   readonly probability: number;
-  /** Number of confirmation runs that passed. An undecided run counts as a failure. */
+  /**
+   * Of the runs made to confirm that this value is safe, the number in which the condition held. A run without a
+   * verdict counts as a failure.
+   */
   readonly passed: number;
   readonly runs: number;
-  /** Absent if the condition cannot be evaluated in long runs, or the search ended before them. */
+  /**
+   * The result of testing this value again with runs much longer than the scenario's duration. Absent if the condition
+   * cannot be evaluated in such runs, or if the search ended before they finished.
+   */
   readonly longRuns?: LongRunResult;
 }
 
 const MIN_PROBABILITY = 0.95;
 /** Number of runs per batch. An unsafe candidate is usually rejected within the first few runs. */
 const BATCH_SIZE = 16;
-/** The log-likelihood ratio at which a candidate is rejected. */
+/**
+ * A parameter value is rejected as unsafe once the log-likelihood ratio of two hypotheses falls to this level. The
+ * ratio compares "runs fail at a tenth of the allowed rate" with "runs fail at the allowed rate".
+ */
 const REJECT_BELOW = -1;
 
-/** Returns the probability with which the condition must hold at a safe value. */
+/**
+ * Returns the fraction of runs that must pass for a parameter value to be recommended as safe: the fraction that the
+ * user requested (`share`), but at least 95%.
+ */
 export function safeProbability(share: number): number {
   return Math.max(MIN_PROBABILITY, share);
 }
 
 /**
- * Searches for a safe value: one at which the condition holds in nearly all runs. It starts near the threshold and
- * backs off exponentially.
+ * Searches for a safe parameter value: one at which the user's condition holds in nearly all runs. It starts near the
+ * threshold, on the side where the condition holds. After each rejected candidate, it moves farther from the threshold,
+ * in steps that double.
  *
  * The fitted logistic curve only proposes candidates. Each candidate is confirmed with fresh runs by Wald's sequential
- * probability ratio test, which does not depend on that curve. The test's two hypotheses are the highest allowed
- * failure rate and a tenth of that rate. The kth candidate may use 2⁻ᵏ of the allowed error probability.
+ * probability ratio test, which does not depend on that curve. The test decides between two hypotheses:
  *
- * A candidate that passes is still rejected if much longer runs contradict it.
+ * - Unsafe: runs fail at the highest allowed rate, such as 5%.
+ * - Safe: runs fail at a tenth of that rate.
+ *
+ * The kth candidate may use 2⁻ᵏ of the allowed error probability. A candidate that passes the test is still rejected if
+ * much longer runs contradict it.
  */
 export class SafeValueSearch {
   readonly #plan: ThresholdPlan;
   readonly #probability: number;
-  /** −1 if lower values are safer, 1 if higher ones are. */
+  /**
+   * The direction in which to move the varied parameter so that the condition holds more often: −1 for lower values, 1
+   * for higher ones.
+   */
   readonly #direction: number;
   #stride: number;
   #errorProbability: number;
@@ -56,7 +78,8 @@ export class SafeValueSearch {
     this.#direction = isFalling ? -1 : 1;
     this.#errorProbability = (1 - confidence) / 2;
     const [edge, far] = isFalling ? [low ?? range.low, range.high] : [high ?? range.high, range.low];
-    // Without a threshold in the range, the fitted curve is meaningless.
+    // If the condition holds over the whole parameter range (`edge === far`), the logistic curve fitted to the pass
+    // rate is meaningless, so derive no safety margin from it.
     const margin =
       edge === far ? 0 : width * (logitOf(1 - (1 - this.#probability) / 5) - logitOf(probability));
     const distance = Math.min(
@@ -67,7 +90,10 @@ export class SafeValueSearch {
     this.#candidate = edge === far ? far : this.#rounded(point + this.#direction * distance);
   }
 
-  /** The safe value, once a candidate is confirmed. */
+  /**
+   * The parameter value under test, once enough runs have confirmed that the condition holds there in nearly all runs.
+   * Undefined until then.
+   */
   get result(): SafeValue | undefined {
     if (this.#candidate === undefined || this.#missingEvidence() > 0) return undefined;
     const longRuns = this.#longRuns?.result;
@@ -75,17 +101,26 @@ export class SafeValueSearch {
     return { value: this.#candidate, probability: this.#probability, ...counts };
   }
 
-  /** The long-run check of the confirmed candidate, if there is one. Call `reject` if it contradicts the candidate. */
+  /**
+   * The follow-up test of the current parameter value with much longer runs. It exists once the runs of normal length
+   * have confirmed the value. If the longer runs contradict them, the caller must call `reject`.
+   */
   get longRuns(): LongRunCheck | undefined {
     return this.#longRuns;
   }
 
-  /** Whether even the safest end of the range was rejected. */
+  /**
+   * Whether no parameter value is left to try, because the condition failed too often even at the most favorable end of
+   * the parameter's range.
+   */
   get isExhausted(): boolean {
     return this.#candidate === undefined;
   }
 
-  /** The number of additional runs needed if all of them pass. */
+  /**
+   * The number of additional runs needed to confirm the current parameter value as safe, assuming that all of them
+   * pass.
+   */
   get remainingRuns(): number {
     return this.isExhausted ? 0 : Math.max(0, Math.ceil(this.#missingEvidence() / this.#evidence(1, 0)));
   }
@@ -104,13 +139,17 @@ export class SafeValueSearch {
       this.#longRuns = new LongRunCheck({ kind: "reliable", probability: this.#probability, confidence });
   }
 
-  /** Rejects the candidate and moves to a safer one. */
+  /**
+   * Rejects the parameter value under test, and moves on to a value farther from the threshold, on the side where the
+   * condition holds.
+   */
   reject(): void {
     this.#longRuns = undefined;
     const { low, high } = this.#plan.range;
     const remaining = this.#direction < 0 ? this.#candidate! - low : high - this.#candidate!;
-    // Approach the end of the range by halving, so that it is tried last. The end can be useless or undecidable, like a
-    // rate of 0.
+    // While far from the end of the parameter's range, step at most halfway to that end, so that the end itself is
+    // tried last. An extreme value, such as a request rate of 0, can be useless as a recommendation or give runs
+    // without a verdict.
     const stride = remaining > (high - low) / 8 ? Math.min(this.#stride, remaining / 2) : this.#stride;
     const next = this.#rounded(this.#candidate! + this.#direction * stride);
     this.#candidate = next === this.#candidate ? undefined : next;
@@ -131,7 +170,10 @@ export class SafeValueSearch {
     return passed * ln((1 - (1 - this.#probability) / 10) / this.#probability) + failed * ln(1 / 10);
   }
 
-  /** Rounds toward the safe side, within the range. */
+  /**
+   * Rounds a parameter value in the direction in which the condition holds more often, and clamps it to the searched
+   * range.
+   */
   #rounded(value: number): number {
     const { range, isInteger } = this.#plan;
     const step = Math.max(isInteger ? 1 : 0, roundStep(toleranceAt(value, this.#plan) / 2));

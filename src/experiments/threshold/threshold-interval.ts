@@ -41,7 +41,9 @@ export function thresholdInterval(
   return { low, high };
 }
 
-/** Returns the interval based only on decided runs. */
+/**
+ * Returns the confidence interval of the threshold, ignoring the runs that could not tell whether the condition held.
+ */
 export function decidedInterval(
   trials: readonly Trials[],
   confidence: number,
@@ -62,7 +64,7 @@ export function likelihoodInterval(
 ): ThresholdInterval {
   const best = logLikelihood(fallingBlocks(trials));
   const possible: number[] = [];
-  // Test the hypothesis that the threshold lies after the first `below` values.
+  // Test the hypothesis that the threshold lies between the tried parameter values at indexes `below - 1` and `below`.
   for (let below = 0; below <= trials.length; below++) {
     const likelihood =
       logLikelihood(fallingBlocks(trials.slice(0, below)), probability, 1) +
@@ -72,7 +74,7 @@ export function likelihoodInterval(
   return { low: trials[possible[0]! - 1]?.at, high: trials[possible.at(-1)!]?.at };
 }
 
-/** Adjacent values that are pooled into one proportion. */
+/** The combined run counts of one or more adjacent parameter values, which the fit gives a single pass rate. */
 type Block = Pick<Trials, "passed" | "runs">;
 
 /**
@@ -98,8 +100,9 @@ export function fallingBlocks(trials: readonly Trials[]): readonly Block[] {
 }
 
 /**
- * Returns the log-likelihood of the blocks, with each proportion clamped to the given bounds. Clamping gives the best
- * nonincreasing fit within those bounds.
+ * Returns the binomial log-likelihood of groups of runs, each with its own pass rate. That rate is the group's observed
+ * one, clamped to the given bounds. For groups from `fallingBlocks`, clamping gives the best nonincreasing fit within
+ * those bounds.
  */
 export function logLikelihood(blocks: readonly Block[], lowerBound = 0, upperBound = 1): number {
   let sum = 0;

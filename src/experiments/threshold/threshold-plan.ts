@@ -16,7 +16,10 @@ export interface ThresholdPlan {
   /** The probability that the condition holds at the threshold, in (0, 1). */
   readonly probability: number;
   readonly confidence: number;
-  /** The maximum half-width of the interval, relative to the threshold. */
+  /**
+   * The search estimates the parameter value at which the condition starts or stops holding. This is the maximum
+   * half-width of that estimate's confidence interval, relative to the estimate (0.02 means ±2%).
+   */
   readonly precision: number;
   readonly maxRuns: number;
 }
@@ -89,7 +92,7 @@ export interface ThresholdArguments {
   /** The fraction of runs in which the condition must hold. Default: 0.5. */
   readonly probability?: number;
   readonly precision: number;
-  /** Default: 95%. */
+  /** The confidence level of the interval around the estimated threshold. Default: 0.95. */
   readonly confidence?: number;
   /** Maximum number of runs. */
   readonly maxRuns: number;

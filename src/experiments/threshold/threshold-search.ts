@@ -22,33 +22,41 @@ const BASELINE_ADVICE =
 
 export interface ThresholdResult extends Scope {
   /**
-   * The outcome of the search.
+   * The outcome of the search, in terms of the user's condition (such as a latency limit) and the varied parameter.
    *
-   * - `found`: the condition holds on one side of `point`.
-   * - `everywhere`: it holds with at least the requested probability over the whole range.
+   * - `found`: the condition holds on one side of the estimated threshold, which is in the `point` field.
+   * - `everywhere`: it holds with at least the requested probability over the parameter's whole range.
    * - `nowhere`: it holds with less than that probability over the whole range.
    * - `not-monotone`: there is more than one threshold.
-   * - `undecided`: too few runs were decided.
+   * - `undecided`: too few runs could tell whether the condition held.
    */
   readonly kind: "found" | "everywhere" | "nowhere" | "not-monotone" | "undecided";
   /** Whether the condition holds below the threshold (`up-to`) or above it (`from`). */
   readonly holds: "up-to" | "from";
   readonly confidence: number;
   /**
-   * A value on the passing side of the threshold, at which additional runs confirmed that the condition holds with high
-   * probability.
+   * A recommended value for the varied parameter, on the side of the threshold where the condition holds. Additional
+   * runs confirmed that it holds there with high probability.
    */
   readonly safe?: SafeValue;
-  /** The requests of the runs at the safe value. */
+  /** The numbers of completed and failed requests, summed over the runs at the recommended parameter value (`safe`). */
   readonly requestsAtSafe?: RequestCounts;
   /**
-   * Why there is no safe value although the condition holds in part of the range: no value qualifies (`unreliable`), or
-   * the run limit was reached first (`too-few-runs`).
+   * Why no parameter value is recommended (`safe` is absent), although the condition holds in part of the range:
+   *
+   * - `unreliable`: the condition failed too often at every value that was tested.
+   * - `too-few-runs`: the run limit was reached before a value could be confirmed.
    */
   readonly noSafeValue?: "unreliable" | "too-few-runs";
-  /** The estimated threshold, at which the condition holds with about the requested probability. */
+  /**
+   * The estimated threshold: the parameter value at which the user's condition (`--condition`) holds in about the
+   * requested fraction of runs (`--probability`, by default half).
+   */
   readonly point?: number;
-  /** The confidence interval of the threshold. An end is absent if it may lie outside the range. */
+  /**
+   * The confidence interval of the threshold. An end is absent if it may lie outside the searched range of parameter
+   * values.
+   */
   readonly low?: number;
   readonly high?: number;
   /**
@@ -62,22 +70,31 @@ export interface ThresholdResult extends Scope {
   /** All tried values, in ascending order. */
   readonly trials: readonly Trials[];
   readonly runs: number;
-  /** Number of runs that did not decide the condition. The interval allows for either outcome. */
+  /**
+   * Number of runs that could not tell whether the user's condition held. The threshold's confidence interval is wide
+   * enough to be valid whether these runs would have passed or failed.
+   */
   readonly undecided: number;
   /** The reason that the most recent undecided run could not decide the condition. */
   readonly undecidedReason?: string;
-  /** Number of runs that were repeated with a later end because they ended during a recovery or another transient. */
+  /**
+   * Number of runs that were repeated with a longer duration, because they ended before the system had recovered or
+   * settled.
+   */
   readonly extended: number;
   /**
-   * Values at which much longer runs contradict the runs of the scenario's own duration. These long runs are not part
-   * of `trials`.
+   * The parameter values (`at`) at which the condition held in runs of the scenario's duration but failed in much
+   * longer runs, or the reverse. The longer runs are not included in the pass counts in `trials`.
    */
   readonly contradictions: readonly (LongRunResult & { readonly at: number })[];
-  /** The reason that long runs were skipped at some value: they exceeded a limit, or the load had ended. */
+  /**
+   * Why a parameter value could not be verified with runs much longer than the scenario's duration. For example, the
+   * run exceeded a limit, or the clients stopped sending before its end.
+   */
   readonly longRunsSkipped?: string;
   /**
-   * A growing backlog that the condition does not measure, from the most recent run that had one while the condition
-   * held.
+   * A run can meet the user's condition while a backlog, such as a queue, keeps growing, because the condition does not
+   * measure that backlog. This describes the most recent such run. `at` is its parameter value.
    */
   readonly growingBacklog?: { readonly at: number; readonly description: string };
 }
@@ -93,7 +110,10 @@ interface Probe {
   readonly check: LongRunCheck;
 }
 
-/** Number of values in the initial scan of the range. `SCAN_RUNS` is the number of runs at each. */
+/**
+ * Number of evenly spaced parameter values that the search tries first, across the parameter's whole range. `SCAN_RUNS`
+ * is the number of runs at each.
+ */
 const SCAN_VALUES = 9;
 const SCAN_RUNS = 4;
 /**
@@ -101,33 +121,39 @@ const SCAN_RUNS = 4;
  * runs distinguish chance from a second threshold.
  */
 const RESCAN_RUNS = 12;
-/** The likelihood ratio statistic above which an apparent reversal gets additional runs. */
+/**
+ * The pass rate should move in only one direction as the parameter increases. If it appears to turn around, with a
+ * likelihood ratio statistic above this value, the parameter values involved get additional runs.
+ */
 const SUSPECTED_REVERSAL_STATISTIC = 5;
 /**
- * Number of runs per batch while the interval is wide. After that, a batch has at least `NARROW_RUNS` runs and at least
- * the fraction `BATCH_GROWTH` of the completed runs.
+ * Batch sizes for narrowing down the threshold. A batch has `WIDE_RUNS` runs while the threshold's confidence interval
+ * is more than four times as wide as the requested precision allows. Once it is narrower, a batch has at least
+ * `NARROW_RUNS` runs and at least the fraction `BATCH_GROWTH` of the completed runs.
  */
 const WIDE_RUNS = 8;
 const NARROW_RUNS = 16;
 const BATCH_GROWTH = 0.1;
 /**
- * If the pass rate fits a logistic curve, the minimum distance of new runs from the threshold, in multiples of the
- * curve's `width`. Runs at this distance reveal the slope.
+ * The minimum distance between the estimated threshold and the next parameter values to try, in multiples of the fitted
+ * logistic curve's `width`. Values this far away reveal the curve's slope. Applies only if the pass rate fits such a
+ * curve.
  */
 const MIN_OFFSET_WIDTHS = 0.5;
 /**
- * Determines the number of runs reserved for confirming a safe value: this constant divided by (1 - the safe
- * probability). That is enough for about three candidates.
+ * After locating the threshold, the search confirms a parameter value at which nearly all runs pass. The number of runs
+ * reserved for that is this constant divided by the allowed failure rate, such as 15 / 5% = 300. That is enough to test
+ * about three values.
  */
 const SAFE_RESERVE = 15;
 /**
- * If a run failed at a value that should be even safer than the safe value, that value is rerun until it has this many
- * runs.
+ * Parameter values that are farther from the threshold than the recommended value should pass at least as reliably. If
+ * a run failed at such a farther value, more runs are made there until it has this many.
  */
 const RECHECK_RUNS = 32;
 /**
- * A value is checked with long runs only if at least this fraction of its runs had the same outcome, so that a
- * contradiction is rarely due to chance.
+ * A parameter value is tested again with much longer runs only if at least this fraction of its normal runs had the
+ * same outcome. A different outcome in the longer runs is then rarely due to chance.
  */
 const CLEAR_MAJORITY = 0.75;
 
@@ -136,11 +162,11 @@ const CLEAR_MAJORITY = 0.75;
  * stages:
  *
  * 1. Scan the whole range.
- * 2. Sample pairs of values, one on each side of the threshold, at a distance of about the interval's half-width, where
- *    they are most informative. Both sides always get the same number of runs, because stopping on the side that is
- *    decided first would reduce coverage.
- * 3. Look for a safe value (see `SafeValueSearch`). Any value beyond it at which a run failed is rerun, to test whether
- *    the response is monotonic.
+ * 2. Narrow the threshold's confidence interval by trying pairs of values, one on each side of the estimate. They lie
+ *    about half the interval's width away, where runs are most informative. Both sides get the same number of runs,
+ *    because stopping on one side early would make the interval miss the true threshold more often.
+ * 3. Look for a safe value, one at which nearly all runs pass (see `SafeValueSearch`). If a run failed at a value even
+ *    farther from the threshold, rerun that value to test whether the pass rate is monotonic.
  * 4. Check the safe value and both sides of the threshold with much longer runs.
  *
  * Each run has its own seed, so the runs are independent, and the next values depend only on the results.
@@ -152,12 +178,15 @@ export class ThresholdSearch implements Experiment {
   #batch: readonly number[] = [];
   #runs = 0;
   #undecided = 0;
-  /** Whether most runs of the last batch were undecided, so that more runs would not help. */
+  /** Whether most runs of the last batch could not tell if the condition held, so that more runs would not help. */
   #isStuck = false;
-  /** Whether an apparent second threshold has been sampled again. */
+  /**
+   * Whether extra runs have been requested because the pass rate in the initial scan appeared to change direction,
+   * which would mean that there is more than one threshold.
+   */
   #hasRescanned = false;
   #hasSampledAroundUndecided = false;
-  /** The current estimate. */
+  /** The current estimate of the threshold, with its confidence interval. */
   #estimate: ThresholdEstimate | undefined;
   /**
    * The search for a safe value, which starts once the threshold is located. `#estimate` no longer changes after that.
@@ -168,9 +197,15 @@ export class ThresholdSearch implements Experiment {
   #growingBacklog: ThresholdResult["growingBacklog"];
   #extended = 0;
   #scope: Scope = {};
-  /** The check that the current batch belongs to, if it consists of long runs. */
+  /**
+   * If the current batch verifies a parameter value with runs much longer than the scenario's duration, that value and
+   * the state of its verification. Otherwise undefined.
+   */
   #probe: Probe | undefined;
-  /** Long-run checks that confirm the result on each side of the threshold. Undefined until all other runs are done. */
+  /**
+   * The parameter values on each side of the threshold that are verified with runs much longer than the scenario's
+   * duration. Undefined until all other runs are done.
+   */
   #probes: readonly Probe[] | undefined;
   readonly #contradictions: ThresholdResult["contradictions"][number][] = [];
 
@@ -240,8 +275,9 @@ export class ThresholdSearch implements Experiment {
     const trials = this.#sorted(this.#probe === undefined ? pending : []);
     const located = this.#safe === undefined ? this.#locate(trials) : this.#estimate;
     const estimate = located && reconcile(located, trials, this.#plan);
-    // An undecided run's reason may advise the user to make the scenario healthy without the fault. Drop that advice if
-    // the condition passed at some values, because the varied parameter is then what makes the system unhealthy.
+    // The explanation of a run without a verdict may advise the user to make the scenario healthy even without the
+    // fault. Drop that advice if runs passed at some values of the varied parameter. The scenario is then fine, and it
+    // is the parameter's value that makes the system unhealthy.
     const undecidedReason = trials.some(({ passed }) => passed > 0)
       ? this.#undecidedReason?.replace(BASELINE_ADVICE, "")
       : this.#undecidedReason;
@@ -281,12 +317,13 @@ export class ThresholdSearch implements Experiment {
   }
 
   /**
-   * Returns the long-run check that needs runs next. The check of the safe value comes first, then the checks on each
-   * side of the threshold.
+   * Returns the next parameter value to verify with runs much longer than the scenario's duration, or undefined if none
+   * is left. The recommended (safe) value comes first, then a value on each side of the threshold.
    */
   #nextProbe(): Probe | undefined {
     const estimate = this.#estimate;
-    // Skip long runs if the condition is a boolean metric, which has no time window to extend.
+    // Do not verify with longer runs if the condition is a boolean metric, such as `recovered`. Unlike a latency limit,
+    // it is not measured over a time window that a longer run would extend.
     if (this.#plan.condition.kind === "metric" || estimate === undefined) return undefined;
     if (this.#reversal(estimate) !== undefined) return undefined;
     const check = this.#safe?.longRuns;
@@ -296,8 +333,9 @@ export class ThresholdSearch implements Experiment {
   }
 
   /**
-   * Returns long-run checks for the nearest value with a clear outcome on each side of the threshold. If the condition
-   * holds nowhere, it checks both ends of the range instead.
+   * Chooses the parameter values to verify with much longer runs. On each side of the threshold, it picks the tried
+   * value closest to the threshold at which most runs (`CLEAR_MAJORITY`) had that side's outcome. If the user's
+   * condition holds at no value, it picks both ends of the range instead.
    */
   #thresholdProbes(estimate: ThresholdEstimate): readonly Probe[] {
     const { trials, isFalling, low = -Infinity, high = Infinity } = estimate;
@@ -310,15 +348,15 @@ export class ThresholdSearch implements Experiment {
     };
     const kind = this.#kindOf(estimate);
     if (kind === "nowhere") return [...probe(trials, "fails"), ...probe(trials.toReversed(), "fails")];
-    // If the condition held everywhere, the safe value's check covers only one end of the range. Check the other end
-    // too, because it may be the worse one.
+    // The condition held over the whole parameter range, and longer runs have so far verified only the recommended
+    // value, which is at one end. Verify the other end too, because it may be the worse one.
     if (kind === "everywhere" && this.#contradictions.length === 0)
       return probe(isFalling ? trials : trials.toReversed(), "holds");
     if (kind !== "found") return [];
     const below = trials.filter(({ at }) => at <= low).toReversed();
     const above = trials.filter(({ at }) => at >= high);
-    // Skip the passing side if long runs have already rejected a safe value, which shows that the threshold does not
-    // hold in longer runs.
+    // If longer runs have already failed at a value that the search was about to recommend, the threshold is known not
+    // to hold for longer runs. There is then no need to verify the side on which normal runs pass.
     const passingSide = this.#contradictions.length > 0 ? [] : isFalling ? below : above;
     return [...probe(passingSide, "holds"), ...probe(isFalling ? above : below, "fails")];
   }
@@ -335,7 +373,7 @@ export class ThresholdSearch implements Experiment {
     if (undecided > runs) return "undecided";
     if (low === range.high) return isFalling ? "everywhere" : "nowhere";
     if (high === range.low) return isFalling ? "nowhere" : "everywhere";
-    // A threshold requires runs with both outcomes.
+    // A threshold can be located only if some runs passed and some failed.
     return passed === 0 || passed === runs ? "undecided" : "found";
   }
 
@@ -401,9 +439,11 @@ export class ThresholdSearch implements Experiment {
   }
 
   /**
-   * Returns extra runs if all runs so far have the same outcome. It is then unknown whether higher or lower values are
-   * worse, but the other stages sample mostly one end of the range. This gives the neglected end as many runs as the
-   * opposite end. If the condition holds, the neglected end also gets enough runs to show that it is safe.
+   * Returns parameter values for extra runs, needed if all runs so far passed or all failed. The search cannot then
+   * tell whether higher or lower values are worse, yet it has tried mostly one end of the range.
+   *
+   * The extra runs give the neglected end as many runs as the opposite end. If all runs passed, they also give it
+   * enough runs to show that it passes reliably.
    */
   #balanceEnds({ trials }: ThresholdEstimate): readonly number[] {
     const { passed, runs } = pool(trials);
@@ -416,8 +456,9 @@ export class ThresholdSearch implements Experiment {
   }
 
   /**
-   * If undecided runs keep the interval wide, returns one more round of samples, halfway between the undecided values
-   * and each end of the interval.
+   * Runs without a verdict can keep the threshold's confidence interval wide. In that case, returns the parameter
+   * values for one more batch. The values lie halfway between each end of the interval and the nearest value inside it
+   * that had such runs.
    */
   #sampleAroundUndecided({ trials, low, high, point, isPrecise }: ThresholdEstimate): readonly number[] {
     if (isPrecise || this.#hasSampledAroundUndecided) return [];
@@ -439,7 +480,8 @@ export class ThresholdSearch implements Experiment {
 
   /**
    * Returns the number of runs available for locating the threshold. The rest, at most half of all runs, are reserved
-   * for confirming a safe value. If half would be too few to confirm even one candidate, nothing is reserved.
+   * for confirming a parameter value at which nearly all runs pass. If half would be too few to confirm even one such
+   * value, nothing is reserved.
    */
   #thresholdBudget(): number {
     const { maxRuns, probability } = this.#plan;
@@ -468,7 +510,10 @@ export class ThresholdSearch implements Experiment {
     });
   }
 
-  /** Estimates the total number of runs. The interval narrows at least with the square root of that number. */
+  /**
+   * Estimates the total number of runs that the search will need, for progress reports. It assumes that four times as
+   * many runs at least halve the width of the threshold's confidence interval.
+   */
   #expected(): number {
     const { range, maxRuns } = this.#plan;
     if (this.#estimate === undefined) return maxRuns;
@@ -496,7 +541,11 @@ function repeatValue(value: number, times: number): number[] {
   return Array.from({ length: times }, () => value);
 }
 
-/** Returns the reversal with the pass counts as measured, undoing any swap of passes and failures by `toDecreasing`. */
+/**
+ * Returns a copy of a `Reversal` (two groups of parameter values whose pass rates go against the trend) with the real
+ * pass counts from `trials`. The search for reversals may have worked on counts in which passes and failures were
+ * swapped.
+ */
 function asMeasured({ lower, higher }: Reversal, trials: readonly Trials[]): Reversal {
   const measured = (some: readonly Trials[]): readonly Trials[] =>
     some.map(({ at }) => trials.find((one) => one.at === at)!);

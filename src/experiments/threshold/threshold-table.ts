@@ -2,7 +2,10 @@ import { csvFormatRow } from "d3-dsv";
 import type { ThresholdResult } from "./threshold-search.ts";
 import { rangeValue, type ValueRange } from "./range.ts";
 
-/** Formats the trials as CSV, with the decided, passing and undecided runs for each value. */
+/**
+ * Formats the results of a threshold search as CSV, with one row per tried parameter value. The columns count the runs
+ * that gave a verdict, the runs that passed, and the runs without a verdict.
+ */
 export function formatThresholdCsv(
   [parameter, range]: readonly [parameter: string, range: ValueRange],
   { trials }: Pick<ThresholdResult, "trials">,

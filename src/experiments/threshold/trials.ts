@@ -1,14 +1,14 @@
 import { ln } from "../../base/index.ts";
 
 /**
- * The runs at one parameter value. `runs` counts the decided runs, and `passed` those in which the condition held. 0 ≤
- * `passed` ≤ `runs`.
+ * The results of a threshold search at the parameter value `at`. `runs` counts the runs that could tell whether the
+ * user's condition (such as a latency limit) held, and `passed` counts those in which it did. 0 ≤ `passed` ≤ `runs`.
  */
 export interface Trials {
   readonly at: number;
   readonly passed: number;
   readonly runs: number;
-  /** Number of additional runs that were undecided. */
+  /** Number of runs that could not tell whether the condition held. They are not included in `runs`. */
   readonly undecided: number;
 }
 
@@ -18,7 +18,7 @@ export function addTrial({ at, passed, runs, undecided }: Trials, didHold: boole
   return { at, passed: passed + (didHold ? 1 : 0), runs: runs + 1, undecided };
 }
 
-/** Sums the trials at several values. */
+/** Adds up the `passed` and `runs` counts of several parameter values. */
 export function pool(trials: readonly Trials[]): Pick<Trials, "passed" | "runs"> {
   let passed = 0;
   let runs = 0;
@@ -36,8 +36,8 @@ export function formatPassed(trials: readonly Trials[]): string {
 }
 
 /**
- * Evidence that the pass rate does not fall monotonically: the condition held significantly more often at the values in
- * `higher` than at those in `lower`.
+ * Evidence against the assumption that runs pass less often as the varied parameter increases. A significantly larger
+ * fraction of the runs passed at the parameter values in `higher` than at those in `lower`.
  */
 export interface Reversal {
   readonly lower: readonly Trials[];

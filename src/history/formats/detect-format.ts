@@ -63,7 +63,8 @@ export function isWrappedList(head: string): boolean {
 }
 
 /**
- * Extracts the array from a wrapper object, replacing the prefix with spaces to preserve source locations. Returns any
+ * If the text is a JSON object that wraps the history, such as `{"version": 1, "operations": […]}`, returns only the
+ * array. The text before the array is replaced with spaces, so that line and column numbers stay the same. Returns any
  * other text unchanged.
  */
 export function unwrapList(text: string): string {

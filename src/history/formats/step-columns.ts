@@ -80,7 +80,10 @@ export class StepColumns {
     else this.#write(name, key, ENCODING.other, this.#others.push(value) - 1);
   }
 
-  /** Adds a read that returned the first `length` elements of the key's longest list. */
+  /**
+   * Adds a read that returned a list. The list must equal the first `length` elements of the longest list read from
+   * this key so far. That longest list is already stored, so only `length` is recorded.
+   */
   putPrefix(key: number, length: number): void {
     this.#write(READ, key, ENCODING.beginning, length);
   }

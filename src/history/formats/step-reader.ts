@@ -5,7 +5,10 @@ import type { Value } from "../value.ts";
 
 /** A format's syntax for transaction steps. */
 export interface StepSyntax {
-  /** The source text of each step name, including its trailing separator, in the order r, w, append. */
+  /**
+   * How this format writes the names of a transaction's steps (micro-operations), in the order r, w, append. Each
+   * includes the separator that follows it.
+   */
   readonly names: readonly string[];
   /** Advances from the end of one element to the start of the next. Returns false if there is none. */
   readonly skipSeparator: (cursor: Cursor) => boolean;
@@ -14,7 +17,7 @@ export interface StepSyntax {
 
 /** The cached source text of a list read from a key. */
 interface CachedList {
-  /** Source text without the closing bracket. */
+  /** The list as written in the history file, without its closing bracket, such as `[1 2 3`. */
   readonly text: string;
   /** End offset of each element within `text`. */
   readonly ends: readonly number[];
@@ -43,8 +46,8 @@ export class StepReader {
   }
 
   /**
-   * Parses the transaction at the cursor and returns its handle in the columns. For unusual or invalid input, returns
-   * undefined and leaves the cursor unchanged.
+   * Parses the transaction at the cursor and stores its steps in the `StepColumns`. Returns the number with which
+   * `StepColumns.read` retrieves them. For unusual or invalid input, returns undefined and leaves the cursor unchanged.
    */
   read(cursor: Cursor): number | undefined {
     const start = cursor.offset;
@@ -100,8 +103,8 @@ export class StepReader {
   }
 
   /**
-   * Parses a list and returns its length if it is a prefix or an extension of the key's longest list. Otherwise returns
-   * undefined.
+   * Parses the list that a read of `key` returned, and compares it with the longest list read from that key so far.
+   * Returns the new list's length if either list is a prefix of the other, and undefined otherwise.
    */
   #readList(cursor: Cursor, key: number): number | undefined {
     const { text, offset: start } = cursor;

@@ -32,7 +32,10 @@ const IN_NANOSECONDS = ["timens", "nanos"];
 
 interface Role {
   readonly field: FieldName;
-  /** Priority. The lowest rank wins. */
+  /**
+   * If an entry has several aliases for the same field, such as `client` and `thread` for `process`, the one with the
+   * lowest rank is used.
+   */
   readonly rank: number;
   readonly appliesTo?: "given" | "answered" | "steps";
 }
@@ -119,8 +122,11 @@ function findRoles(raw: RawEntry): Map<FieldName, OtherField> | undefined {
 }
 
 /**
- * Returns whether an alias applies to this entry. An input alias requires an invocation, an output alias a completion,
- * and a step-list alias a transaction value.
+ * Returns whether an alternative field name, such as `result` for `value`, may be used in this entry.
+ *
+ * - An input name, such as `args`, applies only to an invocation.
+ * - An output name, such as `result`, applies only to a completion.
+ * - A name for a list of transaction steps applies only if the field's value looks like such a list.
  */
 function aliasApplies(
   { field, appliesTo }: Role,

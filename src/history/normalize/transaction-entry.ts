@@ -64,7 +64,10 @@ class TransactionEntry implements LocatedEntry {
 
 /**
  * Moves a transaction entry's steps into the compact `StepColumns` storage if possible. Returns any other entry
- * unchanged. Pass `storedHandle` if the parser has already stored the steps.
+ * unchanged.
+ *
+ * @param storedHandle - If the parser has already put this entry's steps into `steps`, the number that identifies them
+ *   there.
  */
 export function storeStepsInColumns(
   entry: LocatedEntry,
@@ -80,7 +83,10 @@ export function visitEntry(entry: HistoryEntry, visit: StepVisitor): void {
   else visitValue(entry.value, visit);
 }
 
-/** Returns whether the entry decodes its value on every access. Callers should read such a value only when needed. */
+/**
+ * Returns whether the entry's transaction steps are stored compactly in `StepColumns`. Each access to such an entry's
+ * `value` rebuilds the steps from that storage, so callers should read it only when needed.
+ */
 export function hasColumns(entry: object | undefined): boolean {
   return entry instanceof TransactionEntry;
 }

@@ -63,13 +63,16 @@ import { checkSlowMessages } from "./slow-series.ts";
 import { BLOCKS, formatSpan, maximum, nextBinUs } from "./trend.ts";
 
 /**
- * The minimum time to observe the system after the fault, µs. It applies to the verdict "not recovered", and to the
- * verdict "recovered" under a permanent fault.
+ * How long the run must continue after the last fault before the verdict can be "not recovered", µs. Under a permanent
+ * fault, the verdict "recovered" requires the same time.
  */
 const MIN_OBSERVATION_US = 5_000_000;
-/** The time for which all signals must stay normal, µs. */
+/**
+ * For the verdict "recovered", goodput, latency and all backlogs must stay at their normal levels for at least this
+ * long, µs.
+ */
 const MIN_STABLE_US = 2_000_000;
-/** The number of successful requests required to show that the system tolerates a fault that never ends. */
+/** The number of requests that must succeed while a fault is in force to show that the system tolerates that fault. */
 export const MIN_LASTING_SUCCESSES = 20;
 
 /**
@@ -77,18 +80,24 @@ export const MIN_LASTING_SUCCESSES = 20;
  * another cause.
  */
 const MIN_HEALTHY_US = 4_000_000;
-/** A healthy period of this length contradicts "no recovery" even if the system is degraded again later, µs. */
+/**
+ * If the system is healthy for this long after the fault, the verdict cannot be "not recovered", even if the system
+ * degrades again later, µs.
+ */
 const MIN_HEALTHY_PERIOD_US = 10_000_000;
 /** The number of time windows into which the run after the fault is divided when searching for a healthy period. */
 const MAX_WINDOWS = 64;
 /**
- * The minimum number of backlog samples after the fault. Trend detection uses the second half of them, and needs one
- * sample per block.
+ * The minimum number of backlog samples after the fault. Trend detection splits the second half of these samples into
+ * `BLOCKS` consecutive groups, and each group needs at least one sample.
  */
 const MIN_SAMPLES = 2 * BLOCKS;
 /** A fault can affect requests that started up to this many microseconds before it. */
 const PRE_FAULT_MARGIN_US = 2 * REQUEST_BIN_US;
-/** The maximum number of later faults within a time span that are examined individually. */
+/**
+ * Further faults can start while the recovery from one fault is being analyzed. At most this many of them are examined
+ * individually.
+ */
 const MAX_LATER_FAULTS = 16;
 /** The explanation of a verdict lists at most this many faults. */
 const MAX_NAMED_FAULTS = 3;
@@ -153,8 +162,10 @@ function stoppedTooEarly(group: ClientGroupEvidence, evidence: RecoveryEvidence)
 }
 
 /**
- * Returns the time since which all signals have been normal, µs. `before` is the evidence up to the start of the next
- * fault. Returns undefined if the system is still degraded then, or if the gap between the faults is too short to tell.
+ * Returns the time since which goodput, latency and all backlogs have been normal, µs. Returns undefined if the system
+ * is still degraded when the next fault starts, or if the gap between the faults is too short to tell.
+ *
+ * @param before - The run's measurements up to the start of the next fault.
  */
 export function normalSince(before: RecoveryEvidence): number | undefined {
   if (!isObservable(before)) return undefined;
@@ -164,9 +175,10 @@ export function normalSince(before: RecoveryEvidence): number | undefined {
 }
 
 /**
- * If the system was already degraded before the last fault, describes when that began. Only the client groups and
- * systems that have not recovered are considered. The text lists the faults since the system was last normal, which are
- * not necessarily the cause.
+ * Describes when the degradation began, if that was before the last fault started. Returns undefined otherwise.
+ *
+ * Only the client groups and systems that are still degraded at the end are considered. The description also names the
+ * faults that occurred since the system was last normal, although they are not necessarily the cause.
  */
 export function describeOnset(evidence: RecoveryEvidence): string | undefined {
   const degradedOwners = (stage: RecoveryEvidence): Finding["owner"][] =>
@@ -184,7 +196,7 @@ export function describeOnset(evidence: RecoveryEvidence): string | undefined {
     );
   if (first === undefined) return undefined;
   // When one reconfiguration replaces another, the end of the first and the start of the second are the same event.
-  // List it once.
+  // Omit the first reconfiguration, so that the description names that event only once.
   const isReplaced = ({ toUs, withoutUndo }: FaultInterval): boolean =>
     first.intervals.some((next) => next.toUs === toUs && next.endEvent === withoutUndo?.endEvent);
   const events = first.intervals
@@ -195,7 +207,10 @@ export function describeOnset(evidence: RecoveryEvidence): string | undefined {
   return `the system was already degraded before ${formatInstant(first.endUs + 1)}${after}`;
 }
 
-/** Returns true if the time between a fault and the next one is long enough to decide whether the system is normal. */
+/**
+ * Returns true if enough time lies between the end of the last fault in `evidence` and the start of the next fault
+ * (`evidence.endUs`) to decide whether the system recovered in between.
+ */
 export function isObservable(evidence: RecoveryEvidence): boolean {
   const { faultEndUs } = evidence;
   const lastUs = evidence.endUs - PRE_FAULT_MARGIN_US;
@@ -203,7 +218,8 @@ export function isObservable(evidence: RecoveryEvidence): boolean {
 }
 
 /**
- * Analyzes the signals after the fault, and checks for a relapse (the system recovers and then degrades again).
+ * Derives a verdict from the goodput, latency and backlogs after the fault, and checks for a relapse (the system
+ * recovers and then degrades again).
  *
  * A relapse may be a delayed effect of the fault, or it may be unrelated, such as the system's own pauses, a burst of
  * arrivals, or cache entries that expire together. One run cannot distinguish these, so a relapse is inconclusive
@@ -214,8 +230,8 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   const recovery = analyzeSignals(evidence);
   if (recovery.kind === "inconclusive") return recovery;
   const lastUs = recovery.kind === "recovered" ? faultEndUs + recovery.recoveryTimeUs : endUs;
-  // Another fault can start after `faultEndUs` only if the user set the start of the analysis with the metric's `from`
-  // option.
+  // `faultEndUs` is normally the end of the last fault, so no fault starts later. The exception is a recovery metric
+  // such as `recovery-time` with the option `from`, which sets `faultEndUs` to a time that the user chose.
   const laterStartsUs = startsUs.filter((us) => us > faultEndUs && us < lastUs);
   const incident = findNewIncident(evidence, laterStartsUs);
   const symptoms = recovery.kind === "not-recovered" ? checkSignals(evidence) : [];
@@ -246,7 +262,10 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   );
 }
 
-/** Returns the first fault that starts while the system is normal, and the recovery time up to that fault. */
+/**
+ * Returns the first time in `startsUs` (the start times of later faults) by which the system has already recovered from
+ * the previous fault. Also returns how long that recovery took, counted from the end of the previous fault.
+ */
 function findNewIncident(
   evidence: RecoveryEvidence,
   startsUs: readonly number[],
@@ -264,7 +283,8 @@ function findNewIncident(
  * increasingly long prefixes of the run, up to `toUs`, until one ends in a healthy period. Returns undefined if none
  * does.
  *
- * @param symptoms - The findings of the whole observation, if the system has not recovered.
+ * @param symptoms - If the system has not recovered, the results of checking its goodput, latency and backlogs over the
+ *   whole time after the fault.
  */
 export function firstRecoveryTime(
   evidence: RecoveryEvidence,
@@ -279,13 +299,13 @@ export function firstRecoveryTime(
     endOfRaisedBacklogs(evidence),
     endOfStalledWork(evidence),
   );
-  // The time between two waves of retries is not a healthy period, so the last quarter of each analyzed prefix must be
-  // free of retries.
+  // The loop below analyzes increasingly long time spans that start at the end of the fault. The lull between two waves
+  // of retries is not a healthy period, so the last quarter of each span must be free of retries.
   const retriesUs = endOfRetries(evidence, toUs) - faultEndUs;
   const minSpanUs = Math.max(
     MIN_OBSERVATION_US,
     retriesUs + Math.max(MIN_HEALTHY_US, retriesUs / 3),
-    // Message delivery delays can postpone the fault's effect, so the prefix must extend well beyond them.
+    // A configured delay in message delivery can postpone the fault's effect, so analyze at least twice that delay.
     2 * (evidence.delayUs ?? 0),
   );
   for (let spanUs = minSpanUs; faultEndUs + spanUs < toUs; spanUs *= 1.5) {
@@ -302,8 +322,9 @@ export function firstRecoveryTime(
 }
 
 /**
- * Whether the system is really healthy in a time span in which all signals look normal. Signals can also look normal
- * because the span has too few requests to show the symptoms.
+ * Guards against a time span that looks healthy only because it has too few requests to show the problem. Returns true
+ * if the span is not just a gap between two failed requests, and each of `symptoms` that can be tested is significantly
+ * better in the span.
  */
 function isHealthyPeriod(
   evidence: RecoveryEvidence,
@@ -318,7 +339,9 @@ function isHealthyPeriod(
 }
 
 /**
- * Whether the degradation is intermittent: a healthy window ends within the last quarter of the time after the fault.
+ * Whether the degradation comes and goes instead of persisting. That is the case if no backlog keeps growing and the
+ * system was recently healthy for at least `MIN_OBSERVATION_US`. "Recently" means that this healthy period ends in the
+ * last quarter of the time after the fault.
  */
 function isIntermittent(evidence: RecoveryEvidence, symptoms: readonly Finding[]): boolean {
   const stepUs = (evidence.endUs - evidence.faultEndUs) / MAX_WINDOWS;
@@ -330,12 +353,14 @@ function isIntermittent(evidence: RecoveryEvidence, symptoms: readonly Finding[]
 }
 
 /**
- * For a system that has not recovered, describes a long healthy period that starts at or after `fromUs`. Returns
- * undefined if there is none. Under a permanent fault, it always returns undefined, because recurring outages then show
- * that the system does not tolerate the fault.
+ * Looks for a long healthy period that starts at or after `fromUs`, which would contradict the verdict "not recovered".
+ * Returns a description of the period for the verdict's explanation, or undefined if there is none.
+ *
+ * Always returns undefined under a permanent fault. Even with healthy periods in between, recurring outages show that
+ * the system does not tolerate such a fault.
  *
  * @param observedUs - The time observed after the fault. The longer it is, the longer the healthy period must be.
- * @param mayGrowAnyway - Whether the run without faults is degraded too, so that a growing signal may be unrelated to
+ * @param mayGrowAnyway - Whether the run without faults is degraded too, so that a growing backlog may be unrelated to
  *   the fault.
  */
 export function describeHealthyPeriod(
@@ -357,7 +382,10 @@ export function describeHealthyPeriod(
     : `all signals are within their limits ${formatSpan(toUs - spanUs, toUs)}`;
 }
 
-/** Whether a signal keeps growing. A short window may not show this, and so look healthy. */
+/**
+ * Whether any backlog, or the number of requests in flight, keeps growing. A short part of the run may not show this
+ * growth, and so look healthy.
+ */
 function isAnyGrowing(evidence: RecoveryEvidence, symptoms: readonly Finding[]): boolean {
   return [
     ...symptoms,
@@ -373,8 +401,8 @@ function findHealthyWindow(
   endsUs: readonly number[],
   spanUs: number,
 ): number | undefined {
-  // Similar client groups are analyzed together as a pool, where a degraded member can go unnoticed in a short window.
-  // So also check each degraded member on its own.
+  // Similar client groups are merged and analyzed as one. A group that is degraded over the whole time after the fault
+  // can be too small a part of the merged traffic to show in a short window. So also check each such group on its own.
   const groups = evidence.groups.flatMap((group) => [group, ...findDegradedMembers(group, evidence)]);
   const separated = { ...evidence, groups };
   return endsUs.find((toUs) => {
@@ -384,7 +412,10 @@ function findHealthyWindow(
   });
 }
 
-/** Returns the evidence up to `endUs`. Requests that started by then keep their later outcomes. */
+/**
+ * Returns the run's measurements cut off at `endUs`. A request that started before `endUs` keeps its outcome and
+ * latency, even if it completed later.
+ */
 export function truncate(evidence: RecoveryEvidence, endUs: number): RecoveryEvidence {
   const { groups, sampleTimesUs, systems, pendingEvents } = evidence;
   const rows = countLeading(sampleTimesUs.length, (row) => sampleTimesUs[row]! <= endUs);
@@ -428,11 +459,13 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
     states.flatMap((wanted) => [...findings, pendingEvents].filter(({ state }) => state === wanted));
   const degraded = inState("degraded", "growing");
   const [blamed] = withOutages(findings, evidence);
-  // If a required system is down, neither an improving trend nor a pending timer can bring a recovery. A later step
-  // continues the run (the "lookahead") to verify that this outage is the cause.
+  // If every request of some operation depends on a system that is down, neither an improving trend nor a timer that
+  // has yet to fire can bring a recovery. The analysis later simulates past the end of the run to verify that this
+  // outage is the cause.
   const isBlocked = blamed?.outage.isRequired === true;
-  // If no request has succeeded since a permanent fault, the outage is total. A backlog that might drain by chance
-  // (`wandering`) does not explain such an outage, so it does not count as an improvement.
+  // A backlog without a trend (`wandering`) might drain by chance, so it normally prevents the verdict "not recovered".
+  // Ignore such a backlog if no request has succeeded since a permanent fault, because it cannot explain a total
+  // outage.
   const isTotalOutage =
     evidence.hasLastingFault && countRequests(evidence, faultEndUs, Infinity, "succeeded") === 0;
   const [improvement] =
@@ -441,8 +474,9 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
       : inState("draining", "improving", "wandering");
   const [symptom] = [...degraded, ...abnormal];
   if (improvement !== undefined && symptom!.advice === undefined && !isBlocked) {
-    // Choose the symptom to report first. A gauge can fall because its work moves to another gauge, so prefer a growing
-    // signal, then an abnormal signal of the same system.
+    // Choose the symptom to report first. The improving backlog may be shrinking only because its work moves to another
+    // queue. So prefer any backlog that is growing, and then an abnormal measurement of the system that has the
+    // improving backlog.
     const isOfSystem = evidence.systems.some(({ name }) => name === improvement.owner);
     const main =
       improvement.isHint === true
@@ -490,7 +524,10 @@ function describeOutage(outage: Outage | undefined): string[] {
   return [`${outage.system === "" ? "every node" : `"${outage.system}"`} is down or paused`];
 }
 
-/** Returns the client groups and systems that are degraded and that require a system that is down. */
+/**
+ * Returns the names of the degraded client groups and systems that are blocked by an outage. One is blocked if every
+ * request of one of its operations depends on a system that is down.
+ */
 export function blockedByOutage(evidence: RecoveryEvidence): string[] {
   return withOutages(checkSignals(evidence), evidence)
     .filter(({ outage }) => outage.isRequired)
@@ -498,8 +535,9 @@ export function blockedByOutage(evidence: RecoveryEvidence): string[] {
 }
 
 /**
- * Pairs each degraded signal with the outage that may explain it: a down system that the signal's client group or
- * system calls, directly or indirectly. Pairs in which the down system is a required dependency come first.
+ * Pairs each finding of degraded goodput, latency or backlog with the outage that may explain it. Such an outage is a
+ * down system that the affected client group or system calls, directly or indirectly. Pairs in which the down system is
+ * a required dependency come first.
  */
 function withOutages(
   findings: readonly Finding[],
@@ -515,9 +553,11 @@ function withOutages(
 }
 
 /**
- * Checks all signals. If another fault starts before the system is normal, the checks are repeated from the end of that
- * fault, and so on for further faults. Without this, the later fault's effect would be mistaken for a random peak or
- * for unrelated work.
+ * Checks whether goodput, latency and every backlog have returned to their levels from before the fault.
+ *
+ * If another fault starts before they have, the checks are repeated from the end of that fault, and so on for further
+ * faults. Otherwise, the checks would dismiss the later fault's effect as random variation or as unrelated to any
+ * fault.
  */
 function checkSignals(evidence: RecoveryEvidence): Finding[] {
   const findings = checkSignalsAfterFault(evidence);
@@ -554,13 +594,14 @@ function checkSignalsAfterFault(evidence: RecoveryEvidence): Finding[] {
       ...(system.isAsync ? [checkLoss(system, evidence)] : []),
     ]),
   ];
-  // An overloaded CPU, disk or link usually also makes a system's backlog grow, so check those resources only if no
-  // such growth was found. A growing replication backlog does not count, because it does not identify the cause.
+  // Check the queues at CPUs, disks and links only if no growing backlog has been found. An overloaded resource usually
+  // makes a system's backlog grow too, so the check would be redundant. Still check them if only a replication backlog
+  // grows, because that does not reveal which resource is overloaded.
   const stores = new Set(systems.filter(({ isReplicated }) => isReplicated).map(({ name }) => name));
   if (!findings.some(({ state, owner }) => state === "growing" && !stores.has(owner!)))
     findings.push(...checkEach(systems, (system) => checkWaits(system, evidence)));
-  // The requests in flight at the clients include all other backlogs, so they add information only if nothing else is
-  // wrong.
+  // A request that waits in any queue on its path also counts as in flight at its client. So the clients' in-flight
+  // counts add information only if the checks above found nothing wrong.
   if (!findings.some(isAbnormal))
     findings.push(
       ...checkEach(groups, (group) => checkClientBacklog(group, evidence)),
@@ -570,8 +611,8 @@ function checkSignalsAfterFault(evidence: RecoveryEvidence): Finding[] {
 }
 
 /**
- * Returns the name of a signal that becomes normal exactly at `normalUs`, if there is one. If a backlog and a latency
- * both do, returns the backlog, because it causes the latency.
+ * Returns the name of the measurement, such as `the backlog of "api"`, that returns to its normal level exactly at
+ * `normalUs`, if there is one. If a backlog and a latency both do, returns the backlog, because it causes the latency.
  */
 export function findSignalNormalAt(evidence: RecoveryEvidence, normalUs: number): string | undefined {
   return checkSignals(evidence).findLast(({ normalFromUs }) => normalFromUs === normalUs)?.signal;
@@ -583,7 +624,9 @@ function lastNormalFrom(findings: readonly Finding[], evidence: RecoveryEvidence
   return endOfBlocking(evidence, Math.max(faultEndUs, lastUs <= toUs ? Math.min(lastUs, fromUs) : lastUs));
 }
 
-/** Returns the signals that are not back to normal at the end of the observation. */
+/**
+ * Returns the findings for each goodput, latency or backlog that is not back at its normal level at the end of the run.
+ */
 export function findAbnormalSignals(evidence: RecoveryEvidence): Finding[] {
   return checkSignals(evidence).filter(isAbnormal);
 }
@@ -593,8 +636,8 @@ function isAbnormal({ state, isHint }: Finding): boolean {
 }
 
 /**
- * Returns the verdict for a run that ends with all signals normal. The verdict is "recovered" only if they have been
- * normal for long enough while clients were sending requests.
+ * Returns the verdict for a run that ends with goodput, latency and all backlogs back at their usual levels. The
+ * verdict is "recovered" only if they have stayed there for long enough while clients were sending requests.
  */
 function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidence): Recovery {
   const { faultEndUs, endUs, isLasting, faults, systems, sampleTimesUs } = evidence;
@@ -684,11 +727,12 @@ export function findSilence(evidence: RecoveryEvidence, sinceUs: number): Silenc
 }
 
 /**
- * Returns when closed-loop clients stop being blocked, if they cause a gap in traffic that begins at `fromUs`.
- * Otherwise returns `fromUs`.
+ * Postpones the recovery time `fromUs` if closed-loop clients are still blocked then. If a gap in traffic begins at
+ * `fromUs` because these clients are waiting for responses, returns the time at which their wait ends. Otherwise
+ * returns `fromUs`.
  *
- * Without traffic, every signal looks normal, so the system does not count as recovered while its clients are waiting
- * for responses. Clients that are merely idle do not delay the recovery.
+ * Without traffic, goodput, latency and backlogs all look normal, so such a gap must not count as a recovery. Clients
+ * that are merely idle do not delay the recovery.
  */
 function endOfBlocking(evidence: RecoveryEvidence, fromUs: number): number {
   const silence = findSilence(evidence, fromUs);
@@ -712,8 +756,8 @@ export function countRequests(
 }
 
 /**
- * Returns an inconclusive verdict that recommends a longer run. Sets `plateau` if a longer run may look the same,
- * because the signal has no trend and no timer or scheduled fault is pending.
+ * Returns an inconclusive verdict that recommends a longer run. The verdict's `plateau` field warns that a longer run
+ * may look the same. It is set if the abnormal measurement has no trend and no timer or scheduled fault is pending.
  */
 function undecided(evidence: RecoveryEvidence, { state, isAsync }: Finding, reason: string): Recovery {
   const isPlateau = (state === "wandering" || state === "unclear") && evidence.pendingAction === undefined;

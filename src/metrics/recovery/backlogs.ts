@@ -40,47 +40,58 @@ import {
  */
 const MIN_NORMAL_FRACTION = 0.1;
 /**
- * Replaces `MIN_NORMAL_FRACTION` under a fault that never ends. Such a fault can leave a queue slightly overloaded but
- * still short from time to time, so a higher fraction is required.
+ * Under a fault that never ends, a backlog counts as normal only if at least this fraction of its recent samples is at
+ * the level from before the fault. The fraction is higher than `MIN_NORMAL_FRACTION`, because such a fault can leave a
+ * queue slightly overloaded but still short from time to time.
  */
 const MIN_NORMAL_FRACTION_IF_LASTING = 0.6;
 
 /**
- * How far into the future a "not recovered" verdict should remain true, in time blocks. This is 20 times the time
- * observed after the fault, which spans `2 * BLOCKS` blocks.
+ * How far ahead a backlog's trend is extrapolated to decide whether the backlog is stuck. This is 20 times the time
+ * from the end of the fault to the end of the run. The unit is a block, which is 1 / (2 × `BLOCKS`) of that time.
  */
 const HORIZON_BLOCKS = 20 * 2 * BLOCKS;
 /** A backlog counts as pinned at its size limit if it stays above this fraction of its peak. */
 const MIN_PINNED_FRACTION = 0.7;
-/** A queue whose size limit is below this value occasionally drains by chance, unless it is almost always full. */
+/**
+ * A queue whose size limit is below this many items can empty through random variation alone. It is therefore not
+ * treated as stuck at its limit unless it is almost always full.
+ */
 const SMALL_BOUND = 100;
 /**
- * If there is no baseline, backlogs below this length are not reported, because a busy queue can reach it by chance.
+ * The smallest backlog that a run's verdict mentions when there are no measurements from before a fault to compare it
+ * with. A busy queue can reach smaller lengths by chance.
  */
 export const MIN_REPORTED_BACKLOG = 50;
-/** A shorter wait for a CPU, a disk or a link is not reported, µs. */
+/** A run's verdict mentions the queue at a CPU, a disk or a link only if it holds at least this much work, µs. */
 export const MIN_REPORTED_WAIT_US = 100_000;
-/** A backlog at the end of a run is ordinary queueing if the system can process it within this time, µs. */
+/**
+ * A backlog that remains at the end of a run is reported only if the system needs more than this time to process it,
+ * µs. A smaller backlog is ordinary queueing.
+ */
 const MIN_REMAINING_US = 1_000_000;
 
 /**
- * The fraction of time that a queue is nonempty at about 90% utilization, for a single server with Poisson arrivals.
+ * A queue counts as a standing backlog if it is nonempty in more than this fraction of its samples. A single server
+ * with Poisson arrivals reaches this fraction at about 90% utilization.
  */
 const MAX_WAITING_FRACTION = 0.75;
 
 /**
- * The fraction of time that a queue is nonempty for a single server at 50% utilization, or for 50 servers at about 90%.
+ * A queue counts as busy if it is nonempty in more than this fraction of its samples. For comparison, requests are
+ * waiting for a quarter of the time at a single server that is 50% utilized, or at 50 servers that are about 90%
+ * utilized.
  */
 const MIN_BUSY_FRACTION = 0.25;
 
 /**
- * Under a fault that never ends, the normal range of a backlog is raised by the number of requests that arrive in this
- * time, µs.
+ * Under a fault that never ends, a backlog may exceed its usual limit by this much time's worth of arriving requests
+ * and still count as normal, µs. For example, 100 ms at 500 requests per second allows 50 more requests.
  */
 const LASTING_SLACK_US = 100_000;
 /** A lag (the age of the oldest pending work) below this value does not delay the recovery, µs. */
 export const MIN_LAG_US = 500_000;
-/** Two levels of a backlog that differ by no more than this count as the same. */
+/** Two lengths of a backlog that differ by no more than this many items count as the same. */
 export const MIN_EXCESS = 5;
 /** The minimum number of samples for a baseline to establish the normal range. */
 const MIN_BASELINE_SAMPLES = 10;
@@ -102,27 +113,37 @@ interface GaugeSummary {
    */
   readonly after: readonly number[];
   readonly late: readonly number[];
-  /** The batch means of `late`, split into `BLOCKS` blocks. Empty if there are too few samples. */
+  /**
+   * The samples from the second half of the time after the fault are split into `BLOCKS` consecutive blocks. This array
+   * holds the mean of each block. It is empty if there are too few samples.
+   */
   readonly blocks: readonly number[];
-  /** Length of one block, µs. */
+  /** The length of time that each mean in `blocks` covers, µs. */
   readonly blockUs: number;
-  /** The time at which `late` starts, µs. `baselineUs` holds the times of the first and last baseline samples. */
+  /**
+   * `lateFromUs` is the midpoint between the end of the fault and the end of the run, µs. `baselineUs` holds the times
+   * of the first and last samples that form the baseline before the fault.
+   */
   readonly lateFromUs: number;
   readonly baselineUs: readonly [number, number];
   /** Time of the last sample, µs. */
   readonly lastSampleUs: number;
-  /** The upper limit of the normal range. */
+  /** The highest value of the gauge that counts as normal. It is about twice the gauge's mean before the fault. */
   readonly normal: number;
   /**
-   * A stricter version of `normal`, computed from the lowest plausible baseline mean. The measured mean can be too
-   * high, because a short baseline can consist of a single busy period.
+   * A lower, stricter limit for the gauge's normal values. It is computed from a low estimate of the gauge's mean
+   * before the fault. The measured mean can be too high, because a short time before the fault can consist of a single
+   * busy period.
    */
   readonly strictNormal: number;
   readonly baselineMax: number;
   readonly baselineMean: number;
-  /** The last sample before the fault. */
+  /** The gauge's value in the last sample before the fault. */
   readonly beforeFault: number;
-  /** The quality of the baseline. Only a steady baseline establishes the normal range. */
+  /**
+   * Whether the gauge's samples from before the fault are too few (`short`), trending upward (`rising`) or `steady`.
+   * Only steady samples show which values of the gauge are normal.
+   */
   readonly baselineState: "short" | "rising" | "steady";
 }
 
@@ -142,14 +163,16 @@ export function checkSystem(
   const isDropping = [dropped.blocks.slice(0, 3), dropped.blocks.slice(-3)].every((rates) => mean(rates) > 0);
   const lag = summarizeBacklog(system.lag, 0, evidence, MIN_LAG_US);
   const waiting = summarizeBacklog(system.backlog, slack, evidence);
-  // By Little's law, a system that a permanent fault has slowed down holds more work. If it still keeps up with its
-  // load, the higher level is its new normal.
+  // By Little's law, a system that a permanent fault has slowed down has more requests or messages pending at any time.
+  // If it still keeps up with its load, that larger backlog is its new normal.
   const keepsUp = evidence.isLasting && isKeepingUp(lag);
   const rebase = (level: GaugeSummary, isKnownBounded = false): GaugeSummary =>
     keepsUp && !hasTrend(level) && (isKnownBounded || isStationary(level) || isStationary(lag))
       ? { ...level, normal: Math.max(level.normal, 2 * mean(level.late) + 1 + slack) }
       : level;
-  // Updates travel to a replica in parallel, so with a constant delay the number in flight is Poisson distributed.
+  // Updates travel to a replica in parallel, so with a constant delay the number in flight is Poisson distributed. If
+  // replication is progressing and its backlog varies that little (`isUnqueued`), the backlog is only updates in
+  // transit and is bounded.
   const isReplicating =
     system.isReplicated === true && system.completed.at(-1)! > system.completed.at(-waiting.late.length)!;
   const backlog = checkBacklog(
@@ -171,7 +194,8 @@ export function checkSystem(
     const delivered = summarizeBacklog(system.inFlight, slack, evidence);
     levels.push(checkUnacknowledged(name, rebase(delivered, isUnqueued(delivered)), evidence));
   } else if (backlog.state === "normal") {
-    // The requests in flight at a service include the backlog, so they add information only if the backlog is normal.
+    // The number of requests in flight at a service includes its queued requests. If the queue is already abnormal,
+    // checking that number would report the same problem again, so this check runs only if the queue is normal.
     levels.push(checkInFlight(`the number of requests in ${name}`, system.inFlight, evidence));
   }
   const isDegraded = levels.some(({ state }) => state === "degraded" || state === "growing");
@@ -184,7 +208,10 @@ export function checkSystem(
   ];
 }
 
-/** Whether clients wait for the work in the backlog of a system. */
+/**
+ * Whether the work queued in a system delays its responses to clients. It does not if the system responds first and
+ * does the work later, as a message queue does.
+ */
 export function isSynchronous({
   isAsync,
   defersWrites,
@@ -216,8 +243,8 @@ export function formatLag({ name }: Pick<SystemEvidence, "name">): string {
 }
 
 /**
- * Describes a replication backlog that has settled above its normal level under a permanent fault. Writing clients do
- * not notice such a backlog.
+ * Describes a replication backlog that has settled above its normal level under a permanent fault. Clients that write
+ * to the store do not notice such a backlog.
  */
 export function findReplicationLag(evidence: RecoveryEvidence): string | undefined {
   for (const system of evidence.systems.filter(({ isReplicated }) => isReplicated)) {
@@ -228,7 +255,10 @@ export function findReplicationLag(evidence: RecoveryEvidence): string | undefin
   return undefined;
 }
 
-/** Checks a gauge that may harmlessly stay above its baseline and matters only while it falls. */
+/**
+ * Reports a gauge that is far above its level from before the fault and is clearly falling, which suggests that the
+ * system is still working off a backlog. A gauge that merely stays high is harmless and counts as normal.
+ */
 export function checkDraining(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
   const level = summarizeGauge(values, 0, evidence);
   return isFarAboveBaseline(level) && driftScore(level) < -3
@@ -237,7 +267,11 @@ export function checkDraining(label: string, values: readonly number[], evidence
 }
 
 /**
- * Checks a gauge that may harmlessly stay above its baseline and matters only while it grows, or is large and draining.
+ * Reports a gauge as abnormal in two cases:
+ * - It keeps growing.
+ * - It is falling, but is still at least `MIN_REPORTED_BACKLOG`.
+ *
+ * A gauge that merely stays above its level from before the fault is harmless and counts as normal.
  */
 export function checkTrend(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
   const level = summarizeGauge(values, 0, evidence);
@@ -260,8 +294,8 @@ export function checkWaits({ waits }: SystemEvidence, evidence: RecoveryEvidence
 }
 
 /**
- * Measures how long the CPUs, disks and links of a system take to drain their work after the fault. That work may
- * affect few or no new requests.
+ * Measures how long the CPUs, disks and links of a system take to drain their queued work after the fault. The checks
+ * of client requests can miss this work, because it may delay few or no new requests.
  */
 export function checkDrains({ waits }: SystemEvidence, evidence: RecoveryEvidence): Finding[] {
   return waits.map(({ label, waitsUs }) => {
@@ -283,8 +317,11 @@ export function checkDrains({ waits }: SystemEvidence, evidence: RecoveryEvidenc
 }
 
 /**
- * Describes a standing backlog that closed-loop clients sustain in the second half of the time after the fault. Returns
- * undefined if there is none. Such clients slow down with the system, so even a saturated system is stable.
+ * Describes a queue that closed-loop clients keep from emptying. Returns undefined if there is none. Only the second
+ * half of the time between the end of the fault and the end of the run is examined.
+ *
+ * Closed-loop clients slow down with the system, so a saturated system shows a constant backlog instead of a growing
+ * one.
  */
 export function findSaturation(evidence: RecoveryEvidence): string | undefined {
   const { groups, systems } = evidence;
@@ -314,10 +351,13 @@ function describeWait(label: string, level: GaugeSummary): string {
 }
 
 /**
- * Returns true if a gauge grows to at least `min`.
+ * Returns true if a gauge is growing and has reached at least `min`.
  *
- * Accelerating growth, such as when retries begin, has too much variance for `isGrowing`. It still counts if the gauge
- * stays above `min`, more than doubles, and is still rising at the end.
+ * The linear trend test in `isGrowing` mistakes accelerating growth, such as when retries begin, for noise. So a gauge
+ * also counts as growing if all of these hold in the second half of the analyzed time:
+ * - It stays at or above `min`.
+ * - It more than doubles.
+ * - It is still rising at the end.
  */
 function keepsGrowing(level: GaugeSummary, min: number): boolean {
   const { late, blocks } = level;
@@ -360,10 +400,11 @@ export function findGrowingBacklog(
 
 /**
  * Describes a client group whose number of requests in flight grows in the second half of a run without faults. Returns
- * undefined if there is none.
+ * undefined if there is none. This catches backlogs in queues that no component reports.
  *
- * This catches backlogs in queues that no component reports. Growth is ignored if a rising request rate explains it, or
- * if the run is shorter than the service time.
+ * The growth is ignored in two cases:
+ * - A rising request rate explains it.
+ * - Requests take so long to serve that even the earliest ones had not all completed halfway through the run.
  */
 export function findGrowingInFlight(
   groups: readonly ClientGroupEvidence[],
@@ -390,8 +431,8 @@ export function findGrowingInFlight(
  * Returns whether the earliest requests all completed in the first half of the run. If so, long service times do not
  * explain the `inFlight` requests that remain at the end.
  *
- * The test examines enough of the earliest requests that about 5 would still be incomplete if long service times were
- * the cause.
+ * If long service times were the cause, the same fraction of the earliest requests would be incomplete as of all
+ * requests. The test examines enough requests for that fraction to amount to 5.
  */
 function hasServedFirst(byStart: RequestBins, inFlight: number, endUs: number): boolean {
   const { requests, succeeded, failed, lastEndUs } = byStart;
@@ -408,9 +449,9 @@ export function formatInFlight(group: ClientGroupEvidence, operation: string): s
 
 /**
  * Describes the largest backlog that remains at the end of a run, whatever its trend. Returns undefined if there is
- * none. Throughout the last `MIN_REMAINING_US` of the run, the backlog must exceed both:
- * - `MIN_REPORTED_BACKLOG`.
- * - The number of items that its system completes in that time.
+ * none. Throughout the last second of the run (`MIN_REMAINING_US`), the backlog must exceed both:
+ * - `MIN_REPORTED_BACKLOG` items.
+ * - One second's worth of work, at the rate at which the system completed work during that second.
  */
 export function findLargeBacklog(
   systems: readonly SystemEvidence[],
@@ -433,8 +474,11 @@ export function findLargeBacklog(
 }
 
 /**
- * Checks a backlog that is still large at the end of the run. It is normal only if it is bounded and was steady before
- * the fault. Otherwise, it may be left over from an earlier overload.
+ * Checks a backlog that is still large at the end of the run. It is accepted only if both of these hold:
+ * - It was not already rising before the fault.
+ * - It cannot grow without limit, because it fluctuates around a fixed mean or there are closed-loop clients.
+ *
+ * Any other large backlog may be left over from an earlier overload, so it prevents the verdict "recovered".
  */
 function checkLargeBacklog(system: SystemEvidence, level: GaugeSummary, evidence: RecoveryEvidence): Finding {
   const description = findLargeBacklog([system], evidence.sampleTimesUs);
@@ -449,7 +493,10 @@ function checkLargeBacklog(system: SystemEvidence, level: GaugeSummary, evidence
   return isBounded ? { state: "normal" } : wanderingFinding(formatBacklog(system), level);
 }
 
-/** Describes a backlog that is rarely empty in the second half of the observation, and well above its baseline; undefined if there is none. */
+/**
+ * Describes a backlog that is rarely empty and whose mean is more than twice its mean before the fault. Returns
+ * undefined if there is none. Only the second half of the time after the fault is examined.
+ */
 export function findStandingBacklog(evidence: RecoveryEvidence): string | undefined {
   const standing = evidence.systems.find(({ backlog }) => {
     const { late, baselineMean } = summarizeGauge(backlog, 0, evidence);
@@ -463,8 +510,9 @@ export function findStandingBacklog(evidence: RecoveryEvidence): string | undefi
 }
 
 /**
- * Whether any queue is often nonempty in the last quarter of the time after the fault. Such a queue's random busy
- * periods can be longer than the whole baseline.
+ * Whether any queue is often nonempty in the last quarter of the time after the fault. Such a queue has long busy
+ * periods by chance, which the measurements before the fault can be too short to show. A peak after the fault is then
+ * not necessarily caused by the fault.
  */
 export function hasBusyQueue(evidence: RecoveryEvidence): boolean {
   const { systems, faultEndUs, endUs } = evidence;
@@ -484,7 +532,11 @@ export function findFillingCache(
   return filling && `"${filling.name}" is still filling`;
 }
 
-/** Describes a rate limit that is using up its burst allowance in the second half of a run without faults; undefined if there is none. */
+/**
+ * Returns a warning about a rate limiter that is steadily using up its burst allowance and will therefore start to
+ * reject requests. Returns undefined if there is none. It applies to a run without faults, and examines the trend in
+ * the second half of that run.
+ */
 export function findDrainingBurst(
   systems: readonly SystemEvidence[],
   sampleTimesUs: readonly number[],
@@ -513,8 +565,9 @@ function isFilling(level: GaugeSummary): boolean {
 }
 
 /**
- * Whether a system keeps up with its work. That requires that its lag (the age of the oldest pending work) has no
- * trend, and that all work pending at the midpoint of the time after the fault has completed.
+ * Whether a system keeps up with its work. Both of these must hold:
+ * - Its lag (the age of its oldest pending work) has no trend.
+ * - All work that is pending at the end of the run arrived in the second half of the time after the fault.
  */
 function isKeepingUp(lag: GaugeSummary): boolean {
   return lag.blocks.length > 0 && lag.after.at(-1)! < lag.lastSampleUs - lag.lateFromUs && !hasTrend(lag);
@@ -541,8 +594,8 @@ function isUnqueued({ late }: GaugeSummary): boolean {
 }
 
 /**
- * The lag of work that a fault affected is normal up to this multiple of the longest lag of unaffected work. Work is
- * unaffected if it arrives long after the fault.
+ * The time for which work stays pending counts as normal up to this multiple of a reference. The reference is the
+ * longest such time among work that arrived long after the fault, and so was not affected by it.
  */
 const LATER_LAG_FACTOR = 1.5;
 
@@ -564,8 +617,8 @@ function checkLag(
       description: `${signal} rose steadily ${span}, from ${first!} to ${last!} on average`,
     };
   }
-  // In a write-behind cache, a flush that the fault affected becomes overdue only when its timeout expires, which is
-  // after the fault.
+  // A write-behind cache counts a flush as late only once the flush has timed out, which can happen after the fault has
+  // ended. So also attribute to the fault any flush that becomes late within `AFTERMATH_US` after the fault.
   const affectedUs = faultEndUs + (system.defersWrites && !isLasting ? AFTERMATH_US : 0);
   // A short baseline can miss messages that are slow even without a fault. So also measure the normal lag on work that
   // arrives long after all faults have ended.
@@ -580,8 +633,8 @@ function checkLag(
     keepsUp ? 3 * Math.min(...lag.blocks) : 0,
   );
   // A permanent fault also delays work that arrives shortly after it starts, until the system has adapted. Such work
-  // postpones the recovery only if its lag exceeds three times the peak lag at the end of the run (the last quarter of
-  // the time after the fault).
+  // extends the recovery time only if it stays pending for longer than `peakUs`. That is three times the highest age of
+  // pending work in the last quarter of the time after the fault.
   const peakUs = isLasting ? 3 * maximum(lag.late.slice(Math.floor(lag.late.length / 2))) : Infinity;
   const last = lag.after.findLastIndex(
     (lagUs, index) =>
@@ -593,7 +646,10 @@ function checkLag(
     : { state: "normal", normalFromUs: timeOfIndex(last + 1, evidence), signal };
 }
 
-/** A lag counts as rising if its mean in the last time block exceeds its mean in the first block by this factor. */
+/**
+ * The age of a system's oldest pending work counts as rising only if it increases by more than this factor during the
+ * second half of the time after the fault. The means at the start and at the end of that half are compared.
+ */
 const MIN_LAG_RISE = 1.1;
 
 /** A lag still counts as rising steadily if it dips by up to this fraction of its total rise. */
@@ -613,7 +669,10 @@ function isLagRising(lag: GaugeSummary): boolean {
   return isGrowing(lag) || (isMonotonic && first < middle && middle < last);
 }
 
-/** Whether a lag grows, and the same work has been overdue for the last quarter of the observation. */
+/**
+ * Whether some work is stuck. The age of the oldest pending work (`lag`) must be growing, and must have reached a
+ * quarter of the time between the end of the fault and the end of the run.
+ */
 function isStalled(lag: GaugeSummary): boolean {
   return isGrowing(lag) && lag.after.at(-1)! >= (BLOCKS / 2) * lag.blockUs;
 }
@@ -633,16 +692,16 @@ function checkInFlight(label: string, values: readonly number[], evidence: Recov
   if (!isFarAboveBaseline(level)) return { state: "normal" };
   if (isGrowing(level)) return growingFinding(label, level);
   if (driftScore(level) < -3) return drainingFinding(label, level);
-  // If nothing is queued, the number in flight is just the request rate times the latency, so there is no backlog to
-  // drain.
+  // If no request is queued, the number of requests in flight is just the request rate times the latency. A high number
+  // is then not a backlog that could drain.
   return !isUnqueued(level) && mayDrain(level, false, evidence)
     ? { ...wanderingFinding(label, level), isHint: true }
     : { state: "normal" };
 }
 
 /**
- * Checks the number of messages that are delivered but not yet acknowledged. As with latency, up to about three times
- * the baseline is normal.
+ * Checks the number of messages that are delivered but not yet acknowledged. Up to about three times the mean number
+ * before the fault counts as normal, which is the same tolerance as in the latency check.
  */
 function checkUnacknowledged(name: string, level: GaugeSummary, evidence: RecoveryEvidence): Finding {
   const normal = Math.max(level.normal + level.baselineMean, level.baselineMax);
@@ -701,7 +760,8 @@ function checkBacklog(
   const minFraction = evidence.isLasting ? MIN_NORMAL_FRACTION_IF_LASTING : MIN_NORMAL_FRACTION;
   const aftermath = countAftermath(evidence);
   const baselineMax = level.baselineState === "short" ? undefined : level.baselineMax;
-  // If the analyzed span has neither a fault nor a baseline, treat the queue lengths in its second half as normal.
+  // Without a fault, and with too few earlier samples to compare with, accept any length that the queue reaches in the
+  // second half of the analyzed time.
   const ordinary =
     evidence.faults === 0 && baselineMax === undefined ? Math.max(normal, maximum(late)) : normal;
   const settled = settlingIndex(after, { normal: ordinary, baselineMax, aftermath }, evidence.isLasting);
@@ -713,7 +773,8 @@ function checkBacklog(
   );
   const isMostlyNormal =
     recent.length > 0 && recent.filter((value) => value <= normal).length >= minFraction * recent.length;
-  // A stable queue near its capacity is often long, but it returns to its baseline again and again.
+  // A stable queue near its capacity often holds many items, but it keeps falling back to the length that was usual
+  // before the fault. Test whether it does so in every block of the recent samples.
   const isRecurrent =
     blocks.length > 0 && splitIntoBlocks(late).every((block) => block.some((value) => value <= normal));
   if (settled < after.length && (isMostlyNormal || isRecurrent)) {
@@ -733,13 +794,13 @@ function checkBacklog(
   const canDrain = mayDrain(level, isDropping, evidence);
   const isFlowing = !isDropping && standardDeviation(differences(late)) > 0;
   if (isFlowing && level.baselineState !== "steady") {
-    // A rise before the fault indicates an overload only if the queue stays long. A queue that is flushed periodically
-    // also rises, but then empties.
+    // A queue that was already growing before the fault indicates an overload only if it stays long. A queue that is
+    // flushed periodically also grows, but then empties.
     const hasRisen = level.baselineState === "rising";
     const state = canDrain ? "wandering" : "unclear";
     const staysHigh = hasRisen && late.every((value) => value > normal);
-    // Even a queue below its capacity rises by chance. So a rise before the fault matters only if it accounts for much
-    // of the current backlog.
+    // Even a queue that is not overloaded can grow by chance. So blame an overload from before the fault only if the
+    // queue's length at that time accounts for much of its current length.
     if (staysHigh && level.beforeFault < Math.max(MIN_REPORTED_BACKLOG, mean(late) / 4))
       return { ...wanderingFinding(label, level), state };
     return {
@@ -760,7 +821,7 @@ function checkBacklog(
 
 /**
  * Whether the first `samples` values after a fault are a routine peak, such as a periodic batch. That requires a peak
- * at least as high in the baseline, and another in the second half of the observation.
+ * at least as high before the fault, and another in the second half of the time after the fault.
  */
 function isRoutine({ after, late, baselineMax }: GaugeSummary, samples: number): boolean {
   const peak = after.slice(0, samples);
@@ -772,9 +833,10 @@ function isRoutine({ after, late, baselineMax }: GaugeSummary, samples: number):
 }
 
 /**
- * Returns the index of the sample at which a backlog raised by the fault has fully drained. The backlog must be at or
- * below either `strictNormal` or its length before the fault. The search starts at `settled`, the index at which it
- * fell within the looser limit `normal`.
+ * Returns the index of the sample at which a backlog raised by the fault has fully drained. The limit for a normal
+ * backlog is generous, so the backlog can still be draining when it first falls within that limit, at index `settled`.
+ * From there, this function finds the first sample that is at or below either the stricter limit `strictNormal` or the
+ * length just before the fault.
  */
 function endOfDrain(
   { after, strictNormal, beforeFault, baselineMean }: GaugeSummary,
@@ -792,8 +854,9 @@ function endOfDrain(
 }
 
 /**
- * Returns the time at which the backlogs raised by a temporary fault first drain, µs. An analysis of only a prefix of
- * the run must extend at least this far, or it can miss them.
+ * Returns the time by which every backlog raised by a temporary fault has drained for the first time, µs.
+ * `firstRecoveryTime` analyzes the run cut off at various times. It must not cut before this time, or it can overlook
+ * such a backlog and report a recovery too early.
  */
 export function endOfRaisedBacklogs(evidence: RecoveryEvidence): number {
   const levels = (evidence.isLasting ? [] : evidence.systems).map(({ backlog }) =>
@@ -804,8 +867,9 @@ export function endOfRaisedBacklogs(evidence: RecoveryEvidence): number {
 }
 
 /**
- * Returns the time at which the work that stalled in the first seconds of a permanent fault completes, µs. An analysis
- * of only a prefix of the run must extend at least this far, or it can miss the stall.
+ * Returns the time by which the messages or flushes that got stuck just after the start of a permanent fault have
+ * completed, µs. `firstRecoveryTime` analyzes the run cut off at various times. It must not cut before this time, or it
+ * can overlook the stuck work.
  */
 export function endOfStalledWork(evidence: RecoveryEvidence): number {
   return maximum(
@@ -816,23 +880,29 @@ export function endOfStalledWork(evidence: RecoveryEvidence): number {
   );
 }
 
-/** Returns true if a gauge without a clear trend can return to its baseline by chance. */
+/**
+ * Returns true if random variation alone could bring a backlog that has no clear trend back to its length from before
+ * the fault.
+ */
 function mayDrain(level: GaugeSummary, isDropping: boolean, { isLasting }: RecoveryEvidence): boolean {
   const { late, blocks } = level;
   const peak = maximum(late);
-  // If the gauge has fallen and risen again more than once, another fall would not mean that the system has recovered.
+  // If the backlog has repeatedly fallen and risen again, it would probably rise again after another fall. A fall would
+  // not be a recovery, so return false.
   const extremes = late
     .filter((value) => value <= 0.5 * peak || value >= 0.75 * peak)
     .map((value) => Number(value > peak / 2));
   if (differences(extremes).filter((step) => step > 0).length >= 2) return false;
   if (driftScore(level) > 2) return false;
-  // Treat the backlog as stuck if even its fastest plausible decline would not halve it within `HORIZON_BLOCKS`.
+  // Treat the backlog as stuck if even its fastest plausible decline would not halve it within 20 times the time
+  // observed since the fault (`HORIZON_BLOCKS`).
   const steps = differences(blocks);
   const fastest = 2 * standardError(steps) - mean(steps);
   if (!isDropping && fastest * HORIZON_BLOCKS < blocks.at(-1)! / 2) return false;
   const isFree = !isDropping && !isMeanReverting(level);
   if (isLasting) return isFree && blocks.at(-1)! < blocks[0]!;
-  // A backlog that is pinned at its size limit can still drain if its fluctuations are large compared with that limit.
+  // A queue that has reached its size limit is not necessarily stuck there. If the limit is small, or the length
+  // sometimes dips well below it, random variation can empty the queue.
   const isSmallBound = peak < SMALL_BOUND && mean(late) < 0.95 * peak;
   return isFree || isSmallBound || late.some((value) => value < MIN_PINNED_FRACTION * peak);
 }
@@ -868,7 +938,8 @@ function wanderingFinding(label: string, level: GaugeSummary): Finding {
 }
 
 /**
- * Summarizes the number of messages or requests that a system discards per 100 ms, regardless of the sampling interval.
+ * Summarizes the rate at which a system discards messages or requests. Samples can be more than 100 ms apart, so the
+ * count in each sample is scaled to discards per 100 ms.
  */
 export function summarizeDropRate({ dropped }: SystemEvidence, evidence: RecoveryEvidence): GaugeSummary {
   const stepsUs = differences([0, ...evidence.sampleTimesUs]);
@@ -887,7 +958,9 @@ function growingFinding(label: string, level: GaugeSummary): Finding {
   const steps = differences(level.blocks);
   const perSecond = (sustainedStep(steps) * 1e6) / level.blockUs;
   const description = `${label} grew by ${formatNumber(perSecond)} per second ${describeTrendEnd(level)}`;
-  // Growth that is slowing may reverse, for example as a cache fills and takes load off the system.
+  // A backlog whose growth is slowing may start to shrink, for example as a cache fills and takes load off the system.
+  // The growth counts as slowing if the backlog has clearly fallen from its peak (`drawdown`), or if its increases are
+  // getting smaller.
   const drawdown = maximum(level.late) - level.late.at(-1)!;
   const noise = Math.max(standardDeviation(differences(level.late)), standardDeviation(steps.slice(0, -1)));
   const hasTurned = drawdown > mean(steps) / 4 + 3 * noise;
@@ -900,7 +973,10 @@ function growingFinding(label: string, level: GaugeSummary): Finding {
     : { state: "growing", description };
 }
 
-/** Describes the time span of a trend and the value at its end. */
+/**
+ * Formats when a gauge's rise or fall was measured and the value that it reached, such as "after 20 s, to 1,500 at 30
+ * s".
+ */
 function describeTrendEnd({ after, lateFromUs, lastSampleUs }: GaugeSummary): string {
   return `after ${formatInstant(lateFromUs)}, to ${groupDigits(after.at(-1)!)} at ${formatInstant(lastSampleUs)}`;
 }
@@ -923,9 +999,10 @@ function driftScore({ blocks }: Pick<GaugeSummary, "blocks">): number {
 }
 
 /**
- * Summarizes a backlog or a lag whose baseline may contain an earlier overload. If the baseline is far above the level
- * at which the gauge later settles, the settled level defines the normal range instead. For a backlog that is still
- * draining, the settled level is taken to be zero.
+ * Summarizes a backlog, or the age of pending work, while allowing for an overload before the fault. The samples from
+ * before the fault usually define which values are normal. If they are far above the level at which the gauge settles
+ * after the fault, that later level defines the normal values instead. If the backlog is still draining, it is assumed
+ * to settle at zero.
  */
 function summarizeBacklog(
   values: readonly number[],
@@ -948,8 +1025,9 @@ function summarizeBacklog(
 }
 
 /**
- * Returns the time at which a backlog from before the fault has drained, µs, or 0 if there is none. An analysis of only
- * a prefix of the run must extend at least this far, or it can miss that backlog.
+ * Returns the time at which a backlog from before the fault has drained, µs, or 0 if there is none. Such a backlog is
+ * recognized only by comparison with the lower level that follows it. An analysis that cuts the run off before this
+ * time can therefore mistake the backlog for the normal level.
  */
 export function endOfEarlierBacklog(evidence: RecoveryEvidence): number {
   const endsUs = evidence.systems.map(({ backlog }) => {
@@ -977,18 +1055,20 @@ function summarizeGauge(values: readonly number[], slack: number, evidence: Timi
     faultStartUs,
   ].map((us) => indexAt(us, evidence));
   const half = values.slice(middle, end);
-  // If the end of the baseline is much lower than its second half as a whole, an earlier backlog was still draining.
-  // Use only the end in that case.
+  // The reference for normal values is usually the second half of the samples before the fault. If the last of those
+  // samples have a much lower mean, an earlier backlog was still draining, so use only the last samples.
   const tail = half.slice(-Math.max(MIN_BASELINE_SAMPLES, Math.ceil(half.length / 4)));
   const recent = mean(half) > 4 * mean(tail) + MIN_EXCESS ? tail : half;
   const whole = values.slice(first, end);
-  // The system may already be overloaded when the baseline begins, for example after a load ramp. The growth is then
-  // small relative to the gauge's level, so test for drift instead.
+  // The system may already be overloaded at the first sample used here, for example after a load ramp. Further growth
+  // is then small relative to the gauge's value, so comparing early and late means (below) can miss it. So also test
+  // for a steady upward trend.
   const wasGrowing = whole[0]! >= MIN_REPORTED_BACKLOG && driftScore({ blocks: whole }) > 2;
   const isRising =
     wasGrowing || [recent, whole].some((some) => decline(some.toReversed(), 2) > mean(some) / 4 + 5);
-  // A gauge that was already growing before the fault was not normal then, so only its first samples serve as the
-  // baseline.
+  // If the gauge was rising before the fault, its values just before the fault are not normal. Use the earliest samples
+  // as the reference instead: those from the start of the run if the gauge was already high and growing, and otherwise
+  // those from `baselineStartUs`.
   const start = wasGrowing ? 0 : first!;
   const baseline =
     isRising && recent.length >= MIN_BASELINE_SAMPLES
@@ -1017,8 +1097,8 @@ function summarizeGauge(values: readonly number[], slack: number, evidence: Timi
 }
 
 /**
- * Splits `late`, the samples in the second half of the observation, into blocks of equal duration and returns their
- * means. If the sampling interval changes, the blocks have different numbers of samples.
+ * Splits `late`, the samples in the second half of the time after the fault, into blocks of equal duration and returns
+ * their means. If the sampling interval changes, the blocks have different numbers of samples.
  */
 function blockMeans(values: readonly number[], late: readonly number[], evidence: Timing): number[] {
   const { faultEndUs, endUs } = evidence;
@@ -1044,7 +1124,10 @@ export function indexAt(timeUs: number, { sampleTimesUs }: Timing): number {
   return countLeading(sampleTimesUs.length, (index) => sampleTimesUs[index]! < timeUs);
 }
 
-/** Returns the time of a sample. Index 0 is the first sample after the fault and maps to the end of the fault. */
+/**
+ * Returns the time of a sample, with `index` counted from the first sample after the fault. For index 0, returns the
+ * end of the fault instead, so that a gauge that is normal from that first sample on has a recovery time of 0.
+ */
 export function timeOfIndex(index: number, evidence: RecoveryEvidence): number {
   const { sampleTimesUs, faultEndUs } = evidence;
   return index <= 0 ? faultEndUs : sampleTimesUs[indexAt(faultEndUs, evidence) + index]!;

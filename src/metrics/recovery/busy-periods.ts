@@ -20,8 +20,8 @@ const MIN_BUSY_US = 2_000_000;
 /** A recovery time is reported as a range only if the uncertainty is at least this large, µs. */
 const MIN_UNCERTAIN_US = 1_000_000;
 /**
- * The recovery time is uncertain if a backlog caused by the fault persists beyond it by at least this fraction of the
- * recovery time.
+ * A backlog caused by the fault can outlast the measured recovery. The recovery time is then reported as a range if the
+ * extra time is at least this fraction of the recovery time.
  */
 const MIN_UNCERTAIN_FRACTION = 0.1;
 /**
@@ -29,14 +29,15 @@ const MIN_UNCERTAIN_FRACTION = 0.1;
  * recovery.
  */
 const MAX_PEAK_FACTOR = 3;
-/** Differences in the failure rate up to this value are treated as noise. */
+/** If at most this fraction of the requests in a time span fails, the failures are treated as noise. */
 export const FAILURE_NOISE = 0.01;
 
 /**
- * Adds a range for the time at which the fault's effect ended, in two cases:
- * - A random busy period can explain part of the recovery time.
- * - The normal range, which allows for busy periods, is wide enough to hide the rest of the backlog that the fault
- *   caused.
+ * Adds an earliest and a latest time of recovery (`busyPeriod`) to the verdict if the measured time may be wrong. That
+ * can happen in two ways:
+ * - Too late: a queue stayed long because of random arrivals, not because of the fault.
+ * - Too early: the limit for a normal queue length is generous, and a queue fell within it while it still held work
+ *   that the fault caused.
  *
  * Returns an inconclusive verdict if the backlog that the fault caused outlasts the run.
  */
@@ -83,7 +84,10 @@ export function withBusyPeriod(evidence: RecoveryEvidence, recovery: Recovered):
 interface Queue {
   readonly signal: string;
   readonly values: readonly number[];
-  /** The largest difference between two values that is ignored as noise. */
+  /**
+   * Two samples in `values` that differ by at most this much count as equal. The unit is items for a backlog and
+   * microseconds for a wait.
+   */
   readonly noise: number;
 }
 
@@ -99,8 +103,8 @@ function queuesOf(systems: readonly SystemEvidence[]): Queue[] {
 }
 
 /**
- * Returns whether more than the fraction `noise` of any operation's requests fail in a time span. Such failures rule
- * out a random busy period, which only delays requests.
+ * Returns whether, for some client group and operation type, more than the fraction `noise` of the requests in a time
+ * span fail. Such failures cannot be explained by a queue that is long by chance, which only delays requests.
  */
 export function hasFailures(
   { groups }: RecoveryEvidence,
@@ -117,15 +121,16 @@ export function hasFailures(
 }
 
 /**
- * Determines how much of a queue's backlog the fault caused, by comparing the incident with the time before the first
- * fault and after the last recovery.
+ * Determines how much of a queue's backlog the fault caused. It compares the queue during the fault and the recovery
+ * with the queue before the first fault and after the last recovery.
  *
- * @param control - The same queue in the run without the faults, if there is one.
+ * @param control - The samples of the same queue in the run without the faults, if there is one.
  * @returns
  * - `causedUntilUs`: until when the fault clearly keeps the queue long.
- * - `drainedUs`: when the queue is first no longer than `control`, or `Infinity` if never.
+ * - `drainedUs`: the first time at which the queue's length is at most its length in `control`, or `Infinity` if that
+ *   never happens.
  * - `emptyUs`: when the queue is next empty after `causedUntilUs`.
- * - `isRandom`: whether the queue has a random peak before the recovery.
+ * - `isRandom`: whether, before the recovery, the queue also has a peak that random arrivals can explain.
  */
 function attributeBacklog(
   { values, noise }: Queue,
@@ -156,7 +161,8 @@ function attributeBacklog(
   };
   const isCaused = hasGrown || peak >= 0;
   const caused = isCaused ? firstAt(2 * mean(ordinary) + 1, peak + 1) : 0;
-  // Once a queue has been empty, it holds no more work caused by the fault.
+  // Once the queue has emptied after the fault, it holds no more work caused by the fault. The fault therefore does not
+  // explain the samples from that point on.
   const unexplained = during.slice(isCaused ? firstAt(0, caused) : 0);
   const drainedUs = (other: readonly number[]): number =>
     sampleTimesUs[values.findIndex((value, at) => at >= end + Math.max(0, peak) && value <= other[at]!)] ??

@@ -10,52 +10,70 @@ import type { NormalLatency } from "./slow-series.ts";
  * is plain data, and times are virtual microseconds.
  */
 export interface RecoveryEvidence extends LastingEffects {
-  /** The client groups and systems of the subgraph. */
+  /** The names of the client groups and systems that are analyzed together, because calls connect them. */
   readonly names: ReadonlySet<string>;
   /**
-   * Whether this subgraph counts as disturbed. It is false for a subgraph that no fault affects (`isBystander`), unless
-   * a metric's time span (`from`) selects it. When false, the fault times in this object belong to other subgraphs.
+   * Whether to measure a recovery for these client groups and systems. It is true if a fault or load change affects
+   * them, or if the user set the start of the analysis with a metric's `from` option. When it is false, the fault times
+   * in this object refer to faults in other parts of the topology.
    */
   readonly isDisturbed: boolean;
   /**
-   * True if the run has faults or load changes, but none of them has affected this subgraph or is still in force in it.
+   * True if the run has faults or load changes, but only in other parts of the topology. None of them has affected the
+   * client groups and systems in `names` or is still in force there.
    */
   readonly isBystander: boolean;
   /** Start of the baseline, which lasts until `faultStartUs`. It is the end of the load's warm-up, if there is one. */
   readonly baselineStartUs: number;
-  /** Start of the first fault after the baseline. */
+  /** Start of the first fault that is analyzed. The time just before it serves as the reference for normal behavior. */
   readonly faultStartUs: number;
   /** End of the last fault, or its start if it never ends. */
   readonly faultEndUs: number;
   /**
-   * Earlier prefixes of this evidence, called stages, in time order. Each fault, reconfiguration or load change after
-   * the first has a stage that covers the run up to that event. Undefined if there are too many events.
+   * Copies of this object that are cut off at earlier times, in time order. There is one copy, called a stage, for each
+   * fault, reconfiguration or load change after the first. It covers the run up to that event. Undefined if there are
+   * too many events.
    */
   readonly earlierStages: readonly RecoveryEvidence[] | undefined;
   /**
-   * The faults, reconfigurations and load changes, in order of start time. Empty if the metric selects a time span with
-   * `from`.
+   * The faults, reconfigurations and load changes, in order of start time. Empty if the user gave a recovery metric
+   * such as `recovery-time` the option `from`, because the recovery is then measured from that time and not from a
+   * fault.
    */
   readonly intervals: readonly FaultInterval[];
-  /** The number of faults, reconfigurations and load changes in all subgraphs. */
+  /**
+   * The number of faults, reconfigurations and load changes in the whole run, including those that affect only client
+   * groups and systems outside `names`.
+   */
   readonly faults: number;
-  /** The start times of this subgraph's faults and changes, in time order, excluding the `rate` curves of clients. */
+  /**
+   * The start times of the faults, reconfigurations and load changes that affect the client groups and systems in
+   * `names`, in time order. Changes that are part of a client's configured `rate` curve are excluded.
+   */
   readonly startsUs: readonly number[];
   /**
-   * The periods during which this subgraph's faults and changes are in force, including changes in the clients' `rate`
-   * curves. Unlike `intervals`, this is also set if the metric selects a time span with `from`.
+   * The periods during which a fault, reconfiguration or load change is in force for the client groups and systems in
+   * `names`. Changes in a client's configured `rate` curve are included.
+   *
+   * Unlike `intervals`, this list is also filled if the user set the start of the analysis with a metric's `from`
+   * option.
    */
   readonly periods: readonly Pick<FaultInterval, "fromUs" | "toUs">[];
   /**
-   * True if no fault or change had any effect. If at least one did, those that had no effect are omitted from this
-   * evidence.
+   * True if no fault, reconfiguration or load change had any effect. If at least one did, the other fields of this
+   * object leave out those that had none.
    */
   readonly isWithoutEffect: boolean;
-  /** Whether a fault that has had no effect so far is still in force at the end. */
+  /**
+   * Whether a fault is still in force at the end of the run but has not affected anything yet, such as a partition that
+   * no message has tried to cross.
+   */
   readonly hasUnusedFault: boolean;
   /**
-   * A fault that has had an effect and would keep repeating (`every`) after the end of the run. `isEndless` means that
-   * it has no `until`. `isCumulative` means that a repetition is still in force.
+   * A fault that has had an effect and would keep repeating (`every`) after the end of the run.
+   * - `isEndless`: the fault has no `until`, so it repeats forever.
+   * - `isCumulative`: an earlier repetition has not been undone at the end of the run, so further repetitions add to
+   *   its effect.
    */
   readonly repeatingFault?:
     | { readonly description: string; readonly isEndless: boolean; readonly isCumulative: boolean }
@@ -66,43 +84,62 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly groups: readonly ClientGroupEvidence[];
   readonly sampleTimesUs: readonly number[];
   readonly systems: readonly SystemEvidence[];
-  /** The number of events in the kernel's queue at each sample. It reflects the backlogs of CPUs, disks and links. */
+  /**
+   * The number of timers, messages and other events in the simulator's event queue at each sample time. It rises when
+   * work queues up at a CPU, disk or link.
+   */
   readonly pendingEvents: readonly number[];
-  /** Describes a timer, cooldown or scheduled fault that can still change the outcome after the end of the run. */
+  /**
+   * Describes something that is still pending at the end of the run and could change whether the system recovers. This
+   * is a timer, a scheduled fault, or a waiting period such as that of an open circuit breaker.
+   */
   readonly pendingAction: string | undefined;
   /**
-   * The longest rate limit window whose limit is exceeded at the end of the run, in microseconds. A healthy period
-   * shorter than this may be just one phase of the limiter's cycle.
+   * The window length of a rate limiter whose limit is exceeded at the end of the run, µs. If there are several, this
+   * is the longest window. Such a limiter alternates between admitting and rejecting requests, so a shorter time
+   * without failures does not show a recovery.
    */
   readonly cycleUs?: number;
-  /** How long the configured message delivery delays can postpone the effect of a fault, µs. */
+  /**
+   * The total delay that asynchronous systems, such as queues, are configured to add before they deliver a message, µs.
+   * A fault's effect can reach the consumers this much later.
+   */
   readonly delayUs?: number;
   /**
-   * A time span in which the signals match those of the control run (the same run without the faults), µs. A peak in
-   * this span was not caused by the faults.
+   * A time span in which goodput, latency and backlogs match those of the control run (the same run without the
+   * faults), µs. A peak in this span was not caused by the faults.
    */
   readonly matchesControlUs?: readonly [fromUs: number, toUs: number] | undefined;
   /**
-   * The start of a time span in which the signals match the control run (the same run without the faults) although
-   * requests fail, µs. In this case `matchesControlUs` is not set, and the recovery time is reported as a range that
-   * starts here.
+   * The time from which this run behaves like the control run (the same run without the faults), if requests still fail
+   * after that time, µs. The failures make the match less conclusive, so the recovery time is reported as a range that
+   * starts here. This field is set instead of `matchesControlUs`.
    */
   readonly failsLikeControlFromUs?: number;
-  /** When the signals first returned to normal, µs. Set only if they peak again later and the control run also has peaks. */
+  /**
+   * When goodput, latency and backlogs first returned to normal, µs. Set only if they get worse again later and the
+   * same run without the faults has such peaks too.
+   */
   readonly firstNormalFromUs?: number;
   /**
-   * Returns the fraction of requests that fail at random. An outage ends where this rate can explain its remaining
-   * failures.
+   * Returns the fraction of an operation's requests that fail at random, even in a healthy system. An outage counts as
+   * over once the failures that follow are no more frequent than this fraction explains.
    */
   readonly randomFailureRate?: (group: string, operation: string) => number;
-  /** The systems in the run without the faults, if the recovery takes long enough to need that comparison. */
+  /**
+   * The measurements of the systems in the same run without the faults. That extra run shows which backlogs occur
+   * anyway. It is not made if the recovery is quick, and this field is then unset.
+   */
   readonly controlSystems?: readonly SystemEvidence[];
   /**
-   * The requests of the control run (the same run without the faults), for each client group whose latency has a long
-   * tail.
+   * The normal latency tail of each client group that has a long one, by group name. It is measured in the control run
+   * (the same run without the faults), so that requests that are slow anyway are not blamed on a fault.
    */
   readonly longTails?: ReadonlyMap<string, LongTail> | undefined;
-  /** The latencies in the run without the faults (see `findNormalLatencies`), if a series of slow requests may follow a fault. */
+  /**
+   * The latencies in the same run without the faults (see `findNormalLatencies`). Set only if the requests or messages
+   * after a fault may be slow for a while, as during a warm-up, and this comparison is needed to tell.
+   */
   readonly normalLatencies?: ReadonlyMap<string, NormalLatency> | undefined;
   /**
    * Describes something that may still be hiding the fault's effect at the end of the run, such as a retry budget that
@@ -112,8 +149,9 @@ export interface RecoveryEvidence extends LastingEffects {
     | { readonly description: string; readonly advice?: Advice; readonly isStoppedClient?: true }
     | undefined;
   /**
-   * Maps each client group or system to the nearest system that is down: itself, or one that its calls can reach. A
-   * system that it requires is preferred.
+   * Maps the name of each client group or system to a down system that affects it: either the system itself, or the
+   * down system that is the fewest calls away. If there are several, a down system that every request of some operation
+   * needs takes precedence.
    */
   readonly outages: ReadonlyMap<string, Outage>;
 }
@@ -125,67 +163,82 @@ export interface FaultInterval {
    * When the fault ends, which may be after the end of the run. For a permanent fault, when it has taken full effect.
    */
   readonly toUs: number;
-  /** Identifies the fault and its parameters, so repetitions share it; undefined for a `rate` curve. */
+  /**
+   * Identifies the fault by its type and parameters, so all repetitions of a fault have the same key. Undefined if the
+   * interval is a load change that comes from a client's configured `rate` curve and not from a fault.
+   */
   readonly key: string | undefined;
-  /** Names the event at `toUs`, such as `the end of "pause s1"`. */
+  /** The phrase that verdicts use for what happens at `toUs`, such as `the end of "pause s1"`. */
   readonly endEvent: string;
   readonly isReconfiguration: boolean;
   readonly isLoad: boolean;
-  /** Whether it pauses only clients, which then send no requests. */
+  /** Whether this fault pauses only clients, which then send no requests. */
   readonly isClientPause: boolean;
   /**
-   * Set for a reconfiguration or load reduction that is later reverted. It is the interval that the change would have
-   * if it were permanent.
+   * Set for a reconfiguration or load reduction that is later reverted. It describes the same change as if it were
+   * never reverted, so its `toUs` is when the change took full effect, not when it was undone.
    */
   readonly withoutUndo?: FaultInterval | undefined;
 }
 
 /** The faults and changes that are still in effect at the end of the run. */
 export interface LastingEffects {
-  /** Whether a fault, a reconfiguration or a load change is still in effect. */
+  /** Whether a fault, a reconfiguration or a load change is still in effect at the end of the run. */
   readonly isLasting: boolean;
   /** Whether a fault or a reconfiguration is still in effect. */
   readonly hasLastingFault: boolean;
   /** Whether a load change is still in effect. */
   readonly isLoadChanged: boolean;
-  /** Whether the load changes add up to an increase for some client, which can explain a higher latency. */
+  /**
+   * Whether the load changes leave some client with a higher load at the end of the run than before those changes. A
+   * higher load can explain a higher latency.
+   */
   readonly isLoadRaised: boolean;
-  /** When the first lasting fault or reconfiguration began; Infinity if there is none. */
+  /**
+   * The start time of the earliest fault or reconfiguration that is still in effect at the end of the run; Infinity if
+   * there is none.
+   */
   readonly lastingFromUs: number;
 }
 
 /** A system whose replicas are all down or paused at the end, with no fault scheduled to change that. */
 export interface Outage {
   readonly system: string;
-  /** Whether every call path to the down system leads through a cache, so that requests may not need it. */
+  /**
+   * Whether every call path to `system`, the system that is down, leads through a cache, so that requests may succeed
+   * without it.
+   */
   readonly isBehindCache: boolean;
   /**
-   * Whether every request of some operation needs the down system. That is the case if some call path to it has no
-   * cache and no optional call.
+   * Whether at least one operation type, such as reads, can never succeed while `system` is down. That is the case if
+   * some call path to `system` has neither a cache nor an optional call.
    */
   readonly isRequired: boolean;
   /**
-   * Whether every call path to the down system includes an optional call (one with a `probability`). If so, no
-   * operation requires that system for all of its requests.
+   * Whether every call path to `system`, the system that is down, includes an optional call (one with a `probability`).
+   * If so, only a fraction of the requests of each operation type reaches that system.
    */
   readonly isOptional: boolean;
 }
 
 /** The evidence for a client group, or for a pool: several similar groups that are analyzed as one. */
 export interface ClientGroupEvidence {
-  /** For a pool, the name of its first group. */
+  /** The name of the client group. If several similar groups are analyzed as one, this is the name of the first. */
   readonly name: string;
   /** Set for a pool. `size` is its number of groups, and `members` are those that have sent a request. */
   readonly pool?: { readonly size: number; readonly members: readonly ClientGroupEvidence[] };
   /** The number of clients if each waits for its response before it sends the next request; otherwise 0. */
   readonly closedLoopClients: number;
-  /** The number of its clients that are paused at the end. */
+  /** The number of clients in this group that are paused at the end of the run. */
   readonly stoppedClients: number;
   /** The name of a client that a fault slows down. */
   readonly slowedClient: string | undefined;
   /** Whether any client would send more requests after the end of the run. */
   readonly isSending: boolean;
-  /** Whether a client has a timeout or a deadline at the start or at the end. */
+  /**
+   * Whether any client in this group has a timeout or a deadline configured, either at the start or at the end of the
+   * run.
+   */
   readonly hasTimeout: boolean;
   /** When the group stopped sending, µs. Infinity if it has more to send or never had any load. */
   readonly stoppedUs: number;
@@ -223,24 +276,42 @@ export function endOfFaults({ periods, endUs }: RecoveryEvidence, beforeUs = end
 }
 
 /**
- * The time series of one system, with one value per sample. Each array sums the measures with one `Measure.role` over
- * the system's replicas.
+ * The time series of one system, with one value per sample. Programs tag their counters and gauges with a role, such as
+ * `backlog` or `dropped` (see `Measure.role`). Each array sums the values with one role over the system's replicas.
  */
 export interface SystemEvidence {
   readonly name: string;
-  /** Whether it responds before it processes a request, so that its clients do not notice a backlog or a loss. */
+  /**
+   * Whether the system responds to a request before processing it, as a queue does. Its clients then do not notice a
+   * backlog or a loss.
+   */
   readonly isAsync: boolean;
-  /** Whether it responds early for writes only, as a write-behind cache does. */
+  /**
+   * Whether the system acknowledges writes before it has stored them but serves reads synchronously, as a write-behind
+   * cache does.
+   */
   readonly defersWrites: boolean;
-  /** Whether its backlog consists of work that it has already acknowledged, such as the unpublished messages of an outbox. */
+  /**
+   * Whether the system's backlog consists of work that the system has already acknowledged, such as the unpublished
+   * messages of an outbox.
+   */
   readonly holdsAcknowledged: boolean;
-  /** Set if its backlog consists of the updates that the replica furthest behind has not applied. */
+  /**
+   * Set if the system is a replicated store. `backlog` then counts the updates that its most out-of-date replica has
+   * yet to apply.
+   */
   readonly isReplicated?: true;
   /** Set if `backlog` was sampled between the regular sampling times to avoid aliasing (see `isAliased`). */
   readonly isOffGrid?: true;
-  /** The replicas that are missing more than half of the replication backlog in the last sample. */
+  /**
+   * The names of the replicas that are furthest behind in the last sample. Each lacks more than half as many updates as
+   * the most out-of-date replica.
+   */
   readonly laggingReplicas?: readonly string[];
-  /** The number of consumer groups. A message counts once for each. Default: 1. */
+  /**
+   * The number of consumer groups. `backlog` and the other counts are summed over the groups, so they count a message
+   * once per group. Default: 1.
+   */
   readonly consumerGroups?: number;
   readonly backlog: readonly number[];
   /** The age of the oldest pending work, as the maximum over the replicas, µs. */
@@ -252,13 +323,15 @@ export interface SystemEvidence {
   readonly completed: readonly number[];
   readonly dropped: readonly number[];
   /**
-   * For an asynchronous system: `dropped` broken down by what happened to the messages, such as `lost` or
-   * `dead-lettered`. Unlike the other series, `truncate` does not shorten these.
+   * For a system that responds before it processes a message, such as a queue: the cumulative number of discarded
+   * messages at each sample, by outcome (such as `lost` or `dead-lettered`). These series always cover the whole run,
+   * even if the others have been cut off at an earlier time.
    */
   readonly droppedByOutcome?: ReadonlyMap<string, readonly number[]>;
   /**
-   * For an asynchronous system: the number of deliveries that got no response and whose message the system no longer
-   * holds. Unlike the other series, `truncate` does not shorten this one.
+   * For a system that responds before it processes a message, such as a queue: the number of unconfirmed deliveries at
+   * each sample. A delivery is unconfirmed if it got no response and the system no longer holds the message. This
+   * series always covers the whole run, even if the others have been cut off at an earlier time.
    */
   readonly unconfirmed?: readonly number[];
   /**
@@ -269,8 +342,8 @@ export interface SystemEvidence {
     readonly label: string;
     readonly waitsUs: readonly number[];
     /**
-     * Whether the resource is still busy at the end of the run, with more items waiting than ordinary queueing
-     * explains.
+     * Whether the queue at this CPU, disk or link may be growing. That requires the resource to be still busy at the
+     * end of the run, with more items waiting than ordinary queueing explains.
      */
     readonly mayGrow: boolean;
   }[];
@@ -279,8 +352,9 @@ export interface SystemEvidence {
 /** The assessment of one signal, such as the failure rate of a client group or the length of a queue. */
 export interface Finding {
   /**
+   * How the measurement compares with its baseline, which is its level before the fault:
    * - `normal`: back at its baseline since `normalFromUs`.
-   * - `degraded`: worse than its baseline throughout the second half of the observation, and not improving.
+   * - `degraded`: worse than its baseline throughout the second half of the time after the fault, and not improving.
    * - `growing`: a degraded backlog that grows steadily.
    * - `wandering`: a backlog above its baseline that has neither a trend nor a bound, so it may drain by chance.
    * - `improving`: worse than its baseline, but it may return to it. This rules out "not recovered".
@@ -289,30 +363,40 @@ export interface Finding {
    */
   readonly state: "normal" | "degraded" | "growing" | "wandering" | "improving" | "draining" | "unclear";
   readonly normalFromUs?: number;
-  /** Names a signal that has `normalFromUs`, such as `the backlog of "api"`. */
+  /**
+   * The name of the measurement, such as `the backlog of "api"`. It accompanies `normalFromUs`, so that the verdict can
+   * say what returned to normal last.
+   */
   readonly signal?: string;
-  /** The client group or system that has the signal. */
+  /** The name of the client group or system that this finding is about. */
   readonly owner?: string;
-  /** True for a weak signal. It can prevent the verdict "not recovered", but never the verdict "recovered". */
+  /**
+   * True if this finding is only a hint that the system may still improve. A hint can turn the verdict "not recovered"
+   * into "inconclusive". It does not affect the verdict "recovered".
+   */
   readonly isHint?: true;
   /** True for a backlog of work that clients do not wait for. */
   readonly isAsync?: true;
-  /** A clause that describes the signal; required unless the state is `normal`. */
+  /**
+   * Text for the verdict's explanation that says what is abnormal, such as `the backlog of "api" is still 80 at 30 s`.
+   * Required unless the state is `normal`.
+   */
   readonly description?: string;
   /**
    * Set for a degraded signal. Returns whether the signal is significantly better in a given time span. This extra test
    * is needed because a short span can look normal just by having too few requests.
    */
   readonly isBetterIn?: (fromUs: number, toUs: number) => boolean;
-  /** Advice on how to make an inconclusive signal conclusive, if there is any. */
+  /** What the user can change to get a definite verdict, if this finding is inconclusive and a remedy is known. */
   readonly advice?: Advice;
 }
 
 type Operations = ClientGroupEvidence["operations"];
 
 /**
- * Caches the result of `allRequestsOf`. An analysis checks many prefixes of a run, and truncating the merged series of
- * the whole run is much faster than merging each prefix.
+ * Caches the result of `allRequestsOf`, which combines the request counts of all operation types of a client group into
+ * one time series. An analysis cuts the run off at many different times. Cutting the combined series of the whole run
+ * is much faster than combining the counts again each time.
  */
 const mergedSeries = new WeakMap<Operations, RequestSeries | (() => RequestSeries)>();
 

@@ -40,7 +40,10 @@ const POST_FAULT_MARGIN_US = 1_000_000;
  * without the faults.
  */
 const OUTLIER_FACTOR = 1.5;
-/** A control run with this many outliers still in flight is considered to leak requests. */
+/**
+ * The run without the faults is assumed to have hanging requests if at least this many are still in flight at its end
+ * and have waited far longer (`OUTLIER_FACTOR` times) than any completed request took.
+ */
 const MIN_HANGING = 2;
 /** A baseline is censored if more than this fraction of its requests, and at least `MIN_CENSORED`, are in flight at its end. */
 export const MAX_CENSORED_FRACTION = 0.1;
@@ -57,7 +60,7 @@ const MIN_LOG_LIKELIHOOD = 10;
  * A batch of requests with a similar start time and duration. For requests still in flight, the duration is their age.
  */
 interface Sample {
-  /** The index of their start time in `byStart`. */
+  /** The index of the time bin in which these requests started, in the columns of `RequestSeries.byStart`. */
   readonly row: number;
   readonly startUs: number;
   readonly durationUs: number;
@@ -65,18 +68,24 @@ interface Sample {
   readonly isInFlight: boolean;
 }
 
-/** Requests in the run without the faults, from the second half of the baseline on. */
+/**
+ * The requests of the same run without the faults. Requests from the first half of the time before the first fault are
+ * left out, because that time may be a cold start.
+ */
 export interface ControlRequests {
   readonly samples: readonly Sample[];
   readonly totals: RequestTotals;
   readonly latencies: readonly LatencySample[];
 }
 
-/** The requests of a client group in the run without the faults, if their latency has a long and steady tail. */
+/**
+ * The latency tail that a client group has even when nothing fails, measured by rerunning the scenario without its
+ * faults. It exists only if some requests are far slower than the mean and they occur at a constant rate.
+ */
 export interface LongTail {
   readonly byOperation: ReadonlyMap<string, ControlRequests>;
   readonly all: ControlRequests;
-  /** The length and the end of the time span in which these requests started, µs. */
+  /** The part of the fault-free run in which the tail was measured: its length (`spanUs`) and its end (`endUs`), µs. */
   readonly spanUs: number;
   readonly endUs: number;
   /** The duration of the longest slow request, µs. */
@@ -84,9 +93,10 @@ export interface LongTail {
 }
 
 /**
- * Whether a client group has slow requests that the faults do not obviously explain. These are requests that were
- * already slow before the first fault, or isolated slow requests among fast ones that did not complete during or just
- * after a fault.
+ * Whether a client group has slow requests that the faults do not obviously explain. A slow request qualifies in either
+ * case:
+ * - It was already slow before the first fault started.
+ * - Most requests around it were fast, and it completed neither during a fault nor just after one.
  */
 export function hasSlowOutliers({ operations }: ClientGroupEvidence, evidence: RecoveryEvidence): boolean {
   const { faultStartUs, faultEndUs, intervals } = evidence;
@@ -110,8 +120,10 @@ export function hasSlowOutliers({ operations }: ClientGroupEvidence, evidence: R
 
 /**
  * Returns the long latency tail of each client group in a control run (the run without the faults), by group name. A
- * group is omitted if its slow requests hang, come in bursts or start only after the baseline. Such a group is degraded
- * even without the faults.
+ * group is omitted if it is degraded even without the faults, which is the case if its slow requests:
+ * - Never complete.
+ * - Come in bursts.
+ * - Appear only after the time at which the first fault would have started.
  */
 export function findLongTails(control: RecoveryEvidence): Map<string, LongTail> {
   const { groups, faultStartUs, endUs } = control;
@@ -148,8 +160,9 @@ export function findLongTails(control: RecoveryEvidence): Map<string, LongTail> 
 }
 
 /**
- * Returns the long latency tail of a client group or of a pool of groups. Returns undefined for a member of a pool: the
- * first member has the same name as the pool, but the pool's tail does not describe its requests.
+ * Returns the normal latency tail of an entry of `evidence.groups`, if it has a long one. Such an entry can combine
+ * several similar client groups under the name of the first. For one of those individual groups, returns undefined even
+ * if the name matches, because the combined tail does not describe its requests.
  */
 export function tailOf(
   group: ClientGroupEvidence,
@@ -160,19 +173,26 @@ export function tailOf(
 }
 
 /**
- * Marks when a client group stops having more slow requests than its normal latency tail explains. Times are virtual
- * microseconds.
+ * The end of the period after a fault in which a client group has more slow requests than it does without the faults.
+ * Times are virtual microseconds.
  */
 export interface TailExcess {
-  /** The requests that start from this time on are no slower than without the faults. */
+  /**
+   * The group's requests that start at or after this time are no slower than in a rerun of the scenario without its
+   * faults.
+   */
   readonly endUs: number;
-  /** The time by which the excess slow requests that started before `endUs` have all completed. */
+  /**
+   * The time by which all slow requests that are attributed to the fault, and not to the normal latency tail, have
+   * completed. These requests started before `endUs`.
+   */
   readonly completedUs: number;
 }
 
 /**
- * Returns when a client group's slow requests stop exceeding its normal long tail after the fault. Returns undefined if
- * the group has no long tail, or if the excess lasts into the second half of the observation.
+ * Returns when a client group's share of slow requests falls back to its share in the run without the faults. Returns
+ * undefined if the group has no long latency tail in that run. Also returns undefined if the extra slow requests last
+ * into the second half of the time after the fault.
  */
 export function findTailExcess(
   group: ClientGroupEvidence,
@@ -187,8 +207,8 @@ export function findTailExcess(
 }
 
 /**
- * Returns how long after the end of the fault an abnormal number of earlier requests stays in flight, µs. "Abnormal"
- * means more than the normal latency tail explains. The result is an upper bound.
+ * Considers the requests that started before the end of the fault. Returns an upper bound on how long after the fault
+ * an abnormal number of them stays in flight, µs. "Abnormal" means more than the normal latency tail explains.
  */
 function excessInFlightUs(
   { operations }: ClientGroupEvidence,
@@ -202,8 +222,9 @@ function excessInFlightUs(
   const outliers = atLeast(remaining, OUTLIER_FACTOR * tail.longestUs);
   if (outliers.length > 0) return longestUs(outliers);
   const highestUs = levelsOf(remaining, MIN_OVERDUE_US).findLast((levelUs) => {
-    // By Little's law, `expected` is the normal number of in-flight requests with more than `levelUs` still to go. The
-    // total includes one extra request, in case the control run missed one by chance.
+    // `expected` is the number of requests that, at any moment of the run without the faults, will stay in flight for
+    // more than another `levelUs`. It follows from Little's law. `totalUs` includes one extra long request, in case
+    // that run missed one by chance.
     const long = atLeast(tail.all.samples, levelUs);
     const totalUs = long.reduce((sum, one) => sum + one.requests * (one.durationUs - levelUs), levelUs);
     const expected = totalUs / tail.spanUs;
@@ -228,8 +249,8 @@ function measureExcess(
     reference: tail.byOperation.get(operation)?.samples ?? [],
   }));
   if (pairs.length > 1) pairs.push({ series: allRequestsOf({ operations }), reference: tail.all.samples });
-  // Smoothing: give a duration that never occurred in the control run a probability of 1/N, where N is that run's
-  // number of requests.
+  // Smoothing: a latency that never occurred in the run without the faults gets a probability of 1/N instead of 0,
+  // where N is that run's number of requests.
   const unseen = 1 / countOf(tail.all.samples);
   let [endUs, completedUs] = [fromUs, fromUs];
   const extend = (startUs: number, durationUs: number): void => {
@@ -246,13 +267,15 @@ function measureExcess(
     for (const levelUs of levelsOf(samples, meanUs)) {
       const long = atLeast(reference, levelUs);
       const referenceCount = countOf(long);
-      // All requests in a `Sample` share their mean start time. For long requests, this creates artificial clusters, so
-      // the test must allow for overdispersion.
+      // Requests are stored in batches (`Sample`) that keep only their mean start time. Long requests therefore appear
+      // to start in bursts, and their counts per time bin vary more than Poisson counts do. The CUSUM test below raises
+      // its threshold by this factor to compensate.
       const dispersion =
         levelUs < MIN_OVERDUE_US || referenceCount === 0
           ? 1
           : long.reduce((sum, one) => sum + one.requests * one.requests, 0) / referenceCount;
-      // Count only the requests that started early enough to reach this duration before the end of the control run.
+      // Count only the requests that started at least `levelUs` before the end of the run without the faults. Later
+      // requests could not have lasted that long.
       const eligible = countOf(reference.filter(({ startUs }) => startUs + levelUs <= tail.endUs));
       const fraction = (referenceCount + 2 * Math.sqrt(referenceCount)) / Math.max(1, eligible) + unseen;
       const counts = countByRow(atLeast(samples, levelUs), timesUs.length);
@@ -265,9 +288,11 @@ function measureExcess(
 }
 
 /**
- * Finds the span of rows, from `first` on, in which slow requests most clearly exceed `fraction` of all requests.
- * Returns the row after that span, or 0 if no excess is significant. Runs a Poisson CUSUM test (Lucas 1985) for each of
- * `RATE_RATIOS`.
+ * Finds the range of time bins, from index `first` on, with the strongest statistical evidence that more than
+ * `fraction` of the requests are slow. Returns the index just past that range, or 0 if the evidence is not significant.
+ *
+ * Runs a Poisson CUSUM test (Lucas 1985) for each of several assumed increases in the rate of slow requests
+ * (`RATE_RATIOS`).
  *
  * @param dispersion - The variance of the counts, as a multiple of that of Poisson counts.
  */
@@ -312,12 +337,18 @@ function samplesOf({ byStart, byDuration }: RequestSeries, fromUs: number, toUs:
   return samples;
 }
 
-/** Returns the midpoint of the baseline. Its first half may be a cold start. */
+/**
+ * Returns the time from which requests serve as the reference for normal latency. This is halfway through the
+ * fault-free period before the first fault, because the first half of that period may be a cold start.
+ */
 function baselineFromUs({ baselineStartUs, faultStartUs }: RecoveryEvidence): number {
   return (baselineStartUs + faultStartUs) / 2;
 }
 
-/** Returns the requests that are in flight at some time from the second half of the baseline on. */
+/**
+ * Returns the requests of a series, except those that completed before `baselineFromUs` and so may belong to a cold
+ * start.
+ */
 function samplesSinceBaseline(series: RequestSeries, evidence: RecoveryEvidence): Sample[] {
   const fromUs = baselineFromUs(evidence);
   return samplesOf(series, 0, evidence.endUs).filter(
@@ -340,16 +371,19 @@ export function isBaselineCensored(
 }
 
 /**
- * Returns the latency threshold for a slow request, µs. It is 0 if the baseline is censored, and Infinity if no request
- * succeeded in the baseline.
+ * Returns the latency from which a request counts as slow, µs. It is a multiple of the mean latency before the fault,
+ * with two exceptions:
+ * - It is 0 if many requests were still in flight when the fault started. The mean then covers only the fast requests,
+ *   so any request may be slow.
+ * - It is Infinity if no request succeeded before the fault.
  */
 function slowLimitUs(series: RequestSeries, evidence: RecoveryEvidence): number {
   if (isBaselineCensored(series, evidence)) return 0;
   const { byEnd } = series;
   const toUs = evidence.faultStartUs - REQUEST_BIN_US + 1;
   const recent = sumBins(byEnd, baselineFromUs(evidence), toUs);
-  // Fall back to the whole baseline if nothing succeeded in its second half. Slow requests can block all closed-loop
-  // clients for that long.
+  // The mean latency normally comes from the second half of the time before the fault. If no request succeeded in that
+  // half, use the first half too. Slow requests can block all closed-loop clients for that long.
   const { succeeded, latencyUs } =
     recent.succeeded > 0 ? recent : sumBins(byEnd, evidence.baselineStartUs, toUs);
   if (latencyUs === 0) return Infinity;
@@ -357,7 +391,10 @@ function slowLimitUs(series: RequestSeries, evidence: RecoveryEvidence): number 
   return Math.min(SLOW_FACTOR * meanUs, Math.max(MIN_OVERDUE_US, MIN_SLOW_FACTOR * meanUs));
 }
 
-/** Returns the powers of two from `minUs` up to the longest duration, µs. */
+/**
+ * Returns the latency thresholds at which slow requests are counted, µs: the powers of two from `minUs` up to the
+ * duration of the longest request in `samples`.
+ */
 function levelsOf(samples: readonly Sample[], minUs: number): number[] {
   const maxUs = longestUs(samples);
   const levelsUs = [];

@@ -25,8 +25,8 @@ export function checkLoss(system: SystemEvidence, evidence: RecoveryEvidence): F
 }
 
 /**
- * Reports if unconfirmed deliveries (those that never got a response) keep accumulating faster than in the baseline.
- * The sender cannot know whether these messages are lost.
+ * Returns a finding if unconfirmed deliveries (those that never got a response) keep accumulating faster than they did
+ * before the fault. The sender cannot know whether these messages are lost.
  */
 function findUnconfirmed(system: SystemEvidence, evidence: RecoveryEvidence): Finding | undefined {
   const { baselineStartUs, faultStartUs, faultEndUs, endUs } = evidence;
@@ -34,14 +34,16 @@ function findUnconfirmed(system: SystemEvidence, evidence: RecoveryEvidence): Fi
   const middleUs = (faultEndUs + endUs) / 2;
   const rise = (fromUs: number, toUs: number): number => countIn(unconfirmed, fromUs, toUs, evidence);
   const count = rise(middleUs, endUs);
-  // Late responses make the count fluctuate, so only a new maximum counts.
+  // The number of unconfirmed deliveries falls whenever a late response arrives, so it fluctuates. Report an increase
+  // only if the final number exceeds its peak in the first half of the time after the fault.
   const earlier = unconfirmed.slice(indexAt(faultEndUs, evidence), indexAt(middleUs, evidence));
   if (count <= 0 || rise(0, endUs) <= maximum(earlier)) return undefined;
   const before = rise(baselineStartUs, faultStartUs - 1);
   if (before > 0 && !isClearlyFewer((before * (endUs - middleUs)) / (faultStartUs - baselineStartUs), count))
     return undefined;
-  // Deliveries that a fault affected can time out in a single wave long after the fault. To rule that out, require a
-  // rise in each of the last two quarters.
+  // Deliveries that a fault affected can time out in a single wave long after the fault. To tell an ongoing problem
+  // from such a wave, require the number of unconfirmed deliveries to rise in each of the last two quarters of the time
+  // after the fault.
   const quarterUs = (endUs - faultEndUs) / 4;
   const isSteady = [1, 2].every(
     (quartersAgo) => rise(endUs - quartersAgo * quarterUs, endUs - (quartersAgo - 1) * quarterUs) > 0,
@@ -91,8 +93,8 @@ function checkLossFraction(system: SystemEvidence, evidence: RecoveryEvidence): 
 }
 
 /**
- * Describes a message loss rate that stays clearly above its baseline after `normalFromUs`, although it is within the
- * tolerance.
+ * Describes a message loss rate that, after `normalFromUs`, stays clearly higher than before the fault. The increase is
+ * too small to prevent the verdict "recovered", so it is only mentioned in that verdict.
  */
 export function findLossIncrease(evidence: RecoveryEvidence, normalFromUs: number): string | undefined {
   const { systems, faultEndUs, endUs } = evidence;
@@ -116,7 +118,10 @@ function lossIn(bins: RequestBins, fromUs: number, toUs: number): number {
   return failed / Math.max(1, requests);
 }
 
-/** Estimates the variance of `lossIn` from batch means. */
+/**
+ * Estimates the variance of the fraction of messages lost in a time span. It splits the span into equal blocks and
+ * compares their fractions (the method of batch means).
+ */
 function varianceIn(bins: RequestBins, fromUs: number, toUs: number): number {
   const boundsUs = blockBounds(fromUs, toUs);
   const error = standardError(boundsUs.slice(1).map((us, block) => lossIn(bins, boundsUs[block]!, us)));
@@ -134,7 +139,10 @@ function describeLoss(
   return `${now!} of the messages that left ${formatSystem(system)} ${formatSpan(...spanUs)} were ${describeLossCauses(system, evidence)}, against a loss of ${before!} ${formatSpan(...baselineUs)}`;
 }
 
-/** Names the ways in which a system loses messages in the second half of the observation. */
+/**
+ * Names the ways in which a system loses messages in the second half of the time after the fault, such as "lost or
+ * dead-lettered".
+ */
 function describeLossCauses({ droppedByOutcome }: SystemEvidence, evidence: RecoveryEvidence): string {
   const { faultEndUs, endUs } = evidence;
   const causes = Array.from(droppedByOutcome ?? []).flatMap(([cause, totals]) =>
@@ -153,8 +161,9 @@ function countIn(
 }
 
 /**
- * Converts a system's message counts to request bins: completed messages become successes, and discarded messages
- * become failures. The counts of each sample go into the bin that ends at that sample.
+ * Converts a system's message counts to the format of client request counts (totals per 100 ms bin), so that the same
+ * checks apply. Completed messages become successes, and discarded messages become failures. The counts of each sample
+ * go into the bin that ends at that sample.
  */
 function toOutcomes(
   { completed, dropped }: SystemEvidence,

@@ -10,9 +10,14 @@ export interface Silence {
 export interface Stragglers {
   readonly atUs: number;
   readonly requests: number;
-  /** How many of them are still in flight at the end of the run. */
+  /**
+   * The number of requests that were in flight at the recovery (`atUs`) and are still in flight at the end of the run.
+   */
   readonly inFlight: number;
-  /** When the last of these requests completed, or the end of the run if some are still in flight, µs. */
+  /**
+   * The time by which all requests that were in flight at the recovery had completed, µs. It is the end of the run if
+   * some never did.
+   */
   readonly untilUs: number;
   /** Set if none of the requests still in flight has a client timeout. */
   readonly hasNoTimeout?: true;
@@ -21,8 +26,10 @@ export interface Stragglers {
 /**
  * Whether a system returns to normal after the last fault, reconfiguration or load change. Plain data.
  *
- * `faultEndUs` is the virtual time in microseconds at which the last such event ended, or began if it never ends. If
- * the system recovered, `faultEndUs` instead refers to the event with the longest recovery time.
+ * `faultEndUs` is the virtual time from which the recovery is measured, µs. It is the end of one of those events, or
+ * its start if it never ends. The verdict determines which event:
+ * - `recovered`: the event from which the system took longest to recover.
+ * - Otherwise: the last event.
  */
 export type Recovery =
   | {
@@ -35,28 +42,31 @@ export type Recovery =
        */
       readonly origin?: string;
       /**
-       * The number of faults or changes that start between `origin` and the recovery, if any. The recovery time
-       * includes them.
+       * The number of further faults, reconfigurations or load changes that start after `faultEndUs` and before the
+       * system is back to normal, if any. The recovery time keeps running while they are in force.
        */
       readonly laterFaults?: number;
       /**
-       * The last signal to return to normal, such as `the backlog of "api"`. Omitted if the recovery time is 0 or no
-       * signal became normal at exactly that time.
+       * The measurement that was last to return to normal, such as `the backlog of "api"`. Omitted if the recovery time
+       * is 0, or if no measurement returned to normal exactly at `faultEndUs + recoveryTimeUs`.
        */
       readonly lastSignal?: string;
       /**
-       * A clause with the numbers of requests that failed or were unusually slow between the start of the first fault
-       * and the last recovery, if any.
+       * Text for the report that states how many requests failed or were unusually slow between the start of the first
+       * fault and the last recovery, if any did.
        */
       readonly impact?: string;
       /** Set if no client request was in flight from the start of the first fault to the end of the last. */
       readonly idleSpan?: { readonly fromUs: number; readonly toUs: number };
       /**
-       * The virtual time of the run's last recovery, µs. Set only if that is not the recovery reported here, because a
-       * later fault had a shorter recovery time.
+       * The virtual time at which the system recovered from the run's last fault, µs. The other fields describe the
+       * longest recovery, so this field is set only if the last recovery was a different, shorter one.
        */
       readonly lastRecoveryUs?: number;
-      /** Set if the run has too many faults to examine each. An earlier fault may then have a longer recovery time. */
+      /**
+       * Set if only the last fault was examined, because the run has too many faults. The recovery from an earlier
+       * fault may have taken longer than `recoveryTimeUs`.
+       */
       readonly coversLastFaultOnly?: true;
       /** The number of faults in the run. */
       readonly faults: number;
@@ -67,11 +77,14 @@ export type Recovery =
        * bound.
        */
       readonly resolutionUs?: number;
-      /** The lower bound on the recovery time, in microseconds. Set together with `resolutionUs`. */
+      /**
+       * The shortest that the true recovery time can be, µs. Set only if backlog samples are more than 100 ms apart
+       * (see `resolutionUs`), so that the recovery may have happened between two samples.
+       */
       readonly minRecoveryTimeUs?: number;
       /**
-       * Set if an unusually long time without requests follows the recovery. A request during that time might still
-       * have failed.
+       * Set if no request starts for an unusually long time after the recovery. The system is untested during that
+       * time: had a request been sent, it might have failed.
        */
       readonly silence?: Silence;
       /** Set if requests from before the recovery remain in flight long after it, for example in a backoff. */
@@ -81,30 +94,35 @@ export type Recovery =
       /** Set if a fault or reconfiguration is still in force at the end. */
       readonly hasLastingFault?: true;
       /**
-       * A clause that compares a message loss rate or a mean latency with its baseline. Set if the value stays clearly
-       * above the baseline under a permanent fault or load change.
+       * Text for the report that compares a message loss rate or a mean latency with its value before the fault. Set if
+       * a permanent fault or load change leaves the value clearly higher.
        */
       readonly slowdown?: string;
       /**
-       * A clause that states the mean backlog of a saturated system. Set if there are closed-loop clients and a
-       * standing backlog.
+       * Text for the report that states the mean backlog of a saturated system. Set if there are closed-loop clients
+       * and a queue rarely or never empties.
        */
       readonly saturation?: string;
       /**
-       * The names of the asynchronous systems, such as queues. Set only under a permanent fault or reconfiguration,
-       * where these systems keep up but may deliver more slowly than before.
+       * The names of the systems that process work after acknowledging it, such as queues. Set only under a permanent
+       * fault or reconfiguration. These systems process messages as fast as they arrive, but each message may take
+       * longer than before the fault.
        */
       readonly asyncSystems?: readonly string[];
-      /** One clause for each store in which the replication to some replicas is not measured, if any. */
+      /**
+       * Caveats for the verdict's explanation, if any. There is one for each store in which the replication to some
+       * replicas is not measured.
+       */
       readonly unmeasuredReplication?: readonly string[];
       /**
-       * The virtual times in microseconds between which the system recovered. Set if random busy periods or failures
-       * make the time uncertain.
+       * The earliest and the latest virtual time at which the system may have recovered, µs. Set if the exact time is
+       * uncertain because queues also grow, or requests also fail, by chance. `signal` names the measurement that has
+       * these random peaks.
        */
       readonly busyPeriod?: { readonly signal: string; readonly fromUs: number; readonly toUs: number };
       /**
-       * Set if continuing the run to `endUs` gives a clearly different recovery time. The continuation omits the later
-       * repetitions of any fault with `every`.
+       * Set if simulating past the end of the run gives a clearly different recovery time. `endUs` is where that longer
+       * simulation ends. If a fault repeats (`every`), the longer simulation leaves out its further repetitions.
        */
       readonly lookahead?: {
         readonly endUs: number;
@@ -115,7 +133,10 @@ export type Recovery =
   | {
       readonly kind: "not-recovered";
       readonly faultEndUs: number;
-      /** Time from `faultEndUs` to the end of the run, µs. */
+      /**
+       * The time within which the system did not recover, µs. It runs from the end of the last fault to the end of the
+       * run.
+       */
       readonly withinUs: number;
       /** The number of faults in the run, including load changes and reconfigurations. */
       readonly faults: number;
@@ -130,24 +151,29 @@ export type Recovery =
       /** Whether a longer run of the same scenario can give a conclusive verdict. */
       readonly needsLongerRun: boolean;
       /**
-       * Describes a symptom that has leveled off. Set if the signal has no trend and nothing is pending (such as a
-       * timer) that could change it, so a longer run may look the same.
+       * Describes an abnormal measurement, such as a backlog, that is getting neither better nor worse. It is set only
+       * if nothing that could change the measurement, such as a timer, is pending. A longer run may then look the same.
        */
       readonly plateau?: string;
-      /** True if the plateau is a backlog of work that clients do not wait for. */
+      /**
+       * True if the measurement that has leveled off (see `plateau`) is a backlog of work that clients do not wait for.
+       */
       readonly isAsyncPlateau?: true;
       /**
-       * The length of the observation in microseconds, which is a lower bound on the recovery time. Set if a backlog
-       * grows throughout the observation, both with and without the faults.
+       * The time from the end of the fault to the end of the run, µs. Set if a backlog grows for all of that time, and
+       * also grows in the run without the faults. The recovery takes at least this long.
        */
       readonly overloadedForUs?: number;
     };
 
-/** Why a verdict with `coversLastFaultOnly` has no recovery time. */
+/** The explanation shown instead of a recovery time if the run has so many faults that only the last was examined. */
 export const TOO_MANY_FAULTS =
   'the run has too many faults or changes to measure the longest recovery time. Use "recovery-time" with "from" at the end of a fault and "to" before the next one';
 
-/** Suffix for statements about a continuation of the run that omits the later repetitions of a fault with `every`. */
+/**
+ * The analysis can simulate past the end of a run, and then leaves out further repetitions of a periodic fault
+ * (`every`). This text is appended to any message about such a simulation to say so.
+ */
 export const WITHOUT_REPETITIONS = " with no further fault repetitions";
 
 /** Formats a recovery as a short title, such as "No recovery within 20 s", and a reason, which can be empty if the system recovered immediately. */
@@ -197,7 +223,8 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
       reason: [...notes, ...persistence, ...unmeasured, TOO_MANY_FAULTS].join("; "),
     };
   notes.push(
-    // If the longest recovery time is 0, all faults tie, so do not name one as the origin.
+    // The text normally names the fault from which the recovery time is measured. If the longest recovery time is 0,
+    // all faults tie, so name none.
     ...(recoveryTimeUs === 0 && lookahead === undefined ? [] : [origin]),
     ...(laterFaults === undefined
       ? []

@@ -66,7 +66,7 @@ import {
   standardError,
 } from "./trend.ts";
 
-/** Goodput must reach this fraction of the rate of new requests. */
+/** For the system to count as recovered, goodput must reach this fraction of the rate of new requests. */
 const MIN_GOODPUT = 0.95;
 /**
  * A baseline failure rate up to this value counts as normal for the system. Above it, the system was not healthy to
@@ -76,20 +76,27 @@ const MAX_BASELINE_FAILURES = 0.1;
 /** Under a lasting fault, the goodput of closed-loop clients must reach this fraction of its baseline. */
 const MIN_CLOSED_LOOP_GOODPUT = 2 / 3;
 /**
- * Under a fault that never ends, a new and steady failure rate up to this value is tolerated. A higher rate would
- * affect the p99 latency.
+ * Under a fault that never ends, a new and steady failure rate up to this value is tolerated. This mirrors the latency
+ * check, which stops at the p99 and so ignores the worst 1% of requests.
  */
 const MAX_LASTING_FAILURES = 0.01;
-/** A failure rate above this multiple of the tolerated one is clearly elevated. */
+/**
+ * A failure rate is clearly elevated if it exceeds this multiple of the highest rate that still counts as recovered.
+ */
 const ELEVATED_FACTOR = 1.5;
 /** Fewer slow requests than this can be a coincidence, whatever their latency. */
 const MIN_SLOW_REQUESTS = 3;
 /**
- * A request is reported as a straggler if it stays in flight after the recovery for longer than the typical maximum
- * duration plus this margin, µs.
+ * A request that is in flight at the recovery is reported as a straggler only if it takes much longer to complete. It
+ * must outlast the recovery by the longest duration that was typical before the fault, plus at least this many
+ * microseconds.
  */
 const MIN_STRAGGLER_US = 2_000_000;
-/** The minimum number of hanging requests that indicates a leak. */
+/**
+ * The number of unanswered requests from which the system is suspected of continually leaving requests without a
+ * response. `checkHanging` counts only requests that have been in flight for at least a quarter of the time after the
+ * fault.
+ */
 const MIN_HANGING = 3;
 /**
  * If fewer than this many failures are expected in the baseline, seeing none can be a coincidence (with a probability
@@ -97,18 +104,26 @@ const MIN_HANGING = 3;
  */
 const MIN_EXPECTED_FAILURES = 3;
 /**
- * An outage requires at least as many excess failures as there are requests in this much time, µs. Failures that
- * directly follow the fault count even if there are fewer.
+ * Scales the threshold for an outage with the request rate. The failures beyond the tolerated failure rate must add up
+ * to this much time's worth of requests, µs. For example, 500 ms at 100 requests per second requires 50 such failures.
+ * Failures that directly follow the fault count even if there are fewer.
  */
 const MIN_OUTAGE_US = 500_000;
-/** An outage needs this many failures above the tolerated rate, which is a likelihood ratio of about 1000 to 1. */
+/**
+ * An outage requires at least this many more failed requests than the tolerated failure rate (about 5%) allows. So many
+ * failures are about 1000 times as likely during an outage as in a healthy system.
+ */
 const MIN_EXCESS_FAILURES = 4;
 /**
- * Background failures add noise to the CUSUM test, so its threshold is raised by this factor times the background
- * failure rate. The value is `MIN_LOG_LIKELIHOOD` / (2 × 0.05).
+ * Requests that fail even in a healthy system (background failures) add noise to the CUSUM test for outages. Its
+ * threshold is therefore raised by this factor times their rate. The value is `MIN_LOG_LIKELIHOOD` / (2 × 0.05), where
+ * 0.05 is the additional failure rate that is tolerated (1 - `MIN_GOODPUT`).
  */
 const NOISE_PER_BACKGROUND = 70;
-/** The natural logarithm of a likelihood ratio of about 1000 to 1. */
+/**
+ * The log-likelihood ratio above which failed requests are too many to be random. It corresponds to odds of about 1000
+ * to 1.
+ */
 const MIN_LOG_LIKELIHOOD = 7;
 
 /** The largest relative bias that requests still in flight may introduce into a reported failure rate. */
@@ -121,20 +136,26 @@ interface Stream {
   /** The name used in messages, such as `read requests of "users"`. */
   readonly label: string;
   readonly bins: RequestBins;
-  /** The same requests by completion time. */
+  /** The requests in `bins`, binned by completion time instead of start time. */
   readonly completed: RequestBins;
   readonly byDuration: RequestSeries["byDuration"];
   readonly baseline: RequestTotals;
   readonly baselineFromUs: number;
   readonly baselineToUs: number;
   /**
-   * The same requests in the control run (the run without the faults). Set if the latency has a long tail, in which
-   * case they replace `baseline` as the reference for normal latency.
+   * The requests of this client group and operation in the control run (the run without the faults). Set if the latency
+   * has a long tail, in which case they replace `baseline` as the reference for normal latency.
    */
   readonly control?: ControlRequests | undefined;
-  /** See `RecoveryEvidence.randomFailureRate`. */
+  /**
+   * The fraction of these requests that fail at random, even in a healthy system. Failures up to this rate do not
+   * prolong an outage.
+   */
   readonly randomFailureRate?: number | undefined;
-  /** Requests that started before this time and are still in flight count as failed. Later ones are censored. */
+  /**
+   * A request that is still in flight at the end of the run counts as failed if it started before this time. If it
+   * started later, it may yet succeed, so it is left out of the failure rate.
+   */
   readonly overdueBeforeUs: number;
 }
 
@@ -190,7 +211,10 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
     : [...findings, ...checkAll((stream) => checkTailLatency(stream, evidence))];
 }
 
-/** Omits the overdue requests that started at or after `fromUs`, so that they do not count as failed. */
+/**
+ * Requests that have been in flight for too long normally count as failed. Returns a copy of `stream` without those of
+ * them that started at or after `fromUs`.
+ */
 function censorFrom(stream: Stream, fromUs: number): Stream {
   const { bins, overdueBeforeUs } = stream;
   const requests = bins.timesUs.map((us, row) =>
@@ -200,12 +224,12 @@ function censorFrom(stream: Stream, fromUs: number): Stream {
 }
 
 /**
- * Checks one member of a pool of similar client groups, because sticky routing can harm one group alone. Returns only
- * two kinds of findings:
+ * Checks the goodput and latency of a single client group that is otherwise analyzed together with similar groups.
+ * Sticky routing can harm one group alone. Returns only two kinds of findings:
  * - Persistent degradation.
- * - An outage that continues past `poolNormalUs`, the end of the whole pool's outage.
+ * - An outage that continues past `poolNormalUs`, the time at which the combined goodput of the groups recovered.
  *
- * Weaker findings are ignored, because they occur by chance among many groups.
+ * Inconclusive findings are dropped, because among many groups some occur by chance.
  */
 function checkMember(
   group: ClientGroupEvidence,
@@ -225,7 +249,10 @@ function checkMember(
   return [...goodput, ...[...latency, checkBlockedClients(group, streams, evidence)].filter(isDegraded)];
 }
 
-/** Returns the members of a pool of similar client groups that are clearly more degraded than the pool as a whole. */
+/**
+ * `group` can be a combination of several similar client groups. Returns those individual groups whose failure rate or
+ * latency is clearly worse than that of the combination.
+ */
 export function findDegradedMembers(
   group: ClientGroupEvidence,
   evidence: RecoveryEvidence,
@@ -255,8 +282,9 @@ export function findDegradedMembers(
 }
 
 /**
- * Merges the client groups and operations whose baselines are too small to evaluate alone, and checks their combined
- * mean latency. Those with no baseline at all are left out, because they may always be slow.
+ * Merges the client groups and operations that had too few successful requests before the fault (fewer than
+ * `MIN_REQUESTS`) to evaluate alone, and checks their combined mean latency. Those that had none are left out, because
+ * they may always be slow.
  */
 export function checkPooledLatency(evidence: RecoveryEvidence): Finding {
   const members = evidence.groups.flatMap((group) =>
@@ -280,8 +308,8 @@ export function checkPooledLatency(evidence: RecoveryEvidence): Finding {
     evidence,
   );
   if (pool.baseline.succeeded < MIN_REQUESTS) return { state: "normal" };
-  // The pooled mean also rises if the request mix shifts toward slower members. So compute the mean that is expected
-  // for the current mix.
+  // The combined mean latency also rises if a larger share of the requests comes from the client groups or operations
+  // that are always slower. So weight the normal latency of each by its number of requests after the fault.
   let [count, expectedUs] = [0, 0];
   for (const { group, operation, bins, completed, baseline } of members) {
     const recent =
@@ -313,11 +341,11 @@ function streamsOf(group: ClientGroupEvidence, evidence: RecoveryEvidence): Stre
 }
 
 /**
- * Gives the abnormal findings of one check (one per operation) a common description, because a verdict quotes only one
- * of them.
- *
- * If all operations have the same symptom, the description names none of them and uses the combined numbers from
- * `checkMerged`. Otherwise, it states each symptom once, with the numbers of one operation.
+ * Takes the results of one check, one per operation type, and gives the abnormal ones a common description. A verdict
+ * quotes only one result, so that description must cover them all.
+ * - If all operation types have the same symptom, it says just "requests". Its numbers come from `checkMerged`, which
+ *   repeats the check on all requests together.
+ * - Otherwise, it states each symptom once, with the numbers of one operation type.
  */
 function describeTogether(
   findings: Finding[],
@@ -326,7 +354,8 @@ function describeTogether(
   checkMerged: () => Finding,
 ): Finding[] {
   if (findings.filter(({ state }) => state !== "normal").length < 2) return findings;
-  // If any operation is clearly degraded, drop the caveat that another operation's sample is too small.
+  // A description can end in "but a sample of N is too small to decide". Remove that ending if another operation type
+  // already shows that the system has not recovered.
   const isDecided = findings.some(({ state }) => state === "degraded");
   const descriptions = findings.map(({ description }) =>
     isDecided ? description?.replace(/, but a sample of \d+ is too small to decide$/, "") : description,
@@ -348,7 +377,10 @@ function describeTogether(
   return findings.map((finding) => (finding.state === "normal" ? finding : { ...finding, description }));
 }
 
-/** Reports requests that have no baseline, because a permanent fault may have slowed them down by an unknown amount. */
+/**
+ * Reports an operation that succeeds under a permanent fault but never succeeded before it. There is no earlier latency
+ * to compare with, so the fault may have slowed the operation down by an unknown amount.
+ */
 function checkBaseline(stream: Stream, evidence: RecoveryEvidence): Finding {
   const { label, bins, baseline } = stream;
   const isUsed = sumBins(bins, evidence.faultEndUs, Infinity).succeeded > 0;
@@ -375,12 +407,14 @@ function toStream(
   { byStart, byEnd, byDuration }: RequestSeries,
   evidence: RecoveryEvidence,
 ): Stream {
-  // The baseline is binned by completion time, so the fault cannot affect it. Its first half may be a cold start.
+  // The reference for normal behavior (the baseline) consists of requests that completed before the fault started, so
+  // the fault cannot have affected them. Prefer the second half of that time, because the first half may be a cold
+  // start.
   const endUs = evidence.faultStartUs - REQUEST_BIN_US + 1;
   const startOf = (fraction: number): number => endUs - fraction * (endUs - evidence.baselineStartUs);
   const lastPart = (fraction: number): RequestTotals => sumBins(byEnd, startOf(fraction), endUs);
-  // Use only the last eighth of the baseline if it is much faster than the second half, because an earlier backlog may
-  // still have been draining.
+  // Compare the last eighth of the time before the fault with the last half. If the mean latency in the last eighth is
+  // much lower, an earlier backlog was still draining, so use only that eighth as the reference.
   const [half, tail] = [lastPart(1 / 2), lastPart(1 / 8)];
   const isSettling =
     tail.succeeded >= 2 * MIN_REQUESTS && meanLatency(half) > MAX_LATENCY_FACTOR * meanLatency(tail);
@@ -389,7 +423,8 @@ function toStream(
     recent.requests >= 2 * MIN_REQUESTS ? startOf(isSettling ? 1 / 8 : 1 / 2) : evidence.baselineStartUs;
   const baseline = sumBins(byEnd, baselineFromUs, endUs);
   const typical = baseline.succeeded >= MIN_REQUESTS ? baseline : sumBins(byEnd, 0, Infinity);
-  // Under a different load, a higher latency can be normal. The backlogs show whether it is stable.
+  // If the load has changed since before the fault, a higher latency can be normal, so requests may stay in flight for
+  // longer before they count as failed. The backlog checks detect whether the new load is an overload.
   const current = evidence.isLoadChanged ? sumBins(byEnd, evidence.faultEndUs, Infinity) : typical;
   const overdueUs = Math.max(MIN_OVERDUE_US, overdueAgeUs(typical), overdueAgeUs(current));
   return {
@@ -404,7 +439,10 @@ function toStream(
   };
 }
 
-/** Returns the duration that requests rarely reach in the baseline, µs. */
+/**
+ * Returns a duration that few requests exceeded before the fault, µs: three times the mean latency plus four standard
+ * deviations. The result is the maximum over all client groups and operations.
+ */
 export function typicalMaxDurationUs(evidence: RecoveryEvidence): number {
   const series = evidence.groups.flatMap(({ operations }) => Array.from(operations.values()));
   return maximum(series.map((one) => overdueAgeUs(toStream("", one, evidence).baseline)));
@@ -416,8 +454,9 @@ function overdueAgeUs(totals: RequestTotals, deviationUs = latencyDeviation(tota
 }
 
 /**
- * Applies the goodput check to outcomes other than client requests, such as a queue's completed and discarded messages.
- * Also returns the time span of their baseline, µs.
+ * Checks whether the failure rate has returned to its level from before the fault, for outcomes other than client
+ * requests, such as a queue's completed and discarded messages. Also returns the time span in which that earlier level
+ * was measured, µs.
  */
 export function checkOutcomes(
   bins: RequestBins,
@@ -456,7 +495,8 @@ function checkGoodput(
     advice: SEND_MORE,
   } as const;
   if (isIdle && endsFailingUnderLastingFault(stream, tolerated, background, evidence))
-    // A longer run brings more requests, unless the clients have finished or are blocked.
+    // More requests are needed to see whether the failures continue. A longer run provides them, unless the clients
+    // have finished or are blocked. In that case, advise the user to keep the clients sending.
     return group.isSending && countInFlight(stream.bins, 0, Infinity) === 0
       ? { state: "unclear", description: stopped.description }
       : stopped;
@@ -471,8 +511,9 @@ function checkGoodput(
         description: `${describeFailures(stream, faultEndUs, endUs)}, and the baseline does not show how many failures are normal (${failedBefore})`,
         advice: changeScenario("Start the first fault after that outage has ended, or remove its cause"),
       };
-    // If the failure rate stays close to the tolerated rate under a permanent fault, the apparent end of an outage is a
-    // matter of chance. The finding is `unclear` in that case, and `normal` otherwise.
+    // Under a permanent fault, the failure rate can stay just below `tolerated`, the highest rate that counts as
+    // recovered. The apparent end of the outage is then a matter of chance, so the result is `unclear`. Otherwise, it
+    // is `normal`.
     if (
       !evidence.isLasting ||
       !exceeds(since, (background + tolerated) / 2, 0) ||
@@ -492,7 +533,8 @@ function checkGoodput(
       description: `none of the ${label} ${formatSpan((faultEndUs + endUs) / 2, endUs)} has completed`,
       ...(!group.isSending && { advice: SEND_MORE }),
     };
-  // This group has finished sending, so the verdict depends on any clients that are still sending.
+  // This group has finished sending, so it cannot show whether the system recovered. If other clients are still
+  // sending, report this group as normal and let their requests decide.
   if (late.known === 0)
     return isAnyClientSending(evidence) ? { state: "normal", normalFromUs: last!.toUs } : stopped;
   const rate = late.failed / late.known;
@@ -506,7 +548,8 @@ function checkGoodput(
       advice,
     };
   }
-  // Mention a comparable baseline failure rate. Otherwise, the reader would attribute all the failures to the fault.
+  // Include the failure rate from before the fault in the description if it was high, or more than a quarter of the
+  // current rate. Otherwise, the user would attribute all the failures to the fault.
   const isBaselineRelevant = before > Math.min(MAX_BASELINE_FAILURES, rate / 4);
   const description = isBaselineRelevant ? `${symptom} (${failedBefore})` : symptom;
   const rates = failureRates(stream, (faultEndUs + endUs) / 2, endUs);
@@ -550,8 +593,9 @@ function checkGoodput(
 }
 
 /**
- * Returns the earliest time from which all failures up to `toUs` are consistent with the stream's `randomFailureRate`,
- * by a Poisson likelihood ratio test. Returns `toUs` if the stream has no such rate.
+ * Returns the earliest time from which the failed requests up to `toUs` can all be explained by the rate at which
+ * requests fail in a healthy system (`stream.randomFailureRate`). Uses a Poisson likelihood ratio test. Returns `toUs`
+ * if that rate is 0 or unknown.
  */
 function startOfRandomFailures(stream: Stream, fromUs: number, toUs: number): number {
   const {
@@ -584,8 +628,8 @@ function toleratedRate(background: number): number {
 }
 
 /**
- * Whether the recovery time depends on the assumed background failure rate. Repeats the outage search with the failure
- * rate since `normalFromUs` as the background, and returns true if the last outage then ends clearly earlier.
+ * Whether the recovery time depends on how many failures are assumed to be normal. Calls `findOutages` again, this time
+ * taking the failure rate since `normalFromUs` as normal. Returns true if the last outage then ends clearly earlier.
  */
 function dependsOnBackground(stream: Stream, normalFromUs: number, evidence: RecoveryEvidence): boolean {
   const { failed, known } = outcomesIn(stream, normalFromUs, Infinity);
@@ -601,19 +645,24 @@ function describeUnsuccessful(bins: RequestBins): string {
 
 /**
  * Whether the failure rate falls from the first half of a time span to the second by more than three binomial standard
- * errors. The binomial error is used because the spread of a few per-block rates can understate the noise by chance.
+ * errors. The caller estimates the noise from the failure rates of a few subintervals, which can agree by chance and so
+ * understate it.
  */
 function hasFewerFailures(stream: Stream, fromUs: number, toUs: number): boolean {
   const middleUs = (fromUs + toUs) / 2;
   const [early, late] = [outcomesIn(stream, fromUs, middleUs), outcomesIn(stream, middleUs, toUs)];
-  // Without outcomes in one half, a decline cannot be ruled out.
+  // If either half of the time span has no request with a known outcome, the failure rate may be falling, so assume
+  // that it is.
   if (early.known === 0 || late.known === 0) return true;
   const rate = (early.failed + late.failed) / (early.known + late.known);
   const error = Math.sqrt(rate * (1 - rate) * (1 / early.known + 1 / late.known));
   return early.failed / early.known - late.failed / late.known > 3 * error;
 }
 
-/** Returns the failure rates of the blocks of a time span that have requests. */
+/**
+ * Splits a time span into `BLOCKS` equal intervals and returns the failure rate of each. Intervals without a request
+ * whose outcome is known are skipped.
+ */
 function failureRates(stream: Stream, fromUs: number, toUs: number): number[] {
   const bounds = blockBounds(fromUs, toUs);
   const blocks = bounds.slice(1).map((us, index) => outcomesIn(stream, bounds[index]!, us));
@@ -621,9 +670,11 @@ function failureRates(stream: Stream, fromUs: number, toUs: number): number[] {
 }
 
 /**
- * Returns whether the per-block failure rates are well above `limit` and not declining. Bursts of failures make the
- * rates vary too much for a test of three standard errors, so the mean must exceed the limit by a fixed factor instead.
- * A later step continues the run (the "lookahead") to confirm the result.
+ * Returns whether `rates`, the failure rates of consecutive time intervals, are well above `limit` and not declining.
+ *
+ * The usual test requires the mean to exceed the limit by three standard errors, but bursts of failures make the rates
+ * vary too much for that. Here, the mean must exceed the limit by a fixed factor instead. The analysis later simulates
+ * past the end of the run to confirm the result.
  */
 function isSteadilyElevated(rates: readonly number[], limit: number): boolean {
   return (
@@ -639,10 +690,11 @@ function formatFailureRate(rate: number): string {
 }
 
 /**
- * Describes the fraction of requests from `fromUs` on that failed, counted as in the `availability` metric.
+ * Describes the failure rate of the requests that started at or after `fromUs`, counted as in the `availability`
+ * metric.
  *
- * If overdue requests outnumber failed ones, the fraction also includes the overdue requests, and ignores requests that
- * are too recent to be overdue.
+ * A request is overdue if it has been in flight for much longer than usual. If there are more overdue requests than
+ * failed ones, the rate counts both. It then leaves out the requests that started too recently to be overdue.
  */
 function describeFailures(stream: Stream, fromUs: number, endUs: number): string {
   const { label, bins, overdueBeforeUs } = stream;
@@ -655,9 +707,10 @@ function describeFailures(stream: Stream, fromUs: number, endUs: number): string
 /**
  * Describes the failure rate among the completed requests that started at or after `fromUs`.
  *
- * The latest requests are censored: only their fast outcomes are known. If that biases the rate, the reported span ends
- * before the oldest request in flight. If this would drop more than half of the requests, the whole span is reported
- * instead, along with the number in flight.
+ * Among the latest requests, only the fast ones have completed, which can bias the rate. The description handles this
+ * in one of two ways:
+ * - If at least half of the requests started before the oldest request in flight, it covers only that earlier time.
+ * - Otherwise, it covers the whole time and states the number of requests in flight.
  */
 function describeFailureRate({ label, bins }: Stream, fromUs: number, endUs: number): string {
   const rateUntil = (toUs: number): number => {
@@ -686,8 +739,8 @@ function describeBaseline({ baselineFromUs, baselineToUs }: Stream): string {
 }
 
 /**
- * Whether the stream's last requests failed under a fault that is still in force, even if the stream ended before the
- * run's last fault.
+ * Whether the last requests of a client group and operation failed because of a fault that never ends. This also covers
+ * clients that stopped sending after that fault began but before the run's last fault.
  */
 function endsFailingUnderLastingFault(
   stream: Stream,
@@ -727,8 +780,9 @@ interface Outage {
 }
 
 /**
- * Returns the outages after the fault, latest first. Runs a CUSUM test (Page 1954) backward from the end of the run.
- * The bin in which the sum starts to rise from zero estimates the end of an outage.
+ * Returns the outages after the fault, latest first. Runs a CUSUM test (Page 1954) backward from the end of the run, in
+ * steps of 100 ms. The test accumulates the failures beyond the `tolerated` rate. The step at which this sum starts to
+ * rise from zero estimates the end of an outage.
  */
 function findOutages(
   stream: Stream,
@@ -749,13 +803,16 @@ function findOutages(
     if (outages.at(-1)?.toUs !== toUs) outages.push({ fromUs: timesUs[row]!, toUs });
     outages.at(-1)!.fromUs = timesUs[row]!;
   }
-  // Failures that directly follow the fault belong to it, however few they are.
+  // Failures that directly follow the fault count as an outage even if they are too few to reach the threshold.
   if (sum > 0 && outages.at(-1)?.toUs !== toUs && sum > NOISE_PER_BACKGROUND * background)
     outages.push({ fromUs: faultEndUs, toUs });
   return outages;
 }
 
-/** Returns the requests per µs from `fromUs` to the last one. The idle end of a run does not dilute this rate. */
+/**
+ * Returns the mean number of requests per µs between `fromUs` and the start of the last request. Idle time at the end
+ * of a run does not dilute this rate.
+ */
 export function requestRate(byStart: readonly RequestBins[], fromUs: number): number {
   const lastUs = Math.max(fromUs, maximum(byStart.map(({ timesUs }) => timesUs.at(-1) ?? 0)));
   const requests = byStart.reduce((sum, bins) => sum + sumBins(bins, fromUs, Infinity).requests, 0);
@@ -763,8 +820,8 @@ export function requestRate(byStart: readonly RequestBins[], fromUs: number): nu
 }
 
 /**
- * Whether the requests since the last outage show that it is over, and that no further outage in a recurring series is
- * due.
+ * Whether the requests since the last outage show that it is over. If there were several outages, the time since the
+ * last one must also be long enough that another would have occurred if they were still recurring.
  */
 function hasEnded(
   stream: Stream,
@@ -773,11 +830,12 @@ function hasEnded(
   { faultEndUs, endUs }: RecoveryEvidence,
 ): boolean {
   const { toUs } = outages[0]!;
-  // Leave out the most recent requests. Their successes are known sooner than their timeouts, which would bias the
-  // result.
+  // Leave out the requests that started so recently that they may still be in flight (from `overdueBeforeUs` on). Their
+  // successes are known sooner than their timeouts, which would make the failure rate look too low.
   const since = outcomesIn(stream, toUs, stream.overdueBeforeUs);
   const seriesUs = outages.length > 1 ? toUs - outages.at(-1)!.toUs : 0;
-  // The streak of successes must be too long to be a coincidence at the failure rate of the outages.
+  // Enough requests must have succeeded since the last outage to rule out a coincidence. Had the earlier failure rate
+  // (from the end of the fault to the end of that outage) continued, several of them would have failed.
   const during = outcomesIn(stream, faultEndUs, toUs);
   const isConvincing =
     (since.known * during.failed) / during.known >= Math.min(3, during.failed) + 2 * since.failed * tolerated;
@@ -791,7 +849,8 @@ function hasEnded(
 /**
  * Returns the length of the longest quiet period between failures, in microseconds. A quiet period is either:
  * - A gap between two outages.
- * - A period during the outages whose failure rate is no higher than the rate since the last outage.
+ * - Any other stretch, between the start of the first outage and the end of the last, in which requests failed no more
+ *   often than they have since the last outage.
  *
  * A healthy period at the end of a run shows a recovery only if it is longer than every earlier quiet period.
  */
@@ -803,8 +862,9 @@ function longestQuietPeriodUs(stream: Stream, outages: readonly Outage[]): numbe
     countLeading(timesUs.length, (row) => timesUs[row]! < us),
   ) as [number, number];
   let longestUs = maximum(outages.slice(1).map(({ toUs }, index) => outages[index]!.fromUs - toUs));
-  // For each bin, find the longest quiet period that ends there. It starts where the cumulative excess of failures
-  // first reached its current value.
+  // `sum` is the running total of failures minus the number that `rate` predicts. Between two times with the same
+  // total, requests failed no more often than `rate`. So the longest such period that ends at a given time bin starts
+  // where `sum` first reached its current value.
   const peaks: { sum: number; fromUs: number }[] = [];
   for (let [row, sum] = [first, 0]; row < end; row++) {
     if (sum > (peaks.at(-1)?.sum ?? -1)) peaks.push({ sum, fromUs: timesUs[row]! });
@@ -820,7 +880,8 @@ function longestQuietPeriodUs(stream: Stream, outages: readonly Outage[]): numbe
  * Checks the mean latency after the fault against its normal value.
  *
  * @param options.normalUs - The mean latency without a fault.
- * @param options.slowUntilUs - The time from which slow requests are only the system's normal tail, if known.
+ * @param options.slowUntilUs - The time at which the fault stops causing slow requests, if known. Any later slow
+ *   requests are part of the system's normal latency tail.
  */
 function checkLatency(
   stream: Stream,
@@ -834,12 +895,13 @@ function checkLatency(
   const { faultEndUs, endUs, isLasting, hasLastingFault, isLoadRaised } = evidence;
   const settledUs = settledLimitUs(bins, evidence);
   const backloggedUs = settledUs + MIN_OVERDUE_US;
-  // Skip the comparison with the baseline in two cases:
-  // - The baseline has too few requests.
-  // - The load was raised and no fault persists. A higher load has a higher normal latency, and the backlog checks show
-  //   whether it is stable.
+  // Do not compare with the latency from before the fault in two cases:
+  // - Too few requests succeeded before the fault.
+  // - The load was raised and no fault persists. A higher load has a higher normal latency, and the backlog checks
+  //   detect an overload.
   //
-  // The latency then counts as normal once a draining backlog no longer slows requests down.
+  // In both cases, compare with the latency late in the run. The latency counts as normal once a draining backlog no
+  // longer slows requests down.
   if ((isLoadRaised && !hasLastingFault) || baseline.succeeded < (hasLastingFault ? 1 : MIN_REQUESTS)) {
     const drainedUs = (settledUs < Infinity ? settledUs : sparseLimitUs(stream, evidence)) + MIN_OVERDUE_US;
     return {
@@ -847,8 +909,8 @@ function checkLatency(
       normalFromUs: endOfSlowRequests(bins, faultEndUs, Math.min(endUs, slowUntilUs), drainedUs),
     };
   }
-  // If the baseline latency is far above the level at which the latency later settles, the baseline contained a
-  // backlog. Use the settled level instead.
+  // If the latency before the fault is far above the latency at the end of the run, a backlog inflated it. In that
+  // case, derive the limit for normal latency from the end of the run.
   const limitUs = normalUs > backloggedUs ? settledUs : limitOf(normalOf(stream), normalUs);
   if (hasLastingFault && endsSlow(bins, limitUs, evidence))
     return {
@@ -869,7 +931,8 @@ function checkLatency(
     settled === 0 ? faultEndUs : Math.min(slowUntilUs, batches[settled]?.fromUs ?? endUs),
     limitUs,
   );
-  // Use batch means as the samples, not single requests, so that one long busy period does not outweigh the time around
+  // Test whether recent latencies are within the limit, using the mean of each batch of consecutive requests. If single
+  // requests were counted, one long busy period with many requests would outnumber the quieter time before and after
   // it.
   const since = latencyBatches(bins, normalFromUs).map(({ meanUs }) => meanUs);
   const recent = since.slice(Math.floor(since.length / 2));
@@ -893,15 +956,17 @@ function checkLatency(
     return { rate, variance: rate / (toUs - fromUs) };
   };
   const [early, late] = [rateOf(evidence.baselineStartUs, evidence.faultStartUs), rateOf(bounds[0]!, endUs)];
-  // The load change may have applied to other clients, so require this stream's rate to rise by more than two standard
-  // errors of Poisson arrivals.
+  // The load change may have applied to other clients. So require the rate of these particular requests to be higher
+  // late in the run than before the fault, by more than two standard errors of Poisson arrivals.
   const isLoadHigher = isLoadRaised && late.rate - early.rate > 2 * Math.sqrt(early.variance + late.variance);
-  // A busy queue can exceed its baseline for a long time by chance, or because of a higher load.
+  // Behind a busy queue, the latency can stay above its level from before the fault for a long time, by chance or
+  // because of a higher load. The latency must then exceed a higher limit to count as degraded.
   const mayBeQueueing = isLasting ? isLoadHigher : hasBusyQueue(withoutReplicationBacklogs(evidence));
   const isPersistent =
     blocks.length >= 3 && blocks.every((us) => us > (mayBeQueueing ? MAX_LATENCY_FACTOR : 1) * limitUs);
-  // Model latencies as exponential. Their sum, divided by their mean, then has the variance of a Poisson count, so
-  // `isClearlyFewer` applies.
+  // Tests whether a time span has a clearly lower latency than the degraded mean, `mean(blocks)`. Assume exponential
+  // latencies with that mean. The total latency of n requests, in units of the mean, then has mean n and variance n,
+  // like a Poisson count. So the test for Poisson counts, `isClearlyFewer`, applies.
   const isBetterIn = (fromUs: number, toUs: number): boolean => {
     const { succeeded, latencyUs } = sumBins(bins, fromUs, toUs);
     return isClearlyFewer(latencyUs / mean(blocks), succeeded);
@@ -911,8 +976,8 @@ function checkLatency(
 
 /**
  * Detects a stall such as head-of-line blocking on an ordered link: new requests are slow while requests from before
- * the end of the fault are still in flight. This overlap is strong evidence, so the check works with few requests and
- * without a baseline for each operation.
+ * the end of the fault are still in flight. Seeing both at once is strong evidence. The check therefore works with few
+ * requests, and does not need the normal latency of each operation type.
  */
 function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding {
   const { baselineStartUs, faultStartUs, faultEndUs, endUs, isLasting } = evidence;
@@ -920,15 +985,17 @@ function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Fin
   if (untilUs <= faultEndUs + MIN_OVERDUE_US) return { state: "normal" };
   const { byStart } = allRequestsOf(group);
   const { timesUs, lastEndUs, longestUs } = byStart;
-  // Measure the typical duration both in the baseline and after the stall. The baseline does not always precede the
-  // stall, because it can lie between the stall and a later fault.
+  // Measure the longest normal request duration both before the fault and after the stall. With several faults, the
+  // "before" period can itself lie after the stall, between it and a later fault.
   const beforeUs = longestWithinUs(byStart, baselineStartUs, faultStartUs);
   const afterUs = maximum(longestUs.filter((_, row) => timesUs[row]! >= untilUs));
-  // A lasting change can raise the typical duration.
+  // A permanent fault, reconfiguration or load change can make requests take longer for good, so the duration after the
+  // stall also counts as normal then.
   const typicalUs = isLasting || beforeUs === 0 ? Math.max(beforeUs, afterUs) : beforeUs;
   const limitUs = MIN_OVERDUE_US + MAX_LATENCY_FACTOR * typicalUs;
   const label = `the requests${formatOwner(group)}`;
-  // A prefix of the run can end during the stall, even before the next request starts.
+  // The caller may have cut the run off while the requests that the fault delayed are still in flight, even before any
+  // new request has started.
   const ongoing: Finding = { state: "unclear", description: `${label} are still stalled` };
   if (timesUs.at(-1)! < faultEndUs && untilUs > endUs && endUs - faultEndUs > limitUs) return ongoing;
   const slowUntilUs = endOfSlowRequests(byStart, faultEndUs, untilUs, limitUs);
@@ -936,8 +1003,8 @@ function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Fin
   const next = countLeading(timesUs.length, (row) => timesUs[row]! < slowUntilUs);
   const releasedUs = Math.min(untilUs, lastEndUs[next - 1]!);
   if (releasedUs > endUs) return ongoing;
-  // The stall ends when the last slow request completes or the next request starts, whichever comes first. Nothing else
-  // is known about the time between two requests.
+  // New requests stop being delayed when the last slow request completes or the next (fast) request starts, whichever
+  // comes first. An earlier end cannot be shown, because no request tested the system in between.
   const normalFromUs = Math.max(slowUntilUs, Math.min(releasedUs, timesUs[next] ?? Infinity));
   return { state: "normal", normalFromUs, signal: `the latency of ${label}` };
 }
@@ -978,8 +1045,9 @@ function longestWithinUs(
 }
 
 /**
- * Removes the replication backlogs. Updates in transit to a replica count as a backlog even if nothing is queued, so
- * they do not explain a high latency.
+ * Returns a copy of `evidence` in which replicated stores have no backlog, for use in deciding whether queueing
+ * explains a high latency. A replication backlog includes the updates that are merely in transit to a replica, so it
+ * does not show that anything is queued.
  */
 function withoutReplicationBacklogs(evidence: RecoveryEvidence): RecoveryEvidence {
   const systems = evidence.systems.map((one) => (one.isReplicated ? { ...one, backlog: [] } : one));
@@ -987,22 +1055,26 @@ function withoutReplicationBacklogs(evidence: RecoveryEvidence): RecoveryEvidenc
 }
 
 /**
- * Returns the upper limit of normal latency, using the last quarter of the observation as the baseline, µs. Returns
- * Infinity if too few requests succeeded in that quarter.
+ * Returns the upper limit of normal latency, µs, derived from the requests in the last quarter of the time after the
+ * fault. Returns Infinity if too few requests succeeded in that quarter.
  */
 function settledLimitUs(bins: RequestBins, evidence: RecoveryEvidence): number {
   const toUs = unchangedUntilUs(evidence);
   const settled = sumBins(bins, toUs - (toUs - evidence.faultEndUs) / 4, toUs);
-  // If many of these requests are in flight, only the fast ones are known.
+  // If many requests from this last quarter are still in flight, their mean latency covers only the fast ones and is
+  // too low to use.
   return settled.succeeded >= Math.max(MIN_REQUESTS, MIN_GOODPUT * settled.requests)
     ? limitOf(settled)
     : Infinity;
 }
 
 /**
- * A fallback for `settledLimitUs` at low request rates. Returns the upper limit of normal latency, µs, as the higher of
- * two limits: one from the baseline, and one from the second half of the time after the fault. Returns Infinity if
- * those periods have too few requests, or if too many requests in the second one did not succeed.
+ * Returns the upper limit of normal latency, µs, when there are too few requests for `settledLimitUs`. It computes one
+ * limit from the requests before the fault and one from the late requests (those in the second half of the time after
+ * the fault), and returns the higher.
+ *
+ * Returns Infinity if the two periods together have too few requests, or if too many of the late requests did not
+ * succeed.
  */
 function sparseLimitUs(stream: Stream, evidence: RecoveryEvidence): number {
   const toUs = unchangedUntilUs(evidence);
@@ -1021,7 +1093,10 @@ function describeLatency(stream: Stream, fromUs: number, toUs: number): string {
   return `the mean latency of ${label} ${formatSpan(fromUs, toUs)} is ${formatTime(meanLatency(sumBins(bins, fromUs, toUs)))}, ${describeNormal(stream, formatTime(meanLatency(normalOf(stream))))}`;
 }
 
-/** Returns the requests that define the normal latency: the control run if there is one, otherwise the baseline. */
+/**
+ * Returns the request totals that define the normal latency. They come from a rerun without the faults if there is one,
+ * and otherwise from the time before the fault.
+ */
 function normalOf({ baseline, control }: Stream): RequestTotals {
   return control?.totals ?? baseline;
 }
@@ -1032,13 +1107,18 @@ function describeNormal(stream: Stream, latency: string): string {
     : `against ${latency} in the run without the faults`;
 }
 
-/** A mean latency up to this multiple of its baseline is not reported. */
+/**
+ * The verdict "recovered" mentions a lasting slowdown only if the mean latency exceeds this multiple of the mean before
+ * the fault.
+ */
 const MIN_SLOWDOWN = 1.1;
 
 /**
- * Describes the largest significant rise in the mean latency of any client group and operation, or returns undefined if
- * there is none. A rise is significant if it exceeds three standard errors. It is measured from the middle of the
- * observation, or from `normalFromUs` if that is later.
+ * Describes the largest significant rise in the mean latency of any client group and operation, relative to its latency
+ * without the fault. Returns undefined if there is none. A rise is significant if it exceeds three standard errors.
+ *
+ * The new latency is measured over the second half of the time after the fault, or from `normalFromUs` on if that is
+ * later.
  */
 export function findSlowdown(evidence: RecoveryEvidence, normalFromUs: number): string | undefined {
   const { groups, faultEndUs, endUs } = evidence;
@@ -1051,8 +1131,9 @@ export function findSlowdown(evidence: RecoveryEvidence, normalFromUs: number): 
       const [before, after] = [normalOf(stream), sumBins(stream.bins, fromUs, endUs)];
       if (before.succeeded === 0 || after.succeeded === 0) return [];
       const factor = meanLatency(after) / meanLatency(before);
-      // Starved clients complete few requests. `assumedDeviation` would derive the standard deviation from their own
-      // high mean, which would hide any slowdown.
+      // Clients that are slowed down severely complete few requests. For so few, `assumedDeviation` takes twice their
+      // own mean latency as the standard deviation, which is large enough to hide any slowdown. Use the measured
+      // deviations and the earlier mean instead.
       const deviationUs =
         after.succeeded >= MIN_SLOW_REQUESTS && after.succeeded < MIN_REQUESTS
           ? Math.max(latencyDeviation(after), latencyDeviation(before), 2 * meanLatency(before))
@@ -1067,13 +1148,15 @@ export function findSlowdown(evidence: RecoveryEvidence, normalFromUs: number): 
 }
 
 /**
- * Describes a baseline that understates the normal latency because it is censored (mostly the fast requests completed
- * within it). This is detected by comparing it with the latency from `normalFromUs` on. Returns undefined if there is
- * no such baseline, or if a control run is used instead of the baseline.
+ * Returns a warning if the latency measured before the fault understates the normal latency. That happens if requests
+ * take so long that only the fast ones completed before the fault started. It is detected by comparison with the
+ * latency after the recovery, from `normalFromUs` on.
+ *
+ * Operations whose normal latency comes from a rerun without the faults are not affected and are skipped.
  */
 export function findLowBaseline(evidence: RecoveryEvidence, normalFromUs: number): string | undefined {
-  // If requests normally take less than `minUs`, the baseline was censored by a backlog, not by long requests. The
-  // other signals show when that backlog has drained.
+  // If requests normally take less than `minUs`, their duration cannot explain why many were in flight when the fault
+  // started. They were waiting in a backlog, and the other checks show when that backlog has drained.
   const minUs = MAX_CENSORED_FRACTION * (evidence.faultStartUs - evidence.baselineStartUs);
   const low = evidence.groups
     .flatMap((group) => streamsOf(group, evidence))
@@ -1087,14 +1170,18 @@ export function findLowBaseline(evidence: RecoveryEvidence, normalFromUs: number
   return low && `the baseline is too short to show the normal latency of the ${low.label}`;
 }
 
-/** Whether the requests stopped while a fault that is still in force was slowing them down. */
+/**
+ * Whether the clients stopped sending the requests in `bins` while a permanent fault was still making those requests
+ * slow.
+ */
 function endsSlow(
   bins: RequestBins,
   limitUs: number,
   { faultEndUs, endUs, lastingFromUs }: RecoveryEvidence,
 ): boolean {
   if (sumBins(bins, (faultEndUs + endUs) / 2, Infinity).requests > 0) return false;
-  // The last batch can be a single request.
+  // Requests are averaged in batches, and the last batch can be a single request. So require the last two batches to be
+  // slow.
   const last = latencyBatches(bins, lastingFromUs).slice(-2);
   return (
     sumBins(bins, lastingFromUs, Infinity).succeeded >= MIN_SLOW_REQUESTS &&
@@ -1104,8 +1191,9 @@ function endsSlow(
 
 function checkTailLatency(stream: Stream, evidence: RecoveryEvidence): Finding {
   const { faultStartUs, faultEndUs, endUs, isLoadRaised, lastingFromUs } = evidence;
-  // A higher load has a longer normal tail, so the baseline does not apply. If there is also a permanent fault, the
-  // tail is compared with the run without the faults instead.
+  // After a load increase, high percentiles are normally higher than before it, so a comparison with the earlier
+  // latency would be misleading. If there is also a permanent fault, a separate check compares them with the run
+  // without the faults.
   if (isLoadRaised) return { state: "normal" };
   const baseline =
     stream.control?.latencies ?? latencySamples(stream, stream.baselineFromUs, faultStartUs - REQUEST_BIN_US);
@@ -1138,9 +1226,11 @@ function checkTailLatency(stream: Stream, evidence: RecoveryEvidence): Finding {
 }
 
 /**
- * Returns the time at which slow requests end: the end of the bin before `toUs` where the cumulative sum of (latency -
- * `limitUs`) peaks. This locates the change more precisely than latency batches do, which span a long time for a rare
- * operation.
+ * Estimates the time at which requests stop being slow. Sums (latency - `limitUs`) over the successful requests from
+ * `fromUs` to `toUs`, and returns the end of the 100 ms bin in which that sum peaks.
+ *
+ * This is more precise than averaging fixed numbers of requests (`latencyBatches`), because at a low request rate each
+ * such batch spans a long time.
  */
 function endOfSlowRequests(
   { timesUs, succeeded, latencyUs }: RequestBins,
@@ -1157,7 +1247,10 @@ function endOfSlowRequests(
   return endUs;
 }
 
-/** Groups the bins from `fromUs` on into batches of at least `MIN_REQUESTS` successes, except for a short last one. */
+/**
+ * Splits the successful requests that started at or after `fromUs` into consecutive batches, and returns the start time
+ * and mean latency of each. Every batch except the last has at least `MIN_REQUESTS` requests.
+ */
 function latencyBatches(bins: RequestBins, fromUs: number): { fromUs: number; meanUs: number }[] {
   const { timesUs, succeeded, latencyUs } = bins;
   const batches = [];
@@ -1175,8 +1268,8 @@ function latencyBatches(bins: RequestBins, fromUs: number): { fromUs: number; me
 }
 
 /**
- * Detects hanging requests. They accumulate, however small their fraction, and in a closed loop each one blocks a
- * client.
+ * Detects requests that never get a response. Even if they are a tiny fraction of the traffic, their number in flight
+ * grows without limit. With closed-loop clients, each such request also blocks a client.
  */
 function checkHanging(
   { label, bins, overdueBeforeUs }: Stream,
@@ -1189,8 +1282,8 @@ function checkHanging(
   const inPart = (from: number, to: number): number =>
     spanUs <= 0 ? 0 : countInFlight(bins, fromUs + from * spanUs, fromUs + to * spanUs);
   const hanging = inPart(0, 1);
-  // A leak leaves both old and recent requests in flight. In contrast, a past outage leaves only old ones, and a long
-  // latency tail leaves only recent ones.
+  // If the system keeps leaving requests unanswered (a leak), both old and recent requests are in flight. In contrast,
+  // a past outage leaves only old ones, and a long latency tail leaves only recent ones.
   const isLeak = hasLastingFault
     ? hanging >= (group.closedLoopClients > 0 ? 1 : MIN_HANGING)
     : hanging >= MIN_HANGING && inPart(0, 1 / 2) > 0 && inPart(1 / 2, 1) > 0;
@@ -1204,8 +1297,8 @@ function checkHanging(
       description: `some ${label} are very slow or hang without a response (${groupDigits(countInFlight(bins, 0, oldUs))} of the ${groupDigits(inFlight)} in flight started before ${formatTime(oldUs)})`,
     };
   const description = `${label} keep hanging without a response (${groupDigits(inFlight)} in flight)`;
-  // Look only at the first half of the time before the fault, because the fault itself can block requests that started
-  // just before it.
+  // Check whether requests were already hanging before the fault. Count only those from the first half of that time,
+  // because the fault itself can block requests that started just before it.
   return countInFlight(bins, 0, faultStartUs / 2) === 0
     ? { state: "degraded", description }
     : {
@@ -1216,10 +1309,11 @@ function checkHanging(
 }
 
 /**
- * Returns the time until which a small fraction of the traffic keeps hanging or being slow, µs. That traffic can be a
- * rare operation or a minority of all requests. Returns 0 if this never happens, and Infinity if it is still happening.
+ * Some faults make only a small part of the traffic hang or be slow, such as one infrequent operation type or a
+ * minority of all requests. Returns the time at which that stops, µs. Returns 0 if it never happens, and Infinity if it
+ * is still happening.
  *
- * An analysis of only a prefix of the run must extend at least this far, or it can miss the problem.
+ * An analysis that cuts the run off before this time can miss the problem.
  */
 export function endOfSteadyHarm(evidence: RecoveryEvidence): number {
   const endsUs = evidence.groups.flatMap((group) =>
@@ -1234,8 +1328,8 @@ export function endOfSteadyHarm(evidence: RecoveryEvidence): number {
 }
 
 /**
- * Detects steady failures that began with a fault. Even below the tolerated rate, they indicate damage such as a few
- * unavailable keys or clients.
+ * Detects steady failures that began with a fault. Even if they are too rare to count as an outage (below about 5% of
+ * requests), they indicate damage such as a few unavailable keys or clients.
  */
 function checkResidualFailures(stream: Stream, evidence: RecoveryEvidence): Finding {
   const { bins, completed } = stream;
@@ -1245,7 +1339,8 @@ function checkResidualFailures(stream: Stream, evidence: RecoveryEvidence): Find
     .slice(1)
     .filter((toUs, index) => sumBins(bins, bounds[index]!, toUs).failed > 0);
   const { failed, requests } = sumBins(bins, bounds[0]!, endUs);
-  // Under a permanent fault, up to 1% of requests may fail, just as the slowest 1% may be slow.
+  // Under a permanent fault, the system still counts as recovered if up to 1% of requests fail. This matches the
+  // latency check, which ignores the slowest 1%.
   const isTolerated =
     isLasting && (isLoadChanged || !exceeds({ failed, known: requests }, MAX_LASTING_FAILURES, 2));
   if (isTolerated || failed < MIN_REQUESTS || failingBlocks.length < 0.75 * BLOCKS)
@@ -1297,7 +1392,8 @@ export function describeImpact(
   const baselinesUs = series.map((bins) => longestWithinUs(bins, 0, startUs));
   const longestBaselineUs = maximum(baselinesUs);
   for (const [index, { timesUs, lastEndUs, longestUs, failed }] of series.entries()) {
-    // A rare operation may not have occurred before the fault.
+    // An infrequent operation type may have no requests before the fault. In that case, use the longest duration of any
+    // operation type as its typical duration.
     const typicalUs = baselinesUs[index]! > 0 ? baselinesUs[index]! : longestBaselineUs;
     for (let row = 0; timesUs[row]! < normalUs; row++) {
       const [binUs, binEndUs, endUs] = [timesUs[row]!, timesUs[row]! + REQUEST_BIN_US, lastEndUs[row]!];
@@ -1310,8 +1406,9 @@ export function describeImpact(
   const count = (column: keyof RequestTotals, sinceUs = fromUs, untilUs = toUs): number =>
     series.reduce((sum, bins) => sum + sumBins(bins, sinceUs, untilUs)[column], 0);
   const hasSpan = fromUs < Infinity;
-  // Later failures are normally counted from `normalUs`. Count them from `toUs` instead if requests that started
-  // between the two times failed. This is possible if those requests failed before the first fault.
+  // The text reports separately the failures after the incident, which normally means after the recovery (`normalUs`).
+  // Start counting at the end of the reported range (`toUs`) instead if any request between those two times failed, so
+  // that no failure is left out. The range misses such a request if it had already failed before the first fault.
   const laterUs = hasSpan && count("failed", toUs, normalUs) > 0 ? toUs : nextBinUs(normalUs);
   const [earlier, later] = [
     count("failed", 0, Math.min(fromUs, laterUs)),
@@ -1338,8 +1435,9 @@ export function describeImpact(
 }
 
 /**
- * Returns the stragglers, if any: requests that were in flight at the recovery time `normalUs` and remain so for much
- * longer. The recovery signals miss them, because they cover only later requests.
+ * Returns the stragglers, if any: requests that were in flight at the time of recovery (`normalUs`) and then stayed in
+ * flight for much longer than a request normally takes. The goodput and latency checks miss them, because those checks
+ * show only that later requests are healthy.
  */
 export function findStragglers(evidence: RecoveryEvidence, normalUs: number): Stragglers | undefined {
   const atUs = nextBinUs(normalUs);
@@ -1362,8 +1460,10 @@ export function findStragglers(evidence: RecoveryEvidence, normalUs: number): St
 
 /**
  * Estimates when the retries caused by the fault end, µs. A retry is inferred when a request starts before the end of
- * the fault and succeeds long afterward. Returns the last such success up to about `toUs`, or 0 if there were too few
- * to disturb the system.
+ * the fault and succeeds long afterward.
+ *
+ * Returns the time of the last such success, searching up to `MIN_OVERDUE_US` past `toUs`. Returns 0 if there were
+ * fewer than `MIN_REQUESTS` such requests, which is too few to disturb the system.
  */
 export function endOfRetries(evidence: RecoveryEvidence, toUs: number): number {
   const { groups, faultEndUs } = evidence;
@@ -1376,7 +1476,10 @@ export function endOfRetries(evidence: RecoveryEvidence, toUs: number): number {
   return count < MIN_REQUESTS ? 0 : maximum(late.map(({ endUs }) => endUs));
 }
 
-/** Whether a request that started before the second half of the observation has not completed. */
+/**
+ * Whether a request that is still in flight started before the midpoint between the end of the fault and the end of the
+ * run.
+ */
 export function hasHangingRequest({ groups, faultEndUs, endUs }: RecoveryEvidence): boolean {
   return groups.some(({ operations }) =>
     Array.from(operations.values()).some(
@@ -1386,8 +1489,8 @@ export function hasHangingRequest({ groups, faultEndUs, endUs }: RecoveryEvidenc
 }
 
 /**
- * Returns true if slow requests follow the fault and the whole baseline has too few requests to decide whether they are
- * normal.
+ * Returns true if some requests after the fault are slow, but too few requests succeeded before the fault to tell
+ * whether such latencies are normal. All client groups and operations are counted together.
  */
 export function hasUnclassifiedSlowRequests({
   groups,
@@ -1408,8 +1511,9 @@ export function hasUnclassifiedSlowRequests({
 }
 
 /**
- * Whether a time span is only a gap between the failures of a rare operation: the operation has no success in the span,
- * and its next request fails.
+ * Whether a time span looks healthy only because it falls between two failed requests of an infrequent operation type,
+ * such as `write`. That is the case if no request of that type succeeds in the span, and the first one after `fromUs`
+ * does not succeed either.
  */
 export function isBetweenFailures(
   { groups, faultEndUs }: RecoveryEvidence,
@@ -1464,14 +1568,16 @@ function checkClientTime(
     }, 0) /
     (closedLoopClients * Math.max(1, toUs - fromUs));
   const before = lostFraction((baselineStartUs + faultStartUs) / 2, faultStartUs, faultStartUs);
-  // A stopped client may have a request in flight, which does not count against the system.
+  // A paused client can have a request in flight that it never finishes. That is not the system's fault, so tolerate
+  // the loss of all of that client's time.
   const tolerated = 1 - MIN_GOODPUT + 2 * before + stoppedClients / closedLoopClients;
-  // The outcomes of the most recent requests are not known yet.
+  // The outcomes of the most recent requests are not known yet, so end the examined time span before them.
   const knownUs = Math.min(...streams.map(({ overdueBeforeUs }) => overdueBeforeUs));
   const bounds = blockBounds((faultEndUs + endUs) / 2, Math.max(knownUs, endUs - (endUs - faultEndUs) / 8));
   const fractions = bounds.slice(1).map((toUs, index) => lostFraction(bounds[index]!, toUs));
   const [lost, error] = [mean(fractions), standardError(fractions)];
-  // After a fault has ended, a single slow period is more likely caused by the system itself.
+  // If no fault persists, a single slow period is more likely ordinary variation than an effect of the fault. The lost
+  // time must then exceed the tolerance by two standard errors.
   if (mean(fractions.slice(BLOCKS / 2)) <= tolerated || lost - (hasLastingFault ? 0 : 2 * error) <= tolerated)
     return { state: "normal" };
   const description = `the clients${owner} spend ${formatPercent(lost, 1)} of their time ${formatSpan(bounds[0]!, nextBinUs(bounds.at(-1)!))} on requests that fail, hang or are slow`;
@@ -1479,7 +1585,13 @@ function checkClientTime(
   return { state: isPersistent ? "degraded" : "unclear", description };
 }
 
-/** Returns the time within a span that clients spent on requests that failed, took more than `slowUs` or are overdue, µs. */
+/**
+ * Returns the total time that clients lost between `fromUs` and `toUs`, µs. Time is lost while waiting for a request
+ * that:
+ * - Fails.
+ * - Takes more than `slowUs`.
+ * - Is still in flight at the end of the run, after much longer than usual.
+ */
 function lostTimeUs(
   { bins, byDuration, overdueBeforeUs }: Stream,
   slowUs: number,
@@ -1494,8 +1606,9 @@ function lostTimeUs(
     const first = countLeading(timesUs.length, (row) => timesUs[row]! < fromUs);
     for (let row = first; timesUs[row]! < completedByUs; row++) {
       const durationUs = totalUs[row]! / requests[row]!;
-      // Durations in one `byDuration` bucket differ by less than a factor of 2, so no later request can have started
-      // within the span.
+      // The rows are in order of completion time, and the durations in one `byDuration` bucket differ by less than a
+      // factor of 2. If even a request of twice this duration would have started after `toUs`, so did those in all
+      // remaining rows.
       if (timesUs[row]! - 2 * durationUs > toUs) break;
       if (key < 0 || durationUs > slowUs)
         sumUs += requests[row]! * overlapUs(timesUs[row]! - durationUs, timesUs[row]!);
@@ -1524,29 +1637,33 @@ function checkClosedLoopRate(
   const count = successes(baselineStartUs, faultStartUs);
   const before = (count * 1e6) / (faultStartUs - baselineStartUs);
   const lateFromUs = (faultEndUs + endUs) / 2;
-  // The blocks consist of whole bins, so that a constant rate gives equal counts.
+  // Successes are counted in `BLOCKS` consecutive intervals. Make each interval a multiple of the request log's 100 ms
+  // resolution, so that a constant request rate gives the same count in each.
   const blockUs = Math.max(1, Math.floor((endUs - lateFromUs) / BLOCKS / REQUEST_BIN_US)) * REQUEST_BIN_US;
   const lastUs = endUs - (endUs % REQUEST_BIN_US);
   const bounds = blockBounds(lastUs - BLOCKS * blockUs, lastUs);
   const counts = bounds.slice(1).map((toUs, index) => successes(bounds[index]!, toUs));
   const limit = (MIN_CLOSED_LOOP_GOODPUT * before * blockUs) / 1e6;
-  // Clients in lockstep complete their requests together, which can shift up to one request per client into the next
-  // time block. That inflates the variance of the per-block counts without affecting their mean, so subtract it.
+  // Clients in lockstep complete their requests together, which can shift up to one request per client from one
+  // counting interval into the next. That inflates the variance of `counts` without affecting their mean, so subtract
+  // this extra variance.
   const error = standardError(counts);
   const lockstepVariance = (clients * clients) / 4 / (BLOCKS - 1);
   const margin = Math.min(
     3 * error,
     3 * Math.sqrt(Math.max(0, error * error - lockstepVariance)) + clients / BLOCKS,
   );
-  // Only active clients can be slow; finished or blocked clients are not. Clients may still be active if a time block
-  // has no completions, because the block can be shorter than one request.
+  // Low goodput is reported here only if the clients are still completing requests, as opposed to having finished or
+  // waiting indefinitely for a response. A zero in `counts` does not rule that out, because one request can take longer
+  // than a counting interval.
   const isActive =
     counts.every((one) => one > 0) ||
     (isSending &&
       maximum(counts) <= clients &&
       Math.min(maximum(counts.slice(0, BLOCKS / 2)), maximum(counts.slice(BLOCKS / 2))) > 0);
   const isLow = isActive && mean(counts) + margin < limit;
-  // For a short baseline, lower the limit by two Poisson standard deviations of the baseline's count.
+  // If few requests succeeded before the fault, their number (`count`) is an imprecise reference. Lower the required
+  // goodput (`limit`) by two Poisson standard deviations of that number.
   const isShort = count < 5 * MIN_REQUESTS;
   if (!isLow || (isShort && mean(counts) >= limit * (1 - 2 / Math.sqrt(count)))) return { state: "normal" };
   const goodput = (fromUs: number, toUs: number): string =>
@@ -1558,8 +1675,8 @@ function checkClosedLoopRate(
       description: `${description}, which is a short baseline`,
       advice: LATER_FAULT,
     };
-  // Under a higher load, closed-loop clients always lose some goodput. Only the user's SLO can decide whether what
-  // remains is enough.
+  // No fault persists, so the cause of the lower goodput is a load increase. Closed-loop clients always lose some
+  // goodput when the system gets busier. Only the user's SLO can decide whether what remains is enough.
   if (!evidence.hasLastingFault)
     return {
       state: "unclear",
@@ -1593,7 +1710,8 @@ export function findHarm(
     const harms = Array.from(group.operations).flatMap(
       ([operation, series]) => compare(`${operation} `, series, other?.operations.get(operation)) ?? [],
     );
-    // If all operations are affected, describe them together. Naming one would suggest that the others are fine.
+    // If all operation types (such as read and write) are worse than without the faults, describe them together. Naming
+    // one would suggest that the others are fine.
     if (harms.length > 1 && harms.length === other!.operations.size)
       return compare("", allRequestsOf(group), allRequestsOf(other!)) ?? harms[0];
     if (harms.length > 0) return harms[0];
@@ -1623,7 +1741,7 @@ function describeHarm(
     found.succeeded + 2 * Math.sqrt(normal.succeeded) < MIN_CLOSED_LOOP_GOODPUT * normal.succeeded
   )
     return `${groupDigits(found.succeeded)} of the ${label} ${formatSpan(fromUs, toUs)} succeed, against ${groupDigits(normal.succeeded)} without the faults`;
-  // Exclude requests that started before the span, because their latency reflects the system's earlier state.
+  // Exclude requests that started before `fromUs`, because their latency reflects the system's earlier state.
   const samplesOf = (one: RequestSeries): LatencySample[] =>
     latencySamples(one, fromUs, toUs).filter(({ endUs, latencyUs }) => endUs - latencyUs >= fromUs);
   return checkTail(
@@ -1646,7 +1764,10 @@ function trimmedMeanUs({ timesUs, succeeded, latencyUs }: RequestBins, fromUs: n
   return mean(trimmed.map((row) => latencyUs[row]!)) / mean(trimmed.map((row) => succeeded[row]!));
 }
 
-/** Whether the latency of some requests after the fault has neither a baseline nor a control run to be compared with. */
+/**
+ * Whether some operation has requests after the fault but no normal latency to compare them with. That is the case if
+ * too few of its requests succeeded before the fault, and it is not compared with a rerun without the faults either.
+ */
 export function lacksNormalLatency(evidence: RecoveryEvidence): boolean {
   return withoutSeriesTested(evidence)
     .flatMap((group) => streamsOf(group, evidence))
@@ -1672,13 +1793,15 @@ function checkBlockedClients(
       (sum, { bins, overdueBeforeUs }) => sum + countInFlight(bins, 0, Math.min(timeUs, overdueBeforeUs)),
       0,
     );
-  // A stopped client does not consume its response, so it only appears to be blocked.
+  // A paused client does not process its response, so its request stays in flight even if the system has answered.
+  // Tolerate one such request per paused client.
   const tolerated = (1 - MIN_GOODPUT) * closedLoopClients + stoppedClients;
   const blocked = blockedSince(endUs - (endUs - faultEndUs) / 8);
   if (closedLoopClients === 0) return { state: "normal" };
   if (blocked <= tolerated) {
     const sparseUs = MAX_LATENCY_FACTOR * longestWithinUs(allRequestsOf(group).byStart, 0, faultStartUs);
-    // Prefer the baseline for the overdue threshold. A threshold from the whole run would change with the run's length.
+    // Derive the duration above which a request counts as delayed (`overdueUs`) from the requests before the fault, if
+    // there are any. A value derived from the whole run would change with the run's length.
     const typicalUs = maximum(
       streams.map(({ baseline }) =>
         Math.min(
@@ -1691,8 +1814,8 @@ function checkBlockedClients(
       typicalUs > 0
         ? Math.max(MIN_OVERDUE_US, typicalUs) + REQUEST_BIN_US
         : endUs - Math.min(...streams.map(({ overdueBeforeUs }) => overdueBeforeUs));
-    // The group has recovered once its clients have completed the requests that the fault delayed. Up to `tolerated`
-    // clients may finish later.
+    // The group has recovered once all but `tolerated` of its clients have completed the requests that the fault
+    // delayed.
     let unblocked = 0;
     const last = streams
       .flatMap((stream) => requestsInFlightAt(stream, faultEndUs))
@@ -1715,8 +1838,8 @@ function checkBlockedClients(
 }
 
 /**
- * Returns the requests that were in flight at `atUs` and later completed. They are grouped into batches, and each batch
- * completed within 100 ms after its `doneUs`.
+ * Returns the requests that were in flight at `atUs` and later completed, in batches. The first request of a batch
+ * completed at `doneUs`, and the others within the next 100 ms.
  */
 function requestsInFlightAt(
   { byDuration }: Stream,
@@ -1726,8 +1849,9 @@ function requestsInFlightAt(
   for (const [key, { timesUs, requests, totalUs }] of byDuration)
     for (let row = countLeading(timesUs.length, (at) => timesUs[at]! < atUs); row < timesUs.length; row++) {
       const [doneUs, durationUs] = [timesUs[row]!, totalUs[row]! / requests[row]!];
-      // Durations in one `byDuration` bucket differ by less than a factor of 2, so no later request can have started
-      // before `atUs`.
+      // The rows are in order of completion time, and the durations in one `byDuration` bucket differ by less than a
+      // factor of 2. If even a request of twice this duration would have started after `atUs`, so did those in all
+      // remaining rows.
       if (doneUs - 2 * durationUs > atUs) break;
       if (doneUs - durationUs < atUs)
         batches.push({ doneUs, durationUs, requests: requests[row]!, isFailed: key < 0 });
@@ -1764,8 +1888,8 @@ function latencyDeviation(totals: RequestTotals): number {
 }
 
 /**
- * Returns the standard deviation of the latency. With too few requests to estimate it, assumes twice that of an
- * exponential distribution.
+ * Returns the standard deviation of the latency. With too few requests to estimate it, returns twice the mean latency.
+ * That is twice the standard deviation of an exponential distribution with the same mean.
  */
 function assumedDeviation(totals: RequestTotals): number {
   return totals.succeeded < MIN_REQUESTS ? 2 * meanLatency(totals) : latencyDeviation(totals);

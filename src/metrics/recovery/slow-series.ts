@@ -1,9 +1,10 @@
 /**
  * Finds a series of slow requests after a fault, such as the requests during a warm-up.
  *
- * The mean latency check can miss such a series at a low request rate: the series can be shorter than one of its
- * batches, and the baseline can be too small to define "slow". This test therefore compares each request with the
- * control run (the same run without the faults). For a queue or a stream, it compares each message.
+ * The mean latency check averages batches of consecutive requests, so it can miss such a series at a low request rate.
+ * The series can be shorter than one batch, and there can be too few requests before the fault to define "slow". This
+ * test therefore compares each request with the control run (the same run without the faults). For a queue or a stream,
+ * it compares each message.
  */
 import { countLeading, formatInstant, formatTime, groupBy, ln, mean } from "../../base/index.ts";
 import { sumBins, type RequestBins } from "../request-log.ts";
@@ -18,49 +19,61 @@ import {
 } from "./evidence.ts";
 import { formatSpan, maximum } from "./trend.ts";
 
-/** Latency must return to within this multiple of the normal mean. */
+/**
+ * For the system to count as recovered, the latency of requests must return to at most this multiple of the mean
+ * latency without the fault.
+ */
 export const MAX_LATENCY_FACTOR = 3;
 /** The minimum number of requests for a usable mean. */
 export const MIN_REQUESTS = 10;
-/** A baseline with fewer requests than this can leave single operations without a usable mean. */
+/**
+ * If fewer requests than this succeed before the fault, an individual operation type, such as `write`, can have too few
+ * to estimate its mean latency.
+ */
 export const SMALL_BASELINE = 3 * MIN_REQUESTS;
 /**
- * At this request rate or above, the mean latency check is precise enough: its batches of `MIN_REQUESTS` are short
- * enough to locate the end of a series of slow requests.
+ * The request rate, per µs, from which the test in this file is unnecessary. The mean latency check averages batches of
+ * `MIN_REQUESTS` consecutive requests. At this rate, a batch spans at most a second, which is precise enough to tell
+ * when requests stop being slow.
  */
 const MAX_RATE_PER_US = MIN_REQUESTS / 1_000_000;
 /**
- * Each value is a hypothesis for the fraction of requests that are slow during a series. The lower fractions occur if
- * only some replicas or calls are slow.
+ * Candidate values for the fraction of requests that are slow while the system is still recovering from a fault. Each
+ * is tested as a separate hypothesis. The lower fractions occur if only some replicas or calls are slow.
  */
 const SERIES_FRACTIONS = [0.75, 0.3, 0.1];
 /**
- * A value of `SERIES_FRACTIONS` is tested only if it is at least this multiple of the normal fraction of slow requests.
+ * A hypothesis such as "30% of the requests after the fault are slow" is tested only if that fraction is at least this
+ * multiple of the fraction that is slow without the fault.
  */
 const MIN_INCREASE = 2;
 /**
- * Log-likelihood ratio thresholds for a series of slow requests. `SIGNIFICANT` corresponds to odds of about 400 to 1,
- * and `PLAUSIBLE` to 20 to 1.
+ * Thresholds for the log-likelihood ratio of two hypotheses: requests are slow more often for a while after the fault,
+ * or they are slow only as often as usual. `SIGNIFICANT` corresponds to odds of about 400 to 1 for the first, and
+ * `PLAUSIBLE` to 20 to 1.
  */
 const SIGNIFICANT = 6;
 const PLAUSIBLE = 3;
 /**
- * Defines a confidence interval of about 95% for the end of a series. The interval contains every candidate end whose
- * log-likelihood is within this margin of the maximum.
+ * Defines a confidence interval of about 95% for the time at which requests stop being slow after a fault. The interval
+ * contains every candidate time whose log-likelihood is within this margin of the maximum.
  */
 const END_MARGIN = 1.92;
 /**
- * An extra control run (without the faults) is made only if a series of slow requests ends more than this long after
- * the other signals are normal, µs.
+ * Confirming that individual requests are still slow after a fault takes an extra run without the faults. That run is
+ * made only if it could lengthen the recovery time by more than this, µs.
  */
 const MIN_EXTENSION_US = 1_000_000;
 
 /** The latency of a client group without the faults. A request is slow if it exceeds `MAX_LATENCY_FACTOR` times its operation's mean. */
 export interface NormalLatency {
-  /** The mean latency of each operation that has a success, µs. */
+  /** The mean latency by operation type, such as `read`, µs. Types without a successful request are omitted. */
   readonly meansUs: ReadonlyMap<string, number>;
   readonly slowFraction: number;
-  /** The highest latency of any observation, µs. */
+  /**
+   * The highest latency in the measured part of the run, µs. Requests of one operation type that start in the same 100
+   * ms bin are first averaged into one value. `observations` is the number of such values.
+   */
   readonly longestUs: number;
   readonly observations: number;
 }
@@ -71,7 +84,10 @@ export interface NormalLatency {
  */
 interface Observation {
   readonly operation: string;
-  /** When the requests start, or when a message completes, µs. */
+  /**
+   * The time that this observation belongs to, µs. For client requests, it is the start of their time bin. For a
+   * message in a queue or stream, it is when the message was seen to have completed.
+   */
   readonly timeUs: number;
   readonly latencyUs: number;
 }
@@ -79,15 +95,19 @@ interface Observation {
 interface Series {
   readonly operations: readonly string[];
   readonly logLikelihood: number;
-  /** The time of its last slow observation, µs. */
+  /** The time of the last slow request or message in the series, µs. */
   readonly lastUs: number;
   readonly hasEnded: boolean;
 }
 
 /**
- * Returns the normal latencies, measured in a control run (the run without the faults). Client groups are keyed by
- * name, and the messages of a system by `formatLag(system)`. The first half of the baseline is skipped, because it may
- * be a cold start.
+ * Returns the normal latencies, measured in a control run (the run without the faults). The map has two kinds of
+ * entries:
+ * - The latency of each client group's requests, keyed by the group's name.
+ * - The time for which messages stay pending in each system, such as a queue. The key is the label that
+ *   `formatLag(system)` returns.
+ *
+ * The first half of the time before the first fault is skipped, because it may be a cold start.
  */
 export function findNormalLatencies(control: RecoveryEvidence): Map<string, NormalLatency> {
   const fromUs = (control.baselineStartUs + control.faultStartUs) / 2;
@@ -98,10 +118,12 @@ export function findNormalLatencies(control: RecoveryEvidence): Map<string, Norm
 }
 
 /**
- * Uses the baseline to estimate whether a series of slow requests may continue after the other signals are normal. If
- * so, the analysis needs a control run (without the faults) for `findNormalLatencies`.
+ * Returns whether individual requests or messages may still be slow after goodput, mean latency and backlogs have
+ * recovered. This is a rough estimate, based on the latencies from before the fault. If it is true, the analysis reruns
+ * the scenario without the faults to get a better reference (see `findNormalLatencies`).
  *
- * @param normalUs - Returns the time from which the other signals are normal, or undefined if they are not.
+ * @param normalUs - Returns the time at which goodput, mean latency and backlogs recovered, or undefined if they did
+ *   not.
  */
 export function mayHaveSlowSeries(evidence: RecoveryEvidence, normalUs: () => number | undefined): boolean {
   const ofRequests = evidence.groups.map((group) => {
@@ -114,8 +136,9 @@ export function mayHaveSlowSeries(evidence: RecoveryEvidence, normalUs: () => nu
   });
   const ofMessages = evidence.systems.flatMap((system) => {
     const baseline = baselineLag(system, evidence);
-    // Assume at least `SMALL_BASELINE` observations. The run without the faults will have more than the baseline, which
-    // can make the same outliers significant.
+    // Assume that the reference has at least `SMALL_BASELINE` latency values. The run without the faults will provide
+    // more values than the time before the fault does. Slow messages that are not significant against a small reference
+    // can be significant against that larger one.
     const normal = { ...baseline, observations: Math.max(baseline.observations, SMALL_BASELINE) };
     return findMessageSeries(system, normal, evidence).map((one) => (one.hasEnded ? one.lastUs : Infinity));
   });
@@ -124,8 +147,9 @@ export function mayHaveSlowSeries(evidence: RecoveryEvidence, normalUs: () => nu
 }
 
 /**
- * Returns the end of the last significant series of slow requests or messages, µs; 0 if there is none. Compares with
- * the run without the faults if available, otherwise with the baseline.
+ * Returns the last time at which requests or messages are slow significantly more often than usual after the fault, µs;
+ * 0 if they never are. The usual latencies come from the run without the faults if available, and otherwise from the
+ * time before the fault.
  */
 export function endOfSlowSeries(evidence: RecoveryEvidence): number {
   const { groups, systems, normalLatencies } = evidence;
@@ -148,7 +172,11 @@ export function endOfSlowSeries(evidence: RecoveryEvidence): number {
   );
 }
 
-/** Returns the client groups without the operations that `checkSlowSeries` compares with a control run. */
+/**
+ * Returns copies of the client groups from which the low-rate operation types are removed, because `checkSlowSeries`
+ * already checks their latency against the run without the faults. If that run was not made, returns the groups
+ * unchanged.
+ */
 export function withoutSeriesTested(evidence: RecoveryEvidence): readonly ClientGroupEvidence[] {
   if (evidence.normalLatencies === undefined) return evidence.groups;
   return evidence.groups.map((group) => {
@@ -158,7 +186,10 @@ export function withoutSeriesTested(evidence: RecoveryEvidence): readonly Client
   });
 }
 
-/** Returns the finding for a series of slow messages of a system, if it has one and the evidence has `normalLatencies`. */
+/**
+ * Checks whether messages stay in a queue or stream for unusually long after the fault, and reports when that ends.
+ * Returns nothing if they do not, or if the run without the faults was not made (`evidence.normalLatencies` is unset).
+ */
 export function checkSlowMessages(system: SystemEvidence, evidence: RecoveryEvidence): Finding[] {
   const signal = formatLag(system);
   const normal = evidence.normalLatencies?.get(signal);
@@ -176,8 +207,9 @@ export function checkSlowMessages(system: SystemEvidence, evidence: RecoveryEvid
 }
 
 /**
- * Looks for a series of unusually slow messages among those that arrive after the fault. Returns it if its
- * log-likelihood ratio reaches `PLAUSIBLE`. `checkLag` covers the earlier messages.
+ * Looks for an initial period after the fault in which newly arriving messages often take unusually long to be
+ * processed. Returns that period if its log-likelihood ratio reaches `PLAUSIBLE`. Messages that arrived before the end
+ * of the fault are left to `checkLag`.
  */
 function findMessageSeries(
   system: SystemEvidence,
@@ -188,16 +220,21 @@ function findMessageSeries(
   const observed = observeMessages(system, evidence, evidence.faultEndUs);
   const series = locateSeries(observed, referenceFor(observed, normal, evidence));
   if (series.logLikelihood < PLAUSIBLE) return [];
-  // Messages that only waited for the backlog to drain are already covered by the backlog check.
+  // Ignore the slow messages unless they continue well after the system's backlog has drained. Until then, they may
+  // only have waited in that backlog, which the backlog check already reports.
   return series.lastUs > endOfRaisedBacklogs({ ...evidence, systems: [system] }) + MIN_EXTENSION_US
     ? [series]
     : [];
 }
 
 /**
- * Returns the reference latency for the observations. A system can tolerate a permanent fault even if many requests
- * become slower. Under such a fault, only outliers count, and they must also stand out from the last quarter of the
- * time after the fault.
+ * Returns the normal latencies with which to compare the latencies measured after the fault (`observed`). After a
+ * temporary fault, this is just `normal`.
+ *
+ * A system can tolerate a permanent fault even if many requests become slower. Under such a fault, a request counts as
+ * slow only if it takes `MAX_LATENCY_FACTOR` times as long as both of these:
+ * - The slowest request in `normal`.
+ * - The slowest request in the last quarter of the time after the fault.
  */
 function referenceFor(
   observed: readonly Observation[],
@@ -211,8 +248,8 @@ function referenceFor(
 }
 
 /**
- * Returns a finding for each series of slow requests in a client group. Returns none if the evidence has no
- * `normalLatencies`.
+ * Checks whether a client group's low-rate requests are slow unusually often for a while after the fault, and reports
+ * when that ends. Returns nothing if the run without the faults was not made (`evidence.normalLatencies` is unset).
  */
 export function checkSlowSeries(group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding[] {
   const { normalLatencies, isLasting, faultEndUs, endUs } = evidence;
@@ -225,7 +262,8 @@ export function checkSlowSeries(group: ClientGroupEvidence, evidence: RecoveryEv
       return logLikelihood < SIGNIFICANT
         ? []
         : [{ state: "normal", normalFromUs: lastUs, signal: `the latency of the ${label}` }];
-    // The other checks decide whether a lasting fault is tolerated.
+    // The slow requests have not ended. If the fault never ends either, report nothing here. The checks of goodput and
+    // of mean and tail latency decide whether the system copes with such a fault.
     if (isLasting) return [];
     let [count, foundUs, normalUs] = [0, 0, 0];
     for (const operation of operations) {
@@ -240,8 +278,9 @@ export function checkSlowSeries(group: ClientGroupEvidence, evidence: RecoveryEv
 }
 
 /**
- * Returns the plausible series of slow requests in a client group. Tests each low-rate operation separately, and also
- * all operations together if their combined rate is low.
+ * Returns the periods after the fault in which a client group's requests are slow unusually often, with a
+ * log-likelihood ratio of at least `PLAUSIBLE`. Tests each operation type with fewer than 10 requests per second
+ * separately, and also all types together if their combined rate is that low.
  */
 function findSeries(group: ClientGroupEvidence, normal: NormalLatency, evidence: RecoveryEvidence): Series[] {
   const sparse = sparseOperations(group, evidence);
@@ -256,16 +295,17 @@ function findSeries(group: ClientGroupEvidence, normal: NormalLatency, evidence:
     return { operations, ...locateSeries(observations, reference) };
   };
   const joint = seriesOf(names.length > 1 && isSparse(allRequestsOf(group).byStart, evidence) ? names : []);
-  // A rare operation locates the end of a series less precisely than all operations together. It may extend the
-  // combined series only with evidence from after that series ends.
+  // The requests of a single infrequent operation type show less precisely when the slowness ends than all requests
+  // together (`joint`). So if `joint` is significant, test each type only on its requests after the end that `joint`
+  // found.
   const coveredUs = joint.logLikelihood >= SIGNIFICANT ? joint.lastUs : -Infinity;
   const single = names.map((name) => seriesOf([name], coveredUs));
   return [joint, ...single].filter(({ logLikelihood }) => logLikelihood >= PLAUSIBLE);
 }
 
 /**
- * Omits slow requests, other than outliers, that start before an earlier slow request completes. They may only have
- * been queued behind it.
+ * Omits each slow request that starts before an earlier slow request completes, because it may be slow only as a result
+ * of queueing behind that request. Requests that are far slower than the slowest normal request are always kept.
  */
 function withoutQueued(observations: readonly Observation[], normal: NormalLatency): Observation[] {
   let busyUntilUs = 0;
@@ -278,10 +318,11 @@ function withoutQueued(observations: readonly Observation[], normal: NormalLaten
 }
 
 /**
- * Returns the most likely series of slow requests that starts with the first observation.
+ * Tests whether the time-ordered latencies in `observations` begin with a period in which unusually many are slow, and
+ * estimates the end of that period by maximum likelihood.
  *
- * The earliest plausible end is chosen, so that a request that is slow by chance does not extend the series. An outlier
- * does extend it: it is far slower than the longest normal request, which chance does not explain.
+ * The earliest plausible end is chosen, so that a request that is slow by chance does not extend the period. A request
+ * that is far slower than the slowest normal request does extend it, because chance does not explain such a latency.
  */
 function locateSeries(
   observations: readonly Observation[],
@@ -331,8 +372,9 @@ function scan(events: readonly boolean[], normalFraction: number, fraction: numb
 }
 
 /**
- * Returns the operations that are too rare for the batches of the mean latency check. Returns none if the load was
- * raised, because the normal latency is then higher.
+ * Returns the operation types with fewer than 10 requests per second after the fault. The mean latency check averages
+ * `MIN_REQUESTS` requests at a time, which is too coarse at such a rate. Returns none if the load was raised, because
+ * the normal latency is then higher.
  */
 function sparseOperations(
   group: ClientGroupEvidence,
@@ -378,9 +420,11 @@ function baselineLag(system: SystemEvidence, evidence: RecoveryEvidence): Normal
 }
 
 /**
- * Derives message latencies from a system's lag samples. Returns one observation for each sampling interval in which
- * the oldest message completed, provided that it arrived at or after `fromUs`. Its latency is the lag in the previous
- * sample, or 0 if the message came and went between two samples.
+ * Derives message latencies from a system's lag samples, which give the age of its oldest pending message.
+ *
+ * Returns one latency for each sampling interval in which the oldest message completed. The latency is that message's
+ * age in the previous sample, or 0 if the message came and went between two samples. Messages that arrived before
+ * `fromUs` are skipped.
  */
 function observeMessages(
   { lag, completed }: SystemEvidence,
@@ -401,8 +445,9 @@ function observeMessages(
 }
 
 /**
- * Summarizes the normal lag of a system. Periodic samples miss short-lived messages, so they give no usable mean. Only
- * outliers above `MIN_LAG_US` can therefore count as slow.
+ * Summarizes how long messages stay pending in a system when there is no fault. Periodic samples miss short-lived
+ * messages, so "slow" cannot be defined relative to a mean. Instead, a message counts as slow only if it is pending for
+ * far longer than the longest sampled time, and for longer than `MIN_LAG_US`.
  */
 function summarizeLag(
   system: SystemEvidence,
@@ -420,8 +465,9 @@ function summarizeLag(
 }
 
 /**
- * Summarizes the observations. For an operation with few observations, the mean is raised to the mean of all operations
- * if that is higher.
+ * Computes the mean latency of each operation type, the fraction of slow requests and the highest latency. The mean of
+ * a type with few requests can be too low by chance, which would make ordinary requests look slow. Such a mean is
+ * raised to the mean of all types if that is higher.
  */
 function summarize(observations: readonly Observation[]): NormalLatency {
   const latenciesOf = (some: readonly Observation[]): number[] => some.map(({ latencyUs }) => latencyUs);
@@ -437,7 +483,8 @@ function summarize(observations: readonly Observation[]): NormalLatency {
   );
   return {
     meansUs,
-    // Laplace's rule of succession allows for slow requests that a small sample has missed.
+    // Estimate the fraction of slow requests as (slow + 1) / (total + 2), which is Laplace's rule of succession. The
+    // estimate is then above 0 even if a small sample contains no slow request.
     slowFraction: (observations.filter((one) => isSlow(one, meansUs)).length + 1) / (all.length + 2),
     longestUs: maximum(all),
     observations: all.length,

@@ -1,4 +1,7 @@
-/** Compares the tail of the latency with a reference. A minority of slow clients or replicas barely moves the mean. */
+/**
+ * Compares high latency percentiles with those of a reference: the requests before the fault, or those of the same run
+ * without the faults. A minority of slow clients or replicas barely moves the mean.
+ */
 import { countLeading, formatPercent, formatTime, mean } from "../../base/index.ts";
 import type { LatencySample } from "../request-log.ts";
 import type { Finding } from "./evidence.ts";
@@ -16,30 +19,32 @@ import {
 
 /** The percentiles that are compared. The p95 detects a slowdown that is smaller but affects more requests. */
 const PERCENTILES = [99, 95];
-/** A percentile may reach this multiple of the reference. */
+/** A latency percentile counts as normal up to this multiple of the same percentile without the fault. */
 const MAX_TAIL_FACTOR = 3;
-/** The minimum number of requests for a reference to have a usable tail. */
+/** The high percentiles are checked only if there are at least this many fault-free requests to compare with. */
 const MIN_REFERENCE_REQUESTS = 20;
 /**
- * An excess of slow requests has ended if none has occurred for so long that this many were expected at the earlier
- * frequency. That corresponds to odds of about 1000 to 1.
+ * Slow requests count as having stopped if, at their earlier frequency, at least this many more would have occurred
+ * since the last one. The probability of seeing none by chance is then about 1 in 1000.
  */
 const MIN_MISSING_SLOW = 7;
 /**
- * Slow requests come in bursts. An excess has ended once the time since the last slow request exceeds this multiple of
+ * Slow requests come in bursts. They count as having stopped once the time since the last one exceeds this multiple of
  * the longest gap between bursts.
  */
 const QUIET_TIME_FACTOR = 2;
 /** Fewer slow requests than this can be a coincidence. */
 const MIN_SLOW_REQUESTS = 10;
 /**
- * If fewer than this many slow requests are expected in the reference, seeing none can be a coincidence (with a
- * probability of 5% or more).
+ * Slow requests are blamed on the fault only if, at the same frequency, at least this many would have appeared among
+ * the fault-free requests used for comparison. With fewer, their absence there can be a coincidence (with a probability
+ * of 5% or more).
  */
 const MIN_EXPECTED_SLOW = 3;
 /**
- * An excess of slow requests must appear in this many of the `BLOCKS` time blocks. Not all are required, because a
- * decaying excess can miss its last blocks by chance.
+ * The period with slow requests is split into `BLOCKS` equal intervals. At least this many of them must have more slow
+ * requests than is normal. Not all are required, because a fading slowdown can be absent from the last intervals by
+ * chance.
  */
 const MIN_EXCESS_BLOCKS = 0.75 * BLOCKS;
 
@@ -51,10 +56,12 @@ interface Observation {
 }
 
 /**
- * Checks that the high percentiles of the latency are within 3 times those of a reference. An excess counts only if it is steady,
+ * Checks that the high latency percentiles in `observed` are at most 3 times those in `reference`, which holds requests
+ * that no fault affected. Higher percentiles count only if the slow requests are spread over the whole time span,
  * because the slow requests of one busy period are not independent.
  *
- * @param compare - Returns the end of the description, given the reference's percentile as text.
+ * @param compare - Formats the comparison that ends the description. For example, it turns "about 5 ms" into "against
+ *   about 5 ms without the faults".
  */
 export function checkTail(
   label: string,
@@ -72,11 +79,11 @@ export function checkTail(
 }
 
 /**
- * Finds the end of an excess of slow requests that is present from the start of the observation.
+ * If the time span in `observed` begins with more slow requests than is normal, finds the time at which they stop.
  *
  * @param compare - See `checkTail`.
- * @param isLasting - Whether the cause persists. If so, a short quiet time after the excess may be only a gap between
- *   bursts, and the whole observation is checked instead.
+ * @param isLasting - Whether the fault or load change persists. If so, a short time without slow requests may be only a
+ *   gap between bursts, and the whole time span is checked instead.
  */
 export function checkEndOfTail(
   label: string,
@@ -100,12 +107,12 @@ export function checkEndOfTail(
 }
 
 /**
- * Finds an excess of slow requests that is present from the start of the observation. Returns the start time of its
- * last slow request and the longest gap within it, µs.
+ * Finds a period, starting at `fromUs`, in which a larger fraction of the requests is slow than is normal. Returns the
+ * start time of the period's last slow request, and the longest gap between its bursts of slow requests, µs.
  *
- * It uses the cumulative sum of slow requests beyond the normal fraction. That sum peaks where the fraction returns to
- * normal, so healthy time afterward does not move the end. If there are several peaks, the last one that ends a
- * sustained excess is used.
+ * The function keeps a running sum of slow requests minus the number that would be normal. That sum peaks where the
+ * fraction returns to normal, so healthy time afterward does not move the end. If there are several peaks, it uses the
+ * last one up to which the slow requests were sustained (see `isSustained`).
  */
 function findInitialExcess(
   percent: number,
@@ -123,7 +130,8 @@ function findInitialExcess(
   const peaks: { atUs: number; maxGapUs: number }[] = [];
   let [count, slow, largest, peakUs, maxGapUs] = [0, 0, 0, fromUs, 0];
   for (const { startUs, latencyUs, requests } of byStart) {
-    // An excess that begins later is a relapse.
+    // If slow requests have not exceeded their normal fraction within `AFTERMATH_US` of the start, stop. Any that come
+    // later are a new problem, not the direct effect of the fault.
     if (largest === 0 && startUs > fromUs + AFTERMATH_US) break;
     count += requests;
     if (latencyUs > slowUs) slow += requests;
@@ -140,9 +148,11 @@ function findInitialExcess(
 }
 
 /**
- * Returns whether an excess of slow requests is steady or decaying across the time blocks, rather than coming in
- * separate bursts. The standard error is estimated only from the increases between blocks, because a decline is not
- * noise.
+ * Returns whether slow requests occur steadily or fade gradually, rather than in separate bursts. `excesses` holds, for
+ * consecutive time intervals, the number of slow requests beyond the normal number.
+ *
+ * The noise is estimated only from the increases between intervals. Decreases are expected while a slowdown fades, so
+ * they would overstate the noise.
  */
 function isSustained(excesses: readonly number[]): boolean {
   const variance = mean(differences(excesses).map((step) => (step > 0 ? step * step : 0)));
@@ -153,8 +163,10 @@ function isSustained(excesses: readonly number[]): boolean {
 }
 
 /**
- * Whether the slow requests are statistically significant. There must be too many to be a coincidence, and the
- * reference must be large enough that it would have contained some if they were normal.
+ * Whether `slow` slow requests out of `count` are statistically significant. Both of these must hold:
+ * - They are too many to be a coincidence.
+ * - At the same frequency, several would have appeared among the `referenceCount` fault-free requests used for
+ *   comparison.
  */
 function isSignificant(slow: number, count: number, referenceCount: number): boolean {
   return slow >= MIN_SLOW_REQUESTS && (slow / count) * referenceCount >= MIN_EXPECTED_SLOW;
@@ -163,9 +175,12 @@ function isSignificant(slow: number, count: number, referenceCount: number): boo
 /**
  * Returns the latency above which a request is slow, and the largest fraction of slow requests that is normal.
  *
- * That fraction is the larger of `tail` and the reference's own slow fraction plus three binomial standard errors. The
+ * That fraction is the larger of `tail` and the slow fraction in `reference` plus three binomial standard errors. The
  * margin matters near a step in the distribution: with a cache that misses about 5% of the time, chance decides whether
  * the p95 is a hit or a miss.
+ *
+ * @param reference - The latencies of requests that no fault affected.
+ * @param tail - The fraction of requests above the checked percentile, such as 0.01 for the p99.
  */
 function tailLimit(
   reference: readonly LatencySample[],
@@ -178,8 +193,11 @@ function tailLimit(
 }
 
 /**
- * Returns the slow requests and their fraction, overall and per time block, if that fraction steadily exceeds the
- * normal fraction.
+ * Tests whether too many requests are slow throughout a time span. It splits the span into `BLOCKS` equal intervals and
+ * computes the fraction of slow requests in each. Their mean must exceed the fraction that `tailLimit` allows by three
+ * standard errors.
+ *
+ * If it does, returns the slow requests, their overall fraction and the fraction in each interval.
  */
 function findSteadyExcess(
   tail: number,

@@ -1,7 +1,11 @@
 import { mean, percentile, standardDeviation } from "../../base/index.ts";
 import { REQUEST_BIN_US } from "../request-log.ts";
 
-/** The second half of the observation is divided into this many blocks, whose means are treated as batch means. */
+/**
+ * To detect a trend, the second half of the time after the fault is divided into this many equal intervals (blocks).
+ * Consecutive samples are correlated, so the statistical tests use the mean of each block instead (the method of batch
+ * means).
+ */
 export const BLOCKS = 8;
 
 /** Returns the `BLOCKS + 1` boundaries of equal blocks between two times. */
@@ -15,8 +19,9 @@ export function nextBinUs(timeUs: number): number {
 }
 
 /**
- * Formats the time span of a value that is summed over bins. The times are exact, so the user can pass them to a metric
- * as `from` and `to`.
+ * Formats the time span over which a request count or mean was computed, such as "from 2.5 s to 10 s". The start is
+ * moved to the 100 ms boundary at which the counting really starts. The user can therefore pass both times to a metric
+ * as `from` and `to` and select the same requests.
  */
 export function formatSpan(fromUs: number, toUs: number): string {
   return `from ${Math.min(nextBinUs(fromUs), Math.round(toUs)) / 1e6} s to ${Math.round(toUs) / 1e6} s`;
@@ -39,7 +44,10 @@ export function maximum(values: readonly number[]): number {
 /** A step this many median absolute deviations above the median is a jump, not noise. */
 const JUMP_DEVIATIONS = 5;
 
-/** Returns the mean of a non-empty list of steps, excluding one-time upward jumps such as those caused by a pause. */
+/**
+ * Returns the typical change between consecutive values of a gauge. It is the mean of those changes (`steps`, which
+ * must not be empty), excluding one-time upward jumps such as those caused by a pause.
+ */
 export function sustainedStep(steps: readonly number[]): number {
   const medianStep = percentile(
     steps.toSorted((a, b) => a - b),
@@ -63,36 +71,44 @@ export function decline(values: readonly number[], z: number): number {
   return mean(early) - mean(late) - z * Math.sqrt(earlyError * earlyError + lateError * lateError);
 }
 
-/** A signal has settled after this many consecutive values without a spike (an "excursion", see `settlingIndex`). */
+/**
+ * A backlog or a latency has settled once it is back to normal and this many consecutive values contain no spike.
+ * `settlingIndex` defines how high a spike is.
+ */
 const SETTLED_VALUES = 10;
 
-/** A peak within this time after a fault is attributed to the fault, µs. */
+/** A peak in a backlog or in latency within this time after a fault is attributed to the fault, µs. */
 export const AFTERMATH_US = 5_000_000;
 
-/** The reference values that determine when a signal settles. */
+/** The values with which `settlingIndex` compares a backlog or a latency to decide when it is back to normal. */
 interface Reference {
-  /** The upper limit of the normal range. */
+  /** The highest backlog or latency that counts as normal. */
   readonly normal: number;
-  /** The height of the random peaks before the fault; undefined if the baseline is too short to show it. */
+  /**
+   * The highest value that the backlog or latency reached by chance before the fault. Undefined if there are too few
+   * samples from that time.
+   */
   readonly baselineMax: number | undefined;
-  /** The number of values within `AFTERMATH_US` after the fault. */
+  /** The number of leading samples of the backlog or latency that lie within `AFTERMATH_US` after the fault. */
   readonly aftermath: number;
 }
 
 /**
- * Returns the index at which a signal settles at or below `normal`, or `values.length` if it does not.
+ * Returns the index at which `values`, the samples of a backlog or a latency after a fault, settle at or below
+ * `normal`. Returns `values.length` if they do not.
  *
- * An excursion is a value over three times the height of the signal's ordinary random peaks.
+ * Values fluctuate even in a healthy system, so only a spike (an "excursion") delays the result. A spike is a value
+ * over three times the highest ordinary value.
  *
  * After a temporary fault:
- * - The baseline gives the height of random peaks, so the result does not depend on the length of the run.
- * - The signal settles at its first return to normal that is not closely followed by an excursion.
- * - A later value over twice the excursion threshold restarts the search. If it comes more than `AFTERMATH_US` after
- *   the fault, it must also stand out from the last quarter of the values.
+ * - The highest ordinary value is taken from before the fault, so the result does not depend on the length of the run.
+ * - The result is the first normal value that is not closely followed by a spike.
+ * - A later value over twice the spike threshold restarts the search. If it comes more than `AFTERMATH_US` after the
+ *   fault, it must also exceed six times the maximum of the last quarter of `values`.
  *
- * Under a permanent fault, which changes the random peaks and can take effect late:
- * - The last quarter of the values gives the height of random peaks.
- * - The signal settles after its last excursion.
+ * A permanent fault changes which values are ordinary, and can take effect late. Under such a fault:
+ * - The highest ordinary value is taken from the last quarter of `values`.
+ * - The result is the first normal value after the last spike.
  */
 export function settlingIndex(
   values: readonly number[],

@@ -35,7 +35,10 @@ const monotonicTags: Invariant<AbdState, Seen> = {
 };
 
 interface Values {
-  /** The first value observed, by key and tag. */
+  /**
+   * The first value that this invariant saw on any node for each combination of key and tag. A tag is ABD's logical
+   * timestamp of a write.
+   */
   readonly byTag: PersistentMap<string, string>;
   readonly seen: Seen;
 }

@@ -69,11 +69,12 @@ export interface AbdState {
 export interface Call {
   readonly request: ClientRequest;
   readonly client: NodeId;
-  /** Start time on this node's clock, in microseconds. */
+  /** The time at which this node began coordinating the read or write, on its own clock, in microseconds. */
   readonly startUs: number;
   phase: "query" | "update";
   /**
-   * Nodes that have replied in this phase. In the update phase, the coordinator counts once its own copy is durable.
+   * Nodes that have replied in this phase. In the update phase, the coordinator adds itself to this list when its own
+   * write is durable.
    */
   responded: NodeId[];
   /** The newest version found in the query phase, then the version being written. */
@@ -90,7 +91,10 @@ export interface Session {
 export interface PendingAck {
   readonly sync: number;
   readonly call: number;
-  /** The coordinator to acknowledge, which may be this node. */
+  /**
+   * The node that coordinates the operation and is waiting for this acknowledgment that the value is durable. It may be
+   * this node itself.
+   */
   readonly to: NodeId;
 }
 
@@ -98,7 +102,10 @@ export interface PendingAck {
 export interface Version {
   readonly number: number;
   readonly writer: NodeId;
-  /** The writer's call number. It breaks the tie when concurrent calls of one writer choose the same tag number. */
+  /**
+   * The number that the writing node gave this operation. A node numbers the reads and writes that it coordinates
+   * consecutively. This breaks the tie when two concurrent writes from one node choose the same tag number.
+   */
   readonly call: number;
   readonly value: Value;
 }

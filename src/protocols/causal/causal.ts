@@ -45,8 +45,8 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
       const noWrites = !hasWrites && "no client writes";
       return {
         dependencies: singleNodeReason || noWrites,
-        // A session with a token assigns its own timestamps, so its writes can conflict with others even on a single
-        // node.
+        // A client with `session: token` carries its own Lamport clock, which determines the timestamps of its writes.
+        // Its writes can therefore conflict with others even on a single node.
         conflicts: (!hasSessionTokens && singleNodeReason) || noWrites,
         antiEntropyInterval: singleNodeReason,
         maxBatch: singleNodeReason || noWrites,
@@ -59,8 +59,9 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
       neverFired,
     ) => ({
       dependencyTimeout: neverFired("wait-timeout"),
-      // With `dependencies: false`, a write is applied twice (on arrival and when durable), which changes the outcome of
-      // conflicts.
+      // Report that the `dependencies` option had no effect only if there was no conflict either. With
+      // `dependencies: false`, a write is applied twice (on arrival and when durable), which can change the winner of a
+      // conflict.
       dependencies:
         hasEarlyWrite !== true && hasConflict !== true && "no write arrived before its dependencies",
       // With `conflicts: arrival`, a session's write is dropped if a later write of the same session has overtaken it.

@@ -33,9 +33,15 @@ export const causalOrder: Invariant<CausalState, CausalOrderGhost> = {
 };
 
 interface LogMatchingGhost {
-  /** The writes of each origin, as first observed on any disk. */
+  /**
+   * The reference copy of each write, against which all replicas are compared. It is the first copy that became durable
+   * on any replica. There is one list for each replica that accepted writes from clients.
+   */
   readonly first: readonly AppendList<Write>[];
-  /** The number of writes already compared, by node and origin. */
+  /**
+   * The number of writes that have already been compared with their reference copies in `first`. It is indexed by the
+   * node that stores the writes, then by the replica that accepted them from clients.
+   */
   readonly seen: number[][];
 }
 

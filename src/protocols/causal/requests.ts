@@ -15,8 +15,9 @@ export function onRequest(state: CausalState, from: NodeId, request: ClientReque
   if (requestError !== undefined) {
     ctx.respond(from, { session, id, outcome: "fail", error: requestError });
   } else if (request.token === null && request.f === "write") {
-    // Redirect a new session to this same replica in order to give it a token before its first write. The write's
-    // timestamp comes from the token, so a retry on another replica creates an identical write (see `Token`).
+    // A new session has no token yet, but needs one before its first write. Send it a token in a redirect that points
+    // back to this replica, so that the client resends the write with the token. The write's timestamp comes from the
+    // token, so a retry on another replica then creates an identical write (see `Token`).
     ctx.respond(from, { session, id, outcome: "redirect", leader: ctx.self, token: tokenForVisible(state) });
   } else if (firstMissing(state, seenBy(request)) === undefined) {
     execute(state, from, request, ctx);
@@ -150,7 +151,7 @@ export function onDependencyTimeout(state: CausalState, timer: number, ctx: Cont
 export type Token = {
   /** The number of writes that the session has seen from each replica. */
   readonly seen: VectorClock;
-  /** An upper bound on the timestamps of those writes. */
+  /** A Lamport clock value that is at least the timestamp of every write that the session has seen. */
   readonly clock: number;
 };
 

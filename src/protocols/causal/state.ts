@@ -44,12 +44,17 @@ export interface CausalState {
   /** Flags that record what happened during the run. They are used only to report options that had no effect. */
   readonly observed: {
     /**
-     * Whether a write arrived before one of its dependencies, or a read arrived while a received write was not yet
-     * durable.
+     * Whether holding back received writes, as the `dependencies` option does, could have made a difference. That
+     * happens in two cases:
+     * - A write arrived before one of its dependencies.
+     * - A read was served while a received write was not yet visible, for example because it was not yet durable.
      */
     hasEarlyWrite?: true;
     hasConflict?: true;
-    /** Whether a write from a session with a token was applied. */
+    /**
+     * Whether this replica has ever applied a write from a client that carries its causal context between replicas
+     * (`session: token`).
+     */
     hasSessionWrite?: true;
     hasFullBatch?: true;
   };
@@ -60,16 +65,25 @@ export interface CausalState {
   readonly logs: readonly AppendList<Write>[];
   /** Writes that arrived out of order, by origin and number. Lost in a crash. */
   readonly outOfOrder: readonly Map<number, Write>[];
-  /** The number of durable log entries, by origin. Never exceeds the length of the log. */
+  /**
+   * For each replica, the number of its writes that are durable on this replica. `durable[i]` never exceeds the length
+   * of `logs[i]`, the log of the writes that replica i accepted from clients.
+   */
   readonly durable: number[];
   /** The number of readable writes, by origin (`val_ts` in lazy replication). Never exceeds `durable`. */
   readonly visible: number[];
-  /** The log lengths when the pending fsync was issued, or null if no fsync is pending. */
+  /**
+   * The length of each log in `logs` (there is one per replica) when the pending fsync was issued, or null if no fsync
+   * is pending.
+   */
   syncing: readonly number[] | null;
   /** Lamport clock. It is at least as great as every timestamp that this replica has received. */
   clock: number;
   readonly store: PersistentMap<string, Version>;
-  /** The ID of the latest applied write of each session with a token. Maintained only with `conflicts: arrival`. */
+  /**
+   * The request ID of the latest applied write, by session. It covers only clients that carry their causal context
+   * between replicas (`session: token`), and is maintained only with `conflicts: arrival`.
+   */
   readonly applied: PersistentMap<number, number>;
   /** The latest write that this replica accepted from each session, used to deduplicate requests. */
   readonly lastAccepted: PersistentMap<number, AcceptedWrite>;

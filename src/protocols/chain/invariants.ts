@@ -14,7 +14,10 @@ import type { ChainState, ServerState } from "./state.ts";
 
 /** The role of a server at the previous check. */
 interface Seen {
-  /** The server's configuration number and its position in the chain. The position is −1 unless it has caught up. */
+  /**
+   * The server's configuration number and its position in the chain. The position is −1 until the server has copied the
+   * updates from before it joined the chain.
+   */
   readonly number: number;
   readonly position: number;
 }
@@ -108,8 +111,8 @@ interface DurabilityGhost {
    */
   readonly acknowledged: AppendList<{ readonly epoch: number; readonly inChain: number }>;
   /**
-   * Indexed by node. `compared` is the number of acknowledged updates already checked against the node's log. `cuts` is
-   * how often that log had been truncated at the time of the check.
+   * Both arrays are indexed by node. `compared` is the number of acknowledged updates already checked against the
+   * node's log. `truncations` is how often that log had been truncated at the time of the check.
    */
   readonly compared: number[];
   readonly truncations: number[];

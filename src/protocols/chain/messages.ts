@@ -17,7 +17,7 @@ export interface Heartbeat {
   readonly round: number;
   /** The number of the configuration in which the server joined, as far as it knows, or 0 if it is not in the chain. */
   readonly since: number;
-  /** Whether the server has caught up with its predecessors. */
+  /** Whether the sender of this heartbeat has finished copying the updates from before it joined the chain. */
   readonly isCurrent: boolean;
 }
 
@@ -26,9 +26,11 @@ export interface ChainIs {
   readonly kind: "ChainIs";
   readonly configuration: Configuration;
   /**
-   * `round` is the heartbeat being acknowledged, or 0 for none. `leaseSince` is the number of the configuration in
-   * which the server joined. The granted lease is invalid if the server has since left the chain, even if it has
-   * rejoined.
+   * If this message answers a heartbeat, it grants the server a lease, during which the master will not remove it from
+   * the chain.
+   * - `round` is the number of that heartbeat, or 0 if the message answers none.
+   * - `leaseSince` is the number of the configuration in which the server joined. The lease is invalid if the server
+   *   has since left the chain, even if it has rejoined.
    */
   readonly round: number;
   readonly leaseSince: number;
@@ -39,7 +41,10 @@ export interface Update extends Batch {
   readonly kind: "Update";
   readonly configuration: number;
   readonly round: number;
-  /** The sender's last log index. A successor that has just joined must reach it to catch up. */
+  /**
+   * The sender's last log index. A successor that has just joined the chain may serve clients only once it has stored
+   * all entries up to the first such index that it receives.
+   */
   readonly lastIndex: number;
 }
 

@@ -50,7 +50,10 @@ export interface MasterState {
   configuration: Configuration;
   /** The latest durable configuration. Only this one is sent to servers. */
   published: Configuration;
-  /** Members that have reported being caught up. At least one of them always stays in the chain. */
+  /**
+   * The members that have reported holding every update from before they joined the chain. The master never removes the
+   * last of them, because the other members may lack acknowledged updates.
+   */
   caughtUp: NodeId[];
 }
 
@@ -63,9 +66,15 @@ export interface ServerState {
   /** Flags that record what happened during the run. They are used only to report options that had no effect. */
   readonly observed: BugEvidence & { hasNonTailRead?: true };
   configuration: Configuration;
-  /** Whether the server has every update acknowledged before it joined. Persisted with the configuration. */
+  /**
+   * Whether the server's log contains all updates that were acknowledged to clients before the server joined the chain.
+   * Persisted with the configuration.
+   */
   isCurrent: boolean;
-  /** The index that the server must reach to catch up, as reported by its predecessor, or −1 if unknown. */
+  /**
+   * The log index up to which a server that has just joined must copy its predecessor's log. It is the predecessor's
+   * last index, as reported in its first `Update`, or −1 until then.
+   */
   catchUpIndex: number;
   /**
    * The number of the fsync that persists the server's caught-up flag, or 0 until the server reaches `catchUpIndex`.
@@ -93,6 +102,10 @@ export interface ServerState {
    * heartbeat's timer fires.
    */
   leaseHeartbeat: number;
-  /** The number of the latest heartbeat whose lease timer has fired. A late reply to it no longer grants a lease. */
+  /**
+   * The number of the latest heartbeat whose lease period has run out. The master grants this server a lease by
+   * replying to a heartbeat, and the period counts from when that heartbeat was sent. A late reply to this heartbeat or
+   * an earlier one therefore grants no lease.
+   */
   expiredHeartbeat: number;
 }

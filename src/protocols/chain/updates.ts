@@ -98,8 +98,9 @@ function markCaughtUp(state: ServerState, sync: number, ctx: Context): boolean {
 }
 
 /**
- * Returns whether all entries up to `catchUpIndex` are durable, and the log has no leftover entries from before a crash
- * that the predecessor has not confirmed.
+ * Returns whether a server that has just joined has copied its predecessor's log. Both of these must hold:
+ * - The entries that the predecessor had at the join (up to `catchUpIndex`) are durable here.
+ * - Every local entry is known to match the predecessor's log, so no stale entries remain from before a crash.
  */
 function hasReachedCatchUpIndex({ catchUpIndex, matched, log }: ServerState): boolean {
   return catchUpIndex >= 0 && Math.min(matched, log.durable) >= catchUpIndex && lastIndex(log) <= matched;

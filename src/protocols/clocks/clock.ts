@@ -104,7 +104,7 @@ export interface ClocksState {
   events: number;
   /** The timestamp of the last event, which is the node's clock value. */
   stamp: Stamp;
-  /** The timestamp of the event before the last one. */
+  /** The timestamp of this node's second most recent event. */
   previous: Stamp;
   /** The message's timestamp if the last event was a receipt, otherwise null. */
   received: Stamp | null;
@@ -118,8 +118,9 @@ export interface ClocksState {
   physicalUs: number;
   maxPhysicalUs: number;
   /**
-   * Counts of the concurrent event pairs found when receiving a message. `ordered` counts pairs whose timestamps imply
-   * an order anyway, and `unordered` counts the rest.
+   * When a message arrives, its send event is compared with this node's previous event. These fields count the cases in
+   * which the two events are concurrent. `ordered` counts those in which the timestamps put one event before the other
+   * anyway, and `unordered` counts the rest.
    */
   ordered: number;
   unordered: number;

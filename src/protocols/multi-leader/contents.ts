@@ -27,8 +27,9 @@ export function valuesOfKeys(state: MultiLeaderState): ReadonlyMap<string, Value
 }
 
 /**
- * Notes whether `incoming` competes with a stored assignment from another replica, or ties with its timestamp. Used
- * only to report options that had no effect.
+ * Compares the timestamp of an incoming register value with that of the stored value. Records whether the two were
+ * written on different replicas, and whether their timestamps tie. This is used only to warn that the `clock` or `bug`
+ * option had no effect.
  */
 export function observeWriter(state: MultiLeaderState, key: string, incoming: unknown): void {
   const { stampOf } = typeOf(state);

@@ -129,7 +129,10 @@ export interface DataType<Content = unknown, Effect = unknown> {
    * operation.
    */
   prepare(content: Content, request: ClientRequest, origin: UpdateOrigin): Prepared<Effect> | undefined;
-  /** Applies an effect, for operation-based replication. */
+  /**
+   * Applies one update to a key's state and returns the new state, for operation-based replication. `effect` is the
+   * description of the update that `prepare` produced and that is sent to every replica.
+   */
   effect(content: Content, effect: Effect): Content;
   /** Merges two contents, for state-based replication. */
   merge(content: Content, other: Content): Content;

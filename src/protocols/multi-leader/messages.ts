@@ -10,7 +10,10 @@ import type { VectorClock } from "../timestamps.ts";
 /** An update, as executed by its origin. */
 export interface Update {
   readonly origin: number;
-  /** Sequence number among the origin's updates, starting at 1. */
+  /**
+   * The update's sequence number, starting at 1, among the updates of the replica that accepted it from the client
+   * (`origin`).
+   */
   readonly count: number;
   /**
    * The update's causal dependencies: how many updates from each replica, including the origin, the origin had
@@ -32,8 +35,11 @@ export interface Updates {
 }
 
 /**
- * The updates that the sender has delivered, for operation-based replication. The receiver replies with any that are
- * missing. With `maxSkew`, the message also carries a clock report and is sent in state-based replication too.
+ * An anti-entropy message for operation-based replication. `delivered` says how many updates from each replica the
+ * sender has applied. The receiver replies with the updates that it has and the sender lacks.
+ *
+ * With the `maxSkew` option, the message also carries the sender's clock reading, so that replicas can measure their
+ * clock skew. It is then sent in state-based replication too.
  */
 export interface Summary {
   readonly kind: "Summary";
@@ -42,22 +48,30 @@ export interface Summary {
 }
 
 /**
- * `localUs` is the sender's clock reading. `leadUs` is how far the receiver's clock was ahead of the sender's when the
- * receiver's last report arrived. Both are in microseconds.
+ * Clock readings that two replicas exchange periodically to measure their skew. Both values are in microseconds.
+ * - `localUs` is the sender's current clock reading.
+ * - `leadUs` is how far the receiver's clock is ahead of the sender's. The sender measured this from the last
+ *   `ClockReport` that it got from the receiver.
  */
 export interface ClockReport {
   readonly localUs: number;
   readonly leadUs: number;
 }
 
-/** The contents that changed on the sender since the receiver's last acknowledgment, for state-based replication. */
+/**
+ * For state-based replication: the full CRDT state of each key that has changed on the sender since the receiver's last
+ * acknowledgment.
+ */
 export interface Contents {
   readonly kind: "Contents";
   readonly version: number;
   readonly contents: readonly (readonly [key: string, content: unknown])[];
 }
 
-/** Acknowledges that all contents up to `version` are merged and durable, for state-based replication. */
+/**
+ * For state-based replication: acknowledges that the CRDT states in a `Contents` message are merged and durable.
+ * `version` echoes that message's version, which is its sender's count of changes.
+ */
 export interface ContentsReply {
   readonly kind: "ContentsReply";
   readonly version: number;

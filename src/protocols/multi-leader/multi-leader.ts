@@ -57,8 +57,8 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
   config: {
     sharedOptions: ["crdt", "replication"],
     untriggeredOptions: ({ observed }, _neverFired, _nowUs, hasClockSteppedBack) => ({
-      // All kinds of clock order a single replica's writes in the same way, unless that replica's wall clock goes
-      // backward.
+      // The choice of `clock` matters only when writes from different replicas are compared, or when a wall clock steps
+      // backward. Otherwise, every clock type puts a replica's writes in the same order.
       clock:
         observed.hasSeveralWriters !== true &&
         !hasClockSteppedBack &&
@@ -76,8 +76,8 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
         maxSkew: singleNodeReason,
         gossipInterval: singleNodeReason,
         bug:
-          // `tie-by-arrival` can matter even with a single node, because two writes at one node can have the same
-          // timestamp.
+          // Most injected bugs need several nodes. The bug `tie-by-arrival` (equal timestamps are resolved by arrival
+          // order) does not, because two writes at one node can have the same timestamp.
           (bug !== "tie-by-arrival" && singleNodeReason) ||
           (required !== replication && `it applies only to \`replication: ${required}\``) ||
           noWrites ||

@@ -33,7 +33,7 @@ export function applyLocalUpdate(
   ctx.disk.write(`session ${session}`, result);
 }
 
-/** Sends the contents that the peer has not acknowledged, if any. */
+/** Sends the peer the CRDT state of each key whose latest change it has not acknowledged, if there are any. */
 export function sendContents(state: MultiLeaderState, peer: NodeId, ctx: Context): void {
   const { version, changed, acknowledged } = state.stateBased;
   const since = acknowledged[peer] ?? 0;
@@ -54,7 +54,8 @@ export function onContents(state: MultiLeaderState, from: NodeId, message: Conte
       continue;
     }
     change(state, key, merged, ctx);
-    // If a local write is superseded before any peer has seen it, only this replica can record that it was discarded.
+    // Record in the trace that this replica's own write lost to a later timestamp, for the count of discarded writes.
+    // If no peer has seen that write yet, no other replica can record the loss.
     if (typeOf(state).stampOf?.(stored)?.node === state.self) noteLoser(state, key, stored, ctx);
     observeKeyStamp(state, key, ctx);
   }

@@ -29,13 +29,13 @@ export interface MultiLeaderState {
 }
 
 /**
- * How far each of two clocks is ahead of the other, in microseconds. Both values underestimate the true lead by one
- * message delay.
+ * The offset between this replica's clock and a peer's, measured once in each direction, in microseconds. A value is
+ * negative if the clock in question is behind. Each value is too low by one message delay.
  */
 export interface Lead {
   /** The peer's lead over this replica, as measured here. */
   readonly theirsUs: number;
-  /** This replica's lead over the peer, as measured by the peer. */
+  /** How far this replica's clock is ahead of the peer's clock, as measured by the peer. */
   readonly oursUs: number;
 }
 
@@ -46,7 +46,10 @@ export interface SessionResult {
 
 /** State for operation-based replication. */
 export interface OperationBasedState {
-  /** All delivered updates, by origin. The update at index n has count n + 1. */
+  /**
+   * All updates that this replica has applied, with one list for each replica that accepted them from clients. Each
+   * list is in order of sequence number (`Update.count`), so update number n is at index n − 1.
+   */
   readonly logs: AppendList<Update>[];
   /** Updates that arrived before one of their dependencies. */
   readonly waiting: Update[];
@@ -54,9 +57,12 @@ export interface OperationBasedState {
 
 /** State for state-based replication. */
 export interface StateBasedState {
-  /** A counter that increases with every change. Any version that has been sent survives a crash. */
+  /**
+   * The number of changes made to this replica's keys, by local updates or by merges. It is sent to peers in `Contents`
+   * messages. Those messages wait for an fsync, so a crash never resets the counter below a value that a peer has seen.
+   */
   version: number;
-  /** The version of the last change to each key. */
+  /** For each key, the value of this replica's change counter (`version`) when the key last changed. */
   readonly changed: PersistentMap<string, number>;
   /** The version that each peer has acknowledged, by node ID. Always in [0, `version`]. */
   readonly acknowledged: number[];

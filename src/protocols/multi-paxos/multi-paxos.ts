@@ -105,7 +105,8 @@ export const multiPaxos: Program<PaxosState, AnyMessage, PaxosOptions> = {
     roles: ["leader", "candidate", "follower", "proposer", "preparing", "acceptor"],
   },
   forwarding: {
-    // A command may be chosen and acknowledged before this node learns of it.
+    // Report the commands that this node has voted for or learned but not yet executed. Any of them may already be
+    // chosen and acknowledged to a client, although it is not in this node's store yet.
     pendingWrites: ({ accepted, outOfOrder }) =>
       [...Array.from(accepted.values(), ({ command }) => command), ...outOfOrder.values()].filter(
         (command) => command !== null,

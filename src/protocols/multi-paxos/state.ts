@@ -68,8 +68,8 @@ export interface WaitingClient {
 }
 
 /**
- * A message that is sent when the fsync numbered `sync` completes. A message to the node itself is its own promise or
- * vote.
+ * A message that is sent when the fsync numbered `sync` completes. If `to` is this node, nothing is sent. Instead, the
+ * node then counts its own promise or vote toward the majority.
  */
 export interface Outgoing {
   readonly sync: number;

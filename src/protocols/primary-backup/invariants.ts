@@ -57,7 +57,10 @@ interface DurabilityGhost {
    */
   readonly epoch: number[];
   readonly compared: number[];
-  /** For each node, the last index that it acknowledged as primary and that has been recorded in `acknowledged`. */
+  /**
+   * For each node, how far the invariant has processed the writes that the node confirmed to clients as primary. The
+   * value is a log index, and the entries up to it are in the `acknowledged` list.
+   */
   readonly own: number[];
 }
 
@@ -121,8 +124,10 @@ function compareEarlier(
 }
 
 /**
- * Returns why the invariant does not apply, if it does not. It requires intersecting majorities: a replica that
- * promised a later epoch either already has the entry or rejects it.
+ * Returns why the durability invariant does not apply with these options, or undefined if it applies.
+ *
+ * The invariant holds only if both a write and a takeover need a majority. Some replica then takes part in both. That
+ * replica either stored the write before the takeover, or rejects the write afterward.
  */
 function unmetCondition(options: PrimaryBackupOptions, replicas: number): string | undefined {
   if (!options.fencing) return "without fencing an acknowledged write may be discarded";

@@ -12,7 +12,10 @@ export interface Append extends Batch {
   readonly epoch: number;
   /** The primary's send counter, echoed in the reply. */
   readonly round: number;
-  /** The last acknowledged index. */
+  /**
+   * The primary's commit index: the last log index that enough replicas have stored for the primary to acknowledge it
+   * to clients.
+   */
   readonly acknowledged: number;
 }
 
@@ -35,8 +38,8 @@ export interface Takeover {
 }
 
 /**
- * The reply to a `Takeover`. If granted, the sender ignores earlier epochs from now on. It refuses if its log is more
- * recent or its epoch is later.
+ * The reply to a `Takeover`. A node that grants the takeover ignores earlier epochs from then on. A node refuses if its
+ * log is more recent than the candidate's, or if it already knows a later epoch.
  */
 export interface TakeoverReply {
   readonly kind: "TakeoverReply";

@@ -119,7 +119,8 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
     },
     ineffectiveOptions: ({ mode, acks, fencing, bug }, { replicas, hasReads, restarts }) => {
       const noBackup = replicas === 1 && "the system has only one node";
-      // A restarted primary waits for `failoverTimeout` before it takes over, even if it is the only node.
+      // `failoverTimeout` and `reads` matter even with a single node if that node restarts. It comes back as a backup,
+      // and waits for `failoverTimeout` before it becomes primary again.
       const alwaysPrimary = !restarts && noBackup;
       const noWait =
         (mode === "async" && "with `mode: async`, no write waits for a backup") ||
@@ -238,7 +239,8 @@ export function start(options: PrimaryBackupOptions, ctx: Context): PrimaryBacku
 
 /**
  * Restores a node as a backup after a crash. A former primary cannot resume its old epoch, because its backups may have
- * entries that it lost. It waits longer than any other node and then takes over in a new epoch.
+ * entries that it lost. Instead, it waits to hear from a new primary, with a longer failover timeout than any other
+ * node. If that timeout expires, it takes over in a new epoch.
  */
 export function restart(durable: Durable, ctx: Context, options: PrimaryBackupOptions): PrimaryBackupState {
   const log = createLog(durable);
@@ -314,8 +316,8 @@ function acceptsEarlierEpoch(state: PrimaryBackupState): boolean {
 }
 
 function followPrimary(state: PrimaryBackupState, from: NodeId, { epoch }: Append, ctx: Context): void {
-  // A candidate that an operator promoted keeps copying the old primary's log, but does not abandon its takeover. Other
-  // nodes may already have promised to follow the candidate instead.
+  // When an operator has promoted this node and the old primary is still sending entries, store the entries but remain
+  // a candidate. Other nodes may already have promised to reject the old primary, so the takeover must go on.
   if (state.promotion !== undefined && epoch === state.epoch) return;
   if (epoch > state.epoch) adoptEpoch(state, epoch, ctx);
   if (state.role === "backup" && state.primary === from) armFailover(state, ctx);

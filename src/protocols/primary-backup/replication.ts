@@ -8,8 +8,8 @@ import { triggersBug } from "../bug.ts";
 import type { PrimaryBackupOptions } from "./options.ts";
 
 /**
- * Sends each backup a periodic heartbeat with any entries that it is missing, and may skip backups that have been
- * silent too long.
+ * Sends each backup a periodic heartbeat with any entries that it is missing. With `unreachable: skip`, writes also
+ * stop waiting for any backup that has been silent for longer than `failoverTimeout`.
  */
 export function sendHeartbeats(state: PrimaryBackupState, ctx: Context): void {
   ctx.setTimer("heartbeat", state.options.heartbeatIntervalUs);
@@ -109,7 +109,10 @@ function skipSilent(state: PrimaryBackupState, ctx: Context): void {
   }
 }
 
-/** Returns how long each backup that the primary could skip has been silent. */
+/**
+ * With `unreachable: skip`, the primary stops waiting for a backup's acknowledgments once that backup has been silent
+ * for `failoverTimeout`. Returns how long each backup that it still waits for has been silent.
+ */
 export function skipCountdowns(state: PrimaryBackupState, localUs: number): Countdown[] {
   if (state.role !== "primary" || state.options.unreachable === "block") return [];
   return state.progress.flatMap(({ heardUs, isSkipped }) =>

@@ -113,7 +113,10 @@ function mustConfirm({ options, replicas }: PrimaryBackupState): boolean {
   return options.fencing && options.mode !== "async" && replicas.length > 1;
 }
 
-/** Returns the latest round that a majority, including this node, has accepted. */
+/**
+ * The primary numbers the batches of `Append` messages that it sends (`round`). Returns the highest such number that a
+ * majority of the replicas, including this node, has accepted.
+ */
 function confirmedRound(state: PrimaryBackupState, ctx: Context): number {
   const rounds = ctx.peers.map((peer) => state.progress[peer]!.acceptedRound).sort((a, b) => b - a);
   return rounds[majorityOf(state) - 2]!;

@@ -28,8 +28,8 @@ export function adoptEpoch(state: PrimaryBackupState, epoch: number, ctx: Contex
 }
 
 /**
- * Makes this node the primary of its epoch. It appends a no-op, because only an entry of the current epoch can
- * establish which earlier entries are acknowledged.
+ * Makes this node the primary of its epoch and appends a no-op. As in Raft, a new primary does not know which of its
+ * inherited entries are committed. Committing the no-op, an entry of its own epoch, commits all of them.
  */
 export function becomePrimary(state: PrimaryBackupState, ctx: Context): void {
   state.firstIndex = lastIndex(state.log) + 1;
@@ -109,14 +109,20 @@ export function armFailover(state: PrimaryBackupState, ctx: Context): void {
 }
 
 /**
- * Returns whether this node has gone `failoverTimeout` without hearing from a primary at any time since it first became
- * a backup.
+ * Returns true if this node, as a backup, has ever gone `failoverTimeout` without hearing from a primary. The current
+ * wait counts too.
  */
 export function hasLongSilence({ observed, options }: PrimaryBackupState, nowUs: number): boolean {
   return observed.hasLongSilence ?? nowUs - (observed.heardUs ?? nowUs) >= options.failoverTimeoutUs;
 }
 
-/** Sets the failover timer, staggered by rank. Candidates and restarted primaries use it even with manual failover. */
+/**
+ * Sets the timer after which this node tries to become primary. The further the node comes after the last primary in
+ * the replica list, the longer the timeout.
+ *
+ * The timer is also used with manual failover, so that a candidate can retry a failed takeover and a restarted primary
+ * can resume leading.
+ */
 export function armTakeover(state: PrimaryBackupState, ctx: Context): void {
   const { replicas, epoch, self, options } = state;
   const last = replicas.indexOf(ownerOf(epoch, replicas));

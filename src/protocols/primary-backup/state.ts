@@ -21,11 +21,17 @@ export interface PrimaryBackupState {
     hasBackupRead?: true;
     /** Monotonic time at which this node last became a backup or heard from its primary, in microseconds. */
     heardUs?: number;
-    /** Whether an earlier wait for the primary lasted at least `failoverTimeout`. */
+    /**
+     * Whether this backup has ever gone `failoverTimeout` without hearing from a primary, not counting the wait in
+     * progress. If it never has, the `failover` option had no effect.
+     */
     hasLongSilence?: true;
   };
   readonly replicas: readonly NodeId[];
-  /** The node's role. A candidate is collecting the promises that fencing requires. */
+  /**
+   * The node's role. A candidate is a backup that is trying to take over. With `fencing`, it first needs a majority to
+   * promise to reject the old primary.
+   */
   role: "primary" | "backup" | "candidate";
   /** The latest epoch that this node knows. It is persisted before the node acts on it. */
   epoch: number;
@@ -34,7 +40,10 @@ export interface PrimaryBackupState {
   /** The primary that this node follows and redirects clients to. */
   primary: NodeId;
   readonly log: DurableLog;
-  /** The last acknowledged index, in [0, last log index]. All entries up to it have been executed. */
+  /**
+   * The commit index, in [0, last log index]. As far as this node knows, the primary has acknowledged the entries up to
+   * it to clients. This node has executed all of them.
+   */
   acknowledged: number;
   machine: SessionStore;
 
@@ -56,8 +65,8 @@ export interface PrimaryBackupState {
   /** The number of batches that this primary has sent. */
   round: number;
   /**
-   * The first log index of this primary's epoch. Until that entry is acknowledged, the primary does not know which
-   * earlier entries have been acknowledged.
+   * The first log index of this primary's epoch. Until enough replicas have stored that entry to commit it, the primary
+   * does not know which earlier entries are committed, and serves no reads.
    */
   firstIndex: number;
   waitingReads: WaitingRead[];
@@ -65,7 +74,10 @@ export interface PrimaryBackupState {
 
 /** The primary's view of one backup. */
 export interface Progress extends ReplicationProgress {
-  /** The latest round that the backup accepted. */
+  /**
+   * The highest `round` that the backup has echoed in a reply in this epoch. The primary increments `round` for each
+   * batch of `Append` messages that it sends.
+   */
   acceptedRound: number;
   /** Time of the backup's last reply on this node's clock, in microseconds. */
   heardUs: number;
@@ -76,7 +88,10 @@ export interface Progress extends ReplicationProgress {
 export interface WaitingRead {
   readonly client: NodeId;
   readonly request: ClientRequest;
-  /** The round that must be confirmed, or 0 if it has not been sent yet. */
+  /**
+   * The number of a batch of `Append` messages that the primary sent after this read arrived, or 0 if it has sent none
+   * for the read yet. The read is served once a majority has accepted that batch.
+   */
   round: number;
 }
 
@@ -88,7 +103,10 @@ export function ownerOf(epoch: number, replicas: readonly NodeId[]): NodeId {
   return replicas[(epoch - 1) % replicas.length]!;
 }
 
-/** Returns the first epoch owned by this node after the latest one that it knows. */
+/**
+ * Returns the lowest epoch that is later than this node's current epoch and that this node may lead. Epochs are
+ * assigned to the replicas round-robin (see `ownerOf`).
+ */
 export function nextOwnEpoch({ epoch, self, replicas }: PrimaryBackupState): number {
   const position = replicas.indexOf(self);
   const rounds = Math.floor((epoch - 1 - position) / replicas.length) + 1;

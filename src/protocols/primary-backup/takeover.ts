@@ -34,8 +34,9 @@ export function startTakeover(state: PrimaryBackupState, ctx: Context): void {
 }
 
 /**
- * Handles a takeover request. The promise is sent once it is durable. A node with a more recent log refuses and keeps
- * its state.
+ * Handles a candidate's request to become primary. This node agrees by adopting the candidate's epoch, which is a
+ * promise to reject earlier epochs, and replies once that epoch is durable. If this node's log is more recent than the
+ * candidate's, it refuses and keeps its current role and epoch.
  */
 export function onTakeover(state: PrimaryBackupState, from: NodeId, message: Takeover, ctx: Context): void {
   // Ignore a competing request for an earlier epoch during this node's first attempt. Otherwise, two backups promoted

@@ -77,7 +77,10 @@ function sendLeaves(
   ctx.send<Leaves>(to, { kind: "Leaves", leaves, entries, isReply });
 }
 
-/** Returns this node's copies of the keys in the given leaves that `peer` also replicates. */
+/**
+ * Returns this node's stored data for each key that belongs to one of the given Merkle tree leaves. Only keys of which
+ * `peer` is also a replica are included.
+ */
 function entriesIn({ copies, placement }: QuorumState, peer: NodeId, leaves: readonly number[]): KeyedCopy[] {
   const wanted = new Set(leaves);
   return Array.from(copies).filter(

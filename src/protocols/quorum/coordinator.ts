@@ -68,8 +68,9 @@ export function suspectSilent(state: QuorumState, pending: Pending): void {
 }
 
 /**
- * Assigns a fallback node to each home replica that is suspected and has not replied, using the next unsuspected nodes
- * in the preference list. Returns the indices in `homes` that got a fallback.
+ * Assigns a fallback node to each of the key's n regular replicas (`homes`) that is suspected to be down and has not
+ * replied. The fallbacks are the next unsuspected nodes in the preference list. Returns the indices in `homes` that got
+ * a fallback.
  */
 export function chooseFallbacks(state: QuorumState, pending: Pending): number[] {
   const { placement, suspects, self } = state;
@@ -99,7 +100,8 @@ export interface KeyContext {
   readonly coordinator: number;
   readonly seen: VectorClock;
   /**
-   * Whether the version is a tombstone. An empty result is then acceptable too, because replicas may have purged it.
+   * Whether the version is a tombstone. The session's next read may then also accept finding no version at all, because
+   * replicas may have purged the tombstone.
    */
   readonly isDeleted?: true;
 }
@@ -123,7 +125,9 @@ export function coversContext(copy: Copy | undefined, context: KeyContext): bool
 }
 
 /**
- * Returns the token field for a response that read or wrote `copy`. It is omitted if the client does not use tokens.
+ * Returns the `token` field for a response that read or wrote `copy`. The token records the newest version of each key
+ * that the client's session has seen, and the client sends it with its next request. The field is omitted if the client
+ * does not use tokens.
  */
 export function tokenAfter(token: Value | undefined, key: string, copy: Copy | undefined): { token?: Value } {
   if (token === undefined) return {};

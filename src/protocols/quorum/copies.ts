@@ -32,7 +32,10 @@ export interface Copy {
 export interface Version extends WrittenValue {
   /** The coordinator's Lamport or physical time at the write. */
   readonly time: number;
-  /** The coordinator's ID. It breaks ties, and with version vectors it is the first half of the dot. */
+  /**
+   * The ID of the node that coordinated the write. It orders two versions that have the same `time`. With version
+   * vectors, it and `dot` together identify the version.
+   */
   readonly coordinator: number;
   /**
    * The second half of the dot: the coordinator's write counter for this key. 0 if versions are ordered by timestamp.
@@ -84,8 +87,9 @@ export function stampedCopy({ value, operationId }: WrittenValue, time: number, 
 }
 
 /**
- * Creates a copy for a write on top of the coordinator's copy. The write supersedes the versions that its client has
- * seen (`context`) and is concurrent with the rest.
+ * Applies a write to `held`, the versions of the key that the coordinator stores, and returns the resulting versions
+ * and version vector. The write supersedes the versions that its client has seen (`context`) and is concurrent with the
+ * rest.
  */
 export function dottedCopy(
   held: Copy | undefined,

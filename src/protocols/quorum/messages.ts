@@ -47,7 +47,8 @@ export interface Repair {
 }
 
 /**
- * Hints sent from a fallback replica to their owner. The reply lists the entries that the owner has persisted (§4.6).
+ * Hinted handoff (§4.6): a fallback node sends the writes that it stored for an unreachable replica to that replica.
+ * The reply lists the entries that the replica has persisted.
  */
 export interface Handoff {
   readonly kind: "Handoff";
@@ -64,11 +65,18 @@ export interface Digests {
   readonly kind: "Digests";
   readonly level: number;
   readonly places: readonly number[];
-  /** Parallel to `places`. */
+  /**
+   * The hash of each selected Merkle tree node. `digests[i]` belongs to the node at position `places[i]` on level
+   * `level`.
+   */
   readonly digests: readonly number[];
 }
 
-/** The sender's copies in the leaves that differ. A reply contains only those that are newer than the receiver's. */
+/**
+ * The last step of anti-entropy. `leaves` lists the Merkle tree leaves whose hashes differ between the two nodes, and
+ * `entries` holds the sender's data for the keys in those leaves. A reply (`isReply`) contains only the keys for which
+ * its sender has newer data.
+ */
 export interface Leaves {
   readonly kind: "Leaves";
   readonly leaves: readonly number[];

@@ -45,7 +45,7 @@ import { isDeleted, newestOf, subsumes, type Copy } from "./copies.ts";
 import { PersistentMap, pluralize } from "../../base/index.ts";
 import { describeRequest } from "../state-machine.ts";
 
-/** Each node's copy of each key at the previous check. */
+/** The data that each node stored for each key when the `monotonic-versions` invariant last checked that node. */
 interface PreviousCopies {
   readonly byNode: PersistentMap<string, Copy>[];
 }

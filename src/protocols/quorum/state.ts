@@ -28,7 +28,7 @@ export interface QuorumState {
   /** A Merkle tree for each peer that shares a stored key. Empty without anti-entropy. */
   readonly trees: Map<NodeId, MerkleTree>;
 
-  /** Nodes that missed a timeout and have sent nothing since. */
+  /** Nodes that failed to reply to a read or write before its timeout, and have sent nothing since. */
   readonly suspects: Set<NodeId>;
   /** The number of operations that this incarnation has started coordinating. */
   started: number;

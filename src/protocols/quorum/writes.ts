@@ -19,8 +19,10 @@ import { coordinatorId, NO_NODE, type PendingWrite, type QuorumState } from "./s
 import { acknowledgeLater, isDurable, storeCopy, storeHint, syncWrites } from "./storage.ts";
 
 /**
- * Maximum number of siblings, bounded because every message about a key carries all of them. A write that would exceed
- * the limit gets a redirect rather than a definite failure, because a duplicate of the request may have succeeded.
+ * Maximum number of siblings of a key. It is bounded because every message about the key carries all of them.
+ *
+ * A write that would exceed the limit gets a redirect that names no node, which makes the client retry. A failure
+ * response would claim that the write had no effect, but a duplicate of the same request may already have succeeded.
  */
 const MAX_SIBLINGS = 100;
 
@@ -162,13 +164,18 @@ function redirect(
 }
 
 /**
- * Keeps a node's timestamps increasing. If the clock is less than this many microseconds behind the node's last
- * timestamp, the next version gets that timestamp plus one. A larger gap means that the clock was stepped back, and the
- * clock reading is used as is.
+ * Separates clock readings that merely repeat from a clock that was stepped back, in microseconds.
+ * - If the clock is behind the last timestamp that this node assigned by less than this, the next write gets that last
+ *   timestamp plus one. Timestamps thus keep increasing.
+ * - If the clock is further behind, it was stepped back. The next write gets the clock reading, so timestamps go
+ *   backward too.
  */
 const CLOCK_TOLERANCE_US = 1_000;
 
-/** Creates the copy that the coordinator sends to the replicas for a client's write. */
+/**
+ * Creates the key's new version for a client's write, together with any concurrent versions that it does not supersede.
+ * The coordinator sends the result to the replicas.
+ */
 function newVersion(
   state: QuorumState,
   key: string,
@@ -189,7 +196,9 @@ function newVersion(
 }
 
 /**
- * Returns a timestamp later than `after` and, unless the clock was stepped back, later than this node's last version.
+ * Returns the timestamp for a new write. It is later than `after`, the timestamp of the newest version that the write
+ * must supersede. Unless the clock was stepped back, it is also later than every timestamp that this node has assigned
+ * before.
  */
 function nextTime(state: QuorumState, after: number, ctx: Context): number {
   if (state.options.versions === "lamport") return (state.clock = receiveLamport(state.clock, after));

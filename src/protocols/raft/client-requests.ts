@@ -6,8 +6,8 @@ import { majorityOf, NO_NODE, type RaftState } from "./state.ts";
 import { syncWrites, writeEntry } from "./storage.ts";
 
 /**
- * Handles a client request (§8). Only requests that can never be executed fail. An appended request gets its response
- * when it is applied.
+ * Handles a client request (§8). The response is a failure only if the request itself is invalid, so that no node could
+ * execute it. A request that is appended to the log gets its response when it is applied.
  */
 export function onRequest(state: RaftState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id } = request;

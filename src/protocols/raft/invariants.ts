@@ -28,8 +28,8 @@ const electionSafety: Invariant<RaftState, ElectionSafetyGhost> = {
 };
 
 /**
- * Records the leader of a term, and re-appends any entries for later terms. This is cheap because terms are rarely won
- * out of order.
+ * Sets `leaders[term]` to `node`. The list supports only appending and truncating, so the leaders already recorded for
+ * later terms are removed and then appended again. This is cheap because terms are rarely won out of order.
  */
 function record(leaders: AppendList<number>, term: number, node: number): void {
   const later = valuesOf(leaders, term + 1);

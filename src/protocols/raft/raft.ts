@@ -79,7 +79,8 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
     ineffectiveOptions: ({ reads, bug }, { hasConnections, hasReads, replicas, restarts }) => {
       const isAlone = replicas === 1 && "the system has only one node";
       return {
-        // `reads: lease` affects elections, so it has an effect even if no client reads.
+        // Do not warn that `reads: lease` is useless when no client reads. It also makes followers withhold their votes
+        // while a lease may be valid, which changes elections.
         reads: reads !== "lease" && !hasReads && "no client reads",
         heartbeatInterval: isAlone,
         preVote: isAlone,
@@ -252,7 +253,8 @@ export function canonical(state: RaftState): void {
     storage.syncingIndex = 0;
   }
   if (!isSticky(state) && !options.preVote) state.heardLeaderUs = NEVER_US;
-  // `heardTerm` is used only for annotations.
+  // `heardTerm` only controls what is written to the trace. Reset it, so that states that differ only in this field
+  // compare equal.
   state.heardTerm = 0;
   const needsRounds = options.reads === "read-index" || options.reads === "lease";
   if (!needsRounds) readState.round = 0;

@@ -104,7 +104,10 @@ export function hasCommittedInTerm(state: RaftState): boolean {
   return termAt(state.log, state.commitIndex) === state.currentTerm;
 }
 
-/** Serves the reads of every confirmed round and extends the lease. Called after a follower replies. */
+/**
+ * Serves each pending read for which a majority has answered heartbeats sent after the read arrived, which proves that
+ * this node was still the leader. Such a majority also extends the lease. Called after a follower replies.
+ */
 export function confirmRounds(state: RaftState, ctx: Context): void {
   const { readState } = state;
   if (readState.leaseRound > 0 && isConfirmed(state, readState.leaseRound, ctx)) extendLease(state);
@@ -124,9 +127,10 @@ function isConfirmed(state: RaftState, round: number, ctx: Context): boolean {
 }
 
 /**
- * Extends the lease to one minimum election timeout after the confirmed round began, scaled down by `clockDriftBound`.
- * A follower that has replied withholds its vote for that timeout (thesis §6.4.1). With tick-based timers, the
- * follower's first tick may come immediately, so the lease is one tick shorter.
+ * Extends the lease after a majority has answered the heartbeats that were first sent at `leaseRoundStartUs`. The lease
+ * ends one minimum election timeout after that time, scaled down by `clockDriftBound`. A follower that has replied
+ * withholds its vote for that timeout (thesis §6.4.1). With tick-based timers, the follower's first tick may come
+ * immediately, so the lease is one tick shorter.
  */
 function extendLease({ readState, options }: RaftState): void {
   const { electionTimeoutUs, tickUs = 0, clockDriftBound } = options;

@@ -83,8 +83,8 @@ export interface ReadState {
   /** The number of heartbeat rounds started in this term. */
   round: number;
   /**
-   * The round that will extend the lease once confirmed (0 for none), and its start time on this node's clock, in
-   * microseconds.
+   * The number of the heartbeat broadcast that will extend the lease once a majority has answered it (0 for none), and
+   * the time at which it was sent, on this node's clock, in microseconds.
    */
   leaseRound: number;
   leaseRoundStartUs: number;
@@ -94,8 +94,8 @@ export interface ReadState {
    */
   leaseEndUs: number;
   /**
-   * Whether a leadership transfer was started in this term. The transfer's target may be elected at any later time, so
-   * no lease is valid.
+   * Whether this leader has started a leadership transfer in this term. The transfer's target may be elected at any
+   * later time, so the leader must not serve reads from its lease for the rest of the term.
    */
   isLeaseRevoked: boolean;
 }
@@ -103,7 +103,10 @@ export interface ReadState {
 export interface PendingRead {
   readonly client: NodeId;
   readonly request: ClientRequest;
-  /** The round that must be confirmed, or 0 if it has not started. */
+  /**
+   * The number of the heartbeat broadcast that a majority must answer before this read is served, or 0 if that
+   * broadcast has not been sent yet.
+   */
   round: number;
 }
 

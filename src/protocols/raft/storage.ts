@@ -107,8 +107,11 @@ function send(state: RaftState, to: NodeId, message: RaftMessage, ctx: Context):
 
 /**
  * Records a vote as it is sent, and restarts the voter's election timer (§5.2) so that the wait for the fsync does not
- * count toward the timeout. With slow disks and a narrow timeout range, this restart determines how many consecutive
- * elections fail (Figure 16).
+ * count toward the timeout.
+ *
+ * Without this restart, a voter with a slow disk could time out soon after voting and start a competing election. When
+ * the range of election timeouts is narrow, as in Figure 16 of the Raft paper, this affects how many elections in a row
+ * fail.
  */
 function onVoteSent(state: RaftState, term: number, candidate: NodeId, ctx: Context): void {
   state.sentVote = { term, candidate };

@@ -5,7 +5,10 @@ import type { RaftOptions } from "./options.ts";
 /** The names of a replica's timers. */
 export const TIMERS = ["election", "heartbeat", "check-quorum", "transfer"] as const;
 
-/** Sets a timer. With the `tick` option, it fires on one of this process's ticks. */
+/**
+ * Sets a timer. With the `tick` option, the node measures time in ticks of a fixed length, as etcd does, so the timer
+ * fires at a tick boundary.
+ */
 export function setTimer(
   state: RaftState,
   name: (typeof TIMERS)[number],
@@ -40,7 +43,10 @@ export function resetElectionTimer(state: RaftState, ctx: Context): void {
  */
 const ROUNDING_US = 2;
 
-/** Picks a random tick phase for a starting process. Returns no field without the `tick` option. */
+/**
+ * With the `tick` option, a node measures time in ticks of a fixed length, as etcd does. Returns a random offset for a
+ * starting node's ticks, so that nodes do not tick in unison. Returns an empty object if the option is not set.
+ */
 export function drawTickPhase({ tickUs }: RaftOptions, ctx: Context): Pick<RaftState, "tickPhaseUs"> {
   return tickUs === undefined ? {} : { tickPhaseUs: Math.floor(ctx.random() * tickUs) };
 }

@@ -13,7 +13,10 @@ import {
 export interface Sync {
   readonly kind: "Sync";
   readonly history: number;
-  /** The number of commands that the replica has executed under that replication ID. */
+  /**
+   * The replica's replication offset: the number of commands that it has executed from the stream identified by
+   * `history`.
+   */
   readonly offset: number;
 }
 
@@ -21,14 +24,20 @@ export interface Sync {
 export interface Commands {
   readonly kind: "Commands";
   readonly history: number;
-  /** The replication ID that the replica must have, or 0 for a full resynchronization, which replaces its data. */
+  /**
+   * The replica applies these commands only if its current replication ID equals this value. 0 means a full
+   * resynchronization, which replaces the replica's data.
+   */
   readonly follows: number;
-  /** The number of commands that precede these. */
+  /** The replication offset at which `commands` starts: the number of earlier commands in the replication stream. */
   readonly from: number;
   readonly commands: readonly ClientRequest[];
 }
 
-/** Closes a replica's replication link after it has been promoted or assigned another primary. */
+/**
+ * Sent by a replica to its former primary to close the replication link, when the replica is promoted or assigned
+ * another primary.
+ */
 export interface Close {
   readonly kind: "Close";
 }

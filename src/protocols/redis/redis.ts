@@ -80,8 +80,9 @@ export const redis: Program<RedisState, RedisMessage, RedisOptions> = {
   },
   recovery: {
     countdowns({ connectedReplicas, options: { minReplicas, maxLagUs } }, localUs) {
-      // Writes are rejected once fewer than `minReplicas` replicas have reported within `maxLag`, so track the replica
-      // with the `minReplicas`-th most recent report.
+      // Report how close the primary is to rejecting writes. It accepts writes while `minReplicas` replicas have
+      // reported within `maxLag`. With `minReplicas: 2`, for example, it starts rejecting them when the second most
+      // recent report becomes older than `maxLag`, so the age of that report is what counts.
       const silentUs =
         connectedReplicas.map(({ heardUs }) => localUs - heardUs).sort((a, b) => a - b)[minReplicas - 1] ?? 0;
       return [{ name: "`maxLag` limit", elapsedUs: silentUs <= maxLagUs ? silentUs : 0 }];

@@ -40,7 +40,7 @@ export interface RedisState {
 export interface ConnectedReplica {
   readonly node: NodeId;
   offset: number;
-  /** Time of the replica's last report on this node's clock, in microseconds. */
+  /** When the replica's last `Sync` message arrived, in microseconds. The time is read from the primary's clock. */
   heardUs: number;
 }
 

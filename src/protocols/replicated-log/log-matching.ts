@@ -23,7 +23,10 @@ export interface LogMatchingGhost<E> {
   readonly scan: LogScan;
   /** The first entry observed at each log index. Entry i is at index i − 1. */
   readonly first: AppendList<Seen<E>>;
-  /** Entries of other terms at the same indexes, by index and term. */
+  /**
+   * The first entry observed for each index and term, where that term differs from the term of the entry in `first` at
+   * the same index. The key is "index/term".
+   */
   readonly others: Map<string, Seen<E>>;
 }
 
@@ -108,8 +111,10 @@ export function isScanned(
 }
 
 /**
- * Returns the first unchecked index and marks the whole log as checked. Assumes that the log was truncated at most once
- * since the previous scan, that is, once per event handler.
+ * Returns the first index of a node's log that the invariant has not checked yet, and marks the whole log as checked.
+ *
+ * Assumes that the log was truncated at most once since the previous call. Invariants run after every event, so an
+ * event handler must not truncate the log twice.
  */
 export function beginScan(scan: LogScan, log: TruncatableLog, length: number, node: number): number {
   const checked =
@@ -121,7 +126,10 @@ export function beginScan(scan: LogScan, log: TruncatableLog, length: number, no
   return checked + 1;
 }
 
-/** Resets a node's scan after its log has been reloaded from disk. */
+/**
+ * Forgets how much of a node's log has been checked, so that the invariant checks it again from the start. Called when
+ * the node restarts and reloads its log from disk.
+ */
 export function resetScan(scan: LogScan, node: number): void {
   scan.length[node] = 0;
   scan.truncations[node] = 0;

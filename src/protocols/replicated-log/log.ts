@@ -21,7 +21,7 @@ import {
 
 /** An immutable log entry, shared by all nodes that hold it. */
 export interface Entry {
-  /** The epoch of the node that first appended it. */
+  /** The epoch in which a primary or chain head created this entry. */
   readonly epoch: number;
   /** The state machine command, or null for the no-op that starts an epoch. */
   readonly command: ClientRequest | null;
@@ -39,7 +39,7 @@ export interface DurableLog extends SyncQueue {
   readonly entries: AppendList<Entry>;
   /** The last durable index, in [0, lastIndex]. */
   durable: number;
-  /** The value of `durable` once the fsync in flight completes. */
+  /** The last log index that the fsync in flight will make durable. */
   syncing: number;
   outbox: DeferredMessage[];
   /** The number of truncations so far, and the first index removed by the latest one. */

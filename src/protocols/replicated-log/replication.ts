@@ -30,7 +30,10 @@ export interface ReplicationProgress {
   match: number;
   /** The next index to send. */
   next: number;
-  /** The round in which the sender last moved `next` back after a rejection. Rejections of earlier rounds are stale. */
+  /**
+   * The sender numbers its batches with an increasing `round`. This is the round in which it last began resending
+   * entries after a rejection. A rejection of a batch from an earlier round is stale and is ignored.
+   */
   rewindRound: number;
 }
 
@@ -52,8 +55,12 @@ export function advanceProgress(progress: ReplicationProgress, index: number): v
 }
 
 /**
- * Handles a rejected batch by rewinding to `index`. Returns true if the caller should resend in `nextRound`, or false
- * if the rejection is stale. `match` may decrease, because another node may have truncated the receiver's log.
+ * Handles the receiver's rejection of the batch numbered `round`. Returns false if the rejection is stale, because the
+ * sender has already begun resending since that batch. Otherwise makes `index` the next entry to send and returns true.
+ * The caller must then resend in a batch numbered `nextRound`.
+ *
+ * The last index known to match the receiver's log (`progress.match`) may decrease, because the receiver may have
+ * dropped entries to follow another leader in the meantime.
  */
 export function rewindProgress(
   progress: ReplicationProgress,
@@ -72,7 +79,12 @@ export function matchesPrevEntry(log: DurableLog, { prevIndex, prevEpoch }: Batc
   return epochAt(log, prevIndex) === prevEpoch;
 }
 
-/** Returns the index to resend from: the end of this log, or the start of the mismatched epoch. */
+/**
+ * Called by a receiver that rejects a batch. Returns the index from which the sender should resend:
+ * - If the receiver's log ends before `prevIndex`, the index just past its end.
+ * - Otherwise, the receiver's entry at `prevIndex` is from a different epoch than the sender's. The result is the first
+ *   index of that epoch in the receiver's log.
+ */
 export function resendIndexOf(log: DurableLog, { prevIndex }: Batch): number {
   if (prevIndex > lastIndex(log)) return lastIndex(log) + 1;
   const epoch = epochAt(log, prevIndex);

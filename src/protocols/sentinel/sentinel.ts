@@ -205,7 +205,10 @@ function onPong(state: SentinelState, from: NodeId, ctx: Context): void {
   instance.pendingSinceUs = -1;
 }
 
-/** Handles a closed or refused connection. The next ping is due immediately, and `downAfter` counts from that ping. */
+/**
+ * Handles a closed or refused connection to a monitored node by making the next ping due immediately. The node is
+ * marked down only if that ping stays unanswered for `downAfter`.
+ */
 function onConnectionLost(state: SentinelState, node: NodeId): void {
   const instance = watchedNode(state, node);
   if (instance !== undefined && instance.pendingSinceUs < 0) instance.heardUs = instance.pingedUs = -Infinity;

@@ -12,7 +12,10 @@ import {
 export interface SentinelState {
   readonly options: SentinelOptions;
   readonly self: NodeId;
-  /** Observations used only by `untriggeredOptions`. */
+  /**
+   * Flags that record what happened during the run. They are used only to warn about options that had no effect, such
+   * as `quorum` if the primary never went down.
+   */
   readonly observed: { hasPrimaryDown?: true; hasFailover?: true; hasMisconfiguredReplica?: true };
   /** The nodes of the monitored system. */
   readonly watched: MonitoredNode[];
@@ -45,7 +48,7 @@ export interface MonitoredNode {
   reportedUs: number;
   /** The primary that the node last reported, which is the node itself if it is a primary. */
   primary: NodeId;
-  /** The time at which the node first reported that primary. */
+  /** The time at which the node's reported primary last changed, to the current value of the `primary` field. */
   roleSinceUs: number;
   offset: number;
 }

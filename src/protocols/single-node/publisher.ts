@@ -24,9 +24,15 @@ export interface Publisher {
    */
   readonly lastIds: PersistentMap<number, number>;
   isCalling: boolean;
-  /** Whether a call has failed, or a polling round has overrun its interval, since the backlog was last empty. */
+  /**
+   * Whether the publisher has fallen behind. It is set if an attempt to publish a change fails, if an attempt is still
+   * in flight when the next poll is due, or after a restart. It is cleared once all changes are published.
+   */
   isOverdue: boolean;
-  /** The time at which this process first sent the next change, in microseconds, or undefined if it has not. */
+  /**
+   * The time at which this process first tried to send the oldest unpublished change, in microseconds. Undefined if it
+   * has not tried yet.
+   */
   firstSentUs: number | undefined;
 }
 
@@ -100,7 +106,8 @@ export function onPublished(
   ctx: Context,
 ): void {
   publisher.isCalling = false;
-  // A compare-and-set that fails its comparison has no error and counts as delivered.
+  // Retry the change if the downstream system returned an error or the outcome is unknown. A compare-and-set whose
+  // comparison failed there is not an error, so that change counts as published.
   if (call.type === "info" || call.error !== undefined) {
     publisher.isOverdue = true;
     ctx.setTimer("publish", RETRY_DELAY_US);

@@ -46,7 +46,10 @@ import {
   type Publisher,
 } from "./publisher.ts";
 
-/** The number of commands between log compactions, which occur only if the old entries are no longer needed. */
+/**
+ * The number of commands between log compactions. The log is not compacted if the run records its history for display,
+ * or if the `cdc` option needs the entries for publishing.
+ */
 const COMPACT_EVERY = 1_024;
 
 /** The state of a replica, as plain data. The first replica holds all data, and the others redirect to it. */
@@ -63,15 +66,24 @@ export interface SingleNodeState {
   /** `publisher` is present only with the `cdc` option, and `window` only with `idempotency`. */
   readonly publisher?: Publisher;
   readonly window?: DeduplicationWindow;
-  /** The highest request ID of each session that this process has logged. Present only with `window`. */
+  /**
+   * The highest request ID of each session that this process has logged. Present only with the `idempotency` option.
+   */
   readonly loggedIds?: PersistentMap<number, number>;
   hasDeduplicated?: true;
   /** The log replay after a restart, during which the node ignores messages. */
   readonly replaying?: {
-    /** The end of the replay, in `ctx.workTime()`. */
+    /**
+     * The time at which the node finishes replaying its log after a restart, µs. It is on the clock of
+     * `ctx.workTime()`, which runs slower on a slowed node and stops during a pause.
+     */
     readonly untilUs: number;
     readonly durationUs: number;
-    /** The monotonic time just after the latest message that the node ignored during the replay. */
+    /**
+     * The monotonic time since which the node has not ignored any message, µs. The node ignores messages while it
+     * replays its log, so this is 1 µs after the last such message. `readySince` reports it as the time since which the
+     * node has accepted every request.
+     */
     ignoredUntilUs: number;
   };
 }
@@ -276,11 +288,12 @@ function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest,
 }
 
 /**
- * Returns whether a different request has already carried the same write within the idempotency window.
+ * Returns whether a different request has already carried the same write within the idempotency window. A
+ * compare-and-set is never a duplicate, because the window does not store its result.
  *
- * If not, records the write's idempotency key. The key is not recorded for a retried or stale request, because the
- * session table skips such a request anyway. A compare-and-set is never a duplicate, because the window does not store
- * its result.
+ * If the write is new, also records its idempotency key. The exception is a request whose ID is no higher than the last
+ * one logged for its session, such as a retry. Each session's requests are executed only once and in ID order, so such
+ * a request will be skipped anyway.
  */
 function isDuplicate(
   { window, loggedIds, machine }: SingleNodeState,

@@ -60,8 +60,9 @@ export const onePreparedWriter: Invariant<SpannerState, OnePreparedWriterGhost> 
 };
 
 /**
- * Per node, as of the previous check: the highest read timestamp that it had admitted (`promised`), and its
- * `shard.lastTimestamp` (`lastAssigned`).
+ * Two timestamps per node, as of the last time that the invariant ran on that node:
+ * - `promised`: the highest timestamp at which the node had accepted a snapshot read.
+ * - `lastAssigned`: the highest prepare or commit timestamp that it had assigned or seen (`shard.lastTimestamp`).
  */
 interface PreparedAfterPromiseGhost {
   readonly promised: number[];

@@ -50,8 +50,10 @@ export type LogRecord =
   | { readonly do: "abort"; readonly session: number; readonly request: number };
 
 /**
- * Appends a record. If `due` is set, that step runs once the record is durable. Otherwise no fsync is issued, because
- * losing such a record only causes extra messages.
+ * Appends a record to the write-ahead log.
+ *
+ * @param due - The action to take once the record is durable, such as voting after a prepare record. If it is
+ *   undefined, no fsync is issued, because losing such a record only causes extra messages.
  */
 export function append(log: LogState, record: LogRecord, due: DeferredStep | undefined, ctx: Context): void {
   ctx.disk.append(LOG_FILE, record);
@@ -59,7 +61,10 @@ export function append(log: LogState, record: LogRecord, due: DeferredStep | und
   queueUntilSynced(log, due, ctx, tokenOf);
 }
 
-/** Returns whether the given step is still waiting for its record to become durable. */
+/**
+ * Returns whether transaction `id` has a log record of the given kind, such as `applied`, that is still waiting for an
+ * fsync.
+ */
 export function isStepPending(
   { unsynced, syncing }: LogState,
   what: DeferredStep["kind"],
@@ -69,7 +74,10 @@ export function isStepPending(
   return unsynced.some(matches) || syncing.some(matches);
 }
 
-/** Handles a completed fsync and returns the steps that were waiting for it. */
+/**
+ * Handles a completed fsync. Returns the actions that were deferred until their log records became durable, such as
+ * voting after a prepare record.
+ */
 export function onSynced(log: LogState, ctx: Context): readonly DeferredStep[] {
   return takeSynced(log, ctx, tokenOf);
 }

@@ -56,7 +56,9 @@ export interface Prepared {
   readonly timestamp: number;
 }
 
-/** Phase 2. */
+/**
+ * The second phase of two-phase commit: the coordinator tells a shard to apply the transaction's writes at `timestamp`.
+ */
 export interface Commit {
   readonly kind: "Commit";
   readonly id: number;
@@ -130,8 +132,8 @@ export function sendMessage(state: SpannerState, to: NodeId, message: SpannerMes
 }
 
 /**
- * Schedules the retransmission of a transaction's message. A single node needs none, because its messages to itself
- * cannot be lost.
+ * Starts the timer after which a shard resends `Prepared`, or a coordinator resends `Commit`, for a transaction. A
+ * cluster with only one node needs no timer, because that node's messages to itself cannot be lost.
  */
 export function scheduleInquiry({ options }: SpannerState, number: number, ctx: Context): void {
   if (ctx.replicas.length > 1) ctx.setTimer("inquiry", options.retransmitIntervalUs, number);

@@ -112,7 +112,10 @@ function continuePrepare(state: SpannerState, part: Participation, ctx: Context)
   append(log, { do: "prepare", id, reads, writes, timestamp: part.timestamp }, { kind: "prepared", id }, ctx);
 }
 
-/** Returns the transaction whose timers have this key. */
+/**
+ * Returns this shard's record of the transaction with the given node-local number, if any. Timers use that number,
+ * rather than the transaction's ID, to identify their transaction.
+ */
 export function findParticipation({ shard }: SpannerState, number: number): Participation | undefined {
   for (const part of shard.participations.values()) if (part.number === number) return part;
   return undefined;

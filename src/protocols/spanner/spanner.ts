@@ -144,8 +144,10 @@ export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
       const noWrites = !hasWrites && "no client writes";
       return {
         // Without commit wait, `clockUncertainty` normally has no effect, because it shifts all timestamps equally.
-        // There are two exceptions. A restarted shard derives its `promised` timestamp from the uncertainty, and a new
-        // shard starts at timestamp 0, which is not shifted.
+        // There are two exceptions:
+        // - A restarted shard uses the uncertainty to bound the timestamps of the reads that it served before the
+        //   crash, and prepares new transactions only above that bound.
+        // - A new shard starts at timestamp 0, which is not shifted.
         clockUncertainty:
           noWrites ||
           (!(commitWait || restarts || hasNodeOptions || hasClockBehind) &&

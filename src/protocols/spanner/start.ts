@@ -56,10 +56,13 @@ export function restart(durable: Durable, ctx: Context, options: SpannerOptions)
 }
 
 /**
- * Restores `shard.promised`, the timestamp at or below which no new transaction may prepare. It is not persisted.
+ * Restores `shard.promised`, the highest timestamp at which this shard may have served a read. No new transaction may
+ * prepare at or below it. The value is not persisted, so a restarted shard uses an upper bound: its own
+ * `TT.now().latest` plus twice the clock uncertainty.
  *
- * No read timestamp was later than `TT.now().latest` on some node, which is at most twice the uncertainty ahead of true
- * time. The new value therefore covers all earlier reads as long as clocks stay within their bound.
+ * A read's timestamp is the `TT.now().latest` of the node that received the read, which is at most twice the
+ * uncertainty ahead of true time. The bound therefore covers all earlier reads, as long as clock errors stay within the
+ * uncertainty.
  */
 function restoreReadPromise(state: SpannerState, ctx: Context): void {
   state.shard.promised = timeAt(state, ctx).latest + 2 * state.options.clockUncertaintyUs;

@@ -119,7 +119,7 @@ export interface Participation {
   pendingLock: { readonly key: string; readonly mode: LockMode; readonly step: number } | undefined;
   reads: readonly string[];
   writes: readonly Write[];
-  /** The prepare timestamp, set from the `logging` phase on. */
+  /** The prepare timestamp. It is 0 until the transaction enters the `logging` phase. */
   timestamp: number;
 }
 

@@ -238,7 +238,10 @@ function write(
   queueUntilSynced(state, number, ctx, firstOf);
 }
 
-/** Returns an fsync's token, which is the number of the first transaction that it covers. */
+/**
+ * Returns the token that identifies an fsync: the ID (`Transaction.number`) of the first transaction that the fsync
+ * covers.
+ */
 function firstOf(numbers: readonly number[]): number {
   return numbers[0]!;
 }

@@ -79,7 +79,7 @@ export interface Transaction {
   readonly client: NodeId;
   readonly request: ClientRequest;
   readonly steps: readonly MicroOperation[];
-  /** The steps executed so far, with read values filled in. */
+  /** The steps of this transaction that have been executed so far. Each read step includes the value that it read. */
   readonly results: MicroOperation[];
   /** Buffered writes, by key. They become visible to other transactions on commit. */
   readonly writes: Map<string, Value>;

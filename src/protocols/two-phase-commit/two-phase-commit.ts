@@ -163,7 +163,10 @@ function createState(
   return { options, isCoordinator, phase, prepared: [] };
 }
 
-/** Prepares (RMPrepare). The vote is sent once it is durable, after which only the transaction manager can decide. */
+/**
+ * Prepares a resource manager (RMPrepare). Its vote is sent once the `prepared` phase is durable. From then on, only
+ * the transaction manager can decide whether to commit or abort.
+ */
 function prepare(state: TwoPhaseState, ctx: Context): void {
   if (state.options.bug !== "unilateral-abort") ctx.cancelTimer("wait-timeout");
   enter(state, "prepared", ctx);

@@ -48,7 +48,10 @@ export interface BreakerPolicy extends RollingWindow {
    * elapses.
    */
   readonly lazyHalfOpen: boolean;
-  /** The results that stay in the window when the breaker closes. */
+  /**
+   * Which call results stay in the breaker's window when the breaker closes: none (`nothing`), only the result of the
+   * call that closed it (`try`), or every result (`all`).
+   */
   readonly retainOnClose: "nothing" | "try" | "all";
   /**
    * How to handle a late result, meaning one whose call started before the breaker's last state change:
@@ -57,11 +60,11 @@ export interface BreakerPolicy extends RollingWindow {
    * - `good-counts`: like `counts` for a success, but ignore a failure.
    */
   readonly lateResults: "decides" | "counts" | "good-counts";
-  /** Whether a late success closes an open breaker. */
+  /** Whether an open breaker closes when a call that started before it opened succeeds. */
   readonly closeOnLateSuccess: boolean;
   /**
-   * The values that `minCalls` and `halfOpenCalls` would have from the presets or defaults if the scenario did not set
-   * them. Used only to report settings that had no effect.
+   * The values of `minCalls` and `halfOpenCalls` from the presets or defaults, before the scenario's own settings
+   * override them. Used only to report settings that had no effect.
    */
   readonly inherited: { readonly minCalls: number; readonly halfOpenCalls: number };
 }
@@ -73,7 +76,10 @@ export interface Breaker {
    * call started.
    */
   generation: number;
-  /** The number of openings since the last success. */
+  /**
+   * How many times the breaker has opened since it last saw a success. Unlike `trips`, this includes reopening after a
+   * failed trial call. It selects the entry of `openDurationUs`.
+   */
   openings: number;
   /** Transitions from closed to open since the process started. */
   trips: number;
@@ -91,8 +97,9 @@ export interface Breaker {
   recentFailures: number;
   readonly timeWindow: RollingCounts;
   /**
-   * Whether the failure threshold was ever reached while the window held fewer calls than `minCalls` or
-   * `inherited.minCalls`. If not, setting `minCalls` had no effect.
+   * Whether the minimum number of calls may have affected a decision to open. Set when the failure threshold is reached
+   * while the window holds too few calls, by either the configured `minCalls` or the preset or default value that it
+   * overrides. If false, configuring `minCalls` had no effect.
    */
   hadFewCalls: boolean;
 }
@@ -135,7 +142,10 @@ export function releasePermit(breaker: Breaker, permit: number): void {
   if (breaker.state === "half-open" && permit === breaker.generation) breaker.trialsAdmitted--;
 }
 
-/** Records the result of a call that held a permit. */
+/**
+ * Records the result of a call that the breaker admitted. `permit` is the value that `tryAcquire` returned for the
+ * call. It shows whether the breaker has changed state since the call started.
+ */
 export function recordResult(
   breaker: Breaker,
   policy: BreakerPolicy,
@@ -193,16 +203,18 @@ export function breakerFailureRate(
 }
 
 /**
- * Fewer consecutive failures than this can occur by chance, so they do not count as progress toward opening the
- * breaker.
+ * `remainingUntilOpen` ignores a run of consecutive failures that is shorter than this, because such a run can occur by
+ * chance. This affects only the recovery analysis, not when the breaker opens.
  */
 const MIN_FAILURE_RUN = 10;
 
 /**
  * Returns how far a closed breaker is from opening:
- * - Normally, the number of additional failures that would open it.
- * - If it has enough failures but fewer than `minCalls` calls, the number of missing calls.
- * - 0 if it is not closed, or is not approaching either threshold.
+ * - If it opens at a failure count that it has not reached, the number of additional failures needed.
+ * - If it has enough failures but fewer than `minCalls` calls, the number of additional calls needed.
+ * - Otherwise 0, for example if its failure rate is below the threshold.
+ *
+ * Also returns 0 if the breaker is not closed, or if its window of the last `size` calls is already full.
  */
 export function remainingUntilOpen(
   { state, consecutiveFailures, recentResults, recentFailures, timeWindow }: Breaker,

@@ -35,9 +35,9 @@ export interface CallPolicy {
 /** Request hedging: sends additional copies of a slow request and uses the first response. */
 export interface HedgePolicy {
   readonly delayUs: number;
-  /** The maximum number of copies, including the original. */
+  /** The maximum number of copies of a request to send, counting the original and its hedges. */
   readonly maxAttempts: number;
-  /** Whether a failure triggers the next copy immediately. */
+  /** Whether a failed attempt triggers the next hedged request immediately, without waiting for `delayUs`. */
   readonly onFailure: boolean;
 }
 
@@ -49,7 +49,10 @@ export interface BulkheadPolicy {
   readonly queueTimeoutUs: number;
 }
 
-/** The default order of layers, outermost first. A policy's `order` overrides it. */
+/**
+ * The resilience mechanisms (layers) that wrap a call, in their default order from outermost to innermost. A policy's
+ * `order` setting overrides this order.
+ */
 export const LAYERS = [
   "deadline",
   "retry",

@@ -5,24 +5,37 @@ import type { Permit } from "./layers.ts";
 import { createRequest, sessionOf } from "../attempt.ts";
 import type { Route, RpcClient } from "../rpc-client.ts";
 
-/** A call in flight whose caller has a policy. */
+/**
+ * A call in flight whose caller has a resilience policy (`CallPolicy`), with mechanisms such as retries, hedging or a
+ * circuit breaker.
+ */
 export interface GuardedCall extends Call {
   /** The deadline on the monotonic clock, or Infinity. */
   readonly untilUs: number;
   /** A linked list of unfinished attempts, newest first. */
   open: Attempt | undefined;
-  /** The permit for the layers outside the retry loop, or undefined if there are none. */
+  /**
+   * What the call as a whole holds: a circuit breaker's permission to proceed, and a place in a bulkhead or its queue.
+   * Undefined if the policy applies no breaker, bulkhead, rate limit or throttle outside the retry loop.
+   */
   permit: Permit | undefined;
   /**
-   * The time at which the call stops waiting for a bulkhead outside the retry loop, or Infinity if it is not queued.
+   * The time at which the call gives up waiting in the bulkhead's queue, or Infinity if the call is not queued. Used
+   * only if the bulkhead admits whole calls rather than individual attempts.
    */
   queueDeadlineUs: number;
   /** The number of rounds so far. A round is the first attempt or a retry, together with any hedges that follow it. */
   rounds: number;
-  /** The number of copies in this round, including the original, and the time at which the next hedge is due. */
+  /**
+   * Hedging state, which resets with each retry. `copies` is the number of copies of the request started, counting the
+   * original and its hedges. `hedgeUs` is the time at which the next hedge is due.
+   */
   copies: number;
   hedgeUs: number;
-  /** The nodes that received a copy in this round. Undefined before the first hedge. */
+  /**
+   * The nodes that the next hedge avoids, because they have already received the request since the call began or was
+   * last retried. Undefined before the first hedge.
+   */
   hedgedNodes: NodeId[] | undefined;
   /** The backoff before the last retry, in microseconds, and that retry's cost in budget tokens. */
   lastBackoffUs: number;
@@ -76,10 +89,12 @@ export function unlink(call: GuardedCall, attempt: Attempt): void {
 }
 
 /**
- * Returns the attempt that a response belongs to, or undefined if that attempt was abandoned.
+ * Returns the unfinished attempt that a response belongs to, or undefined if that attempt was abandoned.
  *
- * Data stores do not echo the attempt number, so their responses are matched by node. A store executes a call at most
- * once, so an `ok` from a store completes the call even if it matches no unfinished attempt.
+ * - If the response includes an attempt number, it belongs to the attempt with that number.
+ * - A data store omits the number. Its response belongs to the newest attempt that was sent to the responding node.
+ * - If a store's `ok` matches no attempt, it is assigned to the newest attempt in flight. A store executes a call at
+ *   most once, so any `ok` from it completes the call.
  */
 export function findAttemptForResponse(
   { open }: GuardedCall,
@@ -96,8 +111,10 @@ export function findAttemptForResponse(
 }
 
 /**
- * Sends an attempt that has passed all layers and starts its timeout. If `nowUs` is undefined, as for a redirect, the
- * existing timeout continues.
+ * Sends an attempt that the policy's circuit breaker, rate limit and other layers have admitted.
+ *
+ * @param nowUs - The send time, at which the attempt's timeout starts. Pass undefined to keep the existing timeout, as
+ *   when following a redirect.
  */
 export function sendAttempt(
   caller: RpcClient,
@@ -136,7 +153,10 @@ export function sendAttempt(
   route.ctx.send<ClientRequest>(attempt.node, request);
 }
 
-/** Returns the timeout of the attempts in a call's current round, in microseconds. */
+/**
+ * Returns the timeout for a call's current attempt and its hedges, in microseconds. Each retry uses the next entry of
+ * `timeoutMultipliers`.
+ */
 export function attemptTimeoutUs(
   { timeoutUs, timeoutMultipliers }: CallPolicy,
   { rounds }: GuardedCall,

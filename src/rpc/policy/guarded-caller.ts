@@ -76,7 +76,10 @@ export function beginGuarded(
   start(caller, slot, call, route, nowUs);
 }
 
-/** Passes an unsent call through the layers outside the retry loop and starts its first attempt. */
+/**
+ * Starts a call that has sent nothing yet. First applies the policy's layers that admit a call once rather than on
+ * every attempt, such as a circuit breaker that wraps the retry loop. If they admit the call, starts its first attempt.
+ */
 function start(caller: RpcClient, slot: number, call: GuardedCall, route: Route, nowUs: number): void {
   const policy = caller.options.policy!;
   if (policy.outerGates.length === 0) {
@@ -135,7 +138,10 @@ export function changePolicy(caller: RpcClient, policy: CallPolicy, route: Route
     if (call.deferredError === undefined) reenter(caller, slot, call, route, nowUs);
 }
 
-/** Passes the unsent parts of a call through the layers of a new policy. */
+/**
+ * After a policy change, requests admission again from the new policy's bulkhead, circuit breaker and other layers. A
+ * call that has sent nothing starts over. For any other call, only the attempts that are still queued need admission.
+ */
 function reenter(caller: RpcClient, slot: number, call: GuardedCall, route: Route, nowUs: number): void {
   if (call.attempts === 0) {
     if (call.isBackingOff) route.ctx.cancelTimer("backoff", slot);
@@ -153,7 +159,10 @@ function reenter(caller: RpcClient, slot: number, call: GuardedCall, route: Rout
   }
 }
 
-/** Reports a call's final failure to the layers outside the retry loop and returns the error that ends the call. */
+/**
+ * Reports a call's final failure to the circuit breaker and frees its place in the bulkhead, if these wrap the retry
+ * loop. Returns the error that ends the call.
+ */
 function failCall(
   { layers, options }: RpcClient,
   { permit }: GuardedCall,
@@ -172,7 +181,8 @@ function beginRound(caller: RpcClient, slot: number, call: GuardedCall, route: R
   const policy = caller.options.policy!;
   const { hedging } = policy;
   const nowUs = route.ctx.monotonicTime();
-  // Before the first attempt, the only possible wait is in the bulkhead queue.
+  // Attribute the time before the first attempt to the bulkhead queue, because nothing else can delay that attempt. The
+  // time before a retry is backoff.
   if (call.rounds === 0) call.poolWaitUs = nowUs - call.sinceUs;
   else call.pausedUs += nowUs - call.pausedSinceUs;
   call.rounds++;
@@ -292,15 +302,15 @@ function failAttempt(
   return undefined;
 }
 
-/** Sends a hedged copy of the request, preferring a node that has not received one. */
+/** Sends a hedged copy of the request, preferably to a node that has not yet received the request. */
 function sendHedge(caller: RpcClient, slot: number, call: GuardedCall, route: Route): string | undefined {
   const policy = caller.options.policy!;
   const layers = caller.layers!;
   const { delayUs, maxAttempts } = policy.hedging!;
   call.copies++;
   layers.counts.hedges++;
-  // Reaching `hedging.maxAttempts` also counts as an effect of that setting, because a higher limit might have allowed
-  // another hedge.
+  // Record whether `hedging.maxAttempts` affected the run, for the report of settings that had no effect. Merely
+  // reaching the limit counts, because a higher limit might have allowed another hedge.
   layers.triggered["hedging.maxAttempts"] ||= call.copies > 2 || call.copies === maxAttempts;
   call.hedgeUs = call.copies < maxAttempts ? route.ctx.monotonicTime() + delayUs : Infinity;
   (call.hedgedNodes ??= []).push(call.node);
@@ -421,8 +431,8 @@ function succeed(
   call.timing = response;
   call.isStateless = isStateless === true;
   // A failed `cas` is ambiguous if the server does not deduplicate attempts, because an earlier attempt of the same
-  // call may have changed the value. Most data stores deduplicate. Services, recognizable by their latency breakdown,
-  // do not.
+  // call may have changed the value. Most data stores deduplicate, but services do not. A response comes from a service
+  // if it has the field `spent`.
   const isAmbiguous =
     outcome === "fail" && (spent !== undefined || executesRetries === true) && !call.isReadOnly;
   if (isAmbiguous && (call.isUncertain || openAttempts(call).some(({ number }) => number > 0)))
@@ -443,8 +453,9 @@ function succeed(
 /**
  * Copies the timing of the attempt that a response belongs to into the call.
  *
- * A data store does not echo the attempt number, so `matched` can be wrong: it may have been sent while the response
- * was already queued at the caller. In that case, the latest attempt sent before the response arrived is used.
+ * A data store does not echo the attempt number, so the attempt `matched` is only a guess. The guess is wrong if that
+ * attempt was sent after the response reached the caller's node, where a response can wait in a queue. In that case,
+ * the latest attempt sent before `arrivedUs` is used instead.
  */
 function attributeResponse(call: GuardedCall, matched: Attempt, arrivedUs: number): void {
   const attempt =
@@ -495,7 +506,11 @@ function finish(
   return endCall(caller, slot, call, type, value, error, route);
 }
 
-/** Ends a failed call through a zero-delay timer, for cases where the current handler cannot return its result. */
+/**
+ * Ends a failed call through a zero-delay timer, whose handler then returns the call's result. This is needed where the
+ * result cannot be returned directly: `beginCall` returns no result, and an event handler returns the result of only
+ * one call.
+ */
 function deferFailure(slot: number, call: GuardedCall, error: string | undefined, route: Route): void {
   if (error === undefined) return;
   call.deferredError = error;
@@ -529,7 +544,8 @@ function onDue(caller: RpcClient, slot: number, call: GuardedCall, route: Route)
   const policy = caller.options.policy!;
   const layers = caller.layers!;
   const nowUs = route.ctx.monotonicTime();
-  // After a pause, several deadlines may have passed, not only the one that this timer was set for.
+  // If the node was paused, this timer fires late. Several of the call's timeouts and its next hedge may then be due at
+  // once, so check all of them.
   if (nowUs >= call.hedgeUs) {
     layers.triggered["hedging.delay"] = true;
     layers.triggered["hedging.maxAttempts"] ||= call.copies > 1;
@@ -650,8 +666,8 @@ function resumeAdmitted(
 }
 
 /**
- * Returns the waiting attempt that a bulkhead queue entry from `queuedUs` belongs to. Attempts that began later do not
- * match, so a retry does not inherit the queue position of an earlier attempt.
+ * Returns the waiting attempt that was added to the bulkhead's queue at time `queuedUs`. Attempts that began later do
+ * not match, so a retry does not inherit the queue position of an earlier attempt.
  */
 function findWaiting({ open }: GuardedCall, queuedUs: number): Attempt | undefined {
   for (let attempt = open; attempt !== undefined; attempt = attempt.next)

@@ -26,7 +26,11 @@ export interface PolicyState {
   readonly triggered: Partial<Record<Trigger, boolean>>;
   readonly budget: Budget;
   readonly breaker: Breaker | undefined;
-  /** A shadow breaker without `countShortCircuited`, used to detect whether that setting changes any decision. */
+  /**
+   * A second circuit breaker that sees the same calls but never affects them. It has `countShortCircuited` turned off,
+   * so it does not count rejected calls in its window. If the two breakers ever decide differently, that setting had an
+   * effect.
+   */
   readonly shadow: { readonly breaker: Breaker; readonly policy: BreakerPolicy } | undefined;
   readonly limit: RateLimitState | undefined;
   readonly throttle: RollingCounts | undefined;
@@ -115,9 +119,13 @@ export function createPolicyState(policy: CallPolicy, nowUs: number): PolicyStat
 }
 
 /**
- * Passes a call or attempt through `gates`, starting at index `from`. `id` is the call's id, and `random` is in [0, 1).
+ * Requests admission for a call or attempt from each entry of `gates`, starting at index `from`. A gate is a layer that
+ * can reject a call: adaptive throttling, the circuit breaker, the rate limit or the bulkhead.
  *
- * @returns The gate that rejected it, `waits` if it was queued, or undefined if it passed every gate.
+ * @param id - The call's ID.
+ * @param random - A random number in [0, 1), which decides whether adaptive throttling rejects the call.
+ * @returns The error of the gate that rejected the call, `waits` if the bulkhead queued it, or undefined if every gate
+ *   admitted it.
  */
 export function enterLayers(
   layers: PolicyState,
@@ -205,18 +213,21 @@ function reportResult(
   const keepsFailure = !succeeded && (policy.openTimerStart === "failure" || policy.retainOnClose === "all");
   if (breakerPermit !== generation && (state !== "open" || mayLeaveOpen || keepsFailure))
     triggered["circuitBreaker.compat.lateResults"] = true;
-  // The window settings have an effect only once results start to leave the window. For a time window, that happens
-  // only after its full length has elapsed, regardless of the number of buckets.
+  // The settings of the circuit breaker's sliding window have an effect only once old call results start to leave the
+  // window. For a time window, that happens only after its full length has elapsed, regardless of the number of
+  // buckets.
   const slides =
     policy.windowKind === "calls"
       ? breaker.recentResults.length === policy.size
       : nowUs - breaker.timeWindow.createdUs >= Math.floor(policy.buckets * policy.bucketUs);
   if (slides) triggered["circuitBreaker.buckets"] = triggered["circuitBreaker.compat.windowAdvance"] = true;
-  // `window` also determines whether a failure count must be consecutive, and whether `countShortCircuited` applies.
+  // The `window` setting can also have an effect before any result leaves the window:
+  // - If the threshold is a failure count, `window` determines whether the failures must be consecutive.
+  // - `countShortCircuited` (counting rejected calls) applies only if the window is time-based.
   if (slides || !policy.isRate || policy.countShortCircuited) triggered["circuitBreaker.window"] = true;
   observeOpenDuration(layers, policy, nowUs);
-  // While every call fails, all failure rate thresholds open the breaker on the same call, so the threshold's value
-  // matters only after a success.
+  // As long as every call fails, the failure rate is 100%, and the breaker opens at the same moment whatever its rate
+  // threshold is. So the threshold counts as having affected the run only after a success.
   triggered["circuitBreaker.failureRateThreshold"] ||=
     succeeded || !policy.isRate || policy.countShortCircuited;
   recordResult(breaker, policy, breakerPermit, succeeded, nowUs);
@@ -226,8 +237,9 @@ function reportResult(
   observeTrials(layers, policy);
   if (breaker.state === "open") {
     triggered["circuitBreaker.compat.evaluateOnSuccess"] ||= succeeded;
-    // With `halfOpenFailureThreshold`, the window has already been reset, so the failure rate is unknown. Assume that
-    // the setting mattered.
+    // `inclusiveThreshold` affects the run only if the breaker opens at exactly the threshold. If
+    // `halfOpenFailureThreshold` is set, opening has already cleared the breaker's window, so the failure rate is
+    // unknown. In that case, assume that `inclusiveThreshold` had an effect.
     triggered["circuitBreaker.compat.inclusiveThreshold"] ||=
       policy.halfOpenFailureThreshold > 0 || breakerFailureRate(breaker, policy) === policy.threshold;
   } else if (breaker.state === "closed") {
@@ -255,8 +267,8 @@ function observeTrials(
   // breaker is closed in generation 1 and open in generation 2.
   if (breaker!.generation <= 2) return;
   triggered["circuitBreaker.halfOpenFailureThreshold"] = true;
-  // Without `halfOpenFailureThreshold`, the first result decides, so further trial calls matter only if they overlap
-  // with the first.
+  // Without `halfOpenFailureThreshold`, the first trial result closes or reopens the breaker. A `halfOpenCalls` above 1
+  // then affects the run only if a second trial call starts before that result arrives.
   triggered["circuitBreaker.halfOpenCalls"] ||=
     halfOpenCalls <= 1 ||
     inherited.halfOpenCalls === 0 ||
@@ -292,18 +304,24 @@ export function describeLayers(
 }
 
 /**
- * The queue length that indicates saturation. Random arrivals alone rarely form a queue this long: in an M/M/1 queue at
- * 81% utilization, only 10% of arrivals find one.
+ * A queue of at least this length indicates that a concurrency limit is saturated. Random arrivals alone rarely form
+ * such a long queue: in an M/M/1 queue at 81% utilization, only 10% of arrivals find this many requests waiting.
  */
 const LONG_QUEUE = 10;
 
-/** Counts a request that arrives at a concurrency limit while `waiting` others are queued. */
+/**
+ * Updates the counters in `saturation` for a request that arrives at a concurrency limit while `waiting` other requests
+ * are queued. The request counts as held back if the queue is long.
+ */
 export function recordArrival(saturation: Saturation, waiting: number): void {
   saturation.requests++;
   if (waiting >= LONG_QUEUE) saturation.heldBack++;
 }
 
-/** Returns the saturation of a caller's bulkhead, or undefined if the caller has no policy. */
+/**
+ * Returns two counts for a caller's bulkhead: all requests that arrived, and the requests that were rejected or had to
+ * join a long queue. Returns undefined if the caller has no policy.
+ */
 export function saturationOf({ layers }: RpcClient): Saturation | undefined {
   return layers && { ...layers.saturation, heldBack: layers.saturation.heldBack + layers.counts.bulkhead };
 }

@@ -23,7 +23,7 @@ export interface RateLimitPolicy {
   readonly algorithm: (typeof RATE_LIMIT_ALGORITHMS)[number];
   /** The capacity of the token bucket. */
   readonly burst: number;
-  /** The time for which all requests are rejected after a rejection, in microseconds. */
+  /** Once a request exceeds the rate limit, all requests are rejected for this duration, in microseconds. */
   readonly blockDurationUs: number;
 }
 
@@ -41,7 +41,7 @@ export interface RateLimitState {
   /** The times of admitted requests. */
   readonly log: Fifo<number>;
   blockedUntilUs: number;
-  /** The number of blocks so far. */
+  /** How many times the limit has started to reject all requests for `blockDurationUs`. */
   blocks: number;
 }
 
@@ -64,7 +64,8 @@ export function rateLimitAllows(limit: RateLimitState, policy: RateLimitPolicy, 
   if (nowUs < limit.blockedUntilUs) return false;
   if (limit.blockedUntilUs > -Infinity) {
     limit.blockedUntilUs = -Infinity;
-    // As in rate-limiter-flexible, a block replaces the rest of a fixed window.
+    // The period of rejecting all requests (`blockDurationUs`) has ended. As in the rate-limiter-flexible library, a
+    // new fixed window starts now, even if the old window had time left.
     if (policy.algorithm === "fixed-window") limit.sinceUs = -Infinity;
   }
   const passes = algorithmAllows(limit, policy, nowUs);
@@ -89,8 +90,9 @@ function algorithmAllows(
   }
   if (algorithm === "sliding-window") {
     slideTo(limit, perUs, nowUs);
-    // Admit the request if any capacity is left, even less than one request. Requiring a whole request would sustain
-    // only `calls - 1` per window, because the previous window's weight reaches 0 only at the end.
+    // The estimated count includes a fraction of the previous window's requests, which shrinks to 0 only at the end of
+    // the current window. Admit the request if any capacity is left, even less than one request. Requiring room for a
+    // whole request would lower the sustained rate by one request per window.
     if (scaledWindowCount(limit, perUs, nowUs) >= calls * perUs) return false;
     limit.currentCount++;
     return true;

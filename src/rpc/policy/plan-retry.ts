@@ -74,7 +74,10 @@ export function planRetry(
   return waitUs;
 }
 
-/** Records which Retry-After caps would each change the backoff on their own. */
+/**
+ * Records which of the policy's Retry-After settings affected this retry, for the report of settings that had no
+ * effect. The limits `max` and `maxExtra` are each tested as if the other were not set.
+ */
 function observeRetryAfter(
   { triggered }: PolicyState,
   { retryAfter }: RetryPolicy,
@@ -90,8 +93,9 @@ function observeRetryAfter(
 }
 
 /**
- * Returns a call's n-th pseudorandom number in [0, 1), derived from the number drawn with the call. Retries therefore
- * do not advance the run's random streams, and variants of a scenario use common random numbers.
+ * Returns a call's n-th pseudorandom number in [0, 1). It is a hash of the arguments, of which `jitter` is a random
+ * number that was drawn once, when the call started. Retries therefore do not advance the run's random streams, so
+ * variants of a scenario see the same random numbers.
  */
 export function callRandom(jitter: number, caller: number, id: number, n: number): number {
   let word =

@@ -7,7 +7,10 @@ export interface RetryPolicy {
   readonly initialBackoffUs: number;
   /** Replaces `initialBackoffUs` after a `throttled` response. */
   readonly throttledBackoffUs: number;
-  /** The backoff growth factor. 0 means linear backoff: the n-th is n times the first. */
+  /**
+   * The factor by which the backoff grows with each retry. 0 means linear growth: the backoff before retry n is n times
+   * the initial backoff.
+   */
   readonly multiplier: number;
   readonly maxBackoffUs: number;
   readonly jitter: Jitter;
@@ -124,10 +127,12 @@ export function applyRetryAfter(
 export interface BudgetPolicy {
   /** The initial and maximum number of tokens. */
   readonly maxTokens: number;
-  /** The cost of a retry, and of a retry after a `throttled` response. */
+  /**
+   * The number of budget tokens that a retry costs. `throttledRetryCost` applies instead after a `throttled` response.
+   */
   readonly retryCost: number;
   readonly throttledRetryCost: number;
-  /** The cost of each failure, whether or not it is retried. */
+  /** The number of budget tokens that each failed attempt costs, whether or not it is retried. */
   readonly failureCost: number;
   /** The tokens earned by each success. */
   readonly successCredit: number;

@@ -11,7 +11,7 @@ export interface RollingCounts {
   readonly marked: number[];
   /** The index of the current bucket. */
   current: number;
-  /** Sums over all buckets. */
+  /** The sums of the per-bucket counts `all` and `marked` over the whole window. */
   sumAll: number;
   sumMarked: number;
   /**
@@ -27,8 +27,10 @@ export interface RollingWindow {
   readonly buckets: number;
   readonly bucketUs: number;
   /**
-   * With `clock`, buckets expire as time passes. With `calls`, each call expires at most one bucket, so an idle window
-   * keeps its counts.
+   * How the window advances:
+   * - `clock`: buckets expire as time passes.
+   * - `calls`: the window advances only when a call is made, and by at most one bucket, so an idle window keeps its
+   *   counts.
    */
   readonly windowAdvance: "clock" | "calls";
 }

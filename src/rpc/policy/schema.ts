@@ -66,8 +66,11 @@ function resolvePolicy(config: PolicyConfig, preset: PolicyConfig = {}): CallPol
 }
 
 /**
- * Returns all layers, outermost first. Starts from the default order. If a layer in `named` does not already precede
- * the next layer in `named`, it is moved directly in front of that layer.
+ * Returns all layers of a policy (retry, circuit breaker and so on), outermost first. This is the default order,
+ * adjusted so that the layers in `named` appear in the order listed there.
+ *
+ * For each adjacent pair in `named` that is out of order, the first layer is moved directly in front of the second. For
+ * example, `["circuitBreaker", "retry"]` moves the circuit breaker directly in front of `retry`.
  */
 function orderOf(named: readonly Layer[]): readonly Layer[] {
   const order: Layer[] = [...LAYERS];

@@ -4,13 +4,14 @@ import type { PolicyState } from "./layers.ts";
 const NO_THROTTLED_RETRY = "no retry after `throttled`";
 const NO_EVICTION = "no result left the window";
 
-/** For each setting, by path, the explanation to report if it had no effect (it is missing from `triggered`). */
+/** Maps the dotted path of each policy setting to the explanation to report if the setting had no effect on a run. */
 const EVIDENCE = {
   timeout: "never expired",
   deadline: "never expired",
   propagateDeadline: "no service acted on an expired deadline",
-  // These two keys are not settings. They record that a timeout or deadline was propagated to a server, where it may
-  // have taken effect.
+  // The next two entries are not settings. A run sets them in `PolicyState.triggered` when it propagates a timeout or
+  // deadline to a server, where it may have taken effect. As for the other entries, the text describes the case in
+  // which that never happened.
   "timeout.sent": "never sent",
   "deadline.sent": "never sent",
   timeoutMultipliers: "every attempt had the initial timeout",
@@ -56,16 +57,17 @@ const EVIDENCE = {
 } as const;
 
 /**
- * A key of `PolicyState.triggered`: a setting whose effect cannot be inferred from `LayerCounts`. Two keys record
- * events rather than settings:
- * - `retry`: an operation was retried after a conflict.
+ * The name of a flag that records that a policy setting affected the run. Flags exist for the settings whose effect
+ * cannot be inferred from the counts of retries, hedges and rejections. Most names are the setting's dotted path, but
+ * these two record events:
+ * - `retry`: a read-modify-write update was retried after its compare-and-set failed.
  * - `bulkhead`: a call was queued for the bulkhead.
  */
 export type Trigger = keyof typeof EVIDENCE | "retry" | "bulkhead";
 
 /**
- * Returns the settings of the policy at the dotted `path` that had no effect, in the format of
- * `Program.config.untriggeredOptions`.
+ * Reports which settings of a policy had no effect on the run. The result maps each setting's dotted path, prefixed
+ * with `path`, to the reason why it had no effect, or to false if it may have had one.
  */
 export function untriggeredLayers(path: string, all: readonly PolicyState[]): Ineffective {
   const never = (key: keyof PolicyState["counts"]): boolean => all.every(({ counts }) => counts[key] === 0);
@@ -75,7 +77,8 @@ export function untriggeredLayers(path: string, all: readonly PolicyState[]): In
     ...Object.fromEntries(
       Object.entries(EVIDENCE).map(([key, text]) => [
         key,
-        // A retry after a conflict uses the retry policy without recording which of its settings took effect.
+        // When a client retries an update after a failed compare-and-set, it uses the retry policy without recording
+        // which settings took effect. After such a retry, no `retry.*` setting is reported as having had no effect.
         isUntriggered(key) && (isUntriggered("retry") || !key.startsWith("retry.")) && text,
       ]),
     ),

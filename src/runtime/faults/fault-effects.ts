@@ -192,7 +192,8 @@ function startLinkFault(cluster: Cluster, fault: LinkFault, id: number): Impact 
   if (isEmpty(links)) return { undoEffects, nodes: [], missed: explainNoLink(cluster, fault) };
   const nodes = endsOf(links);
   if ("from" in fault) {
-    // All senders have the same receivers.
+    // A fault with `from` and `to` links every sender to the same receivers, so the first sender's links are enough to
+    // list the receivers.
     const senders = nodes.filter((node) => links[node] !== undefined);
     return {
       undoEffects,
@@ -387,8 +388,9 @@ function hasSettings({ spec, changed }: Node, settings: Readonly<Record<string, 
 }
 
 /**
- * Calls `affect` on each selected node. The callback returns false if the node's status prevents an effect, or a string
- * with any other reason for having no effect.
+ * Calls `affect` on each selected node. The callback reports that it had no effect in one of two ways:
+ * - It returns false if the cause is the node's status, such as being down.
+ * - It returns a string that describes any other cause.
  */
 function onNodes(cluster: Cluster, selector: readonly string[], affect: (node: Node) => unknown): Impact {
   const found = resolveNodes(cluster, selector);

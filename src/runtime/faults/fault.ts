@@ -69,7 +69,7 @@ export type Fault =
   | {
       readonly do: "load";
       readonly nodes: Selector;
-      /** The combined rate of these clients, in operations per microsecond. */
+      /** The new total request rate of the clients that `nodes` selects, in operations per microsecond. */
       readonly perUs: number;
       /** The duration of the linear ramp to the new rate. */
       readonly rampUs: number;
@@ -104,7 +104,8 @@ export interface Operation {
 export type WrittenValue = Pick<Operation, "value" | "operationId">;
 
 /**
- * Drops or delays the messages that were sent over a link at exactly `sentUs` and are in flight when the fault starts.
+ * A fault that drops or delays specific messages. It selects them by sender, receiver and exact send time (`sentUs`).
+ * Only messages that are still in flight when the fault starts are affected.
  */
 export type MessageFault = (
   | { readonly do: "drop-message" }
@@ -115,7 +116,7 @@ export type MessageFault = (
   readonly sentUs: number;
   /** Restricts the fault to messages of this kind. */
   readonly type?: string;
-  /** Restricts the fault to the nth message sent at that time, in send order, starting at 1. */
+  /** Restricts the fault to the nth of the matching messages sent at `sentUs`, counted in send order from 1. */
   readonly nth?: number;
 };
 
@@ -128,7 +129,7 @@ export type StepFault =
       readonly do: "deliver";
       readonly from: Selector;
       readonly to: Selector;
-      /** Restricts the step to messages of this kind. */
+      /** If set, only a message of this kind is delivered. */
       readonly type?: string;
       /** The position among the matching messages, starting at 1 for the oldest. Default: 1. */
       readonly nth?: number;

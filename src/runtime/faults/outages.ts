@@ -8,8 +8,8 @@ import { updateWorkClock } from "../node/timers.ts";
 import { markUsed } from "./unused-faults.ts";
 
 /**
- * The effect of a fault on a node, identified by the fault's ID, as plain data. The kind `lie` is a disk that
- * acknowledges writes without persisting them, and `cost` is a slow CPU.
+ * The effect of one active fault on one node, as plain data. `id` is the ID of that fault. The kind `lie` is a disk
+ * that acknowledges writes without persisting them, and `cost` is a slow CPU.
  *
  * Faults may overlap. Each kind of effect lasts until the last fault of that kind ends.
  */
@@ -45,9 +45,12 @@ export function addOutage(cluster: Cluster, node: Node, outage: Outage): boolean
   if (outage.kind === "drift" && outage.ppm !== node.clock.driftPpm) node.unreadClockFaults.push(outage.id);
   const wasNormal = hasNormalSpeed(node, outage.kind);
   node.outages.push(outage);
-  // Two kinds of fault have an effect without slowing anything down: a `load` fault, and one that restores normal speed
-  // by canceling out another slowdown. They count as used immediately if the node is running, and otherwise when it
-  // resumes or restarts.
+  // A fault is reported as having had no effect unless it is removed from `unusedFaults`. Two kinds of fault have an
+  // effect without slowing anything down:
+  // - A `load` fault.
+  // - A fault that restores normal speed by canceling out another slowdown.
+  //
+  // Remove these immediately if the node is running, and otherwise when it resumes or restarts.
   if (outage.kind === "load" || (!wasNormal && hasNormalSpeed(node, outage.kind))) {
     if (node.status === "up") cluster.recorder.unusedFaults.delete(outage.id);
     else node.unapplied = [...node.unapplied, { id: outage.id }];
@@ -63,7 +66,10 @@ export function isUnitFactor(factor: number): boolean {
   return Math.abs(factor - 1) < 1e-9;
 }
 
-/** Returns true if the outages of one kind together leave the speed of a node's clock, CPU or disk unchanged. */
+/**
+ * Returns true if a node's active faults of one kind (clock drift, slow CPU or slow disk) together leave that component
+ * at its normal speed.
+ */
 function hasNormalSpeed(node: Node, kind: Outage["kind"]): boolean {
   if (kind === "drift") return driftOf(node) === (node.spec.driftPpm ?? 0);
   return isUnitFactor(
@@ -77,8 +83,8 @@ function hasNormalSpeed(node: Node, kind: Outage["kind"]): boolean {
 /** Removes the outages that match `shouldEnd`, and updates the node to reflect the remaining ones. */
 export function endOutages(cluster: Cluster, node: Node, shouldEnd: (outage: Outage) => boolean): void {
   const kinds = new Set(node.outages.filter(shouldEnd).map((outage) => outage.kind));
-  // While another `disk-lose-writes` fault remains active, the writes that the ending fault left unpersisted can still
-  // be lost. So do not report the ending fault as unused.
+  // A `disk-lose-writes` fault may end while another one remains active. The writes that were not persisted during the
+  // first fault can then still be lost, so do not report the first fault as having had no effect.
   if (
     kinds.has("lie") &&
     node.status !== "down" &&
@@ -87,8 +93,8 @@ export function endOutages(cluster: Cluster, node: Node, shouldEnd: (outage: Out
     for (const outage of node.outages)
       if (outage.kind === "lie" && shouldEnd(outage)) cluster.recorder.unusedFaults.delete(outage.id);
   }
-  // An outage that took over from an earlier one at this same instant never had an effect of its own, so mark it as
-  // unused again.
+  // When one of two overlapping crashes or pauses ends, the other is marked as having had an effect, because it keeps
+  // the node stopped. Undo that mark if the other ends at the same instant.
   for (const outage of node.outages)
     if ("takeover" in outage && outage.takeover.timeUs === cluster.nowUs && shouldEnd(outage))
       cluster.recorder.unusedFaults.set(outage.id, outage.takeover.reason);
@@ -124,19 +130,21 @@ function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
     }
     case "load": {
       const load = node.outages.findLast((outage) => outage.kind === "load");
-      // If the node is paused, the pause delays the new rate, which counts as an effect of the pause.
+      // If the client is paused, its new request rate applies only when it resumes. The pause has then affected the
+      // run, so it must not be reported as having had no effect.
       markUsed(cluster, node, "paused");
       execute(node, { kind: "load", load });
       return;
     }
     case "slow-disk":
-    // Nothing to update, because each sync reads the current outages.
+    // A `disk-slow` fault needs no change to the node, because each fsync computes its latency from the faults that are
+    // active at the time.
   }
 }
 
 /**
- * Called when a crash or pause ends but another one remains. Records that the oldest remaining one has now had an
- * effect, because it keeps the node stopped.
+ * Called when a crash or pause of a node ends while another one of the same kind is still active. The oldest remaining
+ * fault now keeps the node stopped, so it is removed from the faults to report as having had no effect.
  */
 function takeOver(cluster: Cluster, node: Node, kind: "down" | "paused"): void {
   const { id } = node.outages.find((outage) => outage.kind === kind)!;
@@ -154,7 +162,10 @@ function driftOf(node: Node): number {
   return ppm;
 }
 
-/** Recomputes the node's CPU cost per event. Added times are summed, and factors are multiplied. */
+/**
+ * Recomputes the node's CPU time per event from its active `slow-node` faults. The extra times of these faults are
+ * summed, and their slowdown factors are multiplied.
+ */
 function setCost(node: Node): void {
   node.costUs = node.spec.costUs ?? 0;
   node.costFactor = 1;

@@ -57,7 +57,9 @@ function findInFlight(cluster: Cluster, { from, to, sentUs, type, nth }: Message
 
 /**
  * Triggers a pending event now: a message arrives, a timer fires, or a sync completes. With `isCopy`, the message
- * arrives and also stays in flight. Returns the name of the event's tag, or undefined if no such event is pending.
+ * arrives and also stays in flight.
+ *
+ * @returns The message kind, the timer name, or an empty string for a sync. Undefined if no matching event is pending.
  */
 export function takeStep(cluster: Cluster, fault: StepFault): string | undefined {
   const { queue } = cluster.kernel;

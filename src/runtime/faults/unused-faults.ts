@@ -45,8 +45,8 @@ export function explainSkippedFault(
 }
 
 /**
- * Records that a node's current outages of one kind have had an effect, so that they are not reported as unused. If
- * several pauses or crashes overlap, only the oldest counts.
+ * Records that a node's active faults of one kind have affected the run, so that they are not reported as having had no
+ * effect. If several pauses or crashes overlap, this is recorded only for the oldest.
  */
 export function markUsed({ recorder }: Cluster, { outages }: Node, kind: Outage["kind"]): void {
   for (const outage of outages) {
@@ -63,7 +63,10 @@ export interface UnappliedFault {
   readonly change?: { readonly setting: string; readonly value: unknown };
   /** Whether an earlier fault or the options already gave the setting this value. */
   readonly isRedundant?: boolean;
-  /** Set if the fault was no longer in force when the node restarted or resumed, so it will never apply. */
+  /**
+   * Set if the fault started while the node was down or paused, and had ended or been overridden by the time the node
+   * restarted or resumed. Such a fault never applies.
+   */
   readonly isDropped?: true;
 }
 
@@ -72,7 +75,9 @@ export interface UnappliedFault {
  * or resume as having had an effect, and drops the others.
  */
 export function settleUnapplied({ recorder }: Cluster, node: Node, event: "restart" | "resume"): void {
-  // A node that resumes executes every change in order. A new process gets only the latest settings, and no `load`.
+  // Decide which of the faults that started while the node was stopped apply now:
+  // - A node that resumes from a pause applies every `reconfigure` change, in order.
+  // - A node that restarts gets only the latest value of each setting, and no `load` fault.
   const applies = ({ id, change }: UnappliedFault): boolean =>
     change === undefined
       ? node.outages.some((outage) => outage.id === id && (event === "resume" || outage.kind !== "load"))

@@ -24,8 +24,8 @@ export interface ConnectionEnd {
   unacknowledged: number;
   silentSinceUs: number;
   /**
-   * `silentCause` is the event that sent a message that has been unacknowledged since `silentSinceUs`. `lastCause` is
-   * the event that sent the latest message.
+   * Two events in which this end sent a message. `lastCause` sent the latest message. `silentCause` is recorded as the
+   * cause of a timeout: its message has been waiting for an acknowledgment since `silentSinceUs`.
    */
   silentCause: number;
   lastCause: number;
@@ -40,7 +40,10 @@ export interface ConnectionEnd {
   resendUs: number;
   /** Consecutive failed transmissions since the last packet got through. */
   resends: number;
-  /** The sum of the retransmission timeouts that followed those failed transmissions, in microseconds. */
+  /**
+   * The sum of the retransmission timeouts that followed the failed transmissions counted in `resends`, in
+   * microseconds.
+   */
   backoffUs: number;
 }
 
@@ -48,9 +51,9 @@ export interface ConnectionEnd {
 export interface Connection {
   /** Assigned in dial order, starting at 1. */
   readonly id: number;
-  /** The end that dialed comes first. */
+  /** The two ends. The first belongs to the node that initiated (dialed) the connection. */
   readonly ends: readonly [ConnectionEnd, ConnectionEnd];
-  /** Whether the second process has accepted the connection. */
+  /** Whether the process that was dialed, at `ends[1]`, has accepted the connection. */
   isAccepted: boolean;
   /** Whether a process has timed out and reset the connection. All packets in flight on it are lost. */
   isReset: boolean;
@@ -72,7 +75,9 @@ export function extraOf({ id }: Connection): number {
   return id << REASON_BITS;
 }
 
-/** Returns the connection ID in `extra`, or 0 for a connectionless message. */
+/**
+ * Returns the connection ID that is packed into the `extra` field of a queued event, or 0 for a connectionless message.
+ */
 export function connectionIdOf(extra: number): number {
   return extra >> REASON_BITS;
 }

@@ -160,9 +160,9 @@ function deferPacket(cluster: Cluster, connection: Connection, packet: Connectio
   const { nowUs, network } = cluster;
   const end = endOf(connection, from);
   const sinceUs = cluster.kernel.queue.scheduledAtUs[packet.slot]!;
-  // A retransmission carries all packets sent before it, so a dropped packet needs no retransmission of its own if a
-  // successful one included it. On a slow link, that retransmission may have left before this packet was sent, and then
-  // does not count.
+  // A retransmission resends every packet that is waiting at the time. So if this packet was dropped but a successful
+  // retransmission included it, it needs no retransmission of its own. On a slow link, the retransmission may have left
+  // before this packet was first sent, in which case it did not include this packet.
   const isCarried =
     dropReasonOf(extra) !== DropReason.none &&
     end.resends === 0 &&
@@ -184,7 +184,8 @@ function deferPacket(cluster: Cluster, connection: Connection, packet: Connectio
   } else {
     if (end.resends === 0) return false;
     end.resends = 0;
-    // The retransmission left `backoffUs` after the first transmission, and a `slow-link` fault delays it from then on.
+    // Compute when the retransmission arrives. It left `backoffUs` after the first transmission, and under a
+    // `slow-link` fault it needs additional time to cross the link.
     end.resendUs = Math.max(nowUs, sinceUs + end.backoffUs + network.sampleSlowDelayUs(from, to));
     if (end.resendUs === nowUs) return false;
   }
@@ -193,8 +194,8 @@ function deferPacket(cluster: Cluster, connection: Connection, packet: Connectio
 }
 
 /**
- * Requeues a packet with its original sequence number, which preserves the order of the connection among simultaneous
- * events.
+ * Puts a packet back into the event queue with its original sequence number. Events at the same time run in sequence
+ * number order, so the packets of a connection still arrive in the order in which they were sent.
  */
 function requeuePacket(
   cluster: Cluster,

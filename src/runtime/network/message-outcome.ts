@@ -38,7 +38,8 @@ export function callsInDoubt(
     if (from === callee && to === caller) ids.add(id);
   for (const { from, to, payload } of pendingMessages(cluster)) {
     const { kind, id, process } = payload as ClientRequest;
-    // A request that is addressed to a particular process is ignored after a restart, so it does not count.
+    // A request with `process` set is executed only by that incarnation of the callee. It cannot take effect after the
+    // callee restarts, so it is left out of the result.
     const isDeliverable = from === caller && to === callee && kind === "Request" && process === undefined;
     if (isDeliverable || (from === callee && to === caller && isSuccess(payload))) ids.add(id);
   }
@@ -55,13 +56,16 @@ export interface PendingMessage {
   readonly from: NodeId;
   readonly to: NodeId;
   readonly tag: number;
-  /** The event that sent it. */
+  /** The event that sent the message. */
   readonly cause: number;
-  /** The earliest time at which it can be handled or dropped. */
+  /**
+   * The earliest time at which the message can be handled or dropped. This is later than `arrivalUs` if the receiver is
+   * busy or paused.
+   */
   readonly dueUs: number;
-  /** When it reached its node, or is due to. */
+  /** The time at which the message reached the receiving node, or is due to reach it. */
   readonly arrivalUs: number;
-  /** True if it has reached its node, which is busy or paused. */
+  /** True if the message has reached the receiving node and is waiting there because the node is busy or paused. */
   readonly isQueued: boolean;
   readonly payload: unknown;
 }

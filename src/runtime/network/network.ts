@@ -83,7 +83,10 @@ interface Link {
    * ordering, a bandwidth limit, an active fault or per-message latencies.
    */
   plain: boolean;
-  /** Whether all receivers of a sender share this link. */
+  /**
+   * Whether this one object represents the links from a sender to many receivers, which saves memory in a large
+   * cluster.
+   */
   readonly isShared: boolean;
   readonly spec: LinkSpec;
   /**
@@ -99,11 +102,14 @@ interface Link {
   factor: number;
   addUs: number;
   /**
-   * Cached copies of this link with one more network fault applied, by the ID of its `Condition`. Valid while `version`
-   * matches the network's.
+   * Cached copies of this link, each with one network fault applied on top of this link's settings. The key is the
+   * fault's ID. The cache is valid until the network's set of active faults changes, which `version` detects.
    */
   variants: Map<number, Link> | undefined;
-  /** A cached copy of this link with all active network faults applied. Set only if the link is not shared. */
+  /**
+   * A cached copy of this link with all active network faults applied. Set only if this object represents the link to a
+   * single receiver (`isShared` is false).
+   */
   current: Link | undefined;
   version: number;
 }
@@ -134,11 +140,15 @@ export class Network {
   readonly #overrides: readonly { readonly links: LinkSet; readonly link: Partial<LinkSpec> }[];
   /** Indexed by sender, then receiver. A row is allocated when its sender first sends. */
   readonly #links: (Link | undefined)[][] = [];
-  /** In a large cluster, the link that each sender shares among all receivers without overrides. */
+  /**
+   * In a large cluster, one link object per sender. The sender uses it for every receiver for which no link override is
+   * configured.
+   */
   readonly #sharedLinks: (Link | undefined)[] = [];
   readonly #isLarge: boolean;
   /**
-   * Whether all links are shared. `#links` is then unused, because its size would be quadratic in the number of nodes.
+   * Whether each sender uses a single link object for all of its receivers, as in a large cluster without link
+   * overrides. The per-pair table `#links` is then unused, because its size would be quadratic in the number of nodes.
    */
   readonly #isUniform: boolean;
   /**
@@ -148,7 +158,7 @@ export class Network {
   readonly #latency: Distribution | undefined;
   /** The random stream for the delays of each sender, if `#latency` is set. */
   readonly #delays: (RandomStream | undefined)[] = [];
-  /** Incremented whenever the conditions change. */
+  /** Incremented whenever a network fault starts or ends, which invalidates the cached copies of links. */
   #version = 0;
   /** Whether any connection has retransmitted a packet. */
   hasRetransmitted = false;
@@ -212,7 +222,9 @@ export class Network {
 
   /**
    * Like `route`, but for a packet on a connection. The packet is never duplicated and never overflows the send buffer.
-   * A dropped packet gets the link's base latency, without delays added by faults.
+   *
+   * A dropped packet still gets a delay, because its loss is processed at the time when it would have arrived. That
+   * delay is the link's base latency, without delays added by faults.
    */
   routePacket(from: NodeId, to: NodeId, nowUs: number, kind: string, sizeBytes: number): void {
     const link = this.#linkOf(from, to);
@@ -376,7 +388,8 @@ export class Network {
   #transmit({ bandwidth }: LinkSpec, pair: number, nowUs: number, sizeBytes: number): number {
     if (bandwidth === undefined) return 0;
     const startUs = Math.max(nowUs, this.#busyUntilUs.get(pair) ?? 0);
-    // Only the delay is rounded. Rounding each transmission would limit every link to one message per microsecond.
+    // Keep the time at which the link becomes idle fractional, and round only the returned delay. Rounding each
+    // transmission time would limit every link to one message per microsecond.
     const doneUs = startUs + sizeBytes / bandwidth;
     this.#busyUntilUs.set(pair, doneUs);
     return Math.ceil(doneUs - nowUs);
@@ -402,8 +415,9 @@ export class Network {
       if (hasLink(condition.links, from, to)) current = variantOf(current, condition);
     if (this.unusedConditions.size > 0) {
       const applied = this.conditions.filter(({ links }) => hasLink(links, from, to));
-      // If several faults drop every message on this link, only one of them counts as having an effect. A cut or
-      // partition takes precedence over total loss, because it also drops messages in flight.
+      // Remove the faults that affect this link from those to report as having had no effect. If several faults drop
+      // every message on the link, remove only one of them. A cut or partition takes precedence over total loss,
+      // because it also drops messages in flight.
       const all = applied.filter(isBlocking);
       const blocking = all.find(({ kind }) => kind !== "packet-loss") ?? all[0];
       for (const condition of blocking === undefined ? applied : [blocking])
@@ -468,7 +482,9 @@ function newLink(spec: LinkSpec, name: string, delays: RandomStream, isShared: b
   return link;
 }
 
-/** Returns the link with one more condition applied. It uses the same random streams. */
+/**
+ * Returns a copy of `link` with the network fault `condition` applied. The copy uses the same random streams as `link`.
+ */
 function variantOf(link: Link, condition: Condition): Link {
   const variants = (link.variants ??= new Map());
   const known = variants.get(condition.id);

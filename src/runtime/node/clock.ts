@@ -7,7 +7,7 @@ import type { EventFields } from "../../kernel/index.ts";
  * at the clock's rate and ignore its steps. A change of drift applies only to timers that are set after it.
  */
 export interface Clock {
-  /** Virtual time of the last change, µs. */
+  /** The virtual time at which the clock last stepped or its drift last changed, in microseconds. */
   sinceUs: number;
   /** The clock's reading at `sinceUs`, in microseconds. */
   localUs: number;
@@ -53,11 +53,14 @@ function rate(clock: Clock): number {
 export interface WorkClock {
   /** Virtual time of the last change of speed, µs. */
   readonly sinceUs: number;
-  /** The reading at that time, µs. */
+  /** This clock's reading at virtual time `sinceUs`, in microseconds of work. */
   readonly workUs: number;
   /** Virtual time per unit of work; Infinity while the node is paused. */
   readonly slowdown: number;
-  /** The work timers of a paused node, in the order in which they are due. */
+  /**
+   * While the node is paused, its timers that run on this clock (those that model service time), in the order in which
+   * they are due.
+   */
   readonly suspended: readonly SuspendedTimer[];
 }
 

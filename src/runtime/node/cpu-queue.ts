@@ -1,6 +1,7 @@
-// A node's CPU handles one event at a time, in order of arrival. An event that is waiting for the CPU stays in the
-// kernel's queue, marked `PROCESSED` and due at the time when its own processing ends. These due times must be
-// recomputed if the CPU's speed changes.
+// A node's CPU handles one event at a time, in order of arrival. An event that needs the CPU is put back into the
+// kernel's queue, due at the time when the CPU will have finished it. It gets the flag `PROCESSED` in advance, so that
+// it is not queued for the CPU again when it becomes due. These due times must be recomputed if the CPU's speed
+// changes.
 import type { Cluster } from "../cluster.ts";
 import { EventKind, kindOf, PROCESSED } from "../event-kind.ts";
 import type { Node, WaitingEvent } from "./node.ts";
@@ -35,7 +36,8 @@ export function suspendCpu(cluster: Cluster, node: Node): WaitingEvent[] {
         tag: queue.tag[slot]!,
         extra: queue.extra[slot]!,
         cause: queue.cause[slot]!,
-        // The message was charged its queueing and CPU time in advance. Subtract the part that has not elapsed yet.
+        // The message's full wait and CPU time were added to its `queuedUs` and `cpuUs` fields when it was queued.
+        // Subtract the parts that have not elapsed yet from those fields.
         payload: isMessage(kind) ? addReceiverTime(payload as Message, ownUs - remainingUs, -ownUs) : payload,
         dueUs: nowUs,
         arrivalUs: queue.scheduledAtUs[slot]!,
@@ -48,8 +50,8 @@ export function suspendCpu(cluster: Cluster, node: Node): WaitingEvent[] {
 }
 
 /**
- * Returns waiting events to the kernel's queue. Events that `suspendCpu` removed get their remaining CPU time at the
- * node's current speed.
+ * Puts waiting events back into the kernel's queue. For an event that was taken off the CPU queue by a pause or a
+ * change of speed, the remaining CPU time is recomputed at the node's current speed.
  */
 export function requeue(cluster: Cluster, node: Node, events: readonly WaitingEvent[]): void {
   if (events.length === 0) return;
@@ -80,11 +82,15 @@ export function requeue(cluster: Cluster, node: Node, events: readonly WaitingEv
   });
 }
 
-/** Records in a message how long it waits for its receiver, and the CPU time that it still needs. */
+/**
+ * Adds two durations to a message's timing fields: the time that the message waits at its receiver (`waitUs`), and the
+ * CPU time still needed to handle it (`cpuUs`).
+ */
 function addWait(message: Message, kind: number, waitUs: number, cpuUs: number): Message | ClientRequest {
   const timed = addReceiverTime(message, waitUs, cpuUs);
-  // Record the pause time only for requests that arrived during the pause, which `holdRequest` counted. Requests that
-  // were already queued for the CPU when the pause began were not counted.
+  // Set the request's `pausedUs` only if the request arrived during the pause, because the field means that the node's
+  // metrics already include the request (see `holdRequest`). They do not include a request that was already queued for
+  // the CPU when the pause began.
   if (timed.kind !== "Request" || (kind & PROCESSED) !== 0) return timed;
   const request = timed as ClientRequest;
   return { ...request, pausedUs: (request.pausedUs ?? 0) + waitUs };

@@ -19,7 +19,10 @@ import { markUsed } from "../faults/unused-faults.ts";
 /** The sync latency and flush policy of a disk. */
 export interface DiskSpec {
   readonly fsyncLatency: Distribution;
-  /** The interval between periodic flushes, in microseconds. If omitted, every sync flushes. */
+  /**
+   * If set, a sync only acknowledges writes. They become durable at the next periodic flush, which occurs at this
+   * interval, in microseconds. If omitted, every sync makes its writes durable.
+   */
   readonly flushIntervalUs?: number;
 }
 
@@ -55,7 +58,10 @@ export interface DiskState {
    */
   isLosingWrites: boolean;
   falselyAcknowledged: DiskWrite[];
-  /** Acknowledged writes that wait for the next periodic flush. They are newer than those in `falselyAcknowledged`. */
+  /**
+   * Writes that a sync has acknowledged, but that become durable only at the next periodic flush. They are newer than
+   * any writes that a `disk-lose-writes` fault is holding back.
+   */
   unflushed: DiskWrite[];
   /**
    * For a disk with periodic flushes: the index of the flush interval in which the writes in `unflushed` were
@@ -136,7 +142,10 @@ export function completeSync(disk: DiskState, interval?: number): void {
   dropFirst(pending, count);
 }
 
-/** Flushes the writes that were acknowledged before the current interval. */
+/**
+ * Performs the periodic flush if one is due. `interval` is the index of the current period between two flushes. Writes
+ * that were acknowledged in an earlier period are persisted.
+ */
 function flushIfDue(disk: DiskState, interval: number): void {
   if (disk.interval !== interval) {
     for (const write of disk.unflushed) persist(disk, write);
@@ -158,8 +167,8 @@ export function startLosingWrites(disk: DiskState, interval?: number): void {
 }
 
 /**
- * Ends a `disk-lose-writes` fault. The writes that the disk falsely acknowledged become durable. `unflushed` still
- * waits for the next flush.
+ * Ends a `disk-lose-writes` fault. The writes that the disk falsely acknowledged become durable. Writes that are
+ * waiting for the next periodic flush are not affected.
  */
 export function stopLosingWrites(disk: DiskState): void {
   for (const write of disk.falselyAcknowledged) applyWrite(disk, write);
@@ -220,8 +229,9 @@ export function sync(cluster: Cluster, node: Node, token: number, latency?: Dist
 }
 
 /**
- * Returns the index of the current flush interval, or undefined if every sync flushes. The flushes of different
- * replicas are staggered.
+ * For a disk that persists writes only at periodic flushes, returns the index of the current period between two
+ * flushes. The flushes of different replicas are staggered. Returns undefined for a disk on which every sync persists
+ * its writes.
  */
 export function flushInterval(cluster: Cluster, node: Node): number | undefined {
   const { flushIntervalUs } = diskOf(cluster, node);
@@ -232,7 +242,7 @@ export function flushInterval(cluster: Cluster, node: Node): number | undefined 
   const { stalledSinceUs, stalledUntilUs, stalledBy, unflushed } = node.disk;
   const current = intervalAt(cluster.nowUs);
   if (cluster.nowUs >= stalledUntilUs) return current;
-  // A stalled disk flushes nothing, so the interval in which the stall began continues.
+  // A stalled disk skips its periodic flushes, so it stays in the flush period in which the stall began.
   const stalled = intervalAt(stalledSinceUs!);
   if (stalled !== current && node.disk.interval === stalled && unflushed.length > 0)
     cluster.recorder.unusedFaults.delete(stalledBy!);

@@ -13,13 +13,16 @@ import type { UnappliedFault } from "../faults/unused-faults.ts";
 
 /** An event that is deferred until its paused node resumes. */
 export interface WaitingEvent extends EventFields {
-  /** The time at which the event became due or was removed from the CPU queue, in microseconds. */
+  /**
+   * The time at which this event started to wait for the pause to end, in microseconds. If the event was queued for the
+   * CPU when the pause began, this is the start of the pause. Otherwise, it is the time at which the event became due.
+   */
   readonly dueUs: number;
-  /** When it reached the node, µs. */
+  /** The time at which the event reached the node, in microseconds. */
   readonly arrivalUs: number;
   /**
-   * For an event that was queued for the CPU: the CPU time left until it has been handled, as a multiple of the CPU
-   * time per event. Unlike a duration, this stays valid if the CPU's speed changes.
+   * Set for an event that was queued for the CPU: the time that the CPU still needs for this event and those ahead of
+   * it. The unit is the CPU time of one event, so the value stays valid if the CPU's speed changes.
    */
   readonly remainingCpuUnits?: number;
 }
@@ -27,7 +30,7 @@ export interface WaitingEvent extends EventFields {
 /** Statistics of the requests in a paused node's `backlog`. */
 interface HeldRequests {
   readonly count: number;
-  /** The total time that these requests had waited as of `sinceUs`, in microseconds. */
+  /** The total time that the requests in `backlog` had waited as of `sinceUs`, in microseconds. */
   readonly waitedUs: number;
   readonly sinceUs: number;
 }
@@ -79,7 +82,10 @@ export interface NodeState {
   busyUntilUs: number;
   /** The outages caused by active faults. */
   outages: Outage[];
-  /** IDs of the clock faults since the program last called `localTime`. */
+  /**
+   * The IDs of the clock faults that were injected after the program last read its wall clock. The next call to
+   * `localTime` marks them as having affected the run.
+   */
   unreadClockFaults: number[];
   /** Events that wait for a paused node, in order. */
   backlog: WaitingEvent[];
@@ -91,30 +97,37 @@ export interface NodeState {
   delayed: number;
   /** Requests sent to the node so far, whether or not they reached it. */
   offered: number;
-  /** The retries among `offered`. */
+  /** How many of the requests sent to the node so far were retries. */
   offeredRetries: number;
   /** Commands that a paused node executes when it resumes, in order. */
   deferred: readonly Command[];
-  /** Faults that started while the node was down or paused, and that it has not applied since. */
+  /**
+   * Faults, such as `reconfigure` or `load`, that started while the node was down or paused and have not taken effect
+   * on it since.
+   */
   unapplied: readonly UnappliedFault[];
   /**
-   * Offsets to add to the current process's counters, in the order of `Program.metrics.measures`. They consist of the
-   * values that earlier processes had reached when they crashed, plus the time that requests waited during past pauses.
+   * Offsets to add to the counters that the node's program reports, in the order of `Program.metrics.measures`. The
+   * offsets include:
+   * - The values that the counters had reached before earlier crashes, because a restart resets them to 0.
+   * - For a counter of waiting time, the time that requests waited during past pauses.
+   *
    * The entries for gauges are 0.
    */
   pastTotals: readonly number[] | undefined;
   /** The result of `Program.metrics.saveAccounting` at the last crash; immutable. */
   accounting: unknown;
   /**
-   * The result of `untriggeredOptions` at the last crash. Options that are not in it have already had an effect, so
-   * they are not reported. Immutable.
+   * The options that had not affected the run by the node's last crash, each with the reason. An option that is missing
+   * here has already had an effect, so it is not reported even if it has none after the restart. Immutable.
    */
   untriggered: Ineffective | undefined;
   /** One bit for each of `Program.timers` that has ever fired on this node, including before a restart. */
   firedTimerMask: number;
   /**
-   * Whether a timer has waited for the CPU. Such a timer used CPU time even if an earlier event canceled it before the
-   * program saw it.
+   * Whether any timer of this node has ever had to wait for a busy CPU. Such a timer uses CPU time even if it is
+   * canceled while it waits. So a timeout option may have affected the run although the program never saw its timer
+   * fire.
    */
   hadQueuedTimer: boolean;
   /** Settings changed by `reconfigure` faults. Like a configuration file, they survive a restart. */
@@ -131,7 +144,10 @@ export class Node implements NodeState {
   readonly stream: RandomStream;
   /** The random stream for disk latencies, created on first use. */
   diskStream: RandomStream | undefined;
-  /** The context passed to the node's handlers. It also stores the fields that every event at the node reads. */
+  /**
+   * The context passed to the node's handlers. It also stores the node's `status`, `state` and `costUs`, because every
+   * event reads them and keeping them together improves cache locality.
+   */
   readonly context: NodeContext;
   /** Event queue slots of the timers with key 0, by timer index. The slot is -1 if the timer is not armed. */
   readonly timerSlots: Int32Array;

@@ -37,13 +37,18 @@ export function syncNext(queue: SyncQueue, ctx: Context, latency?: Distribution)
  * transaction ID, is called a step.
  */
 export interface SyncedSteps<T> {
-  /** `unsynced` holds the steps that wait for the next sync, and `syncing` those that wait for the sync in flight. */
+  /**
+   * The deferred items (steps) that wait for their writes to become durable. Those in `syncing` wait for the sync in
+   * flight, and those in `unsynced` wait for the next sync.
+   */
   unsynced: T[];
   syncing: T[];
 }
 
 /**
- * Queues `step` until the latest write is durable. `tokenOf` derives the token of a sync from the steps that it covers.
+ * Defers the item `step` until all writes so far are durable, and issues a sync if none is in flight.
+ *
+ * @param tokenOf - Given the items that a sync covers, returns the number that identifies the sync in `onDisk`.
  */
 export function queueUntilSynced<T>(
   queue: SyncedSteps<T>,
@@ -55,7 +60,10 @@ export function queueUntilSynced<T>(
   if (queue.syncing.length === 0) syncSteps(queue, ctx, tokenOf);
 }
 
-/** Returns, in order, the steps covered by the sync that has just completed, and issues the next sync if needed. */
+/**
+ * Returns, in order, the deferred items whose writes the sync that has just completed made durable. Issues the next
+ * sync if more items are waiting.
+ */
 export function takeSynced<T>(
   queue: SyncedSteps<T>,
   ctx: Context,

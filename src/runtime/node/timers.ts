@@ -73,8 +73,8 @@ export function disarm(cluster: Cluster, node: Node): void {
 }
 
 /**
- * Updates the speed of the node's work clock after a pause, resume or slowdown, and reschedules its work timers
- * (`Program.timing.workTimers`) for their remaining work.
+ * Updates the speed at which a node does work after a pause, resume or slowdown. Reschedules the timers that model
+ * service time (`Program.timing.workTimers`), so that their remaining work proceeds at the new speed.
  */
 export function updateWorkClock(cluster: Cluster, node: Node): void {
   const before = node.workClock;
@@ -94,7 +94,10 @@ export function updateWorkClock(cluster: Cluster, node: Node): void {
   }
 }
 
-/** Removes a node's work timers from the event queue. A timer that has fired and waits for the CPU stays there. */
+/**
+ * Removes a node's timers that model service time from the event queue, and returns them with their remaining work. A
+ * timer that has fired and is waiting for the CPU stays in the queue.
+ */
 function suspendTimers(cluster: Cluster, node: Node): SuspendedTimer[] {
   const { queue } = cluster.kernel;
   return (node.program.timing?.workTimers ?? [])

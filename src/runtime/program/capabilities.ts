@@ -26,7 +26,7 @@ export interface DiskCapability<S, O> {
   usesDisk?(options: O): boolean;
 }
 
-/** Reacts to connections, or sets message sizes. */
+/** Optional hooks for a program that handles closed connections or specifies the sizes of its messages. */
 export interface NetworkCapability<S, M> {
   /**
    * Called when this node's connection to `peer` closes, if the network uses connections. Messages in flight on it are
@@ -40,8 +40,9 @@ export interface NetworkCapability<S, M> {
 /** Declares how the program uses clocks, timers and random numbers. */
 export interface TimingCapability<S, O> {
   /**
-   * The timers that represent service time. Each must be among the first 31 of `timers`. They run on
-   * `Context.workTime`, so `slow-node` stretches them and `pause` suspends them. Default: none.
+   * The names of the timers that model service time. A `slow-node` fault stretches these timers, and a `pause` suspends
+   * them (see `Context.workTime`). Each must be among the first 31 entries of `Program.timers`, because the set is
+   * stored as a bit mask. Default: none.
    */
   readonly workTimers?: readonly string[];
   /** The name prefix of the node's random stream, as in `timer:n3`. Default: `timer`. */
@@ -113,12 +114,14 @@ export interface ConfigCapability<S, O> {
   /** Lists the options that would have no effect in a scenario. A warning is printed for those that the scenario sets. */
   ineffectiveOptions?(options: O, usage: Usage): Ineffective;
   /**
-   * Reports the options that have had no effect since the node started. Maps each option's dotted path to a reason,
-   * such as "no eviction", or to false if the option may have had an effect. A protocol stores the evidence in the
-   * `observed` field of its state, which model checking ignores.
+   * Reports the options that have had no effect since the node started. The result maps each option's dotted path to a
+   * reason, such as "no eviction", or to false if the option may have had an effect.
    *
-   * @param neverFired - For an option that only sets the duration of the given timers: returns a reason if none of them
-   *   has fired, and false otherwise.
+   * A protocol should store the data that it needs for this report in the `observed` field of its state, which model
+   * checking ignores.
+   *
+   * @param neverFired - A helper for timeout options. Given the names of timers, it returns the reason "never expired"
+   *   if none of them has fired, and false otherwise.
    */
   untriggeredOptions?(
     state: S,
@@ -127,8 +130,11 @@ export interface ConfigCapability<S, O> {
     hasClockSteppedBack: boolean,
   ): Readonly<Record<string, string | false>>;
   /**
-   * The keys of `untriggeredOptions` that do not depend on a timer expiring. Once a timer has waited for the CPU, only
-   * these are reported, because such a timer can affect the run without ever firing.
+   * The options reported by `untriggeredOptions` whose effect does not depend on a timer firing.
+   *
+   * A timer that expires while the CPU is busy uses CPU time even if it is canceled before the program sees it. Once
+   * any timer of a node has had to wait for the CPU, only the options listed here can be reported as having had no
+   * effect.
    */
   readonly timerlessOptions?: readonly string[];
 }
@@ -145,11 +151,14 @@ export interface ClientCapability<S> {
    * configured rate.
    */
   onLoad?(state: S, load: Load | undefined, ctx: Context): void;
-  /** True if this client's workload starts no further operations, whatever its rate. */
+  /**
+   * True if this client's workload has ended, so that it would start no more operations even if a `load` fault changed
+   * its rate.
+   */
   hasFinished?(state: S, nowUs: number): boolean;
 }
 
-/** Stores data, which the checkers and metrics read. */
+/** The capability of a program that stores data. It exposes that data to the checkers and metrics. */
 export interface StoreCapability<S, O> {
   /**
    * Returns this node's local value of each key, without consulting other nodes. It is used to check convergence and to
@@ -163,8 +172,9 @@ export interface StoreCapability<S, O> {
    */
   log?(state: S): readonly (ClientRequest | null)[] | undefined;
   /**
-   * True if the program executes every command in its `log`. By default, a session table skips commands that are not
-   * newer than their session's latest command.
+   * True if the program executes every command in its `log`, including duplicates. By default, a program is assumed to
+   * deduplicate: it skips a command unless its ID is higher than that of the last command executed for the same client
+   * session.
    */
   readonly ignoresSessions?: true;
   /** The number of commands in `log` that this process knows to be committed: their result may be sent to clients. Default: all. */
@@ -174,9 +184,9 @@ export interface StoreCapability<S, O> {
    */
   ownsKey?(state: S, key: string): boolean;
   /**
-   * For a store in which every replica applies every update: returns the updates that this replica has applied. There
-   * is one log for each source of ordering, such as the leader or each writing replica. Returns undefined if the node
-   * has no such log. Called at every sample.
+   * For a store in which every replica applies every update: returns the updates that this replica has applied, as
+   * ordered lists. There is one list for each source that orders updates: a single list if a leader does, or one list
+   * per writing replica. Returns undefined if the node keeps no such list. Called at every sample.
    */
   appliedLogs?(state: S): readonly AppliedLog[] | undefined;
   /**
@@ -194,7 +204,10 @@ export interface StoreCapability<S, O> {
   tokens?(options: O): "honored" | "unnecessary" | "ignored";
 }
 
-/** Has roles such as leader and follower, or needs several replicas. */
+/**
+ * The capability of a replicated program. It describes the roles of the nodes, such as leader and follower, and how
+ * many replicas the program needs.
+ */
 export interface ReplicationCapability<S, O> {
   /** Every role that `roleOf` returns and that notes report. Default: none. */
   readonly roles?: readonly string[];
@@ -227,7 +240,10 @@ export interface ServerCapability<S, O> {
    * `Cancel`. Default: false.
    */
   readonly cancels?: boolean;
-  /** The parts of a request's context that affect how it serves the request. Default: none. */
+  /**
+   * Returns the kinds of request metadata, such as the tenant or deadline, that affect how the program serves a
+   * request. Default: none.
+   */
   honors?(options: O): readonly ContextField[];
   /**
    * Returns the number of data partitions. Each key belongs to one, so some are idle if there are fewer keys than
@@ -256,7 +272,10 @@ export interface ServerCapability<S, O> {
   disabledOperations?(
     options: O,
   ): { readonly operations: readonly string[]; readonly setting: string } | undefined;
-  /** Returns the work that precedes every response, which gives a lower bound on its latency. Default: none. */
+  /**
+   * Describes what the program does before every response: its service time and its downstream calls. This gives a
+   * lower bound on the response latency. Default: none.
+   */
   requestPath?(options: O): RequestPath;
   /** True if the program responds to the heartbeats that a stream sends to detect failed consumers. */
   readonly answersHeartbeats?: true;
@@ -274,7 +293,10 @@ export interface ForwardingCapability<S, O> {
    * through it.
    */
   readonly isAsync?: true;
-  /** The parts of a request's context that it passes on to the systems that it calls. Default: none. */
+  /**
+   * The kinds of request metadata, such as the tenant or deadline, that the program passes on in its downstream calls.
+   * Default: none.
+   */
   readonly forwards?: readonly ContextField[];
   /**
    * Whether the program acknowledges writes before it passes them on, as a write-behind cache does. Its reads may still
@@ -292,10 +314,13 @@ export interface ForwardingCapability<S, O> {
    */
   pendingWrites?(state: S, nowUs: number): readonly PendingUpdate[];
   /**
-   * Counts the acknowledged messages or writes that the node has yet to deliver. `sinceUs` is the time at which the
-   * oldest became due, or Infinity if none is due. Called at the end of a run.
+   * Counts the acknowledged messages or writes that the node has yet to deliver. Called at the end of a run.
    *
-   * @param missing - The IDs of the `atMostOnceDeliveries` that no consumer holds.
+   * In the result, `sinceUs` is the time since which the oldest of them has been ready for delivery, for example after
+   * a queue's delivery delay. It is Infinity if none is ready.
+   *
+   * @param missing - The IDs of at-most-once deliveries that are lost: the node still awaits a response, but the
+   *   message is neither in flight nor held by a consumer.
    */
   undelivered?(
     state: S,
@@ -311,7 +336,7 @@ export interface ForwardingCapability<S, O> {
   cacheTtlUs?(options: O): number | undefined;
 }
 
-/** Has invariants, which are checked after every event. */
+/** The capability of a program that defines safety invariants. The simulator checks them after every event. */
 export interface SafetyCapability<S> {
   /** Predicates over all nodes' states that must hold after every event. */
   readonly invariants: readonly Invariant[];
@@ -327,7 +352,9 @@ export interface SafetyCapability<S> {
   ): readonly (string | undefined)[] | undefined;
 }
 
-/** Reduces the number of states that the model checker visits. */
+/**
+ * Optional hooks that let the model checker recognize equivalent states of a program, so that it visits fewer states.
+ */
 export interface ModelCheckingCapability<S> {
   /**
    * Normalizes the state in place to an equivalent one, by resetting counters that do not affect behavior, such as sync
@@ -335,17 +362,21 @@ export interface ModelCheckingCapability<S> {
    */
   canonical?(state: S): void;
   /**
-   * Returns the state with its node IDs permuted by `to`, with lists of nodes still in order. This enables symmetry
-   * reduction: replicas that start identically are interchangeable, so the model checker visits fewer states. Implement
-   * it only if the program's messages and its invariants' ghost state contain no node IDs.
+   * Returns the state with each node ID replaced by `to(id)`. A sorted list of node IDs must be sorted again afterward.
+   *
+   * This enables symmetry reduction: replicas that start identically are interchangeable, so the model checker visits
+   * fewer states. Implement it only if the program's messages and its invariants' ghost state contain no node IDs.
    */
   permute?(state: S, to: (id: NodeId) => NodeId): S;
 }
 
-/** What a server does before it responds. */
+/** The service time that a server spends and the downstream calls that it makes before it responds to a request. */
 export interface RequestPath {
   readonly serviceTime?: Distribution | undefined;
-  /** The steps run in sequence, and the calls of one step in parallel. */
+  /**
+   * The server's downstream calls, grouped into steps. The steps run in sequence, and the calls within one step run in
+   * parallel.
+   */
   readonly steps: readonly (readonly {
     readonly to: string;
     readonly probability?: number | undefined;
@@ -360,8 +391,9 @@ export type ContextField = "tenant" | "priority" | "deadline" | "cancellation";
 export type Ineffective = Readonly<Record<string, string | false>>;
 
 /**
- * A prefix for reasons in `Ineffective`. It means that the option's value is never used, although setting the option
- * may still change the run by replacing a default or by causing messages to be sent.
+ * A prefix for the text that explains why an option has no effect. It means that the option's value is never used.
+ * Merely setting the option may still change the run, for example by replacing a default or by causing messages to be
+ * sent.
  */
 export const NEVER_APPLIES = "never applies: ";
 
@@ -375,15 +407,20 @@ export interface Usage {
    * known.
    */
   readonly maxInFlight: number;
-  /** Whether one of its nodes may restart. */
+  /** Whether any node of this system may restart. */
   readonly restarts: boolean;
-  /** Whether messages may have to wait for the CPU of one of its nodes, or for a pause to end. */
+  /**
+   * Whether a message may have to wait at a node of this system, because the node's CPU is busy or the node is paused.
+   */
   readonly mayStall: boolean;
-  /** Whether its nodes may have different options. */
+  /** Whether the nodes of this system may have different options from each other. */
   readonly hasNodeOptions: boolean;
-  /** Whether one of its clocks has a negative offset or steps backward, so that it may read less than 0. */
+  /**
+   * Whether the clock of any node of this system may read less than 0, because it has a negative offset or steps
+   * backward.
+   */
   readonly hasClockBehind: boolean;
-  /** Whether an `admin` fault sends it a command. */
+  /** Whether the scenario sends this system an operator command, which is written as an `admin` fault. */
   readonly isOperated: boolean;
   /** Whether any link uses connections. */
   readonly hasConnections: boolean;
@@ -393,11 +430,17 @@ export interface Usage {
   readonly hasDeletes: boolean;
   /** Whether any client sends session tokens. */
   readonly hasSessionTokens: boolean;
-  /** The tenants that arriving requests name. */
+  /** The names of the tenants whose requests can reach this system. */
   readonly tenants: ReadonlySet<string>;
-  /** The reason why tenants cannot be distinguished, or false if they can. */
+  /**
+   * The reason why per-tenant options have no effect on this system, such as "all requests belong to one tenant". False
+   * if they can have an effect.
+   */
   readonly tenantProblem: string | false;
-  /** A clause that explains why priorities never differ in this scenario, or false if they can differ. */
+  /**
+   * The reason why scheduling by priority has no effect on this system, namely that all of its requests have the same
+   * priority. The text is used in a warning. False if the priorities can differ.
+   */
   readonly priorityProblem: string | false;
   /** The reason why no cancellation can arrive, or false if one can. */
   readonly cancellationProblem: string | false;

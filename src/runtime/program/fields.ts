@@ -13,11 +13,13 @@ import {
 import { DISTRIBUTION_FORMS, meanUs, parseDistribution, type Distribution } from "../../kernel/index.ts";
 
 /**
- * Schema fields that parse scenario text with a unit into the engine's numeric values.
+ * Zod schemas (fields) that parse scenario text with a unit, such as `150ms`, into the engine's numeric values. Option
+ * schemas are built from these fields, so all programs parse quantities the same way and editors get one JSON Schema.
  *
- * Option schemas are built from these fields, so all programs parse quantities the same way and editors get one JSON
- * Schema. Specify a default with `.prefault("150ms")`, in the form that a user would write. An issue's `params` contain
- * the value found and the accepted forms. A schema's metadata has its `title` and its accepted `forms`.
+ * - Specify a field's default in the form that a user would write, as in `.prefault("150ms")`.
+ * - A field's Zod metadata holds its `title` and its accepted `forms`.
+ * - For invalid input, a field reports a Zod issue whose `params` have the type below: the value found and the accepted
+ *   forms.
  */
 export interface FieldParams {
   readonly found: string;
@@ -102,8 +104,9 @@ export function wholeNumber(min: number, max = Number.MAX_SAFE_INTEGER): Field<n
 }
 
 /**
- * Returns a field with a custom parser. A value that is neither a string nor a number produces the same kind of issue
- * as unparsable text. The JSON Schema declares the input types.
+ * Returns a Zod schema that parses a string or number with `parse`. Input of any other type is reported in the same
+ * format as text that `parse` rejects. The two accepted types are declared in the schema's metadata, from which the
+ * JSON Schema is generated.
  */
 export function field<T>(
   title: string,

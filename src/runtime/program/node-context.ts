@@ -65,7 +65,8 @@ export class NodeContext implements Context {
 
   isStoppedSpare(id: NodeId): boolean {
     const { spec, status } = this.#cluster.nodes[id]!;
-    // At time 0, all nodes are initialized before the spares crash.
+    // A spare is a replica that starts out down. It is stopped by a crash at time 0, which occurs only after all nodes
+    // are initialized. So at time 0, treat a spare as stopped even if it is still up.
     return spec.isSpare === true && (status === "down" || this.#cluster.nowUs === 0);
   }
 

@@ -28,14 +28,17 @@ export interface ProgramEntry {
   readonly hintFor?: (key: string) => string | undefined;
 }
 
-/** An option that names another system. */
+/** A call that a program makes to another system, as configured by one of the program's options. */
 export interface SystemCall {
-  /** The path of the option, relative to the options. */
+  /** The path of the option that names the called system, relative to the program's options. */
   readonly at: readonly (string | number)[];
   readonly system: string;
   /** The only kind of request that leads to this call. Default: all requests that the program accepts. */
   readonly only?: "reads" | "writes" | undefined;
-  /** The fraction of those requests that make the call. Default: 1. */
+  /**
+   * The fraction of incoming requests that lead to this call. If `only` is set, it is the fraction of that kind of
+   * request. Default: 1.
+   */
   readonly probability?: number | undefined;
   /** Whether a call without a policy is retried after a default timeout. */
   readonly retriesByDefault?: true;
@@ -49,11 +52,19 @@ export interface SystemCall {
   readonly concurrency?: { readonly option: string; readonly bound?: InFlightBound | undefined } | undefined;
   /** The path of the call's policy relative to the options, if it has one. */
   readonly policyAt?: readonly (string | number)[];
-  /** The `CallPolicy` at that path, with defaults applied. */
+  /**
+   * The call's resilience policy (a `CallPolicy`), which is the option at the path `policyAt` with defaults applied.
+   */
   readonly policy?: unknown;
-  /** Returns whether a program understands the caller's messages. Default: all programs that serve clients. */
+  /**
+   * Returns whether the program `callee` understands the messages of this call, so that it can be the call's target. If
+   * omitted, any program that serves clients can be the target.
+   */
   readonly accepts?: (callee: Program) => boolean;
-  /** Validates the options that refer to the callee's nodes, given their names. */
+  /**
+   * Validates the caller's options that refer to nodes of the called system. `nodes` lists the node names of that
+   * system.
+   */
   readonly problems?: (nodes: readonly string[]) => readonly OptionProblem[];
   /**
    * Returns warnings about settings that are valid but probably unintended, given the names of the callee's nodes and
@@ -71,7 +82,7 @@ export interface InFlightBound {
 export interface OptionProblem {
   /** The option's name. */
   readonly option: string;
-  /** The invalid key within the option's map. */
+  /** If the value of the invalid option is a map, the key in that map that is invalid. */
   readonly key?: string;
   readonly problem: string;
   readonly found: string;

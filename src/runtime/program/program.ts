@@ -90,24 +90,33 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown> 
 /** A new request rate, in operations per microsecond, which is reached linearly over `rampUs`. */
 export interface Load {
   /**
-   * The ID of the fault that sets this load. If a later `load` fault overrides this load and then ends, `onLoad`
-   * receives this load again.
+   * The ID of the `load` fault that sets this rate. `onLoad` can be called more than once for the same fault: when a
+   * later `load` fault ends, the earlier fault's rate applies again.
    */
   readonly id?: number;
   readonly perUs: number;
   readonly rampUs: number;
-  /** When the ramp began, on the monotonic clock. A paused node gets the load later. Default: now. */
+  /**
+   * The time at which the ramp began, on the monotonic clock. This can be in the past, because a paused node receives
+   * the new rate only when it resumes. Default: now.
+   */
   readonly sinceUs?: number;
 }
 
 /** An operation that a node has yet to forward. */
 export interface PendingUpdate extends Operation {
-  /** The `session` and `id` of the request, if the node holds it as it arrived. */
+  /**
+   * The `session` and `id` of the incoming request. Set only if the node still holds that original request, as a
+   * service does while it processes one.
+   */
   readonly session?: number;
   readonly id?: number;
-  /** The systems that may still receive it. Default: every system that the node calls. */
+  /** The systems that may still receive this operation. Default: every system that the node calls. */
   readonly to?: readonly string[];
-  /** Set if only the process that ran on `node` at `atUs` can still apply the update. */
+  /**
+   * Set if the operation has been sent to a single receiver, as in an at-most-once delivery. `node` is the receiver,
+   * and `atUs` is the send time. If the receiver restarts after that time, the operation no longer counts as pending.
+   */
   readonly sentTo?: { readonly node: NodeId; readonly atUs: number };
 }
 
@@ -132,7 +141,10 @@ export interface Context {
   readonly peers: readonly NodeId[];
   /** Returns the replicas of the named group in order, or an empty list if there is no such group. */
   resolve(group: string): readonly NodeId[];
-  /** Returns true if the group's nodes have roles, so that a caller must find the node that serves requests. */
+  /**
+   * Returns true if the nodes of the named system (`group`) have roles such as leader and follower, so that a caller
+   * must find the node that serves requests.
+   */
   hasRoles(group: string): boolean;
   /** Returns true if the group's program handles `Cancel`. */
   cancels(group: string): boolean;
@@ -142,12 +154,13 @@ export interface Context {
    */
   isStoppedSpare(id: NodeId): boolean;
   /**
-   * Returns the IDs of this node's calls to `callee` that may still take effect, or already have, even if `callee` has
-   * restarted. A call qualifies in either of these cases:
-   * - The request is in flight or in progress.
+   * Returns the IDs of this node's calls to `callee` that have taken effect, or still may, without this node knowing. A
+   * call qualifies in either of these cases:
+   * - The request is in flight, or `callee` is processing it.
    * - A successful response is in flight or was dropped.
    *
-   * A real node cannot know this, so use it only to count losses. It scans all pending events.
+   * A restart of `callee` does not rule out such a call. A real node cannot have this information, so use it only to
+   * count losses. This method scans all pending events.
    *
    * @param isOwn - Returns whether a session belongs to this node.
    */
@@ -155,7 +168,8 @@ export interface Context {
   /** Returns a node's name, for notes and for options that name a node. */
   nameOf(id: NodeId): string;
   /**
-   * Whether the run is traced, so that purely explanatory notes are worth their cost. It must never affect behavior.
+   * Whether the run records a trace. If not, a program can save time by skipping `annotate` calls that only explain
+   * events to the user. This flag must never affect the program's behavior.
    */
   readonly traced: boolean;
   /**
@@ -187,8 +201,11 @@ export interface Context {
    */
   localTime(): number;
   /**
-   * Reads the wall clock at the start of an interval. Use the value only to compare it with a later `localTime()`.
-   * Unlike `localTime()`, this call does not mark a clock fault as having had an effect.
+   * Reads the wall clock in order to measure an elapsed time. Use the value only to compare it with a later
+   * `localTime()`.
+   *
+   * A clock fault is reported as having had no effect unless the node calls `localTime()` afterward. A call to this
+   * method does not count for that purpose.
    */
   intervalStart(): number;
   /**
@@ -196,12 +213,19 @@ export interface Context {
    * pauses and restarts. Do not compare readings of different nodes: real monotonic clocks have no common origin.
    */
   monotonicTime(): number;
-  /** The clock of `Program.timing.workTimers`, in fractional µs. It slows down under `slow-node` and stops during a `pause`. */
+  /**
+   * Returns the time that this node has had for doing work, in fractional microseconds. This clock slows down under a
+   * `slow-node` fault and stops during a `pause`. The timers that model service time (`Program.timing.workTimers`) run
+   * on it.
+   */
   workTime(): number;
   readonly disk: Disk;
   /** Annotates the current event for display, metrics and key events. Examples of `kind` are `role` and `commit`. */
   annotate(kind: string, text: string, value?: number): void;
-  /** Records a `discard` note: of two writes to a key, this node keeps one and drops the other because it is older. */
+  /**
+   * Reports that this node resolved two writes to `key` by keeping the newer one (`kept`) and dropping the older one
+   * (`dropped`). This annotates the current event with the kind `discard`.
+   */
   noteDiscard(key: string, dropped: WrittenValue, kept: WrittenValue): void;
   /** The `operationId` of the next invocation that is recorded; clients only. */
   nextOperationId(): number;
@@ -211,13 +235,14 @@ export interface Context {
 
 /** A node's disk. Writes are ordered; they survive a crash once a sync issued after them has completed. */
 export interface Disk {
-  /** Replaces the value of a cell. */
+  /** Replaces the value of a cell, which is a single named value on the disk. */
   write(cell: string, value: unknown): void;
   /** Adds a value to the end of a file. */
   append(file: string, value: unknown): void;
   /**
-   * Compacts a file by replacing its first `count` values with `result` (see `foldList`), if that many are durable. The
-   * content is equivalent for a reader that handles compacted files.
+   * Replaces the first `count` values of a file with `result`, which summarizes them as a snapshot summarizes a log
+   * prefix (see `foldList`). Does nothing if fewer than `count` values are durable. Code that reads the file after a
+   * restart must use `result` in place of those values.
    */
   compact(file: string, count: number, result: unknown): void;
   /** Truncates a file to its first `length` values. */
@@ -240,9 +265,13 @@ export interface Durable {
  * measurements, queue timeouts and deadlines may use it.
  */
 export interface ReceiverTime {
-  /** The wait for the CPU or for a pause to end, µs. */
+  /**
+   * The time that the message waited at its receiver because the CPU was busy or the node was paused, in microseconds.
+   */
   readonly queuedUs?: number;
-  /** The CPU time that the message itself took, µs. */
+  /**
+   * The CPU time that the receiver spent on this message, excluding the time that the message waited, in microseconds.
+   */
   readonly cpuUs?: number;
 }
 
@@ -260,8 +289,13 @@ export interface ClientRequest extends Message, ReceiverTime, Pick<Operation, "o
    */
   readonly attempt?: number;
   /**
-   * Set on a load balancer's retry, a queue's redelivery, and a retried publish or flush. `attempt` keeps the caller's
-   * value, because responses and cancellations refer to it.
+   * Set if this request repeats an earlier one, although `attempt` may not show it. This applies to:
+   * - A load balancer's retry.
+   * - A queue's redelivery.
+   * - A retried publish from an outbox, or a retried flush from a write-behind cache.
+   *
+   * A load balancer leaves `attempt` at the value that its caller set, because responses and cancellations refer to
+   * that value.
    */
   readonly isResent?: true;
   readonly f: string;
@@ -272,7 +306,10 @@ export interface ClientRequest extends Message, ReceiverTime, Pick<Operation, "o
   readonly tenant?: string;
   /** From 0 (highest) to 9 (lowest). Default: 5. */
   readonly priority?: number;
-  /** The latest token that this session received, or null before the first. Only clients that use sessions send one. */
+  /**
+   * The latest session token that the client received for `session`, or null before the first. The token describes the
+   * state that the session has seen (see `ClientResponse.token`). Omitted if the client does not use session tokens.
+   */
   readonly token?: Value;
   /**
    * How long the caller will wait for the response, in microseconds from the send time. Unknown if omitted. Like gRPC's
@@ -281,13 +318,16 @@ export interface ClientRequest extends Message, ReceiverTime, Pick<Operation, "o
    */
   readonly deadlineUs?: number;
   /**
-   * Restricts the request to one process of the receiver, identified by its start time, which a heartbeat response
-   * reports. That process executes the request at most once, however often it arrives. If omitted, any process executes
-   * every copy. Only services honor this.
+   * Restricts the request to one incarnation of the receiver, so that it is ignored after a restart. The value is the
+   * incarnation's start time, which a heartbeat response reports. That incarnation executes the request at most once,
+   * however often it arrives.
+   *
+   * If omitted, the receiver executes the request every time it arrives. Only services honor this field.
    */
   readonly process?: number;
   /**
-   * Set by a stream on a copy that it sends in case the original was lost. The receiver executes only one of the two.
+   * Set when a stream (a Kafka-like broker) sends a request to a consumer again, in case the original was lost. The
+   * consumer executes either the original or the retransmission, but not both.
    */
   readonly isRetransmission?: true;
   /**
@@ -296,8 +336,9 @@ export interface ClientRequest extends Message, ReceiverTime, Pick<Operation, "o
    */
   readonly copy?: 1 | 2;
   /**
-   * The part of `queuedUs` that the request spent waiting for a paused receiver, in microseconds. The receiver's
-   * measures already include this time.
+   * The part of `queuedUs` that the request spent waiting for a paused receiver, in microseconds. The simulator has
+   * already added this time to the receiver's counters of waiting time, so the program must not add it to those
+   * counters again.
    */
   readonly pausedUs?: number;
 }
@@ -310,7 +351,7 @@ export interface Cancel extends Message {
   readonly kind: "Cancel";
   readonly session: number;
   readonly id: number;
-  /** The `attempt` of the request. Default: 1. */
+  /** The number of the abandoned attempt, as sent in `ClientRequest.attempt`. Default: 1. */
   readonly attempt?: number;
 }
 
@@ -349,17 +390,27 @@ export interface ClientResponse extends ReceiverTime {
    * only by servers that report one.
    */
   readonly spent?: readonly number[] | undefined;
-  /** Set if the request reached no stateful system, so the response has no value and no data was changed. */
+  /**
+   * Set if the request was served without reaching any system that stores data. The response then has no value, and no
+   * data was changed.
+   */
   readonly isStateless?: true;
-  /** Set by a store that does not deduplicate attempts, so another attempt may have had a different outcome. */
+  /**
+   * Set by a store that executes every attempt of a request instead of deduplicating them. Another attempt of the same
+   * request may therefore have had a different outcome.
+   */
   readonly executesRetries?: true;
-  /** The `copy` of a duplicated request that failed. The other copy may still succeed. */
+  /**
+   * Set on a failure if the network duplicated the request. Identifies which of the two copies failed. The other copy
+   * may still succeed.
+   */
   readonly copy?: 1 | 2;
   readonly leader?: NodeId;
   /**
-   * A session token: the state that the session has seen, in a store-specific format. The client sends it with the
-   * session's next request, so that any replica can check whether it is at least as recent. It is never older than the
-   * request's token. A redirect may also carry one.
+   * A session token: the state that the session has seen, in a store-specific format. The client sends the token with
+   * the session's next request, so that any replica can check whether its own state is at least as recent.
+   *
+   * The token in a response is never older than the token in the request. A redirect may also carry a token.
    */
   readonly token?: Value;
 }
@@ -385,13 +436,19 @@ export interface Invariant<S = unknown, G = unknown, O = unknown> {
   readonly description: string;
   /** The paper and section that state the property. */
   readonly source: string;
-  /** True if it tests the simulator's own bookkeeping rather than the simulated system. Reports omit it unless it fails. */
+  /**
+   * True if the invariant tests the simulator's own bookkeeping rather than the simulated system. Reports omit such an
+   * invariant unless it is violated.
+   */
   readonly isSelfCheck?: true;
   /** Creates the ghost state for node IDs 0 ≤ id < `nodes`, of which `replicas` run this program. */
   ghost(nodes: number, replicas: number): G;
   /** Returns undefined if the property holds, or else a one-sentence description of the violation. */
   check(ghost: G, state: S, node: NodeId, names: NodeNames): string | undefined;
-  /** Called when a node restarts with a new state, before the next check. */
+  /**
+   * Called when a node restarts after a crash, before `check` sees the node's restored state. Use it to update ghost
+   * state that refers to the node's lost volatile state.
+   */
   onRestart?(ghost: G, node: NodeId): void;
   /**
    * Returns the reason why the program does not guarantee the property with these options, or undefined if it does. By

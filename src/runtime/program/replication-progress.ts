@@ -14,7 +14,10 @@ export interface ReplicaProgress {
 
 const EMPTY_LOG: AppliedLog = { length: 0 };
 
-/** Returns the replicas of each store that reports `Program.store.appliedLogs`. */
+/**
+ * Returns the replica IDs of each store whose replication lag can be measured: a store with several replicas whose
+ * program reports the updates that each replica has applied.
+ */
 export function groupReplicas(nodes: readonly Node[]): NodeId[][] {
   const stores = new Map<string | undefined, NodeId[]>();
   for (const { id, program, spec } of nodes)
@@ -52,7 +55,10 @@ function findBranches(logs: readonly AppliedLog[]): AppliedLog[] {
   return branches;
 }
 
-/** Counts the distinct entries of the branches that `log` lacks. */
+/**
+ * Counts the entries that are in at least one of `branches` but not in `log`. The branches are replica logs that may
+ * have diverged. An entry that several branches share counts once.
+ */
 function countMissing(log: AppliedLog, branches: readonly AppliedLog[]): number {
   return branches.reduce((sum, branch, index) => {
     const counted = [log, ...branches.slice(0, index)].map((other) => commonLength(branch, other));

@@ -4,16 +4,19 @@ import type { NodeId } from "../program/program.ts";
 
 /** A gauge that is tracked at every event, because periodic samples would miss the values between them. */
 export interface TrackedGauge {
-  /** The name of a `SampleColumn`. Unless `isAge` is set, the value must not rise between two events of a node. */
+  /**
+   * The name of the gauge, as in `SampleColumn.name`. The gauge is read only around its node's events, so its value
+   * must not rise between them, or a maximum could be missed. The exception is an age (see `isAge`).
+   */
   readonly measure: string;
   /**
-   * True if the gauge is an age in µs, which rises with time. An age may drop without an event, but only on reaching a
-   * fixed limit, such as a retention period.
+   * True if the gauge is an age in microseconds, such as the age of the oldest message, and so rises with time. Between
+   * events, an age may drop only because the oldest item expires at a fixed age, such as a retention period.
    */
   readonly isAge?: boolean | undefined;
   /**
-   * If set, the result is the first time at which the gauge is in this inclusive range. Otherwise, the result is the
-   * maximum.
+   * Selects what is recorded for the gauge. If set, it is the first time at which the gauge's value is in this
+   * inclusive range. Otherwise, it is the gauge's maximum.
    */
   readonly range?: { readonly atLeast: number; readonly atMost: number } | undefined;
 }
@@ -24,12 +27,17 @@ export interface Probe extends TrackedGauge {
   readonly read: (nowUs: number) => number;
 }
 
-/** The results from the end of the previous interval until `endUs`, exclusive. */
+/**
+ * What was recorded for the tracked gauges between two consecutive samples. The interval starts at the end of the
+ * previous interval and ends just before `endUs`.
+ */
 export interface GaugeInterval {
   readonly endUs: number;
   /**
-   * For each probe, either a maximum or a time in microseconds. The time is Infinity if the gauge was never in its
-   * range.
+   * One entry for each tracked gauge of each node, in the order of `GaugeTracker.probes`:
+   * - For a gauge without a `range`, its maximum value in the interval.
+   * - For a gauge with a `range`, the first time at which its value was in that range, in microseconds, or Infinity if
+   *   it never was.
    */
   readonly results: Float64Array;
 }
@@ -52,13 +60,19 @@ export class GaugeTracker {
   readonly probes: readonly Probe[];
   #intervals: AppendList<GaugeInterval> = createAppendList();
   /**
-   * Indexed by probe. `#results` holds the result of the open interval, `#values` the latest value, and `#sinceUs` the
-   * time of that value.
+   * These arrays have one entry for each tracked gauge of each node, in the order of `probes`:
+   * - `#results`: the gauge's maximum since the last sample, or the first time since then at which it was in its
+   *   `range`.
+   * - `#values`: the gauge's latest reading.
+   * - `#sinceUs`: the time of that reading.
    */
   #results: Float64Array;
   #values: Float64Array;
   #sinceUs: Float64Array;
-  /** Lists of probe indexes: all probes, the probes of each node, and the probes that the current event can affect. */
+  /**
+   * Lists of indexes into `probes`, which has one entry for each tracked gauge of each node. The lists select all
+   * gauges, the gauges of each node, and the gauges that the current event can affect.
+   */
   readonly #all: readonly number[];
   readonly #byNode: readonly number[][];
   #affected: readonly number[] = [];
@@ -73,12 +87,16 @@ export class GaugeTracker {
     probes.forEach(({ node }, index) => this.#byNode[node.id]!.push(index));
   }
 
-  /** The closed intervals, in time order. */
+  /** The records of the sampling intervals that have ended, in time order. */
   get intervals(): AppendList<GaugeInterval> {
     return this.#intervals;
   }
 
-  /** `node` is undefined for a fault, which can affect any node. */
+  /**
+   * Accounts for the time since the last reading of each gauge that the next event can affect.
+   *
+   * @param node - The event's node. Undefined for a fault, which can affect any node.
+   */
   beforeEvent(node: NodeId | undefined, nowUs: number): void {
     this.#affected = node === undefined ? this.#all : this.#byNode[node]!;
     for (const index of this.#affected) this.#results[index] = this.#resultUntil(index, nowUs, nowUs - 1);
@@ -94,7 +112,10 @@ export class GaugeTracker {
     }
   }
 
-  /** Ends the open interval, before any event at `endUs`. */
+  /**
+   * Ends the current sampling interval at `endUs` and starts the next one. Must be called before any event at `endUs`
+   * runs, because such events belong to the next interval.
+   */
   closeInterval(endUs: number): void {
     this.beforeEvent(undefined, endUs);
     pushTo(this.#intervals, { endUs, results: this.#results });
@@ -102,7 +123,10 @@ export class GaugeTracker {
     for (const index of this.#all) this.#read(index, endUs);
   }
 
-  /** Returns the results of the open interval up to and including `nowUs`. */
+  /**
+   * Returns each gauge's maximum, or the first time at which it was in its `range`, for the unfinished sampling
+   * interval. Covers the time up to and including `nowUs`.
+   */
   openResults(nowUs: number): Float64Array {
     return this.#results.map((_, index) => this.#resultUntil(index, nowUs, nowUs));
   }
@@ -133,8 +157,12 @@ export class GaugeTracker {
   }
 
   /**
-   * Returns a probe's result, updated to cover the time since the probe was last read. Assumes that the node's state
-   * did not change between that reading and `lastUs`.
+   * Returns one gauge's maximum, or the first time at which it was in its `range`, updated to cover the time since the
+   * gauge was last read.
+   *
+   * @param nowUs - The current time, up to which an age keeps growing.
+   * @param lastUs - The last instant at which the node's state is known to be unchanged since that reading. Before an
+   *   event, this is `nowUs - 1`.
    */
   #resultUntil(index: number, nowUs: number, lastUs: number): number {
     const probe = this.probes[index]!;
@@ -150,8 +178,9 @@ export class GaugeTracker {
 }
 
 /**
- * Returns the greater of `max` and the highest age that an item created at `originUs` reaches. The item ages until
- * `nowUs`, or until it expires if that is earlier.
+ * Returns the new maximum of an age gauge, given its previous maximum `max`. The gauge is the age of an item, such as
+ * the oldest queued message, that was created at `originUs`. That age grows until `nowUs`, unless the item expires
+ * earlier, for example at the end of a retention period.
  */
 function maxAge({ read }: Probe, max: number, originUs: number, nowUs: number): number {
   const isPresent = (timeUs: number): boolean => read(timeUs) === timeUs - originUs;
@@ -162,8 +191,9 @@ function maxAge({ read }: Probe, max: number, originUs: number, nowUs: number): 
 }
 
 /**
- * Returns the first time up to `lastUs` at which a gauge is in its range, or Infinity. The gauge had `value` at
- * `sinceUs` and can only fall after that.
+ * Returns the first time up to `lastUs` at which a gauge's value is between `range.atLeast` and `range.atMost`, or
+ * Infinity if there is none. The gauge had `value` at `sinceUs`. Its node has had no event since, and a gauge can only
+ * fall between events.
  */
 function firstTimeInRange(
   { node, range, read }: Probe,
@@ -172,7 +202,8 @@ function firstTimeInRange(
   lastUs: number,
 ): number {
   const { atLeast, atMost } = range!;
-  // A node that is down never satisfies an upper bound, because a crash empties it without finishing its work.
+  // A node that is down never satisfies `atMost`. A crash lowers a gauge such as a queue length by losing the work, not
+  // by finishing it.
   if (value < atLeast || (atMost < Infinity && node.status === "down")) return Infinity;
   if (value <= atMost) return sinceUs;
   if (read(lastUs) > atMost) return Infinity;

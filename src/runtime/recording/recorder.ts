@@ -21,7 +21,8 @@ import type { NodeId } from "../program/program.ts";
  */
 export interface Recording {
   /**
-   * The kinds of notes to record, in addition to faults. Operations are not recorded; the observer counts them instead.
+   * The kinds of notes (annotations on events, such as `role` or `commit`) to record. The start of a fault is always
+   * recorded. Client operations are not stored in a history. They are passed to `observer`, which only counts them.
    */
   readonly notes: ReadonlySet<string>;
   readonly observer: Observer;
@@ -47,8 +48,9 @@ export interface Observer {
 export interface ClientEntry extends Omit<HistoryEntry, "timeUs"> {
   readonly update?: UpdateStep;
   /**
-   * The latency breakdown in microseconds, indexed by `LATENCY_COMPONENT`. Set on the last entry of a successful request,
-   * unless a store accounts for all of its latency. For measurements only.
+   * The latency breakdown of a successful request, in microseconds, indexed by `LATENCY_COMPONENT`. Set on the history
+   * entry that completes the request. Omitted if the entire latency is in the `store` component. Only metrics use this
+   * field.
    */
   readonly spent?: readonly number[];
 }
@@ -58,9 +60,14 @@ export interface ClientEntry extends Omit<HistoryEntry, "timeUs"> {
  * the whole read-modify-write as one request.
  */
 export interface UpdateStep {
-  /** Unique within the run. */
+  /** The ID of the read-modify-write, which all of its history entries share. Unique within the run. */
   readonly id: number;
-  /** `first` is the invocation of the first read. `last` is the completion after which the client sends nothing more. */
+  /**
+   * The position of this history entry within the read-modify-write:
+   * - `first`: the invocation of its first read.
+   * - `last`: the completion that ends it, after which the client sends nothing more for it.
+   * - `inner`: any entry in between.
+   */
   readonly position: "first" | "inner" | "last";
 }
 
@@ -86,17 +93,22 @@ export interface Note {
   readonly discard?: { readonly key: string; readonly dropped: WrittenValue; readonly kept: WrittenValue };
 }
 
-/** The record of a fault that has started, whether or not it had an effect. */
+/**
+ * The record of a fault that has started. It exists even if the fault did nothing, for example because no node matched.
+ */
 export interface FaultNote {
   readonly fault: Fault;
-  /** The nodes that it affects, directly or through their links. */
+  /** The nodes that the fault affects, directly or through their links. */
   readonly nodes: readonly NodeId[];
   /** The sides of a partition. */
   readonly groups?: readonly (readonly NodeId[])[];
   /** The ends of the links of a fault with `from` and `to`, such as `cut` or `slow-link`. */
   readonly senders?: readonly NodeId[];
   readonly receivers?: readonly NodeId[];
-  /** The commands of an `admin` fault that had an effect, each with the node that executed it and its target node. */
+  /**
+   * For an `admin` fault, which sends operator commands to nodes: the commands that had an effect. `node` executed the
+   * command, and `about` is the node that the command named as its `target`, if any.
+   */
   readonly commands?: readonly (readonly [node: NodeId, about?: NodeId])[];
   /** The reason why the fault had no effect, such as the lack of a matching node, link or message. */
   readonly missed?: string;
@@ -111,7 +123,10 @@ export interface RecorderCheckpoint {
   readonly droppedReplies: Recorder["droppedReplies"];
   readonly started: number;
   readonly unusedFaults: ReadonlyMap<number, string>;
-  /** The observer's checkpoint. */
+  /**
+   * The saved state of the `Observer` that aggregates metrics in a run without a history. Undefined if the run has no
+   * observer.
+   */
   readonly observed: unknown;
 }
 
@@ -123,15 +138,20 @@ export class Recorder {
   notes: AppendList<Note> = createAppendList();
   /** Message counts by outcome (delivered, or the cause of the drop), indexed by `EventKind`. */
   readonly arrivals: number[] = NO_ARRIVALS.slice();
-  /** The successful responses that did not reach a queue or stream, for `Context.callsInDoubt`. */
+  /**
+   * The successful responses that were dropped on their way from a consumer back to a queue or stream. Those calls took
+   * effect without the caller knowing, which `Context.callsInDoubt` reports.
+   */
   droppedReplies: AppendList<{ readonly from: NodeId; readonly to: NodeId; readonly id: number }> =
     createAppendList();
   /** The number of operations that clients have invoked. */
   started = 0;
   /**
-   * Faults that have started but have not affected anything yet. Maps the fault's ID (the value of its note) to the
-   * reason to report if it never has an effect. The code that applies a fault to a sync, timer or event deletes its
-   * entry. See also `Network.unusedConditions`.
+   * Faults that have started but have not affected anything yet. Maps each fault's ID to the reason to report if the
+   * fault never has an effect. The same ID is stored in `Note.value` when the fault starts.
+   *
+   * The code that applies a fault to a sync, timer or event deletes the fault's entry. Network faults are tracked in
+   * `Network.unusedConditions`.
    */
   unusedFaults = new Map<number, string>();
   /** Aggregates metrics when the history is not recorded. Undefined if it is. */

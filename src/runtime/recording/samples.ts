@@ -10,15 +10,18 @@ import { groupReplicas, measureProgress, type ReplicaProgress } from "../program
 /** The measures of all nodes at one time. */
 export interface Sample {
   readonly timeUs: number;
-  /** Indexed like `Samples.columns`. */
+  /** The value of each sampled counter and gauge of each node, in the order of `Samples.columns`. */
   readonly values: Float64Array;
-  /** The values just before the events at exactly `timeUs`. Used for half-open time spans, which exclude their end. */
+  /**
+   * The same counters and gauges as in `values`, but read before any event at `timeUs` runs. Used for time spans that
+   * exclude their end.
+   */
   readonly before: Float64Array;
   /** Events in the kernel's queue. This includes work that waits for a CPU, a disk or a link, which no program measures. */
   readonly pendingEvents: number;
   /** The resources that have at least `MIN_WAIT_US` of queued work. */
   readonly waits: readonly ResourceWait[];
-  /** The number of requests that wait for the CPU of each node that has any. */
+  /** The length of each node's queue of requests waiting for the CPU. Nodes with an empty queue are omitted. */
   readonly cpuQueues: ReadonlyMap<NodeId, number>;
   /** For each replicated store, the progress of its replicas. */
   readonly stores: readonly (readonly ReplicaProgress[])[];
@@ -46,17 +49,21 @@ export interface ResourceWait {
   readonly waitUs: number;
 }
 
-/** Shorter waits are not recorded, so that the samples of a healthy run stay small. */
+/**
+ * A sample records a node's CPU, disk or network link only if it has at least this much queued work. This keeps the
+ * samples of a healthy run small.
+ */
 const MIN_WAIT_US = 10_000;
 const NO_WAITS: readonly ResourceWait[] = [];
 const NO_CPU_QUEUES: Sample["cpuQueues"] = new Map();
 
 /**
- * Selects the measures that a run samples: `all` samples every measure of every node, and `recovery` only those that
- * have a `Measure.role`.
+ * Selects which of the nodes' counters and gauges a run samples:
+ * - `all`: every one. This is the default if the run has services.
+ * - `recovery`: only those that the recovery analysis uses, which have a `Measure.role`. This is the default otherwise.
  *
- * By default, a run samples all measures if it has services, and otherwise those with a role. Queues and streams always
- * sample all of theirs, because searches count their lost messages by time span.
+ * Queues and streams are always sampled in full, because a parameter search needs to know how many messages they lost
+ * in a given time span.
  */
 export type Sampling = "all" | "recovery";
 
@@ -64,12 +71,13 @@ export type Sampling = "all" | "recovery";
 export interface SampleColumn {
   readonly node: NodeId;
   /**
-   * The name of one of the program's measures, or of one that the cluster maintains for a replica:
+   * The name of a counter or gauge. It is either declared by the node's program or one of these, which the simulator
+   * maintains for each replica:
    *
-   * - `offered`, `offered-retries`: counters of the requests sent to it.
+   * - `offered`, `offered-retries`: counters of the requests sent to the replica.
    * - `queued`: a gauge of all requests that wait in the program's own queue, for a pause to end, or for the CPU.
-   * - `delayed`: a counter of the requests that found it paused or its CPU busy. Absent if the program measures
-   *   `waited`.
+   * - `delayed`: a counter of the requests that arrived while the replica was paused or its CPU was busy. This counter
+   *   does not exist if the program has its own `waited` counter.
    */
   readonly name: string;
 }
@@ -84,29 +92,50 @@ export interface SampleColumn {
  */
 export class Samples {
   readonly columns: readonly SampleColumn[];
-  /** The indexes of the columns with the role `backlog` or `in-flight`. */
+  /**
+   * The indexes of the columns that are also read once between two regular samples (see `OffGridSample`). These are the
+   * gauges of queued work and of work in flight.
+   */
   readonly offGridColumns: readonly number[];
-  /** The replicas of each entry of `Sample.stores`. */
+  /** The node IDs of the replicas of each replicated store, in the same order as the stores in `Sample.stores`. */
   readonly stores: readonly (readonly NodeId[])[];
   /** Undefined if no gauge is tracked. */
   readonly gauges: GaugeTracker | undefined;
-  /** Time of the next sample, µs; Infinity in a run with neither measures nor clients. */
+  /**
+   * The time of the next sample, in microseconds. Infinity if the run takes no samples, because it has no clients and
+   * does not sample all counters and gauges.
+   */
   nextUs: number;
   #taken: AppendList<Sample> = createAppendList();
-  /** The next sample's `before` values, held while the events at that sample's time run. */
+  /**
+   * The counters and gauges as read just before the events at the next sample's time. They are held here while those
+   * events run, and then become `Sample.before`.
+   */
   #before: Float64Array | undefined;
-  /** The extra backlog measurement before the next regular sample. Undefined until it is taken. */
+  /**
+   * The extra reading of the backlogs that is taken at a varying time before each regular sample, so that a periodic
+   * workload cannot cause aliasing. Undefined until the reading for the next sample is taken.
+   */
   #offGrid: OffGridSample | undefined;
-  /** When that measurement is due, µs. */
+  /** The time at which the extra reading of the backlogs (`#offGrid`) is due, in microseconds. */
   #offGridUs: number;
   readonly #offGridReaders: readonly ((nowUs: number) => number)[];
   /** For each node, the indexes of its sampled measures. */
   readonly #sampled: readonly (readonly number[])[];
-  /** The nodes whose offered load is sampled, after the programs' columns. */
+  /**
+   * The nodes for which the requests and retries sent to them are sampled. In a sample's `values`, these counters
+   * follow the values that the programs report.
+   */
   readonly #offered: readonly NodeId[];
-  /** The nodes with a `queued` column, each with the column of its program's `queue-length` measure, if any. */
+  /**
+   * The nodes for which the total number of waiting requests is sampled, under the name `queued`. `waiting` is the
+   * index in a sample's `values` of the program's own `queue-length` gauge, if it has one.
+   */
   readonly #queued: readonly { readonly id: NodeId; readonly waiting: number | undefined }[];
-  /** The nodes with a `delayed` column. */
+  /**
+   * The nodes for which the counter `delayed` is sampled: the number of requests that arrived while the node was paused
+   * or its CPU was busy.
+   */
   readonly #delayed: readonly NodeId[];
   /** The buffer that backs the newest samples. `#rows` is the number of samples in it. */
   #page = NO_PAGE;
@@ -168,18 +197,27 @@ export class Samples {
     return this.#taken;
   }
 
-  /** The time up to which events may run before the nodes must be measured, µs, inclusive. */
+  /**
+   * The time of the next reading of the nodes, in microseconds. The simulation may run all events up to and including
+   * this time, and must then take the reading.
+   */
   get horizonUs(): number {
     if (this.#offGrid === undefined) return this.#offGridUs;
     return this.#before === undefined ? this.nextUs - 1 : this.nextUs;
   }
 
-  /** Whether `takeOffGrid` is the next measurement. */
+  /**
+   * Whether the next reading is the extra reading of the backlogs between two regular samples, rather than a regular
+   * sample.
+   */
   get needsOffGrid(): boolean {
     return this.#offGrid === undefined;
   }
 
-  /** Measures the backlogs after the events at `horizonUs`. */
+  /**
+   * Takes the extra reading between two regular samples, which records the nodes' backlogs, CPU queues and replication
+   * progress. Call it after all events up to that reading's time (`horizonUs`) have run.
+   */
   takeOffGrid(nodes: readonly Node[]): void {
     this.#offGrid = {
       values: this.#offGridReaders.map((read) => read(this.#offGridUs)),
@@ -188,7 +226,10 @@ export class Samples {
     };
   }
 
-  /** Measures all nodes before the events at `nextUs`. Needed only if there are events at exactly that time. */
+  /**
+   * Reads the counters and gauges of all nodes just before the events at the next sample's time run. If there are no
+   * events at exactly that time, this call can be skipped, because the values would equal those of the sample itself.
+   */
   takeBefore(nodes: readonly Node[]): void {
     this.gauges?.closeInterval(this.nextUs);
     this.#before = this.#measure(nodes);
@@ -229,7 +270,8 @@ export class Samples {
     }
     for (const { id, waiting } of this.#queued) {
       const node = nodes[id]!;
-      // A `queue-length` measure already includes the requests that a pause holds.
+      // Add the requests that wait for a pause to end only if the program has no `queue-length` gauge, because that
+      // gauge already includes them.
       values[at++] =
         (waiting === undefined ? (node.held?.count ?? 0) : values[waiting]!) + cpuQueueLength(node);
     }
@@ -275,7 +317,11 @@ export class Samples {
   }
 }
 
-/** Returns the time of `Sample.offGrid` for a sample, µs. Multiples of the golden ratio spread the phases evenly over any few samples. */
+/**
+ * Returns the time of the extra reading of the backlogs that precedes the sample at `sampleUs`, in microseconds. Its
+ * offset within the sampling interval follows multiples of the golden ratio, so the offsets of any few consecutive
+ * samples are spread evenly.
+ */
 function offGridTimeUs(sampleUs: number): number {
   if (sampleUs === Infinity) return Infinity;
   const stepUs = stepAt(sampleUs - 1);
@@ -301,8 +347,9 @@ function measureWaits(nodes: readonly Node[], network: Network, nowUs: number): 
 }
 
 /**
- * Returns a node's measures at `nowUs`, in the order of `Program.metrics.measures`. Counters cover all processes of the node,
- * so they never decrease. The gauges of a node that is down count only the work on its disk.
+ * Returns the values of a node's counters and gauges at `nowUs`, in the order of `Program.metrics.measures`. Counters
+ * accumulate across restarts, so they never decrease. The gauges of a node that is down count only the work on its
+ * disk.
  */
 export function measureNode(node: Node, nowUs: number): readonly number[] {
   const { program, state, pastTotals, accounting } = node;
@@ -337,7 +384,10 @@ function hasPausableCounters({ metrics }: Node["program"]): boolean {
   return Object.values(metrics?.measures ?? {}).some(({ stopsWhilePaused }) => stopsWhilePaused);
 }
 
-/** Subtracts a pause that ends now from the counters with `stopsWhilePaused`. The node must still be paused. */
+/**
+ * Some time counters, such as CPU time, must not grow while a node is paused (`Measure.stopsWhilePaused`). Subtracts
+ * the amount by which they grew during the pause that ends now. The node must still be paused.
+ */
 export function discountPause(node: Node, nowUs: number): void {
   if (node.state === undefined || !hasPausableCounters(node.program)) return;
   const [stopped, running] = [measureProcess(node, nowUs), node.program.metrics!.measure(node.state, nowUs)];
@@ -346,7 +396,10 @@ export function discountPause(node: Node, nowUs: number): void {
   );
 }
 
-/** Returns a function that reads one gauge of a node as a sample would, without computing its other measures. */
+/**
+ * Returns a function that reads the named gauge of a node. The function returns the value that a sample would record,
+ * but avoids computing the node's other counters and gauges if it can.
+ */
 function gaugeReader(node: Node, name: string): (nowUs: number) => number {
   const measures = node.program.metrics?.measures ?? {};
   if (name === "queued") {
@@ -389,8 +442,8 @@ export function isRetry(request: ClientRequest): boolean {
 }
 
 /**
- * Counts a request at its receiver when it is sent, so that the offered load includes requests that a paused, crashed
- * or unreachable node never sees.
+ * Adds a request to its receiver's offered load. This is called when the request is sent, so the offered load includes
+ * requests that a paused, crashed or unreachable node never sees.
  */
 export function countOffered(receiver: Node, message: Message): void {
   if (!isLoad(message)) return;
@@ -404,7 +457,10 @@ export function countCpuRequest(node: Node, kind: number, payload: unknown, chan
     node.cpuRequests += change;
 }
 
-/** Returns the number of requests that wait for the CPU. On a running node, the first one is assumed to be using it. */
+/**
+ * Returns the number of requests that wait for the CPU. On a running node, the first request is not counted, because it
+ * is assumed to be using the CPU.
+ */
 function cpuQueueLength({ status, cpuRequests }: Node): number {
   return status === "paused" ? cpuRequests : Math.max(0, cpuRequests - 1);
 }
@@ -424,7 +480,10 @@ export function addReceiverTime(message: Message, waitUs: number, workUs: number
   return { ...message, queuedUs: queuedUs + waitUs, cpuUs: cpuUs + workUs };
 }
 
-/** Counts a message that starts to wait for a paused node, if it is a request. */
+/**
+ * Called when a message starts to wait for a paused node. If the message is a request, adds it to the node's statistics
+ * of waiting requests (`Node.held`) and to the node's counters of arrivals and retries.
+ */
 export function holdRequest(node: Node, message: Message, nowUs: number): void {
   if (!isLoad(message)) return;
   node.held = { count: (node.held?.count ?? 0) + 1, waitedUs: heldTimeUs(node, nowUs), sinceUs: nowUs };
@@ -436,14 +495,18 @@ export function holdRequest(node: Node, message: Message, nowUs: number): void {
   );
 }
 
-/** Returns true for a request that `holdRequest` has counted. */
+/**
+ * Returns true for a request that arrived while its receiver was paused, and so is already included in the receiver's
+ * arrival counters.
+ */
 export function wasHeld(message: Message): boolean {
   return isLoad(message) && message.pausedUs !== undefined;
 }
 
 /**
- * Runs `deliver` for a request that was already counted as an arrival while the node was paused (see `holdRequest`).
- * The program counts it again, so that second count is subtracted.
+ * Runs `deliver` for a request that arrived while the node was paused. `holdRequest` has already added the request to
+ * the node's counters of arrivals and retries. The program increments these counters again on delivery, so that
+ * increment is subtracted.
  */
 export function withoutRecounting(node: Node, nowUs: number, deliver: () => void): void {
   const before = measureNode(node, nowUs);
@@ -460,7 +523,10 @@ function addToTotals(node: Node, amountOf: (measure: Measure, index: number) => 
   );
 }
 
-/** Ends the wait of the held requests when a node resumes, and adds their waiting time to its counters. */
+/**
+ * Called when a node resumes. Adds the total time that requests waited for the pause to end to the node's counters of
+ * waiting time, and clears `Node.held`.
+ */
 export function releaseRequests(node: Node, nowUs: number): void {
   if (node.held === undefined) return;
   const waitedUs = heldTimeUs(node, nowUs);

@@ -2,8 +2,8 @@ import { retainedLength, isAppendList, isDenseMap, isPersistentMap } from "../..
 import type { Cluster } from "../cluster.ts";
 
 /**
- * The target number of `stateBytes` calls over which every node is measured once. In a large cluster,
- * `MAX_NODES_PER_CALL` takes precedence.
+ * Each call to `stateBytes` measures only some of the nodes, so that a full pass over all nodes takes at most this many
+ * calls. In a large cluster, `MAX_NODES_PER_CALL` takes precedence, and a pass takes longer.
  */
 const CALLS_PER_PASS = 64;
 const MAX_NODES_PER_CALL = 4;
@@ -44,8 +44,9 @@ export function stateBytes(cluster: Cluster): number {
 }
 
 /**
- * Estimates the size of plain data in bytes from the length of each list and map, without visiting their elements. Log
- * entries are shared between several lists, so each list is charged only a part of their size.
+ * Estimates the size of plain data in bytes from the length of each list and map, without visiting their elements.
+ * Several lists share the same log entries, so the estimate per entry is less than an entry's full size, to avoid
+ * counting it several times.
  */
 function estimateBytes(value: unknown): number {
   if (typeof value !== "object" || value === null) return 0;

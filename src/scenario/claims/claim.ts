@@ -16,7 +16,10 @@ import {
 import type { CallToken, Token } from "../expressions/tokens.ts";
 import { argumentsToClauses, parseMetric, validateTimeSpan } from "../metrics/metric-request.ts";
 
-/** A claim that applies to a run with overridden settings. */
+/**
+ * A claim that does not apply to this run, but to a run of the same scenario with the settings in `set`, which a user
+ * can pass with `--set`.
+ */
 export interface VariantClaim {
   readonly description: string;
   readonly set: readonly SettingText[];
@@ -38,20 +41,28 @@ export interface ClaimResult {
   readonly description: string;
   readonly expect: string;
   readonly verdict: Verdict;
-  /** See `Claim.isForOtherSettings`. If set, the verdict applies only to `expect`. */
+  /**
+   * Set if the scenario's settings differ from those that the claim was written for. The verdict then says whether the
+   * expression `expect` holds, but not whether the text in `description` is true.
+   */
   readonly isForOtherSettings?: true;
-  /** The result of each function call in the expression. */
+  /**
+   * The result of each function call in the expression `expect`, as comma-separated text, such as
+   * `metric(max-term) is 2`.
+   */
   readonly found: string;
   /** For a false claim, the comparisons that make it false (or else the whole expression), with the observed values. */
   readonly failed?: string;
   /**
-   * Set only in a search. The verdict is unknown because the run ended before the system settled, or because it depends
-   * on requests still in flight.
+   * Set only in a parameter search, such as `threshold` or `optimize`. Means that the verdict is unknown for one of
+   * these reasons:
+   * - The run ended before the system reached a steady state.
+   * - The verdict depends on requests that are still in flight.
    */
   readonly isUnconfirmed?: true;
   /**
-   * Set only in a search, for a claim that holds: describes a backlog that is growing but has not yet affected the
-   * claim's metrics.
+   * Describes a backlog that is growing but has not yet affected the claim's metrics. Set only for a claim that holds,
+   * and only in a parameter search, such as `threshold` or `optimize`.
    */
   readonly growingBacklog?: string;
 }
@@ -142,7 +153,8 @@ function parseArguments(
   }
   const timeError = validateTimes(times, known.untilUs);
   if (timeError !== undefined) throw parseError(timeError, token, []);
-  // A span that ends at the end of the run includes that last instant, as it does for metrics.
+  // The time span from `from` to `to` normally excludes its end. If it ends at the end of the run, extend it to include
+  // the events at that last instant. `parseMetric` does the same.
   if (times.to === known.untilUs) times.to++;
   if (args.length < kinds.length)
     throw parseError(
@@ -184,7 +196,10 @@ function parseTime(text: string, location: Token): number {
   throw parseError(us.ok ? `the time ${text} is negative` : us.error.problem, location, ["at=3s", "from=2s"]);
 }
 
-/** Returns an error message if a call's times are invalid for the run, and undefined otherwise. */
+/**
+ * Validates the `at`, `from` and `to` arguments of a function call in a claim against the length of the run. Returns an
+ * error message, or undefined if they are valid.
+ */
 function validateTimes({ at, from, to }: Call["times"], untilUs: number): string | undefined {
   if (at !== undefined && at > untilUs) return validateTimeSpan(at, undefined, untilUs);
   return from === undefined && to === undefined ? undefined : validateTimeSpan(from, to, untilUs);

@@ -17,9 +17,10 @@ export function delayClaim(claim: Claim, delayUs: number): Claim {
 }
 
 /**
- * Returns whether a claim can be evaluated over a later time span. Both of these must hold:
- * - `delayClaim` shifts at least one of its metrics.
- * - It uses no total over the whole run, because such a total would grow with the duration.
+ * Returns whether a claim can be tested again later in a longer run, by moving the start of its metrics' time spans.
+ * Both of these must hold:
+ * - At least one of its metrics has a time span that can be moved (see `delayClaim`).
+ * - The claim uses no total over the whole run, because such a total would grow with the duration.
  */
 export function isOpenEnded({ expression }: Claim): boolean {
   const calls = referencesIn(expression);
@@ -41,7 +42,8 @@ export function limitsCount(expression: Expression<Call>, isNegated = false): bo
   const difference = toLinear({ ...expression, operator: "-" });
   if (difference === undefined) return false;
   const signs = operator.startsWith("<") ? [1] : operator.startsWith(">") ? [-1] : [1, -1];
-  // A limit is positive if the comparison still holds when one count is 1 and the others are 0.
+  // Test whether the limit allows a count above 0, as "at most 5" does but "at most 0" does not. It does if the
+  // comparison holds when one of the counted metrics is 1 and all others are 0.
   return signs.some((sign) => {
     const { weights, constant } = scale(difference, sign);
     return weights.some(

@@ -29,8 +29,9 @@ export function evaluateClaim({ description, expect, expression }: Claim, run: C
         .find((one) => one !== undefined);
       const [cause, advice] = UNCERTAINTIES[discards ?? "in-flight"];
       const text = `${result.found}, but ${cause} at best ${joinDistinct(best)}. ${advice}`;
-      // Set `isUnconfirmed` only if requests in flight cause the uncertainty. A longer run would not resolve uncertain
-      // message discards, only dilute them.
+      // Set `isUnconfirmed` only if the verdict depends on requests in flight, which a longer run would resolve. If it
+      // depends on messages that a queue or stream may have discarded, a longer run would not reveal their outcome. It
+      // would only make them a smaller fraction of all requests.
       return {
         ...result,
         verdict: "unknown",
@@ -56,7 +57,11 @@ export function evaluateClaim({ description, expect, expression }: Claim, run: C
   return { ...result, failed: failed.length > 0 ? failed.join("; ") : formatFailure(expect, found) };
 }
 
-/** The reasons why a metric's value in a search can differ from its best case, each with advice for the user. */
+/**
+ * In a parameter search, a metric assumes the worst about requests whose outcome is uncertain. If assuming the best
+ * would change a claim's verdict, the verdict is unknown. This table has the explanation and the advice to show for
+ * each cause of such uncertainty.
+ */
 const UNCERTAINTIES = {
   "in-flight": ["if the remaining requests complete,", "Use a longer run.until, or a client `deadline`"],
   unconfirmed: [
@@ -82,8 +87,8 @@ function formatFailure(text: string, found: readonly string[]): string {
 }
 
 /**
- * Evaluates an expression. Appends the result of each call to `found`, and the comparisons that make the expression
- * false to `failed`.
+ * Evaluates an expression. Appends the result of each function call in it, such as `metric(…)`, to `found`. Appends the
+ * comparisons that make the expression false to `failed`.
  */
 function explain(
   expression: Expression<Call>,
@@ -94,7 +99,12 @@ function explain(
   return evaluate(expression, environmentOf(run, found, failed));
 }
 
-/** @param parent - The operation whose operands are evaluated in this environment. */
+/**
+ * Returns the callbacks through which `evaluate` obtains the results of a claim's function calls. The callbacks also
+ * collect the explanations in `found` and `failed`.
+ *
+ * @param parent - The operator node, such as a comparison, whose operands these callbacks evaluate.
+ */
 function environmentOf(
   run: ClaimContext,
   found: string[],
@@ -153,7 +163,8 @@ function boundedBelow(expression: Expression<Call>): MetricRequest[] {
       ...([">", ">=", "=="].includes(operator) ? [first] : []),
       ...(["<", "<=", "=="].includes(operator) ? [second] : []),
     ].flatMap((side) => (side.is === "reference" ? (side.target.metric ?? []) : []));
-  // An upper bound on the error rate is a lower bound on the availability.
+  // An upper bound on the error rate is a lower bound on the availability, so also return `availability` for a
+  // condition such as `metric(error-rate) < 0.01`.
   const implied = metricsOnLargerSide(right, left)
     .filter(({ name }) => name === "error-rate")
     .map((request) => ({ ...request, name: "availability" }));

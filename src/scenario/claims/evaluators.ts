@@ -20,24 +20,27 @@ import type { Call, ClaimFunctionName } from "./functions.ts";
 /** A finished run against which claims are evaluated. */
 export interface ClaimContext {
   /**
-   * Set only if the claim is the condition of a search, such as `threshold` or `optimize`. Lists the metrics that an
-   * enclosing `and` bounds from below, such as `availability` in `metric(availability) > 0.99 and …`. See
-   * `objectiveValue`.
+   * The metrics for which the surrounding condition sets a minimum, such as `availability` in
+   * `metric(availability) > 0.99 and …`. A minimum availability already limits failures, so a latency metric in the
+   * same condition then excludes failed requests (see `objectiveValue`).
+   *
+   * Set only if the claim is the condition of a parameter search, such as `threshold` or `optimize`.
    */
   readonly bounded?: readonly MetricRequest[];
   /**
-   * In a search, the reason why the run is too short to evaluate metrics whose time span has no explicit end. Undefined
-   * if the run is long enough.
+   * Explains that the run is too short to average over a slow cycle in the scenario, such as periodic pauses or a TTL.
+   * Metrics whose time span has no explicit end are then unknown. Set only in a parameter search, and only if the run
+   * is too short.
    */
   readonly shortRun?: string | undefined;
   /**
-   * In a search, set to treat a metric as unknown if the run ends before the system has settled and the metric could
-   * still change.
+   * If true, a metric is unknown if the run ends before the system reaches a steady state and the metric could still
+   * change. Used only in a parameter search.
    */
   readonly rejectsTransients?: true;
   /**
-   * In a search, set to assume the best outcome for requests that were still in flight even after the run was extended
-   * past its end to let them finish.
+   * If true, metrics assume the best outcome for requests that never completed, even though the run was extended past
+   * its end to let them finish. Used only in a parameter search.
    */
   readonly assumesBestCase?: true;
   readonly view: RunView;
@@ -54,7 +57,7 @@ export type ClaimCallResult =
       /** The bounds that replace a censored or missing value in calculations and comparisons. */
       readonly interval?: Interval;
       readonly note?: string;
-      /** The text that replaces the value in the evidence. */
+      /** The text to show instead of `value` when this result is reported in `ClaimResult.found`. */
       readonly text?: string;
     }
   | { readonly unknown: string };
@@ -80,13 +83,16 @@ export const claimEvaluators: Readonly<
   metric({ metric }, { view, bounded, shortRun, rejectsTransients, assumesBestCase }) {
     if (view.counted !== undefined && requiresHistory(metric!)) return { unknown: NO_HISTORY };
     const objective = bounded && objectiveValue(metric!, bounded, view);
-    // In a search, a value with a `coverage` already includes the eventual outcomes of requests that were in flight at
-    // the end. Any other value gets the same uncertainty checks as outside a search.
+    // Decide whether to check that the run determines the metric's value, which requests still in flight can prevent.
+    // In a parameter search, a latency or availability value (one that has a `coverage`) needs no such check, because
+    // it already includes the eventual outcomes of those requests. Any other value is checked as it is outside a
+    // search.
     const isOpen =
       objective?.unknown === undefined && (objective?.coverage === undefined || objective.value === null);
     const unknown = isOpen ? whyUnknown(metric!, view) : undefined;
     if (unknown !== undefined) return { unknown };
-    // A run that is too short makes the metric unknown, except in these cases:
+    // If the run is too short to average over a slow cycle, such as periodic pauses or a TTL, the metric is unknown.
+    // The exceptions are:
     // - The metric's time span has an explicit end.
     // - The value is unbounded, and would stay so in a longer run.
     // - The metric is `recovered`.

@@ -7,7 +7,7 @@ import type { Kind } from "../expressions/expression.ts";
 /** A call to a claim function, which queries the result of the run. */
 export interface Call {
   readonly name: string;
-  /** The source text, for reporting the call's result. */
+  /** The function call as written in the claim, such as `leader(at=3s)`. Used to report the call's result. */
   readonly text: string;
   readonly args: readonly string[];
   /** The `at`, `from` and `to` arguments, in microseconds. */
@@ -21,13 +21,19 @@ export type TimeName = "at" | "from" | "to";
 /** The names and times that an expression may use. */
 export interface KnownNames extends MetricNames {
   readonly checks: readonly string[];
-  /** The kinds of notes that the run can record. */
+  /**
+   * The kinds of notes (annotations on events, such as `fault` or `elected`) that the run can record and `count(…)` can
+   * count.
+   */
   readonly notes: readonly string[];
   /** The roles that the program assigns to its nodes. Empty if the program has no roles. */
   readonly roles: readonly string[];
 }
 
-/** The kind of an argument, which determines the accepted values. */
+/**
+ * The kind of an argument of a function in a claim, such as `replica` for `n1` in `role(n1)`. It determines the
+ * accepted values.
+ */
 export type ArgumentKind = "check" | "metric" | "replica" | "client" | "ordinal" | "kind of note";
 
 /** The signature and documentation of a claim function. Its implementation is in `evaluators.ts`. */
@@ -39,8 +45,9 @@ export interface ClaimFunction {
   readonly times: readonly TimeName[];
   kindOf(args: readonly string[]): Kind;
   /**
-   * Matches the roles that the function depends on. If the program has no such role, the result would be constant, so
-   * the call is rejected.
+   * For a function that queries node roles, such as `leader()`: returns whether `role` is one that the function needs.
+   * If the program's nodes can have no such role, the function's result would be constant, so a claim that calls it is
+   * rejected.
    */
   readonly needsRole?: (role: string) => boolean;
 }
@@ -143,11 +150,17 @@ const all = {
   },
 } satisfies Readonly<Record<string, ClaimFunction>>;
 
-/** All claim functions. To add one, add an entry above and an implementation in `evaluators.ts`. */
+/**
+ * The functions that a claim's expression can call, by name. To add one, add an entry to the `all` object in this file
+ * and an implementation to `evaluators.ts`.
+ */
 export const claimFunctions: Readonly<Record<string, ClaimFunction>> = all;
 export type ClaimFunctionName = keyof typeof all;
 
-/** Returns the accepted values of an argument, or undefined for an ordinal. */
+/**
+ * Returns the accepted values of an argument. Returns undefined for the kind `ordinal`, which accepts any positive
+ * integer.
+ */
 export function acceptedArguments(kind: ArgumentKind, known: KnownNames): readonly string[] | undefined {
   switch (kind) {
     case "check":

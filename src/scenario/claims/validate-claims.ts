@@ -55,8 +55,8 @@ export function validateClaims(
 }
 
 /**
- * The sections that determine what is simulated. The seed is excluded, because another seed samples the same system and
- * so still tests the claim.
+ * The sections of a scenario that determine what is simulated. If one of them changes, a claim's description may no
+ * longer apply. The seed is not listed, because a run with another seed simulates the same system.
  */
 const MODEL_SECTIONS = [
   "cluster",
@@ -69,9 +69,10 @@ const MODEL_SECTIONS = [
 ] as const;
 
 /**
- * Returns whether a claim was written for different settings. Both of these must hold:
- * - The claim comes from the original scenario.
- * - The simulated system or the run's duration has since changed, in a setting that the claim's `with` does not list.
+ * Returns whether a claim was written for settings other than those of this run. Both of these must hold:
+ * - The claim was already in the scenario before any edits or `--set` overrides.
+ * - Those edits or overrides changed the simulated system or the run's duration. Changes to the settings that the claim
+ *   itself requires, under its `with` key, do not count.
  */
 function isForOtherSettings(
   { description, expect }: Claim,
@@ -94,7 +95,10 @@ function isForOtherSettings(
   );
 }
 
-/** Returns whether the model or the duration differs between two scenarios, except at the `ignored` paths. */
+/**
+ * Returns whether two scenarios differ in the run's duration or in what they simulate: systems, network, clients or
+ * faults. Differences at the `ignored` paths do not count.
+ */
 export function hasOtherSettings(
   data: unknown,
   original: unknown,
@@ -114,7 +118,10 @@ export function hasOtherSettings(
   return differs(["run", "until"]) || MODEL_SECTIONS.some((section) => differs([section]));
 }
 
-/** Validates the settings in order, because one of them can replace the system that a later one refers to. */
+/**
+ * Validates the names of the settings under a claim's `with` key. Each setting is applied before the next name is
+ * looked up, because it can change which names exist, for example by selecting another program.
+ */
 function validateSettingNames(
   yaml: DataToValidate,
   settings: Readonly<Record<string, unknown>>,

@@ -122,18 +122,21 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
 }
 
 /**
- * The rate (10 per second) up to which client groups count as having the same rate. The recovery analysis pools groups
- * with similar workloads.
+ * The recovery analysis combines the requests of client groups with similar workloads. For that purpose, all request
+ * rates up to this value (10 per second) count as equal.
  */
 const MAX_SMALL_RATE_PER_US = 1e-5;
 
-/** Timeouts or deadlines that differ by at most this ratio count as equal when similar client groups are pooled. */
+/**
+ * The recovery analysis combines the requests of client groups with similar workloads. For that purpose, timeouts or
+ * deadlines that differ by at most this ratio count as equal.
+ */
 const MAX_SIMILAR_LIMIT_RATIO = 1.01;
 
 /**
- * Returns a function that normalizes the timeout and deadline of a policy, so that similar client groups compare equal.
- * The limits of all groups are clustered by `MAX_SIMILAR_LIMIT_RATIO`, and each is rounded down to the lowest value in
- * its cluster.
+ * Returns a function that rounds the timeout and deadline of a policy, so that client groups with nearly equal values
+ * compare equal. The timeouts and deadlines of all groups are sorted into buckets that each span at most 1%
+ * (`MAX_SIMILAR_LIMIT_RATIO`). Each value is rounded down to the lowest value in its bucket.
  */
 function timeLimitRounding(groups: readonly ClientGroup[]): (policy: CallPolicy) => object {
   const limitsUs = groups.flatMap(({ workload }) => {
@@ -154,8 +157,10 @@ function timeLimitRounding(groups: readonly ClientGroup[]): (policy: CallPolicy)
 }
 
 /**
- * Returns a key that identifies a client group's workload. Ignores the number of clients and the exact values of small
- * rates and time limits.
+ * Returns a key that is equal for client groups with similar workloads. The key ignores:
+ * - The number of clients.
+ * - Differences between request rates of up to 10 per second.
+ * - Small differences (at most 1%) between timeouts or deadlines.
  */
 function workloadKey(
   { kind, calls, discovery, workload }: ClientGroup,
@@ -222,7 +227,7 @@ function withManualScheduling({ nodes, disk, ...spec }: SpecWithoutFaults): Spec
   };
 }
 
-/** Returns whether an fsync completes in the step that issues it. */
+/** Returns whether a disk's fsync latency is always 0. */
 export function hasInstantFsync({ fsyncLatency }: DiskSpec): boolean {
   return fsyncLatency.kind === "constant" && fsyncLatency.us === 0;
 }

@@ -39,7 +39,10 @@ export function planFaults(
 /** The maximum number of faults in a plan. The cluster reserves an event sequence number for each. */
 export const MAX_PLANNED_FAULTS = 32_000;
 
-/** Returns the maximum number of times that an entry can be injected. */
+/**
+ * Returns the maximum number of times that an entry of the scenario's `faults` list can be injected. Only a repeating
+ * entry, which has `every`, can be injected more than once.
+ */
 export function countInjections({ at, every, until }: FaultEntry, untilUs: number): number {
   if (every === undefined) return 1;
   return Math.max(0, Math.ceil((Math.min(until ?? untilUs, untilUs) - earliestUs(at)) / every));
@@ -148,7 +151,10 @@ export interface NamedNode {
   readonly onlyReplicas: boolean;
   /** Whether the fault applies only to clients. */
   readonly onlyClients: boolean;
-  /** Whether the fault requires a node name rather than a selector keyword. */
+  /**
+   * Whether the fault requires an explicit node name, such as `n1`, and does not accept a keyword such as `leader` or
+   * `random`.
+   */
   readonly onlyNames: boolean;
 }
 

@@ -21,7 +21,10 @@ export function networkOf(scenario: Scenario): NetworkSpec {
   };
 }
 
-/** Returns the directed overrides of the network's defaults. Later ones take precedence. */
+/**
+ * Returns the link settings that override the network's defaults. Each entry applies in one direction, from one set of
+ * nodes to another. Later entries take precedence.
+ */
 export function linkOverrides({ document, replicas, clients }: Scenario): LinkOverride[] {
   const { network } = document;
   const systems = systemsOf(document);

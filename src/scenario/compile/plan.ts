@@ -22,7 +22,8 @@ export interface Plan {
  */
 export function planOf({ document, replicas, untilUs }: Scenario, seed: string): Plan {
   const { faults, nemesis } = document;
-  // Most runs in a sweep are short and need no randomness here, so avoid creating the streams.
+  // Create the random streams only if there are faults to plan. A sweep has many short runs, often without faults, for
+  // which this setup cost would be significant.
   const streams = faults.length === 0 && nemesis === undefined ? undefined : new RandomStreams(seed);
   const nodes = systemsOf(document).flatMap(sparesOf);
   return {
@@ -55,7 +56,10 @@ export interface TimelineFault {
   readonly text: string;
   /** The zero-based index of the entry in the scenario's `faults`. Undefined if the fault has no entry. */
   readonly entry?: number;
-  /** The entry as one line of YAML for editing, without its `at` and `disabled` keys. */
+  /**
+   * The fault's entry in the scenario's `faults` list, as one line of YAML for editing, without its `at` and `disabled`
+   * keys.
+   */
   readonly yaml?: string;
   /** Whether the fault is disabled. A disabled fault stays in the plan but has no effect. */
   readonly disabled: boolean;

@@ -37,10 +37,13 @@ export function countingOnly(scenario: Scenario, { nodes }: Pick<ClusterSpec, "n
   };
 }
 
-/** Returns whether the result would differ without a history, even if only in the last digits of a quantile. */
+/**
+ * Returns whether any of the scenario's checks, claims or metrics would have a different result if the run only counted
+ * operations instead of recording a history. Even a difference in the last digits of a quantile counts.
+ */
 export function needsHistory(scenario: Scenario): boolean {
-  // The convergence check needs the time of the last update. That time is not tracked per system, so a scenario with
-  // several systems needs a history.
+  // The convergence check needs the time of each system's last update. A run without a history records only one such
+  // time for all systems together, so it supports this check only in a single-system scenario.
   const hasOneStore = scenario.document.workload !== undefined;
   const isCounted = (check: string): boolean => check.includes("/") || (check === CONVERGENCE && hasOneStore);
   const calls = callsOf(scenario);
@@ -81,14 +84,18 @@ export function requiresSamples(scenario: Scenario): boolean {
 }
 
 /**
- * Returns `all` (sample every node) if any metric needs samples. The default is not enough, because the metric may be
- * about a data store's clients, which are not sampled by default.
+ * Returns `all` (sample every counter and gauge of every node) if any requested metric is computed from samples. By
+ * default, a run without services samples only what the recovery analysis needs, which would omit data such as that of
+ * a data store's clients.
  */
 export function samplingOf(scenario: Scenario): "all" | undefined {
   return requiresSamples(scenario) ? "all" : undefined;
 }
 
-/** Returns the distinct gauges whose maximum or first-crossing time a metric requires. */
+/**
+ * Returns the distinct gauges that must be read after every event, because a metric needs their exact maximum or the
+ * first time at which they reach a threshold.
+ */
 export function trackedGaugesOf(scenario: Scenario): readonly TrackedGauge[] {
   const gauges = new Map<string, TrackedGauge>();
   for (const request of requestedMetrics(scenario)) {

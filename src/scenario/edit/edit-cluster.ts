@@ -16,8 +16,8 @@ const DEFAULT_NODES = 3;
 const DEFAULT_REPLICAS = 1;
 
 /**
- * The names of the systems whose node count is `replicas` instead of `nodes`. The caller passes them, so that editing
- * does not depend on the program registry.
+ * The names of the systems that specify their node count with the YAML key `replicas` instead of `nodes`. The caller
+ * passes them, so that editing does not depend on the program registry.
  */
 type ServiceNames = ReadonlySet<string>;
 
@@ -92,7 +92,7 @@ function editError(file: string, problem: string, accepted: readonly string[] = 
 
 /** The replicas of a system, as written in the scenario. */
 interface SystemText {
-  /** The path of the replica count or the list of names. */
+  /** The path of the YAML value that defines the replicas. That value is either a count or a list of replica names. */
   readonly path: Path;
   /** The prefix of numbered nodes: the system's name, or `n`. */
   readonly prefix: string;

@@ -45,7 +45,10 @@ function editError(file: string, problem: string): Result<string, readonly Input
   return err([{ file, line: 0, column: 0, problem }]);
 }
 
-/** Returns the splices that update a map, recursing to the innermost maps that differ. */
+/**
+ * Returns the text edits (splices) that change a YAML map from `before` to `after`. Recurses to the innermost maps that
+ * differ.
+ */
 function mapSplices(yaml: YamlText, map: YAMLMap, before: Entry, after: Entry): readonly Splice[] {
   const inner = map.items.flatMap(({ key, value }): readonly (readonly [string, readonly Splice[]])[] => {
     const name = String(nodeOf(key).toJSON());
@@ -59,7 +62,10 @@ function mapSplices(yaml: YamlText, map: YAMLMap, before: Entry, after: Entry): 
   ];
 }
 
-/** Returns the splices that update a nested collection, or undefined if the whole value must be replaced. */
+/**
+ * Returns the text edits (splices) that change a nested YAML map or list from `before` to `after`. Returns undefined if
+ * the whole value must be replaced instead.
+ */
 function nestedSplices(
   yaml: YamlText,
   node: unknown,

@@ -24,7 +24,7 @@ export interface Splice {
   readonly text: string;
 }
 
-/** The plain data of a YAML map. */
+/** The content of a YAML map as a plain JavaScript object, rather than as a node of the parser's syntax tree. */
 export type Entry = Readonly<Record<string, unknown>>;
 
 /**

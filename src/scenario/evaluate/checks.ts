@@ -5,8 +5,8 @@ import { programs } from "../programs.ts";
 import type { CheckVerdict, Verdict } from "../scenario.ts";
 import { workloadOf } from "../compile/workload.ts";
 
-// The parser needs only these names. They are separate from `delivery.ts` so that the web app can load the checker on
-// demand.
+// The scenario parser needs only the names of the delivery checks. They are defined here, apart from their
+// implementation in `delivery.ts`, so that the web app can load the implementation on demand.
 
 /** The delivery checks, each with its guarantee and the anomaly that violates it. */
 export const DELIVERY_CHECKS: Readonly<
@@ -51,14 +51,22 @@ export interface CheckResult {
   readonly verdict: CheckVerdict;
   /** Set if the scenario expects this check to fail. */
   readonly expected?: "invalid";
-  /** Set for a simulator self-check that the scenario does not list by name. */
+  /**
+   * Set for an invariant that tests the simulator's own bookkeeping rather than the simulated system, unless the
+   * scenario lists it by name.
+   */
   readonly isSelfCheck?: true;
   /**
-   * The systems that the check covers, such as `"a", "b"`. Set only for a default check that passed while other
-   * systems, which it does not cover, also received requests.
+   * The systems that the check covers, as text such as `"a", "b"`. Set only if all of these hold:
+   * - The check ran by default, because the scenario lists no `checks`.
+   * - The check passed.
+   * - Other systems, which the check does not cover, also received requests.
    */
   readonly scope?: string;
-  /** The reason for the verdict, or the limit that was exceeded. */
+  /**
+   * The reason for the verdict. If the check stopped early with `unknown`, this names the limit that stopped it, such
+   * as a time limit.
+   */
   readonly why: string;
   /** The event at which the violation was observed. */
   readonly event?: number;
@@ -149,7 +157,7 @@ export function expandChecks(
   running: readonly Program[],
   /** The kinds of workload in the scenario. */
   kinds: readonly string[],
-  /** The subset of `kinds` whose clients read and write data. */
+  /** The kinds of workload in the scenario whose clients read and write data. A subset of `kinds`. */
   dataKinds: readonly string[],
 ): {
   readonly names: readonly string[];

@@ -1,6 +1,6 @@
 import { formatDuration } from "../../base/index.ts";
 
-/** The virtual time that replicas have to converge after the last update or fault. */
+/** The grace period, in virtual time, that replicas get for converging after the last update or fault. */
 export const SETTLE_US = 1_000_000;
 
 /** The description of the convergence check. */

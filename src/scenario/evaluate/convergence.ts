@@ -78,7 +78,8 @@ function pendingKeys(cluster: Cluster, copies: readonly Copy[]): (key: string) =
 }
 
 /**
- * Simulates a copy of the run for another `SETTLE_US` and returns whether the replicas still have the same difference.
+ * Simulates a copy of the run for another `SETTLE_US`. Returns whether the replicas then still disagree exactly as
+ * `difference` describes, which is how they disagreed at the end of the run.
  */
 function isPersistent(
   run: Parameters<typeof copyOf>[0],
@@ -88,7 +89,8 @@ function isPersistent(
 ): boolean {
   const { cluster } = run;
   const copy = copyOf(run, run.untilUs + SETTLE_US);
-  // The original run lasted at least SETTLE_US, so only an event storm can reach this event limit.
+  // Limit the copy to three times the events of the run that it continues. That run lasted at least as long as this
+  // extension, so the copy reaches the limit only if its event rate rises sharply.
   const isFinished = copy.run(copy.spec.untilUs, 3 * cluster.events);
   return isFinished && findDifference(copiesOf(copy, replicaIds), isPending) === difference;
 }
@@ -129,7 +131,10 @@ function describePartition({ network }: Cluster, copies: readonly Copy[]): strin
   return undefined;
 }
 
-/** Returns the time of the last update or the last start or end of a fault, in microseconds. */
+/**
+ * Returns the latest of these times, in microseconds: the last client update of the data, the last start or end of a
+ * fault, and the last change of a node's status.
+ */
 function lastChangeUs(cluster: Cluster, lastUpdateUs: number): number {
   const isChange = (kind: string): boolean => kind === "fault" || kind === "fault-end" || kind === "status";
   const faults = valuesOf(cluster.notes).flatMap(({ kind, timeUs }) => (isChange(kind) ? [timeUs] : []));

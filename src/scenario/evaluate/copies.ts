@@ -15,11 +15,11 @@ export interface Copy {
 }
 
 /**
- * Returns the current data of each running replica that stores any. Keys are prefixed to be unique across systems (see
- * `keyNames`).
+ * Returns the current keys and values of each running replica that stores data. If clients call several systems, each
+ * key gets a prefix that names its system, as in `orders/x` (see `keyNames`).
  *
- * @param replicaIds - The replicas to read, which must replicate the same data. All of them use the key prefix of the
- *   first replica. Default: all replicas that are visible to clients.
+ * @param replicaIds - The replicas to read, which must replicate the same data. Their keys all get the prefix of the
+ *   first replica's system. Default: the replicas that hold the data of the systems that clients call.
  */
 export function copiesOf(cluster: Cluster, replicaIds?: ReadonlySet<NodeId>): Copy[] {
   const nameOf = keyNames(cluster);
@@ -38,8 +38,8 @@ export function copiesOf(cluster: Cluster, replicaIds?: ReadonlySet<NodeId>): Co
 }
 
 /**
- * Groups the replicas' copies of the data. The copies in a group receive the same writes, so they must converge.
- * Requires a run with a history.
+ * Returns the data of each replica, grouped so that the replicas in a group receive the same writes and so must
+ * converge. Requires a run with a history.
  */
 export function convergingCopies(cluster: Cluster): Copy[][] {
   const writers = valuesOf(cluster.history)
@@ -56,7 +56,10 @@ function withPrefix(contents: Copy["contents"], prefix: string): Copy["contents"
   return new Map(Array.from(contents, ([key, value]) => [prefix + key, value] as const));
 }
 
-/** Returns the copies that own `key` or have a value for it. */
+/**
+ * Filters the replicas' copies of the data. Keeps a copy if it has a value for `key`, or if its replica is responsible
+ * for storing that key.
+ */
 export function copiesWith(copies: readonly Copy[], key: string): Copy[] {
   return copies.filter(({ contents, ownsKey }) => contents.has(key) || ownsKey(key));
 }

@@ -19,17 +19,28 @@ const ANOMALIES = ["lost", "doubled", "reordered"] as const;
 
 export type Anomaly = (typeof ANOMALIES)[number];
 
-/** The outcome of the clients' updates in one store. */
+/**
+ * Reports which of the clients' updates one store lost, applied more than once, applied out of order or has yet to
+ * apply.
+ */
 export interface Delivery {
   readonly system: string;
   /**
-   * Whether the store must receive updates. False if the updates of every client can bypass the store by design,
-   * because a call on the way has `only: reads` or `probability`. In that case no update counts as lost.
+   * Whether the store is meant to receive updates. If false, no update counts as lost.
+   *
+   * It is false if the scenario lets the updates of every client bypass the store. That happens if a call on the path
+   * to the store is made only for reads (`only: reads`) or only for a fraction of requests (`probability`).
    */
   readonly isRequired: boolean;
-  /** Whether any update for this store was acknowledged or reached a store. If not, there is nothing to check. */
+  /**
+   * Whether any update that can be routed to this store was acknowledged to its client or was received by this or any
+   * other store. If not, there is nothing to check.
+   */
   readonly hasUpdates: boolean;
-  /** Updates that were acknowledged or applied in another store, but are neither applied here nor pending. */
+  /**
+   * The updates that this store has not applied and that are no longer on their way to it. An update is listed only if
+   * its client got an acknowledgment or another store applied it.
+   */
   readonly lost: readonly Operation[];
   /** Updates that were applied more than once. */
   readonly doubled: readonly Operation[];
@@ -49,17 +60,17 @@ export interface Delivery {
    */
   readonly uncommitted: readonly Anomaly[];
   /**
-   * Whether the store lacks updates and has had a crash or failover that may have rolled them back. If so, the log does
-   * not show how often the store applied those updates before the rollback.
+   * Whether some updates are missing from the store's log and the store has had a crash or failover. The store may then
+   * have applied those updates, possibly more than once, and rolled them back. Its log would not show that.
    */
   readonly mayHaveRolledBack: boolean;
 }
 
 /**
- * Returns one result for each store that keeps a log and that the clients' updates can reach. Omits stores without a
- * running node.
+ * Returns a report of the lost, duplicated, reordered and pending updates for each store that keeps a log and that the
+ * clients' updates can reach. Omits stores without a running node.
  *
- * @param operations - All operations, with keys qualified by `withKeyNames`.
+ * @param operations - All operations, with each key prefixed by its system (see `withKeyNames`).
  */
 export function deliveriesOf(
   cluster: Cluster,
@@ -83,7 +94,11 @@ export function deliveriesOf(
   });
 }
 
-/** Finds the anomalies of one store, assuming that only the log entries that satisfy `isFinal` are final. */
+/**
+ * Finds the updates that one store lost, applied more than once or applied out of order.
+ *
+ * @param isFinal - Selects the log entries to treat as permanent, meaning that they cannot be rolled back.
+ */
 function findAnomalies(trace: StoreTrace, isFinal: (entry: Receipt) => boolean): Pick<Delivery, Anomaly> {
   const { updates, received, coalesced, mustReceive } = trace;
   const applied = updates
@@ -124,8 +139,8 @@ export function whyUndercounted(deliveries: readonly Delivery[], kind: Anomaly):
 }
 
 /**
- * Explains why {@link deliveriesOf} omits a store that the clients' updates can reach. Returns undefined if it covers
- * all of them.
+ * Explains why the log of a store that the clients' updates can reach cannot be checked: the store has no log, is down
+ * or has conflicting logs. {@link deliveriesOf} omits such a store. Returns undefined if every store can be checked.
  *
  * @param systems - If set, only these stores are considered.
  */
@@ -148,8 +163,8 @@ export function whyUninspected(
 export const MAX_TRANSIT_US = 1_000_000;
 
 /**
- * Returns the largest number of updates that any one store has yet to apply at `endUs`. A store counts only if one of
- * its pending updates was acknowledged more than `MAX_TRANSIT_US` earlier.
+ * Returns the largest number of updates that any one store has yet to apply at `endUs`. Considers only stores that have
+ * a stuck update: one that is still pending more than `MAX_TRANSIT_US` after it was acknowledged.
  */
 export function countUndelivered(deliveries: readonly Delivery[], endUs: number): number {
   const isStuck = ({ type, completeUs }: Operation): boolean =>
@@ -185,7 +200,8 @@ function formatPendingUpdates(deliveries: readonly Delivery[]): string {
 /**
  * Evaluates a delivery check, with the first violating update as the witness.
  *
- * @param whyIncomplete - The reason why a store is missing from `all`, if one is. See {@link whyUninspected}.
+ * @param all - The delivery report of each store whose log could be inspected.
+ * @param whyIncomplete - If some store could not be inspected, the reason. See {@link whyUninspected}.
  */
 export function checkDelivery(
   name: string,

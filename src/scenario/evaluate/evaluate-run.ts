@@ -81,11 +81,16 @@ export interface RunReport {
    */
   readonly verdict: Verdict;
   /**
-   * For each metric whose value is null, the reason, if known. An unfinished run or a run with
-   * `EvaluateOptions.isObjective` reports only one kind of reason: the run did not reach a time that the metric needs.
+   * For each metric whose value is null, the reason, if known.
+   *
+   * If the run is unfinished or is part of a parameter search (`EvaluateOptions.isObjective`), only one reason is
+   * reported: that the run did not reach a time that the metric needs.
    */
   readonly whyUnknown?: Readonly<Record<string, string>>;
-  /** Caveats about the metrics' values, such as assumptions, by metric. Not set with `EvaluateOptions.isObjective`. */
+  /**
+   * Caveats about the metrics' values, such as assumptions, by metric. Omitted if the run is part of a parameter search
+   * (`EvaluateOptions.isObjective`).
+   */
   readonly metricNotes?: Readonly<Record<string, string>>;
   /** The reason why a value is infinite, by metric. Set only with `EvaluateOptions.isObjective`. */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
@@ -94,12 +99,13 @@ export interface RunReport {
   /** The outcomes of all client requests. Set only with `EvaluateOptions.isObjective`. */
   readonly requests?: Outcomes;
   /**
-   * The queues, streams and caches that discarded messages or lost writes. Set only with `EvaluateOptions.isObjective`.
+   * The queues, streams and caches that discarded messages or lost writes. Set only if the run is part of a parameter
+   * search (`EvaluateOptions.isObjective`).
    */
   readonly discards?: readonly Discards[];
   /**
-   * The number of acknowledged updates that the store discarded. Omitted if zero. See
-   * `EvaluateOptions.countsDiscarded`.
+   * The number of updates that were acknowledged but then dropped, for example in a failover or by last-write-wins
+   * conflict resolution. Omitted if zero, or if they were not counted (see `EvaluateOptions.countsDiscarded`).
    */
   readonly discarded?: number;
 }
@@ -111,8 +117,9 @@ export interface EvaluateOptions {
    */
   readonly isObjective?: boolean;
   /**
-   * Whether to count the acknowledged updates that the store discarded, unless the scenario already requests that
-   * metric. A run can lose updates and still pass every check.
+   * Whether to count the acknowledged updates that the store discarded, because a run can lose updates and still pass
+   * every check. The count is reported in `RunReport.discarded`. If the scenario requests the metric
+   * `discarded-writes`, the count is reported as that metric instead.
    */
   readonly countsDiscarded?: boolean;
   /**
@@ -141,8 +148,10 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   const claimChecks = done ? checksReferencedBy(scenario.claims) : [];
   const untilUs = done ? cluster.spec.untilUs : cluster.nowUs;
   const run = { cluster, counted, stores, operations: named, untilUs, ...options };
-  // The default checks differ from store to store, depending on the clients' workload. A default check runs only on the
-  // stores that list it in `defaultChecks`. A check that a claim names runs on all stores.
+  // Select the stores that each check runs on:
+  // - If the scenario lists no `checks`, each store gets the default checks for its clients' workload. A default check
+  //   may then cover only some stores.
+  // - A check that the scenario lists, or that one of its claims refers to, runs on all stores.
   const storesFor = (name: string) =>
     scenario.document.checks !== undefined || name.includes("/")
       ? stores
@@ -159,7 +168,8 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
       // In an unfinished run, the expected violation may still occur.
       const isWaived = (options.isVariant === true || !done) && check.verdict !== "invalid";
       if (scenario.violations.includes(check.name) && !isWaived) return withExpectation(check);
-      // If the scenario lists a self-check by name, report it like any other check.
+      // Flag the invariants that test the simulator's own bookkeeping, so that reports omit them unless they fail. If
+      // the scenario lists such an invariant by name, report it like any other check.
       return isSelfCheck(check.name) && scenario.document.checks?.includes(check.name) !== true
         ? { ...check, isSelfCheck: true as const }
         : check;
@@ -194,11 +204,13 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   }));
   const verdicts = [...checks.map(outcomeOf), ...claims.map(({ verdict }) => verdict)];
   const requests = outcomesOfRun(view);
-  // A scenario without clients does not count as idle if it tests invariants or claims, for example about an election.
+  // A finished run that sent no requests is idle: it tested nothing. The exception is a scenario that has no clients
+  // and tests invariants or claims, for example about an election.
   const hasSubject = claims.length > 0 || checks.some(({ name }) => name.includes("/"));
   const isIdle =
     done && requests.started === 0 && (!hasSubject || cluster.nodes.some(({ isReplica }) => !isReplica));
-  // Ignore a default check whose stores received no requests, as long as other systems have traffic.
+  // A default check may cover only some of the stores. Ignore such a check if none of those stores received a request
+  // but other systems did.
   const relevant = checks.filter(
     ({ name }) =>
       complete.includes(name) ||
@@ -246,8 +258,9 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
       ? deliveriesOf(cluster, view.notes, view.operations)
       : [];
   const inFlight = requests.started - requests.succeeded - requests.failed;
-  // Counting overdue requests takes a pass over the history. Runs in an experiment, which do not set `countsDiscarded`,
-  // count them only if the system did not recover.
+  // A request is overdue if it has been in flight much longer than similar requests took. Counting such requests takes
+  // a pass over the history. Single runs, which set `countsDiscarded`, always count them. The many runs of an
+  // experiment count them only if the system did not recover.
   const countsOverdue = done && (options.countsDiscarded === true || recovery?.kind === "not-recovered");
   const hasAcknowledged = countsLoss && view.operations.some((one) => isUpdate(one) && one.type === "ok");
   const growth =
@@ -275,8 +288,9 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     lostUpdates: countsLoss ? (lost ?? lostUpdates.compute(view) ?? undefined) : undefined,
     lossKind: lost !== null ? "discarded" : countsLoss && hasSizedUpdates(view) ? "amount" : "updates",
     whyLossIsUnknown: hasAcknowledged && lost === null ? discardedWritesMetric.whyUnknown!(view) : undefined,
-    // A recovery verdict already reports backlogs. Count undelivered updates anyway if there is a delivery check,
-    // because that check could become the headline of the summary.
+    // Undelivered updates are a backlog, which a recovery verdict already reports, so they are normally omitted if
+    // there is such a verdict. Count them anyway if there is a delivery check. Otherwise, the summary could lead with a
+    // passed check, such as "No update lost", while updates are still stuck.
     undelivered: recovery === undefined || hasDeliveryCheck ? countUndelivered(deliveries, view.untilUs) : 0,
     skippedChecks,
     discards: done ? withMissingDeliveries(discards, cluster) : discards,
@@ -293,7 +307,8 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   });
   const metricBounds = scenario.metrics.flatMap((metric, index) => {
     const value = metrics[index]![1];
-    // A latency metric needs no bounds, because `coverage` already reports the requests that the metric excludes.
+    // Report lower and upper bounds for a metric whose exact value the run does not determine. A latency metric needs
+    // none, because the report's `coverage` field already says which requests the metric excludes.
     const needsBounds =
       done && !costs && unreached[index] === undefined && !coverage.some(([text]) => text === metric.text);
     const bounds = needsBounds ? computeBounds(metric, value, view) : costs?.[index]?.bounds;
@@ -341,9 +356,10 @@ function countMismatches({ counted, operations }: RunView): number {
 }
 
 /**
- * Returns whether a run has checks but none of them applies.
+ * Returns whether a run has checks, but all of them have the verdict `inapplicable`, so that nothing was verified.
  *
- * - Invariants are ignored if there are other checks, because invariants hold even in a total outage or an idle system.
+ * - If there are checks other than invariants, only those are considered. Invariants hold even in a total outage or an
+ *   idle system, so a passed invariant does not show that anything was tested.
  * - Returns false if a check was skipped because the run records no history. Such a run is not meant to be checked.
  */
 function hasOnlyInapplicableChecks(all: readonly CheckResult[]): boolean {
@@ -390,14 +406,19 @@ function countEntries({ history, observer }: Cluster): Record<EntryType, number>
 
 /**
  * Returns whether a run has a recovery verdict and all of its operations are reads. Consistency checks pass trivially
- * in such a run, so the recovery verdict is more informative.
+ * in such a run, so its summary should lead with the recovery verdict instead of those checks.
  */
 function isReadOnlyRecovery(view: RunView, recovery: Recovery | undefined): boolean {
   const { operations } = view;
   return recovery !== undefined && operations.length > 0 && operations.every(({ f }) => f === "read");
 }
 
-/** Adds the names of the covered stores to a passed check if other stores also received requests. */
+/**
+ * If a check passed but ran on only some of the stores that received requests, adds the names of the checked systems to
+ * the result.
+ *
+ * @param covered - The stores that the check ran on.
+ */
 function withScope(check: CheckResult, covered: readonly Store[], all: readonly Store[]): CheckResult {
   const isUsed = ({ operations }: Store): boolean => operations.length > 0;
   const used = covered.filter(isUsed);

@@ -12,16 +12,23 @@ import { reachableStores, calledReplicas, entrySystemsOf } from "../topology/sto
 
 type Run = Pick<Cluster, "nodes" | "history">;
 
-/** An update as it appears in the history of a store that its client did not call. */
+/**
+ * An update that a client sent to one store and that was then forwarded to a second store, for example by an outbox. It
+ * describes the update as it appears in the second store's history.
+ */
 export interface ForwardedUpdate {
-  /** A replica of the receiving store. */
+  /** A replica of the store that the update was forwarded to. */
   readonly to: NodeId;
   /**
-   * The update. If the client's result does not reveal what happened in the receiving store, the update is marked as
-   * indeterminate (`info`) and gets its own history process.
+   * The client's operation, as it appears in the history of the store that it was forwarded to. The client's result may
+   * not reveal what happened in that store. In that case, the operation is marked as indeterminate (`info`) and gets
+   * its own history process.
    */
   readonly update: Operation;
-  /** The reason why the outcome was made indeterminate, if it was. */
+  /**
+   * If `update` is marked as indeterminate (`info`) because its outcome in the second store is unknown, the reason why
+   * it is unknown.
+   */
   readonly whyUncertain?: string;
 }
 
@@ -48,7 +55,8 @@ export function forwardedUpdates(operations: readonly Operation[], cluster: Run)
   return updates.flatMap((update) =>
     routes.get(entrySystemOf(update))!.targets.map(({ to, store, isMandatory }): ForwardedUpdate => {
       const isRejected = update.type === "fail" && update.error !== undefined;
-      // A forwarded compare-and-set is executed again, and can find a different value if the key has other writers.
+      // The store that receives a forwarded compare-and-set repeats the comparison. If the key has other writers, that
+      // store may hold a different value than the first store did, so the outcome can differ.
       const isContended = update.f === "cas" && sources.get(slotOf(store, update))!.size > 1;
       if (isRejected || (isMandatory && !isContended)) return { to, update };
       const whyUncertain = isMandatory
@@ -74,7 +82,10 @@ export function whyStalenessIsUnknown(
   return read && reasonsByKey.get(read.key);
 }
 
-/** Returns the stores with their forwarded updates merged into their operations. */
+/**
+ * Returns the stores, each with its history extended by the updates that clients sent to another store and that were
+ * forwarded to it, for example by an outbox.
+ */
 export function storesWithForwarded(
   stores: readonly Store[],
   operations: readonly Operation[],
@@ -95,9 +106,10 @@ export function storesWithForwarded(
 }
 
 /**
- * Adds a copy of each forwarded update, with its key qualified for the receiving store.
+ * Returns the operations, plus a copy of each update that one store forwarded to another, for example through an
+ * outbox. The key of the copy is prefixed with the name of the store that received it.
  *
- * @param operations - All operations, with keys qualified by `withKeyNames`.
+ * @param operations - All operations, with each key prefixed by its system (see `withKeyNames`).
  */
 export function withForwarded(operations: readonly Operation[], cluster: Run): readonly Operation[] {
   const nameOf = keyNames(cluster);
@@ -117,14 +129,17 @@ function merge(own: readonly Operation[], added: readonly Operation[]): readonly
 }
 
 interface Route {
-  /** The key prefix (see `keyNames`) of the store whose data this system's clients see. */
+  /**
+   * Identifies the store whose data this system's clients see. The value is the prefix that distinguishes that store's
+   * keys from those of other stores, such as `orders/` (see `keyNames`).
+   */
   readonly store: string;
   readonly targets: readonly { readonly store: string; readonly to: NodeId; readonly isMandatory: boolean }[];
 }
 
 /**
- * For each system that clients call, returns the other stores that its updates can reach. Includes only stores that
- * have clients too.
+ * For each system that clients call, returns the store whose data those clients see, and the further stores to which
+ * their updates can be forwarded. A further store is included only if some clients see its data too.
  */
 function findRoutes(cluster: Run): ReadonlyMap<string | undefined, Route> {
   const entrySystems = entrySystemsOf(cluster);

@@ -69,8 +69,8 @@ function slowestUs(request: MetricRequest, view: RunView, kind: string | undefin
 }
 
 /**
- * Metrics that change only at discrete events. Any prefix of the run that includes the last such event has the final
- * value.
+ * Metrics whose value changes only at specific events, such as elections or stale reads. After the last such event, the
+ * value stays the same until the end of the run.
  */
 const EVENT_DRIVEN_METRICS = new Set(
   [...electionMetrics, staleReads, discardedWritesMetric].map(({ name }) => name),

@@ -18,9 +18,12 @@ import { entrySystemsOf, reachableStores } from "../topology/stores.ts";
 export interface StoreTrace {
   /** The first replica of the store. */
   readonly store: Node;
-  /** The updates of all clients that can reach the store. */
+  /** All updates from the clients whose requests the scenario's call graph can route to the store. */
   readonly updates: readonly Operation[];
-  /** Whether the store must receive every update of at least one client. */
+  /**
+   * Whether there is a client whose updates are all routed to the store. If not, the store is not expected to have any
+   * particular update.
+   */
   readonly isRequired: boolean;
   /**
    * Returns whether the store must receive an update. False if `only: reads` or `probability` lets the update bypass
@@ -28,14 +31,24 @@ export interface StoreTrace {
    */
   readonly mustReceive: (update: Operation) => boolean;
   readonly received: Receipts;
-  /** See {@link pendingUpdates}. */
+  /**
+   * The updates that may still reach the store, because a client, a message in flight or an upstream component holds
+   * them. See {@link pendingUpdates}.
+   */
   readonly pending: UpdateKeys;
-  /** See {@link coalescedUpdates}. */
+  /**
+   * The writes that a write-behind cache dropped in favor of a later write of the same key. Maps the ID of each dropped
+   * write to the ID of its replacement. See {@link coalescedUpdates}.
+   */
   readonly coalesced: ReadonlyMap<number, number>;
-  /** The compare-and-sets that a service did not forward to the store, because they had failed in an earlier call. */
+  /**
+   * The compare-and-sets that a service did not forward to this store. The service calls several systems in sequence,
+   * and the comparison had already failed in one that it calls before this store.
+   */
   readonly skipped: ReadonlySet<number>;
   /**
-   * The receipts (executions of operations) of every store that shares a client with this store, including this store.
+   * For each store that can be reached from the same clients as this store, the operations that it executed. Includes
+   * this store.
    */
   readonly related: readonly Receipts[];
 }
@@ -49,9 +62,10 @@ export function isCommitted(receipt: Receipt): boolean {
 }
 
 /**
- * Returns a trace for each store that the clients can reach.
+ * For each store that the clients can reach, determines which of their updates the store has received and which are
+ * still on their way.
  *
- * @param operations - All operations, with keys qualified by `withKeyNames`.
+ * @param operations - All operations, with each key prefixed by its system (see `withKeyNames`).
  * @param receiptsOf - Lists the operations that a store has received. If it returns undefined, the store is omitted.
  */
 export function traceUpdates(
@@ -101,12 +115,14 @@ export function traceUpdates(
 }
 
 /**
- * Returns the updates that this store should have applied but never will. An update is expected here if it was
- * acknowledged, or if it took effect in a store that shares a client with this one. Exception: a compare-and-set that
- * failed in this store or in an upstream call is expected only if it succeeded in another store.
+ * Returns the updates that this store should have applied but never will. The store should have applied an update in
+ * either of these cases:
+ * - The update took effect in another store that the same clients can reach.
+ * - The update was acknowledged. This case excludes a compare-and-set whose comparison failed in this store or in an
+ *   upstream call.
  *
- * @param isFinal - Selects the receipts that cannot be rolled back. An update that has a non-final receipt in this
- *   store is undecided, not missing.
+ * @param isFinal - Selects the executions of an update that cannot be rolled back. If this store's execution of an
+ *   update can still be rolled back, the update is undecided, not missing.
  */
 export function findMissing(
   { updates, received, pending, coalesced, skipped, related }: StoreTrace,
@@ -149,8 +165,9 @@ export function pendingUpdates(
     if (state === undefined) continue;
     for (const update of program.forwarding?.pendingWrites?.(state, cluster.nowUs) ?? []) {
       const { to, sentTo } = update;
-      // The update is gone if the receiver has restarted since it was sent. Exception: a response that the receiver
-      // sent before restarting is still in flight, and can trigger a redelivery.
+      // An update with `sentTo` was handed to a single consumer, and is gone if that consumer has restarted since. The
+      // exception is if a response from that consumer is still in flight, because the response can cause the sender to
+      // deliver the update again.
       const isGone =
         sentTo &&
         cluster.nodes[sentTo.node]!.startedUs > sentTo.atUs &&
@@ -208,8 +225,9 @@ function coalescedUpdates(
     .filter(([system]) => writtenStores(system, cluster).includes(store))
     .flatMap(([, own]) => findReplacements(own))
     .reverse();
-  // A replacement may itself have been replaced, which forms a chain. A dropped write can have several chains that
-  // reach the store. Keep the most recent chain: the one whose earliest acknowledgment is latest.
+  // A cache can replace write A with B, and then B with C, which forms a chain. A dropped write is accounted for if one
+  // of its chains ends in a write that the store has received or still can. If there are several such chains, keep the
+  // most recent: find the earliest acknowledgment in each chain, and keep the chain in which that is latest.
   const chains = new Map<number, { readonly last: number; readonly firstAcknowledged: number }>();
   for (let hasChanged = true; hasChanged;) {
     hasChanged = false;
@@ -229,8 +247,11 @@ function coalescedUpdates(
 }
 
 /**
- * Returns the writes that a cache dropped, each paired with the write that replaced it. Skips a pair if the replacement
- * is a duplicate whose original arrived before the dropped write.
+ * A write-behind cache drops a buffered write when another write of the same key arrives. Returns the ID of each
+ * dropped write, paired with the ID of the write that replaced it.
+ *
+ * Omits a pair if the replacement first arrived before the dropped write did. In that case, a duplicate of an older
+ * write overwrote a newer write, so the newer write was lost.
  */
 function findReplacements(notes: readonly Note[]): (readonly [dropped: number, kept: number])[] {
   const firstArrival = new Map<number, number>();

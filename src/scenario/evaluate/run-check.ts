@@ -36,7 +36,10 @@ interface CheckedRun {
   readonly counted: RunMetrics | undefined;
   /** The systems that clients call. Each is checked separately. */
   readonly stores: readonly Store[];
-  /** All operations, with keys qualified by `withKeyNames`. */
+  /**
+   * All operations. If clients call several systems, each key is prefixed with its system, as in `orders/x` (see
+   * `withKeyNames`).
+   */
   readonly operations: readonly Operation[];
   /** The time up to which the run has been simulated. */
   readonly untilUs: number;
@@ -117,7 +120,8 @@ function checkWithoutClients(name: string, { cluster, untilUs }: CheckedRun): Ch
 }
 
 function findViolation(name: string, cluster: Cluster): CheckOutcome {
-  // Report a violation even if another system that runs the same program does not guarantee the invariant.
+  // Look for a violation first. Several systems can run the same program with different options, and the invariant may
+  // apply to only some of them. A violation in one system must not be reported as `inapplicable` because of another.
   const violation = cluster.violations.find((one) => one.invariant === name);
   if (violation !== undefined) return { verdict: "invalid", why: violation.message, event: violation.event };
   const unmet = unmetCondition(name, cluster.spec.nodes);
@@ -174,8 +178,10 @@ function toCheckOutcome({ verdict, why, witness }: LevelResult, cluster: Cluster
 }
 
 /**
- * Returns the operation that completes a witness (the evidence of a violation). This is the last operation to complete
- * among the targets of the witness's `relations`.
+ * Returns the operation at whose completion a violation becomes evident.
+ *
+ * A witness lists the operations that show the violation, and ordering edges (`relations`) between them. Of the
+ * operations that an edge points to, this returns the last to complete.
  */
 function lastWitnessOperation({ operations, relations }: LevelWitness): Operation {
   const targets = relations.map(({ to }) => operations[to]!);
@@ -195,7 +201,10 @@ function nameCallers(cluster: Cluster): (operation: Operation) => string {
   };
 }
 
-/** Returns the clients that have several processes. */
+/**
+ * Returns the clients that appear in the history as several Jepsen-style processes. A client uses a new process for a
+ * concurrent operation, and after an indeterminate outcome.
+ */
 function findMultiProcessClients(cluster: Cluster): Set<number> {
   const processes = new Map<number, number>();
   const multiProcessClients = new Set<number>();
@@ -229,13 +238,16 @@ export function findSkippedChecks({ document }: Scenario, stores: readonly Store
   return Array.from(skipped.values());
 }
 
-/** These models order operations by real time, so it does not matter which process issued them. */
+/** These consistency models order operations by real time, so it does not matter which process issued an operation. */
 const REAL_TIME_LEVELS = ["linearizable", "strict-serializable"];
 
 /**
  * Returns the scripted clients whose operations overlapped in time. A script looks like a single session, but an
- * operation that overlaps another runs as a separate process. A client is returned only if its operation order matters,
- * either to its session token or to a check that passed.
+ * operation that overlaps another runs in a separate session.
+ *
+ * A client is returned only if this split can mislead the user, which is in either of these cases:
+ * - The client uses session tokens, which separate sessions do not share.
+ * - A check passed that tests the order of operations only within each session.
  */
 export function findSplitSessions(
   { document }: Scenario,

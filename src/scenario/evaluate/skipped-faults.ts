@@ -7,33 +7,37 @@ import { skippedFaultReasons } from "../metrics/skipped-faults.ts";
 import { planOf } from "../compile/plan.ts";
 import type { Scenario } from "../scenario.ts";
 
-/** An entry of `faults` that had no effect on at least one occurrence. */
+/**
+ * An entry of the scenario's `faults` list that had no effect. For a repeating entry, at least one of its repetitions
+ * had no effect.
+ */
 export interface SkippedFault {
   /** The entry's line in the scenario. */
   readonly line: number;
-  /** The first time that the entry had no effect. */
+  /** The time of the first injection of this fault that had no effect, in microseconds. */
   readonly timeUs: number;
   /** A description of the fault, such as `crash leader for 3s`. */
   readonly text: string;
   /** The reason why the fault had no effect, for example because there was no leader. */
   readonly why: string;
-  /** The number of occurrences without effect. Exceeds 1 only for a repeating entry. */
+  /** How many injections of this fault had no effect. Exceeds 1 only for a repeating fault. */
   readonly count: number;
-  /** Whether another occurrence of the entry had an effect. */
+  /** Set for a repeating fault if some of its injections did have an effect. */
   readonly isPartial?: true;
 }
 
-/** The first entry of `faults` that had no effect on any occurrence in a run. */
+/** The first entry of the scenario's `faults` list that never had an effect in a run, however often it was injected. */
 export interface SkippedFaultEntry extends Pick<SkippedFault, "text" | "why"> {
   /**
-   * Whether no other fault had an effect either. A repair, such as `resume`, counts as part of the fault that it ends.
+   * Whether none of the run's faults had an effect. A repair, such as `resume`, counts as part of the fault that it
+   * ends.
    */
   readonly areAllMissed: boolean;
 }
 
 /**
- * Returns the entries that had no effect, ordered by when they were first skipped. Excludes nemesis faults, which are
- * generated without knowing the cluster's state.
+ * Returns the entries of the scenario's `faults` list that had no effect when they were injected, in the order in which
+ * that first happened. Excludes nemesis faults, which are generated without knowing the cluster's state.
  */
 export function findSkippedFaults(scenario: Scenario, seed: string, cluster: Cluster): SkippedFault[] {
   const { faults } = scenario.document;
@@ -41,7 +45,8 @@ export function findSkippedFaults(scenario: Scenario, seed: string, cluster: Clu
   const reasons = skippedFaultReasons(cluster);
   if (reasons.size === 0 && cluster.spec.lateFaults === 0) return [];
   const { initial, entries } = planOf(scenario, seed);
-  // Identical faults at the same time start in the order of their entries.
+  // Match each recorded fault to its entry in `faults` by time and description. Identical faults at the same time start
+  // in the order of their entries, so reverse the entries to pop them in that order.
   const pending = groupBy(
     entries.filter(({ disabled }) => !disabled).toReversed(),
     ({ atUs, fault }) => `${atUs} ${describeFault(fault)}`,
@@ -85,8 +90,9 @@ export function findSkippedFaults(scenario: Scenario, seed: string, cluster: Clu
 }
 
 /**
- * Reduces the `skippedFaults` of a finished run to a constant-size summary. Returns undefined if every entry had an
- * effect at least once.
+ * Returns a constant-size summary of the faults that had no effect in a finished run. The summary describes the first
+ * fault in `skipped` that never had an effect, and says whether any fault of the run had one. Returns undefined if
+ * every entry of the scenario's `faults` had an effect at least once.
  */
 export function firstSkippedEntry(
   cluster: Cluster,

@@ -1,4 +1,7 @@
-/** Acknowledged work that is stalled in a queue, stream, write-behind cache or CDC source at the end of a run. */
+/**
+ * Acknowledged messages or writes that a queue, stream, write-behind cache or CDC source still holds at the end of a
+ * run. They count as stalled because the oldest has waited for delivery much longer than normal.
+ */
 import { valuesOf } from "../../base/index.ts";
 import type { Cluster } from "../../runtime/index.ts";
 import { MAX_TRANSIT_US } from "./delivery.ts";
@@ -10,14 +13,22 @@ export interface StalledDeliveries {
   readonly name: string;
   /** The number of messages or writes that the system's stalled replicas hold. */
   readonly count: number;
-  /** A lower bound on how long the oldest one has waited. */
+  /**
+   * A lower bound on how long the oldest of the stalled messages or writes has waited for delivery, in microseconds.
+   */
   readonly waitUs: number;
 }
 
-/** A wait shorter than this fraction of the run is considered normal latency. */
+/**
+ * A message or write counts as stalled only if it has waited for delivery longer than this fraction of the run. A
+ * shorter wait is considered normal latency.
+ */
 const MIN_WAIT_FRACTION = 0.1;
 
-/** Returns the systems of a finished run that have stalled deliveries, including those on the disks of crashed nodes. */
+/**
+ * Returns the systems that, at the end of a run, hold acknowledged messages or writes that have waited unusually long
+ * for delivery. Messages that are stored on the disk of a crashed node count too.
+ */
 export function findStalledDeliveries(cluster: Cluster): StalledDeliveries[] {
   const { untilUs } = cluster.spec;
   const minWaitUs = Math.max(MAX_TRANSIT_US, MIN_WAIT_FRACTION * untilUs);
@@ -29,7 +40,8 @@ export function findStalledDeliveries(cluster: Cluster): StalledDeliveries[] {
     const missing = findMissingDeliveries(cluster.nodes[id]!, cluster);
     const { count, sinceUs } = program.forwarding!.undelivered!(nodes[id]!.state, untilUs, missing);
     if (count === 0) continue;
-    // A stopped node delivers nothing, so its wait starts no later than the time at which it stopped.
+    // A crashed or paused node delivers nothing, so its messages count as waiting for delivery at least since the node
+    // stopped.
     const stoppedUs =
       status === "up"
         ? Infinity
@@ -44,8 +56,9 @@ export function findStalledDeliveries(cluster: Cluster): StalledDeliveries[] {
 }
 
 /**
- * Adds the lost at-most-once deliveries to each system's `unconfirmed` count. A delivery is lost if the sender is still
- * waiting for a response, but no consumer holds the message.
+ * Adds the lost at-most-once deliveries to each system's `unconfirmed` count, which counts deliveries that got no
+ * response and cannot be repeated. A lost delivery is one whose sender is still waiting for a response, although no
+ * consumer holds the message. The sender has therefore not counted it yet.
  */
 export function withMissingDeliveries(discards: readonly Discards[], cluster: Cluster): Discards[] {
   const missing = new Map<string, number>();

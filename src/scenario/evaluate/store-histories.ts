@@ -8,7 +8,10 @@ import { clientGroupsOf } from "../topology/systems.ts";
 
 type Nodes = Pick<Cluster, "nodes">;
 
-/** A system and the operations that its clients sent to it. Consistency is checked per store. */
+/**
+ * The unit that consistency is checked for: one set of data, and the operations that clients sent to it. Clients may
+ * reach the data directly or through other systems, such as a service or a cache.
+ */
 export interface Store {
   /** The name of the system, or undefined if the run has only one. */
   readonly name: string | undefined;
@@ -30,12 +33,13 @@ export interface Store {
 
 interface VisibleData<S> {
   readonly systems: readonly S[];
-  /** The nodes that store the data visible to clients. */
+  /** The nodes that store the data that the clients of `systems` see. */
   readonly data: ReadonlySet<Node>;
 }
 
 /**
- * Merges the entries whose `data` sets have a node in common. Each merged entry takes the position of its last member.
+ * Merges groups of systems that expose the same data, meaning that at least one node stores data for both groups. In
+ * the result, each merged group takes the position of its last member.
  */
 export function mergeOverlapping<S>(all: readonly VisibleData<S>[]): readonly VisibleData<S>[] {
   const joined: (VisibleData<S> | undefined)[] = [];
@@ -62,7 +66,8 @@ export function callerOf({ invokeEntry }: Operation, { history }: Pick<Cluster, 
 export function keyNames(cluster: Nodes): (key: string, node: NodeId) => string {
   const called = Array.from(calledSystems(cluster));
   if (called.length < 2) return (key) => key;
-  // A store is named after a system through which clients reach it. Systems that expose the same data share a name.
+  // A key's prefix is the name of a system that clients call to reach the data. If several systems expose the same
+  // data, such as a cache and the database behind it, they all use the same prefix.
   const prefixes = new Map<string | undefined, string>();
   const visible = called.map((entrySystem) => ({
     systems: [entrySystem],
@@ -82,7 +87,10 @@ export function plainKeys(cluster: Nodes): (key: string) => string {
   return calledSystems(cluster).size < 2 ? (key) => key : (key) => key.slice(key.indexOf("/") + 1);
 }
 
-/** Returns the systems that clients have sent an update to, or all called systems if there were no updates. */
+/**
+ * Returns the systems that clients have sent an update to. If there were no updates, returns all systems that clients
+ * are configured to call.
+ */
 export function updatedEntrySystems(cluster: Pick<Cluster, "nodes" | "history">): (string | undefined)[] {
   const entrySystems = entrySystemsOf(cluster);
   if (entrySystems.length < 2) return entrySystems;
@@ -120,7 +128,10 @@ export function clientsOfStores(cluster: Nodes): ReadonlySet<NodeId> {
   return new Set((storeClients.length === 0 ? clients : storeClients).map(({ id }) => id));
 }
 
-/** Returns the operations with their keys qualified by `keyNames`. */
+/**
+ * Returns the operations with each key prefixed by its system, as in `orders/x`, so that equal keys in different stores
+ * stay distinct. The keys are unchanged if clients call only one system.
+ */
 export function withKeyNames(
   operations: readonly Operation[],
   cluster: Pick<Cluster, "nodes" | "history">,

@@ -6,7 +6,7 @@ import { findLatestLeader } from "../metrics/stores/role-history.ts";
 
 /** One execution of an operation by a store. */
 export interface Receipt {
-  /** The index in the store's log. */
+  /** The index of the operation's entry in the store's log. */
   readonly position: number;
   /** Whether the entry changed the state. False for a read and for a compare-and-set whose comparison failed. */
   readonly hasEffect: boolean;
@@ -49,7 +49,10 @@ export function receiptsFromLog(
   );
 }
 
-/** Returns the writes to which a last-write-wins store has assigned a timestamp. Such a store has no log. */
+/**
+ * The equivalent of `receiptsFromLog` for a last-write-wins store, which has no log. Each write to which the store has
+ * assigned a timestamp counts as one committed execution.
+ */
 export function receiptsFromTimestamps(members: readonly Node[], notes: readonly Note[]): Receipts {
   const ids = new Set(members.map(({ id }) => id));
   return groupBy(
@@ -117,7 +120,8 @@ function findFinalLog(
     .map((one) => ({ ...one, common: commonLength(one.log, log) }))
     .filter((one) => one.log.length > one.common);
   const alive = diverged.filter(({ node }) => node.status !== "down");
-  // A replica that has crashed no longer knows how much of its log was committed, and the others may never have learned it.
+  // If a replica whose log has diverged has ever crashed, assume that its extra entries may be committed. The crash
+  // erased that replica's commit index, and the other replicas may never have learned that index.
   const mayBeCommitted = diverged.some(({ node }) =>
     notes.some((note) => note.node === node.id && isCrash(note)),
   );
@@ -133,7 +137,8 @@ function findFinalLog(
 }
 
 /**
- * Returns whether a crashed node may restart after the end of the run. Without fencing, it could then take over again.
+ * Returns whether a crashed node would restart if the run continued, because a restart or the end of its crash is still
+ * scheduled. Without fencing, the node could then become the leader again.
  */
 function mayRestart({ outages }: Node, cluster: Cluster): boolean {
   return scheduledFaults(cluster).some(

@@ -44,15 +44,18 @@ interface RunFacts {
   readonly claims: readonly ClaimResult[];
   readonly requests: Outcomes;
   /**
-   * Whether a finished run sent no requests. False for a scenario that has no clients and only tests claims or
-   * invariants.
+   * Whether a finished run tested nothing because it sent no requests. A scenario that deliberately has no clients and
+   * tests only claims or invariants does not count as idle.
    */
   readonly isIdle?: boolean;
   /** For each system that never had a leader, the number of elections that it held. */
   readonly failedElections?: readonly (readonly [count: number, system: string | undefined])[];
   /** The nodes that an admin command promoted, but that never took over. */
   readonly failedTakeovers?: readonly string[];
-  /** Scripted clients whose operations overlapped, and therefore ran in several sessions. */
+  /**
+   * Scripted clients whose operations overlapped in time. A session (a Jepsen-style process) has only one operation in
+   * flight at a time, so these clients used several sessions.
+   */
   readonly splitSessions?: readonly string[];
   readonly recovery?: Recovery | undefined;
   /**
@@ -63,11 +66,14 @@ interface RunFacts {
   /** If the run ends in a total outage, the time since which no request has succeeded. */
   readonly outageSinceUs?: number | undefined;
   /**
-   * The number of compare-and-sets whose comparison failed. The history lists them as `fail`, although they got a
-   * response.
+   * The number of compare-and-sets whose comparison failed. The history lists them as `fail`, but they count as
+   * successful requests, because a mismatch is a valid response.
    */
   readonly mismatches?: number;
-  /** A description of a backlog that is still growing at the end of a run without a recovery verdict. */
+  /**
+   * A description of a backlog that is still growing at the end of the run. Not set if the run has a recovery verdict,
+   * because that verdict already reports backlogs.
+   */
   readonly growingBacklog?: string | undefined;
   /** A description of a large backlog that remains at the end. Not set together with `growingBacklog`. */
   readonly largeBacklog?: string | undefined;
@@ -80,24 +86,32 @@ interface RunFacts {
   /**
    * What `lostUpdates` counts:
    *
-   * - `discarded`: the metric `discarded-writes`, which includes updates that a later write would have overwritten.
-   * - `updates`: the metric `lost-updates`.
-   * - `amount`: also `lost-updates`, when the value includes counter increments or insertions of a size other than 1.
+   * - `discarded`: acknowledged updates that the store dropped, even if a later write would have overwritten them (the
+   *   metric `discarded-writes`).
+   * - `updates`: acknowledged updates that are missing from the final state (the metric `lost-updates`).
+   * - `amount`: the total size of those missing updates, rather than their number. Used if a single update can count as
+   *   more than 1, such as adding 5 to a counter or inserting several characters into a text.
    */
   readonly lossKind?: "discarded" | "updates" | "amount";
   /** The reason why lost updates cannot be counted, although some updates were acknowledged. */
   readonly whyLossIsUnknown?: string | undefined;
-  /** The number of updates that a queue, stream or cache has yet to deliver, if some of them are stuck. */
+  /**
+   * The number of updates that a queue, stream or cache has yet to deliver. Counted only if at least one of them was
+   * acknowledged more than a second (`MAX_TRANSIT_US`) before the end of the run.
+   */
   readonly undelivered?: number;
-  /** Consistency checks that were not run by default. */
+  /**
+   * The default consistency checks that were skipped because clients reach the store through another system, which may
+   * repeat or delay writes.
+   */
   readonly skippedChecks?: readonly CheckResult[];
   /** The reason why the run stopped early, or undefined if it finished. */
   readonly stoppedEarly: string | undefined;
   /** Whether the simulation itself finished. If so, `stoppedEarly` describes why the evaluation of the run stopped. */
   readonly isSimulated?: boolean;
   /**
-   * Whether the checks are the headline of the summary when nothing is wrong. Otherwise, the headline is recovery or
-   * availability.
+   * Selects the headline of the summary for a run in which nothing is wrong. If true, the headline is the result of the
+   * checks. If false, it is recovery or availability.
    */
   readonly isAboutChecks: boolean;
 }
@@ -148,14 +162,14 @@ export function summarizeRun(facts: RunFacts): Summary {
         },
     concludeDiscards(facts),
     concludeUndelivered(facts),
-    // Rank a large backlog above every passing result, but below failed requests. Skip it if the recovery verdict is
-    // not `ok`, because that verdict already reports the backlog.
+    // In the summary, list a large backlog before every finding with the status `ok`, but after failed requests. Skip
+    // it here if the recovery verdict is not `ok`, because that verdict already reports the backlog.
     isHealthy && (recovery?.status ?? "ok") === "ok" ? backlog : undefined,
     isHealthy ? unconfirmed : undefined,
     concludeSessions(facts),
     checksLead ? checks : undefined,
-    // A permanent fault can keep causing duplicate updates, which the recovery verdict ignores. In that case, rank the
-    // duplicates above the verdict.
+    // A permanent fault can keep causing duplicate updates, which the recovery verdict ignores. In that case, list the
+    // duplicates before the recovery verdict in the summary.
     recovery?.status === "ok" && facts.recovery?.kind === "recovered" && facts.recovery.hasLastingFault
       ? duplicates
       : undefined,
@@ -174,9 +188,10 @@ export function summarizeRun(facts: RunFacts): Summary {
           title: facts.lostUpdates ? "More updates may be lost" : "Number of lost updates unknown",
           detail: facts.whyLossIsUnknown,
         },
-    // Report a skipped check in two cases:
-    // - Lost updates were not counted, so nothing else shows that the data is unverified.
-    // - The same check ran for another store, so a reader could assume that it covers this store too.
+    // Mention a skipped consistency check in two cases:
+    // - The run did not count lost updates either, so the user would otherwise not learn that the stored data was never
+    //   verified.
+    // - The same check ran for another store, so the user could assume that it covers this store too.
     concludeChecks(
       (facts.skippedChecks ?? []).filter(
         ({ name }) => facts.lostUpdates === undefined || facts.checks.some((check) => check.name === name),
@@ -185,7 +200,8 @@ export function summarizeRun(facts: RunFacts): Summary {
     ...concludeExpectations(facts),
   ].filter((one) => one !== undefined);
   const [main = COMPLETED, ...others] = new Set(ranked);
-  // A check that passes says nothing about the requests that got no response.
+  // A check that passes says nothing about the requests that got no response. If too few requests succeeded, add that
+  // finding to the headline and lower its status.
   if (main === checks && main.status === "ok" && !isHealthy)
     return {
       status: requests.status === "unknown" ? "unknown" : "degraded",
@@ -220,8 +236,8 @@ const STATUSES: Readonly<Record<CheckVerdict, Conclusion["status"]>> = {
 };
 
 /**
- * Returns the label for a passed delivery check, such as "No update lost". The check's name alone would wrongly suggest
- * that everything was delivered.
+ * Returns the label for a passed delivery check, such as "No update lost" for `at-least-once`. The check passes even if
+ * some updates are still queued, so showing only its name would wrongly suggest that everything was delivered.
  */
 export function labelOfCheck({ name, verdict }: Pick<CheckResult, "name" | "verdict">): string | undefined {
   return verdict === "valid" && Object.hasOwn(DELIVERY_CHECKS, name) ? PHRASES.get(name)![0] : undefined;
@@ -263,7 +279,8 @@ function concludeChecks(all: readonly CheckResult[]): Conclusion | undefined {
   const matching = checks.filter((check) => check.verdict === verdict);
   const unexpected = matching.filter(({ expected }) => expected !== verdict);
   const candidates = unexpected.length > 0 ? unexpected : matching;
-  // Prefer client-visible behavior to a protocol's internal invariant.
+  // Choose the check to report. Prefer a check of client-visible behavior to a protocol's internal invariant, whose
+  // name contains a slash.
   const check = candidates.find(({ name }) => !name.includes("/")) ?? candidates[0]!;
   if (verdict === "valid") {
     const name = strongestPassed(check.name, matching);
@@ -287,7 +304,9 @@ function concludeChecks(all: readonly CheckResult[]): Conclusion | undefined {
  */
 function strongestPassed(name: string, passed: readonly CheckResult[]): string {
   let strongest = name;
-  // Each family lists a model before those that it implies. `causal` belongs to both families.
+  // `LEVEL_NAMES` has one list of consistency models for single objects and one for transactions. Each list is ordered
+  // strongest first, so the first model in it that passed is the strongest. `causal` is in both lists, so both may be
+  // searched.
   for (const levels of Object.values(LEVEL_NAMES))
     if (levels.includes(strongest))
       strongest = levels.find((level) => passed.some((check) => check.name === level))!;
@@ -357,8 +376,8 @@ function formatIdleSpan(recovery: Recovery): string {
 }
 
 /**
- * Describes the impact of the fault. The recovery time covers only the period after the fault, and must not suggest
- * that the fault was harmless.
+ * Describes the impact of the fault while it was active. The recovery time covers only the period after the fault.
+ * Without this text, a recovery time of 0 could suggest that the fault was harmless.
  */
 function formatImpact(recovery: Recovery): string {
   if (recovery.kind !== "recovered" || recovery.impact === undefined) return "";
@@ -396,8 +415,9 @@ function concludeUnflushed({ discards = [] }: RunFacts): Conclusion | undefined 
 }
 
 /**
- * Reports deliveries that never got a successful response. If `lostUpdates` was counted, skips the senders that have a
- * downstream store, because `lostUpdates` already covers their deliveries.
+ * Reports deliveries from a queue or stream that never got a successful response. If lost updates were counted, skips
+ * each queue or stream whose consumers write to a store, because the count of lost updates already covers its
+ * deliveries.
  */
 function concludeUnconfirmed({ discards = [], lostUpdates }: RunFacts): Conclusion | undefined {
   const senders = discards.filter(
@@ -424,8 +444,9 @@ function concludeUndelivered({ undelivered = 0 }: RunFacts): Conclusion | undefi
 }
 
 /**
- * Reports a large backlog, or else a stalled backlog of any size. Reports neither if there are undelivered updates,
- * which take precedence.
+ * Reports a large backlog at the end of the run. If there is none, reports any messages that have waited unusually long
+ * for delivery, however few. Reports nothing if `concludeUndelivered` reports client updates that have yet to reach a
+ * store, because that finding takes precedence.
  */
 function concludeBacklog({ largeBacklog, undelivered = 0, stalled = [] }: RunFacts): Conclusion | undefined {
   if (undelivered > 0) return undefined;
@@ -442,7 +463,8 @@ function concludeDiscards({ discards = [], lostUpdates, lossKind }: RunFacts): C
   const losing = discards.filter(({ discarded }) => discarded > 0);
   const isFailureOnly = ({ discarded, outcomes, hasStore, consumerGroups }: Discards): boolean =>
     hasStore && consumerGroups === 1 && outcomes.lost === discarded;
-  // A consumer's calls can take effect even if the consumer has timed out or crashed.
+  // A consumer's writes can reach the store even if the consumer then times out or crashes. So if no update was lost,
+  // report the discarded messages as abandoned rather than lost.
   if (lostUpdates === 0 && lossKind === "discarded" && losing.every(isFailureOnly)) {
     const failed = losing.map(({ name, discarded }): SystemCount => [discarded, `in "${name}"`]);
     const conclusion = concludeCounts(failed, "message", "abandoned without a successful response");
@@ -478,8 +500,8 @@ function concludeRejections({ discards = [] }: RunFacts): Conclusion | undefined
 }
 
 /**
- * Reports the largest count. The counts are not summed, because the same message or update can count in several
- * systems.
+ * Reports a number of messages or updates that was counted per system. The title shows the largest of the counts. They
+ * are not summed, because the same message or update can count in several systems.
  */
 function concludeCounts(
   all: readonly SystemCount[],
@@ -491,7 +513,8 @@ function concludeCounts(
   if (counts.length === 0) return undefined;
   const maxCount = counts.reduce((max, [count]) => Math.max(max, count), 0);
   const title = `${isLowerBound || counts.length > 1 ? "At least " : ""}${pluralize(maxCount, noun)} ${outcome}`;
-  // Sort a list that will be truncated, so that it still shows the largest count, which is the one in the title.
+  // The detail text lists at most `MAX_LISTED` systems. If there are more, sort them by count, so that the list still
+  // includes the largest count, which the finding's title shows.
   if (counts.length > MAX_LISTED) counts.sort(([a], [b]) => b - a);
   const detail = formatList(
     counts.map(([count, where]) => (counts.length === 1 ? where : `${count} ${where}`)),
@@ -526,10 +549,12 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
       detail,
     };
   const completed = succeeded + failed;
-  // With a backlog, requests in flight count as unsuccessful for the status. The reported availability always excludes
-  // them.
+  // This fraction determines whether the finding is `ok`, `degraded` or `failed`. If unusually many requests are still
+  // in flight, they count as unsuccessful here. The availability shown to the user always excludes requests in flight.
   const fraction = succeeded / (hasBacklog ? started : completed);
-  // Overdue requests may never complete, and blocked clients send no further requests that could fail.
+  // Do not report `ok` if any request is overdue, meaning that it has waited longer than any similar completed request.
+  // Such a request may never complete. The availability would not show this, because a blocked client sends no further
+  // requests that could fail.
   const mayBeStuck = fraction >= MIN_OK_AVAILABILITY && overdue > 0;
   const isOk = fraction >= MIN_OK_AVAILABILITY && !mayBeStuck;
   // Requests in flight need not mean overload: the run may just be short relative to the latency.
@@ -541,7 +566,7 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
     facts.recovery?.kind !== "not-recovered";
   const severity = fraction >= MIN_DEGRADED_AVAILABILITY ? "degraded" : "failed";
   const status = isOk ? "ok" : isCensored ? "unknown" : severity;
-  // Round down, so that 100% means every request.
+  // Round down, so that 100% is shown only if every completed request succeeded.
   const percent = toPercent(succeeded / completed, 1, Math.floor);
   const amount =
     completed < 100 || percent === 0

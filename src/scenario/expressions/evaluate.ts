@@ -7,9 +7,15 @@ export type Value = boolean | number | string | Interval | null | undefined;
 /** Supplies the values of an expression's names and function calls, and can observe the evaluation. */
 export interface Environment<Target> {
   read(reference: Reference<Target>): Value;
-  /** Returns the environment for the operands of an operation. Default: this environment. */
+  /**
+   * Called before the operands of an operator, such as `and` or `<`, are evaluated. Returns the callbacks (an
+   * `Environment`) to use for those operands. Default: this object.
+   */
   enter?(operation: Operation<Target>): Environment<Target>;
-  /** Called on the environment that `enter` returned for a binary operation, with the result of that operation. */
+  /**
+   * Receives the result and the operands of a binary operator, for example to explain why a claim is false. Called on
+   * the object that `enter` returned for that operator.
+   */
   onResult?(value: Value, operands: readonly Value[]): void;
 }
 
@@ -53,12 +59,14 @@ function binary(operator: Operator, left: Value, right: Value): Value {
         ? undefined
         : false;
   if (left === undefined || right === undefined) return undefined;
-  // A leader, a role or a result can be `none`. It supports `==` and `!=` like any other value, but has no order.
+  // Functions such as `leader()`, `role()` and `result()` can return `none` (no value). `none` supports `==` and `!=`
+  // like any other value, but has no order.
   const areNumbers = typeof left === "number" && typeof right === "number";
   if ((operator === "==" || operator === "!=") && !areNumbers && !isInterval(left) && !isInterval(right))
     return (left === right) === (operator === "==");
   if (!isArithmetic(operator)) return compare(operator, toInterval(left), toInterval(right));
-  // Searches evaluate an expression in every state, so avoid interval arithmetic for exact numbers.
+  // Avoid the cost of interval arithmetic for exact numbers. The model checker and rare-event simulation evaluate an
+  // expression in every state that they visit.
   const exact = areNumbers ? ARITHMETIC[operator](left, right) : Number.NaN;
   if (!Number.isNaN(exact)) return exact;
   const result = calculate(operator, toInterval(left), toInterval(right));
@@ -73,7 +81,11 @@ function toInterval(value: Value): Interval {
   return isInterval(value) ? value : typeof value === "number" ? { low: value, high: value } : MISSING;
 }
 
-/** Reduces an interval to null if the run produced no value, and otherwise to its lower bound. */
+/**
+ * Prepares an operand for a comparison with the literal `none`. An interval becomes null if it stands for a missing
+ * value, such as a metric that the run did not produce. Any other interval becomes its lower bound, because any number
+ * compares as unequal to `none`.
+ */
 function orNone(value: Value): Value {
   return isInterval(value) ? (value.isNone === true ? null : value.low) : value;
 }
@@ -102,12 +114,16 @@ function isArithmetic(operator: Operator): operator is Arithmetic {
   return Object.hasOwn(ARITHMETIC, operator);
 }
 
-/** Returns an interval that contains every possible result. The result is `none` if either operand is. */
+/**
+ * Applies an arithmetic operator to two intervals, and returns an interval that contains every possible result. If
+ * either operand stands for a missing value (`isNone`), so does the result.
+ */
 function calculate(operator: Arithmetic, left: Interval, right: Interval): Interval {
   const corners = [left.low, left.high].flatMap((a) =>
     [right.low, right.high].map((b) => ARITHMETIC[operator](a, b)),
   );
-  // A corner such as ∞ / ∞ is NaN, but its limits lie between the other corners.
+  // Each value in `corners` combines an endpoint of `left` with an endpoint of `right`. A combination such as ∞ / ∞ is
+  // NaN. It can be ignored, because its possible limits lie between the other combinations.
   const values = corners.filter((value) => !Number.isNaN(value));
   const crossesZero = operator === "/" && right.low < right.high && right.low <= 0 && right.high >= 0;
   const isUnbounded = crossesZero || values.length === 0;

@@ -45,7 +45,10 @@ export type Operation<Target> =
       readonly text?: string;
     };
 
-/** Returns the targets of the names and function calls in an expression, from left to right. */
+/**
+ * Returns what each name and function call in an expression was resolved to during parsing (`Reference.target`), from
+ * left to right.
+ */
 export function referencesIn<Target>(expression: Expression<Target>): Target[] {
   switch (expression.is) {
     case "literal":

@@ -11,17 +11,20 @@ export interface NameScope<Target> extends Lexicon {
   readonly result: "boolean" | "number";
   /** Valid expressions, for error messages. */
   readonly examples: readonly string[];
-  /** Resolves a variable, whose value is a number. Required if the scope has `names`, and also called for unknown names. */
+  /**
+   * Resolves the name of a numeric variable. Required if `names` lists the variables. It is also called for a name that
+   * is not in that list, and must then throw a `parseError`.
+   */
   readonly resolveName?: (token: Token) => Target;
   readonly resolveCall?: (token: CallToken) => { readonly kind: Kind; readonly target: Target };
   /**
-   * Returns the words that are valid values of a kind, such as the node names for `node`. Returns undefined if any word
-   * is valid.
+   * Returns the bare words that are valid for a type of value, such as the node names for the type `node`. Returns
+   * undefined if any word is valid.
    */
   readonly valuesOf?: (kind: Kind) => readonly string[] | undefined;
   /**
-   * Returns an error message if this scope does not allow an arithmetic operation. Called for an operation's operands
-   * before the operation itself.
+   * Returns an error message if an arithmetic operation is not allowed in this kind of expression. Nested operations
+   * are validated from the inside out: in `(a + b) * c`, the sum comes first.
    */
   readonly validateArithmetic?: (operation: Operation<Target>) => string | undefined;
 }
@@ -217,7 +220,10 @@ class Parser<Target> {
     return { is: "reference", ...resolveCall(token) };
   }
 
-  /** Applies the scope's restrictions to an arithmetic operation. */
+  /**
+   * Returns an arithmetic operation unchanged, or throws a parse error if this kind of expression does not allow it
+   * (see `NameScope.validateArithmetic`).
+   */
   #restrict(operation: Operation<Target>, operator: Token): Operation<Target> {
     const problem = this.#scope.validateArithmetic?.(operation);
     if (problem !== undefined) throw parseError(problem, operator, this.#scope.examples);
@@ -225,8 +231,8 @@ class Parser<Target> {
   }
 
   /**
-   * Checks that the operands of a comparison are compatible. A word takes the kind of the other operand if it is a
-   * valid value of that kind.
+   * Checks that the operands of a comparison have compatible types. A bare word takes the type of the other operand if
+   * it is a valid value of that type. For example, `n1` is a node in `leader() == n1`.
    */
   #matchKinds(
     left: Expression<Target>,

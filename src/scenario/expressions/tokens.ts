@@ -26,8 +26,9 @@ export interface Lexicon {
   /** What the expression is called in error messages, such as "claim". */
   readonly noun: string;
   /**
-   * The variables. A name may contain any characters, as in `faults[0].for` or `queue-length`, and the longest match wins.
-   * If there is no list, a bare word is a literal, such as `valid` or `n1`.
+   * The names of the variables that an expression may use. A name may contain any characters, as in `faults[0].for` or
+   * `queue-length`, and the longest match wins. If this field is omitted, a bare word such as `valid` or `n1` is a literal
+   * instead of a variable.
    */
   readonly names?: readonly string[];
 }
@@ -138,7 +139,8 @@ function matchAt(pattern: RegExp, source: string, offset: number): RegExpExecArr
   return pattern.exec(source) ?? undefined;
 }
 
-// Clauses qualify a metric or a gauge, as in `latency p99 of c1 c2 from 2s`.
+// A word in the text that selects a metric or a gauge, with its character offset. Words form clauses, each of which is
+// a keyword and its values. For example, `latency p99 of c1 c2 from 2s` has the clauses `of c1 c2` and `from 2s`.
 
 export interface Word {
   readonly text: string;
@@ -154,8 +156,9 @@ export interface Clause {
 export type ClauseKeywords = Readonly<Record<string, string>>;
 
 /**
- * Splits text into its subject and the clauses that follow it. The first word, and the word after a keyword, are never
- * keywords.
+ * Splits text such as `latency p99 of c1 from 2s` into its subject (`latency p99`) and its clauses (`of c1` and
+ * `from 2s`). Each clause starts with one of `keywords`. The first word, and the word after a keyword, are never
+ * treated as keywords.
  */
 export function splitClauses(
   text: string,
@@ -171,7 +174,10 @@ export function splitClauses(
   return { subject: text.slice(0, clauses[0]?.keyword.offset), clauses };
 }
 
-/** Reports the first clause that is repeated or has no value. */
+/**
+ * Validates clauses such as `of c1` or `from 2s`. Reports the first clause whose keyword is repeated or is not followed
+ * by a value.
+ */
 export function validateClauses(
   clauses: readonly Clause[],
   keywords: ClauseKeywords,

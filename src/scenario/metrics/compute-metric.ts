@@ -14,7 +14,10 @@ export function computeMetric(request: MetricRequest, run: RunView): number | nu
   return metric.fromCounts!(tally, spanUs);
 }
 
-/** Returns the requests that a metric is computed from, or undefined if the metric never excludes any. */
+/**
+ * Returns counts of the requests that a metric includes and excludes. For example, a latency metric excludes requests
+ * that are still in flight. Returns undefined for a metric that cannot exclude requests.
+ */
 export function computeCoverage(request: MetricRequest, run: RunView): Coverage | undefined {
   return findMetric(request.name)!.coverage?.(viewOf(request, run), tallyOf(request, run));
 }
@@ -44,8 +47,9 @@ export function computeBounds(
 }
 
 /**
- * Returns the tally (the aggregated counters) for the metric's clients and time span. Returns undefined if the run has
- * a history or the metric uses no tally.
+ * Returns the tally (the aggregated counters) for the metric's clients and time span. A run keeps tallies only if it
+ * records no history, as a substitute for the individual operations. Returns undefined if the run has a history or the
+ * metric uses no tally.
  */
 function tallyOf(request: MetricRequest, { counted, cluster }: RunView): Tally | undefined {
   if (counted === undefined || !knownMetric(request.name)!.usesTally) return undefined;

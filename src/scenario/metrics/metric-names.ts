@@ -12,11 +12,17 @@ interface KnownMetric {
   readonly isSampled: boolean;
   /** Whether the metric is derived from the recovery verdict. */
   readonly readsRecovery: boolean;
-  /** Whether the metric is the time until a gauge reaches a threshold given in the request. */
+  /**
+   * Whether the metric is the time until a gauge reaches a threshold that the user specifies, as in
+   * `time-until queue-length >= 100`.
+   */
   readonly hasLevel: boolean;
   /** Whether a run without a history must keep a tally (aggregated operation counters) to compute the metric. */
   readonly usesTally: boolean;
-  /** Whether the value from a tally is an estimate. */
+  /**
+   * Whether the metric's value is only an estimate in a run without a history, where it is computed from aggregated
+   * counters.
+   */
   readonly isEstimated: boolean;
 }
 
@@ -45,8 +51,8 @@ export function knownMetric(name: string): KnownMetric | undefined {
 }
 
 /**
- * The gauge behind each metric that reports a maximum or the time until a threshold is reached. A run tracks a gauge
- * only if such a metric is requested.
+ * Maps a metric's name to the gauge that it is computed from. These metrics report a gauge's maximum, or the time until
+ * the gauge reaches a threshold. A run reads a gauge after every event only if such a metric is requested.
  */
 export const TRACKED_MEASURES: Readonly<Record<string, string>> = {
   "dead-letters": "dead-letters",

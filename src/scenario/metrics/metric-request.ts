@@ -22,7 +22,7 @@ export interface MetricRequest {
   /** The names of clients or replicas, depending on the metric's scope. */
   readonly of?: readonly string[];
   readonly fromUs?: number;
-  /** The end of the span, exclusive. */
+  /** The exclusive end of the time span that the metric covers, in microseconds. */
   readonly toUs?: number;
   /** The single operation to select among the matching ones, numbered from 1 in order of invocation. */
   readonly number?: number;
@@ -147,7 +147,10 @@ export function metricNameOf(text: string): string {
   return splitClauses(text, KEYWORDS).subject.trim().replaceAll(/\s+/g, " ");
 }
 
-/** Maps the named arguments of `metric(…)` to the keywords of the equivalent clauses. */
+/**
+ * Maps each named argument of `metric(…)` to the equivalent keyword in a metric's text. For example, `client=c1` is
+ * equivalent to `of c1`.
+ */
 const CLAUSE_OF: Readonly<Record<string, string>> = {
   client: "of",
   node: "of",
@@ -201,7 +204,7 @@ function parseClause(
   return undefined;
 }
 
-/** Validates a `number` clause. */
+/** Validates a clause such as `number 100`, which limits a metric to a single operation. */
 function checkNumber(name: string, { text, offset }: Word): TextDiagnostic | undefined {
   const { scope, isSampled } = knownMetric(name)!;
   if (scope !== "clients" || isSampled)
@@ -251,7 +254,8 @@ function checkNodes(name: string, nodes: readonly Word[], names: MetricNames): T
   const kind = names[other].includes(found) ? other.slice(0, -1) : group;
   const counterpart = COUNTERPARTS.find(([pattern]) => pattern.test(name))?.[1];
   const hint = counterpart === undefined ? "" : `; for a service, see "${counterpart} of ${found}"`;
-  // The name exists, so `found` is omitted and no similar name is suggested.
+  // The name in the `of` clause exists, but refers to the wrong kind of node. Leave the `found` field out of the error,
+  // so that no spelling correction is suggested.
   return { problem: `${name} is measured at ${scope}, but "${found}" is a ${kind}${hint}`, offset, accepted };
 }
 
@@ -262,7 +266,10 @@ function resolveNodes(name: string, scope: Scope | undefined, names: MetricNames
   return inRegion.length > 0 ? inRegion : (names.members?.get(name) ?? [name]);
 }
 
-/** Validates the threshold range and the time span after all clauses are parsed. */
+/**
+ * Validates a fully parsed metric request. The `>=` and `<=` thresholds must not contradict each other, and the time
+ * span given by `from` and `to` must be valid for the metric and the run.
+ */
 function checkRequest(
   { name, fromUs, toUs, atLeast = 0, atMost = Infinity }: MetricRequest,
   untilUs: number,

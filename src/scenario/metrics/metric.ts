@@ -29,7 +29,7 @@ export interface Metric {
   readonly description: string;
   /** Whether the metric can be restricted to a time span. */
   readonly hasWindow: boolean;
-  /** Undefined if the metric always covers all nodes. */
+  /** The kind of node that the metric can be restricted to. Undefined if the metric always covers all nodes. */
   readonly scope?: Scope;
   compute(view: RunView): number | null;
   /**
@@ -37,7 +37,12 @@ export interface Metric {
    * `compute` instead, which then must not depend on `RunView.operations`.
    */
   fromCounts?(tally: Tally, spanUs: number): number | null;
-  /** Counts the requests that the metric covers. Defined only if it can exclude some. `tally` is passed for runs without a history. */
+  /**
+   * Counts the requests that the metric's value is computed from. Only metrics that can leave requests out define this
+   * method. For example, a latency leaves out failed requests.
+   *
+   * @param tally - The operation counters of a run that records no history. Undefined for other runs.
+   */
   coverage?(view: RunView, tally?: Tally): Coverage;
   /**
    * For a latency metric, returns the given quantile of the latencies of the requests that the metric covers, in
@@ -45,15 +50,15 @@ export interface Metric {
    */
   quantile?(fraction: number, view: RunView, tally?: Tally): number;
   /**
-   * Returns a caveat about the value, or an empty string if there is none. It is shown in the run's result and in the
-   * evidence of a claim or search condition.
+   * Returns a caveat about the value, or an empty string if there is none. The caveat is shown in the run's result, and
+   * in the explanation of why a condition on the metric holds or fails.
    */
   note?(view: RunView): string;
   /** Returns the reason why the run does not determine the metric, if any. A claim about the metric is then unknown. */
   whyUnknown?(view: RunView, tally?: Tally): string | undefined;
   /**
-   * Explains a null value that is a definite result, such as an event that did not happen. Claims about such a value
-   * can still be decided. Used only if `whyUnknown` gives no reason.
+   * Explains why the metric has no value when that is itself the answer, as in "did not happen within 10s". A condition
+   * on the metric can then still be true or false. Used only if `whyUnknown` gives no reason.
    */
   whyNone?(view: RunView): string | undefined;
   /**
@@ -62,19 +67,28 @@ export interface Metric {
    * decided only if it has the same result for all values within the bounds.
    */
   bounds?(value: number | null, view: RunView, tally?: Tally): Bounds | undefined;
-  /** Whether the metric is derived from the recovery verdict, which requires backlog samples. */
+  /**
+   * Whether the metric comes from the analysis of whether the system recovered from its faults. That analysis requires
+   * the run to sample its queue lengths periodically.
+   */
   readonly readsRecovery?: true;
-  /** Whether `fromCounts` is an estimate, which differs from `compute` by at most 1/128. */
+  /**
+   * Whether the value is only an estimate in a run that records no history (see `fromCounts`). The relative error is at
+   * most 1/128.
+   */
   readonly isEstimated?: boolean;
   /** Whether the metric requires a fully recorded history. */
   readonly needsHistory?: true;
   /** Whether the metric is computed from periodic `Samples`, so that its span must start and end at sample times. */
   readonly isSampled?: true;
-  /** Whether the metric is the time until a gauge enters the range in `RunView.level`. */
+  /** Whether the metric is the time until a gauge, such as a queue length, reaches a threshold, such as `>= 40`. */
   readonly hasLevel?: true;
 }
 
-/** Returns the common fields of a sampled metric of replicas. */
+/**
+ * Returns the `Metric` fields that are the same for all metrics computed from periodic samples of the replicas' gauges
+ * and counters.
+ */
 export function sampledMetricFields(name: string, description: string) {
   return { name, unit: "", description, hasWindow: true, scope: "replicas", isSampled: true } as const;
 }
@@ -83,7 +97,10 @@ export function sampledMetricFields(name: string, description: string) {
 export interface Bounds {
   readonly low: number;
   readonly high: number;
-  /** The reason why the value is not exact, and how to make it exact. Shown if a comparison is unknown. */
+  /**
+   * The reason why the value is not exact, and how to make it exact. Shown if the range is too wide to decide a
+   * comparison such as `< 50ms`.
+   */
   readonly reason?: string | undefined;
 }
 
@@ -111,7 +128,8 @@ export function rightCensored(
 }
 
 /**
- * A run or part of a run, as input to metrics. It covers fromUs ≤ t < untilUs and does not depend on the trace level.
+ * A run or part of a run, as input to metrics. It covers fromUs ≤ t < untilUs. Its contents are the same regardless of
+ * how much event tracing the run has enabled.
  */
 export interface RunView {
   readonly cluster: Cluster;
@@ -121,7 +139,10 @@ export interface RunView {
   readonly extraRuns?: ExtraRunOptions;
   /** The operation counts of a run without a history. If set, `operations` is empty. */
   readonly counted?: RunMetrics;
-  /** The notes in the time span, in order. */
+  /**
+   * The annotations, such as role changes, commits and faults, that the run recorded from `fromUs` to `untilUs`, in
+   * order.
+   */
   readonly notes: readonly Note[];
   /** The operations that the selected clients invoked in the time span, in order. */
   readonly operations: readonly Operation[];
@@ -131,11 +152,16 @@ export interface RunView {
   readonly replicas?: ReadonlySet<NodeId>;
   /** The selected clients. Default: all. `operations` contains only their operations. */
   readonly clients?: ReadonlySet<NodeId>;
-  /** The range of values that a `time-until` metric waits for. Set for a metric with `hasLevel`. */
+  /**
+   * The range that a gauge must enter in a `time-until` metric, such as a queue length of at least 40. Set only for
+   * those metrics.
+   */
   readonly level?: GaugeRange | undefined;
   /** The view of the whole run. Undefined if this view is the whole run. */
   readonly whole?: RunView;
-  /** The selection that defines this view. Undefined for a whole run. */
+  /**
+   * The filter, such as a time span or a set of nodes, that selected this part of the run. Undefined for a whole run.
+   */
   readonly part?: Part;
 }
 
@@ -145,7 +171,7 @@ export interface GaugeRange {
   readonly atMost: number;
 }
 
-/** A selection from a run by time span, by nodes or by operation number. */
+/** A filter that restricts a metric to part of a run: a time span, a set of nodes, or the nth client operation. */
 export interface Part {
   readonly fromUs?: number | undefined;
   readonly toUs?: number | undefined;
@@ -177,7 +203,10 @@ export function partOf(view: RunView, part: Part): RunView {
   };
 }
 
-/** The times that a metric or claim function refers to. `toUs` is exclusive. */
+/**
+ * The point in time or time span that a metric, or a function in a scenario's assertions, asks about. `toUs` is
+ * exclusive.
+ */
 interface NamedTimes {
   readonly atUs?: number | undefined;
   readonly fromUs?: number | undefined;

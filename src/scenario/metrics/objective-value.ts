@@ -35,21 +35,34 @@ const AVAILABILITY = "availability";
 const ERROR_RATE = "error-rate";
 
 interface ObjectiveValue {
-  /** The value in the metric's unit. */
+  /** The metric's value, in the metric's unit. */
   readonly value: number | null;
   /**
-   * The optimistic value, which assumes the best outcome for every request whose outcome is unknown. In contrast,
-   * `value` is pessimistic: it assumes that those requests never complete, and that each discarded message belongs to a
-   * different request.
+   * The metric's value if every request with an unknown outcome has the best possible outcome. In contrast, `value` is
+   * pessimistic in two ways:
+   *
+   * - It assumes that those requests never complete.
+   * - It counts one lost request for each message that a queue or stream discarded, although several of those messages
+   *   may come from the same request.
    */
   readonly bestCase?: number | null;
-  /** The requests that the value is computed from. Set if requests in flight were followed past the end of the run. */
+  /**
+   * The counts of the requests that the value is computed from. If set, the counts include the eventual outcomes of the
+   * requests that were in flight at the end of the run. Those outcomes come from simulating a copy of the run past its
+   * end.
+   */
   readonly coverage?: Coverage;
-  /** The reason why the value is worse than the completed requests suggest. */
+  /**
+   * Explains why `value` is worse than the completed requests alone would give, such as "3 acknowledged messages
+   * discarded". Undefined if there is nothing to explain.
+   */
   readonly note?: string;
-  /** Text to show instead of `value` if `value` is not a measurement, but only a placeholder for a missed objective. */
+  /**
+   * Text to show instead of `value` if `value` was not measured, but set to Infinity so that it fails any limit. For
+   * example, a discarded message makes the maximum message age infinite.
+   */
   readonly text?: string;
-  /** The reason why the run does not determine the value, which is then null. */
+  /** The reason why the metric cannot be computed from the run. If set, `value` is null. */
   readonly unknown?: string;
 }
 
@@ -82,17 +95,19 @@ function isClientMetric(name: string): boolean {
 }
 
 /**
- * Returns the value of a metric for use in the condition or cost of a search. Latency and availability metrics normally
- * exclude some requests, so a configuration could improve them by serving fewer requests. To prevent that:
+ * Returns the value of a metric as a parameter search uses it, either in the condition that a configuration must meet
+ * or as the cost to minimize. Latency and availability metrics normally exclude some requests, so a configuration could
+ * improve them by serving fewer requests. To prevent that:
  *
  * - A request in flight at the end of the run counts with its eventual outcome (see `followUp`).
  * - A request that fails or never completes counts as infinitely slow, as in a latency SLO.
  *
- * Trends at the end of the run do not affect the value (see `findTransient`).
+ * Trends at the end of the run, such as a growing backlog, do not affect the value (see `findTransient`).
  *
- * @param bounded - The metrics for which the same condition sets a minimum, such as `availability > 0.99`. A minimum
- *   availability already limits failures, so a latency metric of the same requests then excludes failed requests. If
- *   that minimum covers all clients, message age metrics also exclude discarded messages.
+ * @param bounded - The metrics for which the search's condition sets a minimum, such as `availability > 0.99`. A
+ *   minimum availability already limits the number of failures. In that case, a latency metric of the same requests
+ *   excludes failed requests. If the minimum applies to all clients, message age metrics also exclude discarded
+ *   messages.
  */
 export function objectiveValue(
   request: MetricRequest,
@@ -122,10 +137,13 @@ export function objectiveValue(
   return { ...worst, bestCase: best.bestCase ?? best.value };
 }
 
-/** Returns the complement of the availability, so that a search treats the two metrics alike. */
+/**
+ * Returns the error rate as 1 minus the availability, so that a parameter search treats error rate and availability
+ * alike.
+ */
 function errorRate(request: MetricRequest, bounded: readonly MetricRequest[], run: RunView): ObjectiveValue {
   const { value, bestCase, ...rest } = objectiveValue({ ...request, name: AVAILABILITY }, bounded, run);
-  // Rounding removes the error of the subtraction, so that 1 failure in 100 meets `<= 1%`.
+  // Round away the floating-point error of the subtraction, so that 1 failure in 100 meets `<= 1%`.
   const complement = (fraction: number | null): number | null =>
     fraction === null ? null : Number((1 - fraction).toFixed(15));
   return {
@@ -143,7 +161,8 @@ function worstErrorBudget(bounded: readonly MetricRequest[], run: RunView): Obje
   const { max: discards } = countDiscarded({ name: AVAILABILITY }, run);
   const budgets = groups.map((group) => {
     const request = { name: AVAILABILITY, of: group.nodes.map(({ name }) => name) };
-    // In the worst case, all discarded messages belong to this group. In the best case, none do.
+    // Discarded messages cannot be traced to a client group. For this group's worst availability, assume that all of
+    // them came from its requests. For its best availability, assume that none did.
     const [worst, best] = [discards, 0].map((count) =>
       groups.length === 1 ? all : valueOfRequests(request, bounded, run, count),
     );
@@ -152,7 +171,8 @@ function worstErrorBudget(bounded: readonly MetricRequest[], run: RunView): Obje
       best: errorBudgetAt(best!.bestCase ?? best!.value ?? 1, group, run),
     };
   });
-  // At least one group's availability is no higher than the overall availability.
+  // Some group's availability must be at or below the overall availability. So even in the best case, the result is at
+  // least the smallest budget consumption that any group would have at the overall availability.
   const overall = all.bestCase ?? all.value;
   const atLeast = Math.min(...groups.map((group) => errorBudgetAt(overall, group, run)));
   const value = Math.max(...budgets.map(({ worst }) => worst));
@@ -161,8 +181,10 @@ function worstErrorBudget(bounded: readonly MetricRequest[], run: RunView): Obje
 }
 
 /**
- * Returns the value of a latency or availability metric, assuming that `discards` of the successful requests later had
- * their message discarded.
+ * Returns the value of a latency or availability metric.
+ *
+ * @param discards - The number of requests to treat as lost although they succeeded, because a queue or stream
+ *   acknowledged their message and later discarded it.
  */
 function valueOfRequests(
   request: MetricRequest,
@@ -175,8 +197,9 @@ function valueOfRequests(
   const isLatency = isLatencyMetric(request.name);
   const { view, endUs } = followUp(run, request);
 
-  // The follow-up run keeps generating requests after the original run's end. Exclude those from its history. A run
-  // without a history needs no filter, because its counters already exclude them.
+  // `view` may come from a copy of the run that continued past the end, with clients still sending. Exclude the
+  // requests that started after the original end. A run that keeps only counters instead of a history needs no filter,
+  // because it does not count those requests.
   const started = run.counted === undefined ? { toUs: run.untilUs + 1, ...request } : request;
   const tail = { ...started, name: `${family} p99` };
   const coverage = computeCoverage(tail, view)!;
@@ -184,8 +207,8 @@ function valueOfRequests(
   const failed = requests - covered - inFlight;
   const unsent = countUnsent(request, isLatency, run);
   if (requests + unsent === 0) return { value: null, unknown: "no request started in its time span" };
-  // These messages were acknowledged but never processed. Rejected messages are not included, because they are either
-  // retried or counted as failed requests.
+  // Count the successful requests whose message a queue or stream acknowledged but never processed. Messages that it
+  // rejected are not part of this count, because they are either retried or counted as failed requests.
   const discarded = Math.min(covered, discards);
   const notes = [
     ...(unsent === 0 ? [] : [`blocked clients did not send about ${unsent} requests`]),
@@ -202,8 +225,9 @@ function valueOfRequests(
     const completed = { ...coverage, covered: requests - inFlight };
     if (inFlight === 0) return { value, coverage: completed, ...explain() };
     const overdue = countOverdue({ ...viewOf(started, view), whole: { ...view, untilUs: endUs } });
-    // An overdue request is not necessarily lost, because its service time can be longer than the follow-up run. Let
-    // the system drain and count the requests that still succeed.
+    // A request that has been in flight unusually long is not necessarily lost. Its service time can exceed the extra
+    // time that `followUp` simulated. Let the system finish its pending work, and count the requests that still
+    // succeed.
     const late = overdue + unsent === 0 ? 0 : computeCoverage(tail, drain(view))!.covered - covered;
     const blocked = unsent * (1 - late / inFlight);
     const bestCase = (covered - discarded + Math.max(late, inFlight - overdue)) / (requests + blocked);
@@ -232,8 +256,9 @@ function valueOfRequests(
     ),
   };
   if (exceedsUnserved(statistic, covered + censored, lost)) return unbounded;
-  // For the best case, assume that every unfinished or unsent request takes only as long as the most recent of them has
-  // already waited.
+  // Compute an optimistic latency by assuming that every unfinished or unsent request takes `ageMs`. If requests are in
+  // flight, that is the minimum time that any of them has already waited. Otherwise it is half the run, because the
+  // clients that did not send have been blocked for at least that long.
   const ageMs =
     (inFlight > 0 ? endUs - Math.min(run.untilUs, request.toUs ?? Infinity) : run.untilUs / 2) / 1000;
   const bestCase =
@@ -244,12 +269,13 @@ function valueOfRequests(
 }
 
 /**
- * Describes a trend at the end of a run that can still change a metric's objective value, such as a growing backlog, a
- * filling cache or a retry budget that is running out. Returns undefined if:
+ * Describes a trend at the end of a run that could change a metric's value in a longer run. Examples are a growing
+ * backlog, a filling cache and a retry budget that is running out. Returns undefined in any of these cases:
  *
- * - there is no such trend,
- * - the metric has an explicit end time or is a recovery metric, or
- * - the value is already infinite.
+ * - There is no such trend.
+ * - The metric has an explicit end time.
+ * - The metric is about recovery from faults.
+ * - The value is already infinite.
  */
 export function findTransient(
   request: MetricRequest,
@@ -258,8 +284,9 @@ export function findTransient(
 ): string | undefined {
   if (!canChange(request) || value === Infinity) return undefined;
   const { measured, unmeasured } = findBacklog(request, run);
-  // Choose the systems to check for stuck calls. Leave out queues and streams if a backlog grows without affecting the
-  // metric (`unmeasured`), because that backlog already explains their slow deliveries.
+  // Choose the systems to check for calls that never get a response. `unmeasured` is set if a backlog is growing but
+  // has not affected the requested metric. In that case, skip queues and streams, whose deliveries may simply be
+  // waiting behind that backlog.
   const suspects = run.cluster.nodes.filter(
     ({ program }) => unmeasured === undefined || program.forwarding?.isAsync !== true,
   );
@@ -267,14 +294,17 @@ export function findTransient(
     measured ??
     followUp(run, request).trend ??
     spentReserve(run.cluster, 0, new Set(suspects.map(({ spec }) => spec.group ?? ""))) ??
-    // A filling cache affects a client metric only if some read has missed a cache.
+    // A cache that is still warming up can change a metric of client requests, such as latency, only if some read has
+    // missed a cache.
     (isClientMetric(request.name) && !hasCacheMisses(run) ? undefined : fillingCache(run.cluster))
   );
 }
 
 /**
- * Describes a backlog that keeps growing. The description is returned as `measured` if the backlog may affect the
- * metric, and as `unmeasured` if it has had no effect on the metric.
+ * Describes a backlog that keeps growing. The description is in one of two fields of the result:
+ *
+ * - `measured`, if the backlog may affect the requested metric
+ * - `unmeasured`, if the backlog has had no effect on that metric
  */
 export function findBacklog(
   request: MetricRequest,
@@ -292,11 +322,13 @@ function canChange({ name, toUs }: MetricRequest): boolean {
 }
 
 /**
- * Returns the objective value of the metric that a search minimizes.
+ * Returns the value of the metric that a parameter search minimizes. This is the result of `objectiveValue`, with these
+ * exceptions:
  *
- * - For a latency or queue length metric whose backlog keeps growing, the value is infinite, so that an overloaded
+ * - A latency or queue length is infinite if a backlog that may affect it keeps growing, so that an overloaded
  *   configuration ranks last.
- * - If any other trend at the end of the run can still change the value (see `findTransient`), it is null.
+ * - Otherwise, the value is null if a longer run could still change it, for example because a cache is still warming
+ *   up.
  */
 export function costValue(
   request: MetricRequest,
@@ -304,8 +336,8 @@ export function costValue(
 ): ObjectiveValue & { readonly bounds?: Bounds | undefined } {
   const objective = objectiveValue(request, [], run);
   if (findTransient(request, objective, run) === undefined) {
-    // A value that has a `coverage` already includes the eventual outcomes of the requests in flight, so it needs no
-    // bounds.
+    // If `coverage` is set, the value already includes the eventual outcomes of the requests that were in flight at the
+    // end. It then needs no uncertainty range (`bounds`) for those requests.
     if (objective.coverage !== undefined || objective.value === Infinity) return objective;
     return whyUnknown(request, run) === undefined
       ? { ...objective, bounds: computeBounds(request, objective.value, run) }
@@ -317,8 +349,9 @@ export function costValue(
 }
 
 /**
- * Returns whether the search condition sets a minimum availability for all clients over the metric's time span.
- * Discarded messages lower that availability, so the minimum already limits them.
+ * Returns whether the condition of a parameter search tolerates some discarded messages. That is the case if it
+ * requires a minimum availability for all clients over the metric's time span. Each discarded message lowers the
+ * availability, so that minimum already caps the number of discards.
  */
 function allowsDiscards(request: MetricRequest, bounded: readonly MetricRequest[]): boolean {
   return bounded.some(
@@ -328,8 +361,9 @@ function allowsDiscards(request: MetricRequest, bounded: readonly MetricRequest[
 }
 
 /**
- * Explains why discarded messages violate a limit on message age. Returns undefined if no message was discarded, or if
- * the search condition tolerates discards (see `allowsDiscards`).
+ * Returns the text that tells the user why discarded messages fail any limit on a metric such as `message-age max`.
+ * Returns undefined if no message was discarded or rejected. Also returns undefined if the user's condition tolerates
+ * some losses by requiring a minimum availability (see `allowsDiscards`).
  */
 function describeDiscards(
   request: MetricRequest,
@@ -350,13 +384,13 @@ function describeDiscards(
 }
 
 /**
- * Returns lower and upper bounds on the number of requests in the metric's time span whose message a queue or stream
- * discarded. Discards are not attributed to client groups, so both bounds are 0 for a metric with `of`. The bounds
- * differ if:
+ * Returns lower and upper bounds on the number of requests, in the metric's time span, whose message a queue or stream
+ * discarded. Discards cannot be traced to a client group, so both bounds are 0 if the metric is restricted to certain
+ * nodes (`of`). The bounds differ in any of these cases:
  *
- * - a delivery is unconfirmed,
- * - messages were queued or discarded near either end of the span, or
- * - one request can reach several of the systems or consumer groups that discarded messages.
+ * - It is not known whether a delivered message was processed.
+ * - Messages were queued or discarded near the start or end of the time span.
+ * - One request can reach several of the systems or consumer groups that discarded messages.
  */
 function countDiscarded(
   { of, fromUs = 0, toUs = Infinity }: MetricRequest,
@@ -368,8 +402,9 @@ function countDiscarded(
     const [beforeStart, afterStart] = samplesAround(fromUs, view).map(countAt);
     const [beforeEnd, afterEnd] = samplesAround(toUs, view).map(countAt);
     const final = countAt(Infinity);
-    // A message can be discarded long after its request, so account for the messages that are pending at each end of
-    // the span.
+    // A message can be discarded long after its request. Messages pending at the start of the metric's time span come
+    // from earlier requests, so subtract them from the lower bound. Messages pending at its end may be discarded later,
+    // so add them to the upper bound.
     const pending = ({ unconfirmed, queued }: MessageCounts): number => unconfirmed + queued;
     const min = Math.max(0, beforeEnd!.distinct - afterStart!.distinct - pending(afterStart!));
     const upTo = Math.min(final.total + final.unconfirmed, afterEnd!.total + pending(afterEnd!));
@@ -388,7 +423,12 @@ function countDiscarded(
 }
 
 /**
- * Returns the reason why the discard count behind a metric's objective value is uncertain, or undefined if it is exact.
+ * Returns the reason why the number of discarded messages that count against a metric is uncertain, or undefined if
+ * that number is exact:
+ *
+ * - `unconfirmed`: It is not known whether a delivered message was processed.
+ * - `overlap`: Several discarded messages may come from the same request.
+ * - `span`: Some discarded messages may come from requests outside the metric's time span.
  */
 export function findUncertainDiscards(
   request: MetricRequest,
@@ -419,8 +459,9 @@ interface MessageCounts {
   distinct: number;
   unconfirmed: number;
   /**
-   * The number of messages that the queue or stream may still discard: those that it holds, plus the work in upstream
-   * systems and the client requests in flight.
+   * The number of messages that the queue or stream may still discard. Besides the messages that it holds, this
+   * includes those that may still reach it: client requests in flight, and requests that upstream systems have queued
+   * or are processing.
    */
   queued: number;
 }
@@ -449,7 +490,8 @@ function countMessages(system: string, timeUs: number, { cluster, untilUs }: Run
   const feeding = new Set<string | undefined>(
     Array.from(isEnd ? [] : groups).filter((group) => canReach(group, system, cluster)),
   );
-  // Samples do not include writes that are waiting for the next flush of a write-behind cache or an outbox.
+  // The periodic gauge samples do not include writes that wait for the next flush of a write-behind cache or an outbox.
+  // If an upstream system can hold such writes, the number of pending messages has no known upper bound.
   const holdsWrites = ({ program, spec }: Node): boolean =>
     !program.forwarding?.isAsync &&
     (program.forwarding?.defersWrites?.(spec.options) ?? program.forwarding?.undelivered !== undefined);

@@ -240,7 +240,8 @@ function latencyMetric(f: string | undefined, statistic: string): Metric {
       if (value === null || inFlight === 0) return undefined;
       if (isCensored(coverage)) {
         const { fraction = 1 } = STATISTICS[statistic]!;
-        // Subtract 1e-9 so that rounding cannot push the rank past the slowest successful request.
+        // `rank` is the percentile's position among the successful and in-flight requests, sorted by latency. Subtract
+        // 1e-9 so that floating-point error cannot push it past the slowest successful request.
         const rank = Math.max(0, fraction * (covered + inFlight) - 1e-9);
         return inFlightBounds(value, rank > covered ? Infinity : quantileMs(rank / covered, view, tally));
       }
@@ -257,7 +258,11 @@ function latencyMetric(f: string | undefined, statistic: string): Metric {
   };
 }
 
-/** Returns how many requests a latency metric covers. If `f` is set, counts the operations of that type instead. */
+/**
+ * Counts the requests that started, those that succeeded and those still in flight. A latency metric is computed only
+ * from the successful ones. If `f` is set, such as "read", counts individual operations of that type instead of
+ * requests. One `update` request consists of several operations.
+ */
 function latencyCoverage(view: RunView, tally?: Tally, f?: string): Coverage {
   const { started, succeeded, failed } =
     tally === undefined ? outcomesOf(view, f) : outcomesOfTally(tally, f);
@@ -273,7 +278,11 @@ function withOverdue(coverage: Coverage, view: RunView, f?: string): Coverage {
   return overdue === 0 ? coverage : { ...coverage, overdue };
 }
 
-/** Bounds the mean of one latency component. A request in flight may have spent all of its time in that component. */
+/**
+ * Returns the range of the true value for one part of the mean latency, such as `queue-time`. The measured value leaves
+ * out the requests in flight at the end. Those can raise it, because they may have spent all of their time in that
+ * part.
+ */
 function latencyPartBounds(value: number | null, view: RunView, tally?: Tally): Bounds | undefined {
   const coverage = latencyCoverage(view, tally);
   const { covered, inFlight } = coverage;
@@ -283,7 +292,8 @@ function latencyPartBounds(value: number | null, view: RunView, tally?: Tally): 
     tally === undefined
       ? (summarize(latenciesMs(view, undefined), "max") ?? 0)
       : tally.requests.latency.max / 1000;
-  // Assume that in-flight requests no older than the slowest completed request resemble the completed ones.
+  // Count only the in-flight requests that have already taken longer than the highest latency of any successful
+  // request. Assume that the others leave the mean unchanged.
   const excessMs = inFlightAgesMs(inFlight, view, tally).reduce(
     (sum, ageMs) => sum + (ageMs > maxMs ? ageMs : 0),
     0,
@@ -330,8 +340,10 @@ function latencyMs(operation: Operation): number {
 }
 
 /**
- * Defines a metric that counts operations. `numberOf` computes the same count from a tally, restricted to operation
- * type `f` if set.
+ * Defines a metric that counts operations.
+ *
+ * @param numberOf - Computes the same count in a run that keeps only counters instead of a history.
+ * @param f - If set, `numberOf` receives only the counters of this operation type.
  */
 function count(
   name: string,

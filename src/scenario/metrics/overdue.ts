@@ -17,7 +17,7 @@ import { STATISTICS } from "./summary-statistics.ts";
 
 /**
  * If more than this fraction of requests goes unserved, a latency statistic such as the mean counts as infinite.
- * Percentiles use their own rank instead.
+ * Percentiles have their own threshold. For example, p90 is infinite if more than 10% go unserved.
  */
 const MAX_UNSERVED = 0.01;
 
@@ -53,8 +53,8 @@ export function findFinalOutage(view: RunView): number | undefined {
 }
 
 /**
- * Returns the ages of the in-flight requests of the view's client groups, oldest first. Each age may be too low by up
- * to `REQUEST_BIN_US`.
+ * Returns the ages of the in-flight requests of the client groups that `view` selects, in microseconds, oldest first.
+ * Start times are recorded in bins, so each age may be too low by up to the bin width, `REQUEST_BIN_US`.
  */
 export function minInFlightAgesUs(view: RunView, f?: string): number[] {
   const { fromUs, untilUs, whole = view } = view;
@@ -76,10 +76,14 @@ export function inFlightStarts(byStart: RequestSeries["byStart"], fromUs: number
   );
 }
 
-/** Returns whether a latency statistic is unbounded, given `served` finite latencies and `unserved` infinite ones. */
+/**
+ * Returns whether a latency statistic, such as p99, counts as infinite, given `served` requests with a finite latency
+ * and `unserved` requests with an infinite one.
+ */
 export function exceedsUnserved(statistic: string, served: number, unserved: number): boolean {
   const fraction = STATISTICS[statistic]?.fraction ?? 1 - MAX_UNSERVED;
-  // The margin absorbs rounding when exactly the allowed fraction is unserved.
+  // Subtract 1e-9 so that floating-point error cannot make the statistic infinite exactly at its threshold, such as p99
+  // with 1 of 100 requests unserved.
   return served === 0 || fraction * (served + unserved) - 1e-9 > served;
 }
 
@@ -91,8 +95,11 @@ function seriesOf({ cluster, clients }: RunView, f: string | undefined): Request
 }
 
 /**
- * Returns a message that a metric is unknown because `undecided` requests are still in flight. Returns undefined if
- * `undecided` is at most `failed`, since those requests can then at most double the number of failures.
+ * Returns a message that a metric is unknown because too many requests may still succeed or fail. Returns undefined if
+ * those requests could at most double the number of failures, which is accepted as accurate enough.
+ *
+ * @param undecided - The number of requests that have been in flight unusually long at the end of the run.
+ * @param failed - The number of requests that have failed.
  */
 export function describeUndecided(undecided: number, failed: number): string | undefined {
   return undecided > failed

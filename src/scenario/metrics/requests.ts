@@ -19,8 +19,9 @@ interface Request {
 const requestsOfRun = new WeakMap<RunView, readonly Request[]>();
 
 /**
- * Returns the requests of the view's clients that started (or, with `endUs`, ended) in its time span, ordered by start
- * time.
+ * Returns the requests of the clients and time span that `view` selects, ordered by start time.
+ *
+ * @param time - Whether a request's start time or its end time must be in the time span.
  */
 export function requestsOf(view: RunView, time: "startUs" | "endUs" = "startUs"): readonly Request[] {
   const { whole = view, part } = view;
@@ -62,7 +63,10 @@ export interface SuccessesOverTime {
   readonly ok: readonly number[];
 }
 
-/** Returns the successes of all clients in a run without a history. Returns undefined for a run with a history. */
+/**
+ * Returns the number of successful requests of all clients in each time bin. Returns undefined if the run records a
+ * full history instead of these counts.
+ */
 export function successesOverTime({ observer, spec }: Cluster): SuccessesOverTime | undefined {
   if (!(observer instanceof RunMetrics)) return undefined;
   const ok = Array.from({ length: Math.floor(spec.untilUs / REQUEST_BIN_US) + 1 }, () => 0);

@@ -13,7 +13,8 @@ import { perSecond } from "./operation-metrics.ts";
 import { MIN_OVERDUE_US } from "../../metrics/index.ts";
 import { TRACKED_MEASURES } from "./metric-names.ts";
 
-// Maxima and first-crossing times of gauges, such as queue lengths. They come from `GaugeTracker`, so they are exact.
+// Metrics for the maximum of a gauge, such as a queue length, and for the time at which it first reaches a threshold.
+// They come from `GaugeTracker`, so they are exact.
 
 /** Defines a metric for the maximum of a gauge at any one node. A gauge in microseconds is reported in milliseconds. */
 export function gaugeMaxMetric(name: string, unit: "" | "ms", description: string): Metric {
@@ -52,11 +53,11 @@ export function timeUntilMetric(level: string, description: string): Metric {
 }
 
 /**
- * Returns the maximum of a gauge (`measure`) in a view.
+ * Returns the maximum of the gauge named `measure` over the nodes and time span that `view` selects.
  *
- * - If `view.level` is set, returns instead the first time at which the gauge is in that range, in microseconds, or
- *   Infinity if it never is.
- * - Returns null if no node has the gauge, or if the run has not reached the view's time span.
+ * - If `view.level` sets a threshold, such as at least 40, returns instead the first time at which the gauge meets it,
+ *   in microseconds. The time is Infinity if the gauge never does.
+ * - Returns null if no node has the gauge, or if the run has not reached the time span.
  */
 function resultOf(view: RunView, measure: string): number | null {
   const { cluster, fromUs, untilUs, replicas, level, part, whole = view } = view;
@@ -307,8 +308,8 @@ function hasEventCost({ cluster, replicas }: RunView): boolean {
 }
 
 /**
- * Names the services whose cores were busier than their concurrency slots, so that `utilization` understates their
- * load.
+ * Names the services whose CPU utilization is higher than the fraction of their concurrency slots in use. The
+ * `utilization` metric counts only slots, so it understates the load of these services.
  */
 function describeBusierCores(view: RunView): string {
   const notes = callingTiers(view).flatMap((tier) => {
@@ -348,8 +349,9 @@ function globalCounterMetric(name: string, measure: string, description: string)
 }
 
 /**
- * Groups the nodes into tiers: one for each system, and one for all clients. `wasted-work` is computed per tier,
- * because hops that do not time out would dilute an overall fraction.
+ * Groups the nodes into tiers: one for each system, and one for all clients. The `wasted-work` metric is the fraction
+ * of responses that arrive after the caller gave up. It is computed per tier, because in an overall fraction, the
+ * timely responses of healthy tiers would hide a tier that keeps timing out.
  */
 function callingTiers({ cluster }: RunView): ReadonlySet<NodeId>[] {
   const tiers = new Map<unknown, Set<NodeId>>();
@@ -382,7 +384,10 @@ function counterIncrease(view: RunView, measure: string, nodeIds = view.replicas
   return sum;
 }
 
-/** Returns whether any read in a whole run missed a cache. Does not require samples. */
+/**
+ * Returns whether any cache has had a miss since the start of the run. Reads the nodes' counters directly, so it also
+ * works for runs that take no periodic samples.
+ */
 export function hasCacheMisses({ cluster, untilUs }: RunView): boolean {
   return cluster.nodes.some(
     (node) =>

@@ -4,7 +4,8 @@ import { loadOf } from "./recovery/load-plan.ts";
 import type { Metric } from "./metric.ts";
 
 /**
- * Returns the reason why each fault has had no effect so far, by fault ID. The ID is the `value` of the fault's note.
+ * Returns a map from the ID of each fault that has had no effect so far to the reason why. A fault's ID is stored in
+ * the `value` field of the `Note` that records its start.
  */
 export function skippedFaultReasons(cluster: Cluster): Map<number, string> {
   const notes = valuesOf(cluster.notes);
@@ -14,14 +15,15 @@ export function skippedFaultReasons(cluster: Cluster): Map<number, string> {
     const clients = note.nodes
       .map((node) => cluster.nodes[node]!)
       .filter(({ program }) => program.client?.onLoad);
-    // Allow for rounding, because the fault's rate is divided among the clients.
+    // Check whether the fault sets the request rate that the clients already have. The fault's rate is divided among
+    // the clients, so the comparison must allow for floating-point error.
     const isSame = clients.every((client) =>
       loadOf(client)?.rate?.every(([, own]) => Math.abs(own * clients.length - perUs) <= 1e-12 * perUs),
     );
     return { id, clients, isSame };
   });
-  // A `load` fault that sets the configured rate can still have an effect, by ending or overriding another `load`
-  // fault.
+  // A `load` fault whose rate equals the rate in the clients' workload can still have an effect, by ending or
+  // overriding another `load` fault.
   const changed = new Set(loads.flatMap(({ clients, isSame }) => (isSame ? [] : clients)));
   const same = new Set(
     loads.filter(({ clients }) => !clients.some((one) => changed.has(one))).map(({ id }) => id),

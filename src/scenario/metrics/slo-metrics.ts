@@ -72,7 +72,8 @@ export const sloMetrics: readonly Metric[] = [
       return `counted from the fault at ${formatInstant(found.triggerUs)}, not from an earlier fault or load change; ${rates}`;
     },
     ...rightCensored((view) => {
-      // Any of the faults may turn out to be the alert's trigger, so the lower bound is the time since the last fault.
+      // If the alert has not fired, the time to detect has only a lower bound. Any of the faults could turn out to be
+      // the one that makes it fire, so that bound is the time since the last fault started.
       const last = faultsOf(view).at(-1);
       const sampledUs = valuesOf(view.cluster.samples.taken).at(-1)?.timeUs;
       const isAwaited = groupsOf(view.cluster).length > 0 && detectionOf(name, view) === undefined;
@@ -80,8 +81,8 @@ export const sloMetrics: readonly Metric[] = [
     }),
     whyUnknown(view) {
       const found = detectionOf(name, view);
-      // Requests in flight that fail later cannot make an alert fire earlier. They matter only if the alert has not
-      // fired yet.
+      // Requests in flight at the end of the run may still fail, but that cannot change when the burn-rate alert first
+      // fired. They matter only if it has not fired yet.
       if (found === undefined) return whyBudgetIsUnknown(view);
       if ("advice" in found) return `${found.reason}. ${found.advice}`;
       if (found.delayUs === -Infinity) return "the alert fires without a fault or load change";
@@ -98,22 +99,25 @@ export const sloMetrics: readonly Metric[] = [
 
 interface Detection {
   /**
-   * The time until the alert fires. Negative if it was firing before the first fault, and -Infinity if it also fires
-   * without faults.
+   * The time from the start of the fault that caused the alert until the alert fires. Negative if the alert was firing
+   * before the first fault, and -Infinity if it also fires without faults.
    */
   readonly delayUs: number;
   /** The time at which the alert fires. */
   readonly atUs: number;
-  /** The start of the triggering fault. */
+  /** The start time of the fault that caused the alert to fire. */
   readonly triggerUs: number;
 }
 
-/** Detections cached by run and alert, because the value, its bounds and each claim need the same control runs. */
+/**
+ * Caches, by run and alert name, when each alert fired and which fault caused it. Finding that fault takes several
+ * reruns, and the result is needed for the metric's value, its bounds and each condition on it.
+ */
 const detections = new WeakMap<RunView, Map<string, Detection | Stop | undefined>>();
 
 /**
- * Returns when a burn-rate alert fires and which fault triggers it. Returns undefined if the alert does not fire, and a
- * `Stop` if a control run does not finish.
+ * Returns when a burn-rate alert fires and which fault causes it, or undefined if the alert does not fire. The fault is
+ * found by rerunning the scenario with fewer faults. If a rerun does not finish, returns the reason (a `Stop`).
  */
 function detectionOf(alertName: string, view: RunView): Detection | Stop | undefined {
   const known = detections.get(view) ?? new Map<string, Detection | Stop | undefined>();
@@ -136,17 +140,19 @@ function findDetection(alertName: string, view: RunView): Detection | Stop | und
   const uncaused = { delayUs: -Infinity, atUs, triggerUs: Infinity };
   if (faults.length === 0) return uncaused;
   const startsUs = Array.from(new Set(faults.map(({ fromUs }) => fromUs))).filter((us) => us < atUs);
-  // Use binary search to find the shortest prefix of the faults that fires the alert. Index -1 means no faults. The
-  // full list is known to fire it, because the run itself did.
+  // Use binary search to find the shortest prefix of the faults that makes the burn-rate alert fire in a rerun. `low`
+  // and `high` are indexes into `startsUs` of the last fault to keep, and -1 keeps none. The full list is known to fire
+  // the alert, because the original run did.
   let [low, high] = [-1, startsUs.length - 1];
   while (low < high) {
     const middle = (low + high) >> 1;
     const startUs = startsUs[Math.max(0, middle)]!;
-    // Give the control run twice the observed delay to fire the alert. Otherwise, a later fault that makes the alert
-    // fire only slightly earlier would count as its trigger.
+    // Give the rerun twice as long to fire the alert as the original run took, counted from this fault's start.
+    // Otherwise, a later fault that makes the alert fire only slightly earlier would be reported as its cause.
     const untilUs = startUs + 2 * (atUs - startUs);
-    // Also remove the faults that had no effect in the run or that start after its end. Once other faults are removed,
-    // these could take effect and fire the alert instead.
+    // The rerun tests whether the faults up to `startUs` are enough to fire the alert, so it must omit all later ones.
+    // That includes faults that had no effect in the original run or that start after its end. In the rerun, those
+    // could take effect and be what fires the alert.
     const later = disturbancesOf(cluster, view.untilUs).filter(
       ({ fromUs }) => middle < 0 || fromUs > startUs,
     );
@@ -193,8 +199,9 @@ function countRequests(groups: readonly Group[]): Coverage & { failed: number } 
 }
 
 /**
- * Explains why the error budget is unknown, if it is. The SLO has no latency target, so a request without a response
- * fails only when it times out.
+ * Explains why the error budget consumption is unknown, or returns undefined if it is known. It is unknown if too many
+ * requests are still waiting for a response at the end. The SLO has no latency target, so those requests count as
+ * neither good nor bad until they complete or time out.
  */
 function whyBudgetIsUnknown(view: RunView): string | undefined {
   const groups = groupsOf(view.cluster).map((group) => ({ ...group, ...countRequests([group]) }));
@@ -205,8 +212,8 @@ function whyBudgetIsUnknown(view: RunView): string | undefined {
     .map((group) => {
       const clients = new Set(group.nodes.map(({ id }) => id));
       const undecided = isCensored(group) ? group.inFlight : countOverdue({ ...view, clients });
-      // The worst group determines the metric. So this group's undecided requests matter only if they outnumber the
-      // failures that it would need to match the highest burn rate.
+      // The metric reports the group with the highest burn rate. Compute how many failures this group would have at
+      // that burn rate. Its requests that are still in flight make the metric unknown only if they exceed that number.
       return describeUndecided(undecided, Math.round(burnRate * (1 - group.slo) * group.covered));
     })
     .find((why) => why !== undefined);
@@ -216,7 +223,10 @@ function clientMetricFields<U extends Metric["unit"]>(name: string, unit: U) {
   return { name, unit, hasWindow: false, isSampled: true } as const;
 }
 
-/** Describes the assumed traffic before the run, which scales every SLO metric. */
+/**
+ * Describes the request rate that each client group is assumed to have had before the run. SLO windows, such as a
+ * month, reach back before the start of the run, so every SLO metric depends on these rates.
+ */
 function describePriorRates({ cluster }: RunView, atUs = Infinity): string {
   const rates = groupsOf(cluster).map((group) => {
     const rate = `${Number((priorRateAt(cluster, group, atUs) * 1e6).toPrecision(3))}/s`;
@@ -241,7 +251,11 @@ export function errorBudgetAt(
   return ((1 - availability) * requests) / (perMonth * (1 - group.slo));
 }
 
-/** Returns a group's request rate before the run, per microsecond, as estimated at `atUs`. */
+/**
+ * Returns the request rate, per microsecond, that a group is assumed to have had in the part of the SLO window that
+ * precedes the simulation. Unless the scenario sets that rate, it is estimated from the group's load, using what is
+ * known by `atUs`.
+ */
 function priorRateAt(cluster: Cluster, group: Group, atUs: number): number {
   const completions = completionsOf(cluster, group);
   const rows = countLeading(completions.timesUs.length, (row) => completions.timesUs[row]! <= atUs);

@@ -70,7 +70,10 @@ function messagesLost(): Metric {
   };
 }
 
-/** Counts the deliveries whose outcome is unknown at the end of the run and whose message is no longer queued. */
+/**
+ * Counts the messages that a queue or stream sent to a consumer and no longer holds, but that are not known to have
+ * been processed or lost by the end of the run.
+ */
 function countUnconfirmed(view: RunView): number {
   const { cluster, replicas, whole = view } = view;
   return cluster.nodes
@@ -86,8 +89,9 @@ function countUnconfirmed(view: RunView): number {
 }
 
 /**
- * Returns the IDs of the at-most-once deliveries that a node is still waiting for, although they are neither in flight
- * nor held by their consumer.
+ * Returns the IDs of the at-most-once deliveries for which a queue or stream node still awaits the consumer's response,
+ * but that seem to have vanished. Neither the request nor a successful response is in the network, and the consumer
+ * does not hold the request.
  */
 export function findMissingDeliveries(
   { id: sender, program, state }: Node,

@@ -12,9 +12,12 @@ import {
 export interface Statistic {
   of(sorted: readonly number[]): number;
   ofHistogram(histogram: Histogram): number;
-  /** Whether both methods give bit-identical results. */
+  /** Whether `of` and `ofHistogram` give bit-identical results. */
   readonly isExact?: true;
-  /** For a percentile, the minimum or the maximum: the fraction of values at or below it. */
+  /**
+   * The statistic's quantile, such as 0.99 for p99. It is 0 for the minimum, 1 for the maximum, and undefined for the
+   * mean and the standard deviation.
+   */
   readonly fraction?: number;
 }
 

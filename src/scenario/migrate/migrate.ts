@@ -45,7 +45,10 @@ interface Pass {
   readonly yaml: YamlText;
   /** The whole scenario as plain data, even if `yaml` holds only the value of one setting. */
   readonly data: unknown;
-  /** Whether to apply `Rule.text`. */
+  /**
+   * Whether to also convert metric names and expressions (see `Rule.text`). That is safe only if the text is known to
+   * be in version 1.
+   */
   readonly rewritesText: boolean;
   readonly edits: Edit[];
   readonly renames: Rename[];
@@ -74,9 +77,11 @@ export function migrateScenario(yaml: YamlText): Result<Migration, readonly Inpu
 }
 
 /**
- * Converts the path and value of a setting, such as `services.api.slots=4`. Version 2 settings are returned unchanged.
- * Metric names and claim expressions are never converted, because a name such as `throughput` is valid in both
- * versions.
+ * Converts the path and value of a setting, such as `services.api.slots=4`, from version 1 of the scenario format to
+ * version 2. Version 2 settings are returned unchanged.
+ *
+ * Metric names and claim expressions are never converted. A setting does not state its version, and a name such as
+ * `throughput` is valid in both versions with different meanings.
  *
  * @param data - The scenario as plain data, in either version.
  */
@@ -135,8 +140,9 @@ function visit(node: unknown, rule: Rule, outer: Pass): void {
 }
 
 /**
- * Replaces an alias with its expanded value if it needs different edits than its anchor. For example, a service and a
- * queue can share a map with `room`, which is renamed differently for each.
+ * Replaces a YAML alias with its expanded value if it needs different edits than its anchor. For example, a service and
+ * a queue can share a map that has the version 1 key `room`. That key becomes `maxInFlight` for the service, but
+ * `maxLength` for the queue.
  */
 function visitAlias(alias: Node, rule: Rule, pass: Pass): void {
   const { yaml } = pass;
@@ -166,7 +172,10 @@ function visitMap(map: YAMLMap, given: Rule, pass: Pass): void {
     (map.flow === true ? nestInFlowMap : nestInBlockMap)(parent, pairs, map, pass);
 }
 
-/** Returns the new key of a map entry, as a path, and the rule for its value. Accepts the old key or the new one. */
+/**
+ * Looks up how to convert one entry of a map to format version 2. Returns the entry's version 2 key, as a path, and the
+ * conversion rule for its value. `key` may be in either version.
+ */
 function entryRule(map: Rule, key: string, value: unknown): { path: readonly string[]; rule: Rule } {
   const found = ownValue(map.keys, key);
   if (found === undefined) {
@@ -234,7 +243,8 @@ function visitParam(param: unknown, pass: Pass): void {
   const values = lists.flatMap((list) => (isSeq(list) ? list.items : []));
   const old = String(path.value);
   const sample = valueAtPath(data, parsePath(old) ?? []) ?? plainValue(values[0], pass.yaml) ?? "50%";
-  // Clear `params`, so that a path is not mistaken for a parameter of the same name.
+  // `old` is always a path in the scenario, but `resolveSetting` also accepts parameter names. Pass it a scenario
+  // without `params`, so that it cannot mistake the path for a parameter of the same name.
   const setting = resolveSetting(old, sample, withValueAt(data, ["params"], {}));
   replaceScalar(path, setting.path, pass);
   for (const value of values) visitSettingValue(value, setting.rule, pass);

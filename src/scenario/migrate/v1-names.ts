@@ -2,7 +2,10 @@
 
 const STATISTICS = ["mean", "sd", "min", "p10", "p25", "p50", "p75", "p90", "p95", "p99", "p99.9", "max"];
 
-/** Version 1 metrics whose first space became a hyphen, with no other change. */
+/**
+ * The version 1 metric names that are converted to version 2 by replacing their first space with a hyphen. For example,
+ * `cache hits` becomes `cache-hits`.
+ */
 const HYPHENATED_METRICS = [
   ...combine(["read latency", "write latency", "cas latency"], STATISTICS),
   ...combine(["operations", "reads", "writes", "cas"], ["ok", "fail", "info"]),
@@ -110,8 +113,8 @@ const WORD = /[^\s"',=]+(?:\s*=)?|[,=]/g;
 const ENDS_METRIC_NAME = /^(?:of|from|to|number|,|.*=)$/s;
 
 /**
- * Matches a call to a claim function whose name or argument may need converting. Also matches string literals, so that
- * their contents are skipped.
+ * Matches a call to `metric`, `check`, `violated` or `answer` in an expression. The function name or its argument may
+ * need converting from version 1 to version 2. Also matches string literals, so that their contents are skipped.
  */
 const LITERAL_OR_CALL =
   /"[^"]*"|'[^']*'|\b(metric|check|violated|answer)(\s*\()((?:"[^"]*"|'[^']*'|[^"')])*)\)/g;
@@ -135,7 +138,10 @@ export function migrateGaugeName(text: string): string {
   return GAUGES.get(text) ?? text;
 }
 
-/** Converts the gauges in a sum, such as `waiting + busy of orders`. */
+/**
+ * Converts the gauge names in a sum from version 1 to version 2. For example, `waiting + busy of orders` becomes
+ * `queue-length + active of orders`.
+ */
 export function migrateGaugeSum(text: string): string {
   return text.replaceAll(GAUGE_IN_SUM, migrateGaugeName);
 }

@@ -20,8 +20,11 @@ export interface Rule {
    */
   readonly text?: (text: string) => string;
   /**
-   * Marks an entry of `params`, or a map of settings such as a claim's `with`. Both hold values for other paths in the
-   * scenario, so each value is converted with the rule of its target path.
+   * Marks a map whose values are meant for other paths in the scenario. Each value is converted as if it were written
+   * at its target path.
+   *
+   * - `param`: a named parameter, such as `{ path: network.loss, choices: [0, 0.1] }`.
+   * - `settings`: a map from paths or parameter names to values, such as the overrides in a claim's `with`.
    */
   readonly kind?: "param" | "settings";
   /** Chooses the rule for a map by its contents. `get` returns the value of one of its keys. */
@@ -279,7 +282,10 @@ const OPTIONS: Readonly<Record<string, Keys>> = {
   },
 };
 
-/** Programs whose options are written next to `replicas` in `services`, rather than under `options`. */
+/**
+ * The programs whose options are written directly in a `services` entry, next to `replicas`, rather than under
+ * `options`. This is the same in both format versions.
+ */
 const FLAT_PROGRAMS = new Set(["service", "load-balancer", "cache", "queue", "stream"]);
 
 function systemRule(section: "cluster" | "services"): Rule {

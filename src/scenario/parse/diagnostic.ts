@@ -87,7 +87,7 @@ export function unknownItems(
   );
 }
 
-/** Returns a diagnostic if the value at `path` is unknown. */
+/** Returns a diagnostic if `found`, the value at `path`, is not one of the `accepted` names. */
 export function unknownValue(
   found: string,
   path: Path,
@@ -97,7 +97,10 @@ export function unknownValue(
   return accepted.includes(found) ? [] : [unknownAt(path, noun, found, accepted)];
 }
 
-/** The maximum number of accepted names to list. The closest name is suggested even if it is not listed. */
+/**
+ * The maximum number of valid alternatives that an error message lists for an unknown name. The valid name that is most
+ * similar to the user's input is suggested even if it is not listed.
+ */
 const MAX_LISTED_NAMES = 40;
 
 /** The maximum number of diagnostics to locate in the text, which is expensive. The rest are dropped. */

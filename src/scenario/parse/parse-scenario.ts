@@ -11,7 +11,7 @@ import { validateScenarioData } from "./parse-data.ts";
 import { parseSettingValue } from "../settings/setting-value.ts";
 
 export interface ParseOptions {
-  /** Settings that are applied to the scenario in order, before validation. */
+  /** Overrides of scenario values, as given with `--set path=value`. They are applied in order, before validation. */
   readonly set?: readonly SettingText[];
   /**
    * Reads the scenario's lesson, given its path as written, and returns undefined if it does not exist. If omitted, the
@@ -23,7 +23,10 @@ export interface ParseOptions {
    * is not parsed again.
    */
   readonly data?: unknown;
-  /** The `Scenario.original` of the scenario that this text was edited from. */
+  /**
+   * If this text is an edited version of another scenario, the plain data of that scenario before any edits or `--set`
+   * overrides.
+   */
   readonly original?: unknown;
 }
 
@@ -76,8 +79,9 @@ export function migrateSource(
   const { text, variantClaims, params } = parsed.value;
   const original = readYaml(source, file);
   if (original.ok && original.value.text === text) return ok(undefined);
-  // The new name of a key can depend on a value, such as the system's `program`. A claim or parameter that changes that
-  // value may not be convertible, so validate every variant.
+  // The version 2 name of a key can depend on a value, such as the system's `program`. If a claim's overrides (`with`)
+  // or a parameter's choice changes that value, the converted key may be wrong for it. So validate the converted
+  // scenario with each claim's overrides and with each parameter choice.
   const variants = [
     ...variantClaims.map(({ set }) => set),
     ...params.flatMap(({ name, choices = [] }) => choices.map((choice) => [[name, choice] as const])),

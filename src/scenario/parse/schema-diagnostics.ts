@@ -174,8 +174,8 @@ function misplacedKeyHint(path: Path, data: unknown): string | undefined {
 /** Names the programs that have this option, such as `single-node` for `cdc` on a service. */
 function otherProgramHint(path: Path): string | undefined {
   const key = String(path.at(-1));
-  // Give this hint only for a key at the level of a system's options, not for a key nested inside an option such as
-  // `healthCheck`.
+  // Suggest another program only if the key is written directly among a system's options. Do not do so for a key nested
+  // inside an option, such as a key of `healthCheck`.
   const map = path.slice(0, path.at(-2) === "options" ? -2 : -1);
   if (map.length !== (path[0] === "services" ? 2 : path[0] === "cluster" ? 1 : -1)) return undefined;
   const owners = programsWith(key);

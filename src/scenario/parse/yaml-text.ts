@@ -20,14 +20,17 @@ export interface ScenarioData {
   readonly text: string;
   /** The parsed data. Maps become objects, and aliases are expanded into copies. */
   readonly data: unknown;
-  /** The data before settings and edits. Default: `data`. */
+  /** The scenario's parsed data before `--set` overrides and edits in the web app were applied. Default: `data`. */
   readonly original?: unknown;
 }
 
 /** Parses the text of a setting, such as `3` or `{ timeout: 1s }`, into plain data. */
 export type ValueParser = (text: string) => unknown;
 
-/** Scenario data, with the parser for the settings of its claims. */
+/**
+ * Scenario data, together with a function that parses the values in the overrides that claims can specify (`with`),
+ * such as `"{ timeout: 1s }"`.
+ */
 export interface DataToValidate extends ScenarioData {
   readonly parseValue: ValueParser;
 }
@@ -102,7 +105,7 @@ function parse(text: string, lines: LineCounter): Document | undefined {
     return parseDocument(text, {
       lineCounter: lines,
       prettyErrors: false,
-      uniqueKeys: false, // The library's check is quadratic, so `toRecord` finds duplicate keys.
+      uniqueKeys: false, // Set `uniqueKeys` to false because the YAML library's check for duplicate keys takes quadratic time. `toRecord` finds duplicate keys instead.
       logLevel: "error",
     });
   } catch (error) {

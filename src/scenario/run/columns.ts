@@ -4,9 +4,15 @@ import type { Scenario } from "../scenario.ts";
 /** One column of a table of runs. */
 export interface Column {
   readonly kind: "metric" | "check" | "claim";
-  /** The metric as written, the check's name, or the claim's description. Unique within a table. */
+  /**
+   * The column heading, which is unique within a table. Depending on `kind`, it is the metric's text in the scenario
+   * file (such as `latency p99 of c1`), the check's name or the claim's description.
+   */
   readonly name: string;
-  /** Returns a verdict, a number, or null if the run has no value. */
+  /**
+   * Returns this column's cell for one run: the verdict of a check or claim, or the value of a metric. Returns null if
+   * the metric has no value in that run.
+   */
   valueOf(result: RunResult): number | string | null;
 }
 

@@ -41,7 +41,10 @@ function hashInputs({ scenario }: SeededScenario): string {
   return hashValue([lightcone, cluster, services, network, workload, clients, run, checks, measured]);
 }
 
-/** Returns all effective faults, sorted by time. */
+/**
+ * Returns the faults that a run with this seed schedules, sorted by time: the scenario's enabled faults and the
+ * nemesis's random ones.
+ */
 function sortedFaults({ scenario, seed }: SeededScenario): PlannedFault[] {
   const plan = planOf(scenario, seed);
   return [...enabledFaults(plan), ...plan.drawn].sort((a, b) => a.atUs - b.atUs);

@@ -7,8 +7,8 @@ export type RunLimits = Scenario["limits"];
 export const LIMIT_CHECK_INTERVAL = 2_000;
 
 /**
- * The number of pending events that any run may have, in addition to its allowance per operation. The value is high
- * enough for large clusters and long latencies.
+ * The fixed part of the limit on pending events. The full limit is this number plus `pendingEventsPerOperation` for
+ * each client operation started. The value is high enough for large clusters and long latencies.
  */
 const BASE_PENDING_EVENTS = 100_000;
 
@@ -21,7 +21,10 @@ const MAX_EVENTS_PER_INSTANT = 2_000_000;
 /** The `exceededLimit` reported for a run whose virtual time no longer advances. */
 export const LIVELOCK_LIMIT = `${MAX_EVENTS_PER_INSTANT} events at one instant`;
 
-/** Returns the event count of the next limit check. The counts are fixed, regardless of where the run was paused. */
+/**
+ * Given the number of events executed so far, returns the number at which the resource limits are checked next. This is
+ * always a multiple of `LIMIT_CHECK_INTERVAL`, so pausing a run does not shift the checks.
+ */
 export function nextLimitCheck(events: number): number {
   return events + LIMIT_CHECK_INTERVAL - (events % LIMIT_CHECK_INTERVAL);
 }

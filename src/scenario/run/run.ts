@@ -29,18 +29,21 @@ export interface RunOptions {
   /** Default: the scenario's seed. */
   readonly seed?: string;
   /**
-   * The trace level. Default: `off`. It is raised to `summary` if a claim counts notes. It affects neither the run nor
-   * its result.
+   * The trace level. Default: `off`. It is raised to `summary` if a claim uses `count(…)` to count trace annotations,
+   * such as elections. The level affects neither the run nor its result.
    */
   readonly trace?: TraceLevel;
   /**
-   * How much to record. `full` records everything. `least` records a history only if the result depends on it, and is
-   * for callers that need only the result. Default: the scenario's `run.record`.
+   * Whether to store every client operation (the history) or only counters. Default: the scenario's `run.record`.
+   *
+   * - `full`: always stores the history.
+   * - `least`: stores the history only if a check, claim or metric needs it. For callers that need only the
+   *   `RunResult`.
    */
   readonly record?: "full" | "least";
   /**
-   * With `record: "least"`, whether to sample backlogs for `RunResult.recovery` even if the scenario has no recovery
-   * metric.
+   * Whether to sample backlogs and compute `RunResult.recovery` even if the scenario has no recovery metric. Matters
+   * only with minimal recording (`record: "least"`), which otherwise skips that work.
    */
   readonly analyzesRecovery?: boolean;
   /**
@@ -48,7 +51,10 @@ export interface RunOptions {
    * are unknown.
    */
   readonly untilUs?: number;
-  /** A finished run that is no longer needed. Its memory is reused, which makes short runs cheaper. */
+  /**
+   * An earlier, finished run that the caller no longer needs. The new run reuses its memory, which makes short runs
+   * cheaper.
+   */
   readonly used?: Run;
   /**
    * Checkpoint to resume from. It must come from a run with the same seed and options, whose scenario differs only in
@@ -63,8 +69,8 @@ export interface AdvanceLimits {
   /** Virtual time at which `advance` returns. */
   readonly untilUs?: number;
   /**
-   * Called every few thousand events and at each limit. Returns true to stop the run because its wall-clock limit is
-   * reached.
+   * Called every few thousand events, and when `maxEvents`, `untilUs` or the scenario's event limit is reached. Returns
+   * true to stop the run because its wall-clock limit is reached.
    */
   readonly shouldStop?: () => boolean;
 }
@@ -106,25 +112,41 @@ export interface RunResult {
   /** Default checks that were skipped, if any, with the reason. They do not affect the verdict. */
   readonly skippedChecks?: readonly CheckResult[];
   /**
-   * For each metric whose value is null, the reason, if known. An unfinished run or a run in a search reports only one
-   * kind of reason: the run did not reach a time that the metric needs.
+   * For each metric whose value is null, the reason, if known.
+   *
+   * If the run is unfinished or is part of a parameter search, the only reason ever given is that the run did not reach
+   * a time that the metric needs.
    */
   readonly whyUnknown?: Readonly<Record<string, string>>;
   /** Caveats by metric, such as an assumption behind the value. */
   readonly metricNotes?: Readonly<Record<string, string>>;
-  /** The reason for each infinite metric. Present only in a search. */
+  /**
+   * The reason for each infinite metric. Present only if the run is part of a parameter search (see
+   * `EvaluateOptions.isObjective`).
+   */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
   /**
    * Bounds for each metric whose exact value the run does not determine. `high` may be Infinity. A time-to-event metric
-   * whose event did not occur is null in `metrics`, but can still have bounds. Metrics that have a `coverage` get
-   * bounds only in a search.
+   * whose event did not occur is null in `metrics`, but can still have bounds.
+   *
+   * Latency and availability metrics normally have no bounds, because the `coverage` field already reports the requests
+   * that they exclude. They can have bounds only if the run is part of a parameter search.
    */
   readonly metricBounds?: Readonly<Record<string, readonly [low: number, high: number]>>;
-  /** Request outcomes across all clients. Present only in a search. */
+  /**
+   * Request outcomes across all clients. Present only if the run is part of a parameter search (see
+   * `EvaluateOptions.isObjective`).
+   */
   readonly requests?: Outcomes;
-  /** The queues, streams and caches that discarded messages or lost writes. Present only in a search. */
+  /**
+   * The queues, streams and caches that discarded messages or lost writes. Present only if the run is part of a
+   * parameter search (see `EvaluateOptions.isObjective`).
+   */
   readonly discards?: readonly Discards[];
-  /** Number of acknowledged updates that the store discarded, if any. See `EvaluateOptions.countsDiscarded`. */
+  /**
+   * The number of updates that the store acknowledged but then dropped, for example in a failover. Omitted if it is
+   * zero or was not counted (see `EvaluateOptions.countsDiscarded`).
+   */
   readonly discardedWrites?: number;
   /** The worst verdict among checks and claims. It cannot be better than `unknown` if the run exceeded a limit. */
   readonly verdict: Verdict;
@@ -170,8 +192,9 @@ export function createRun(scenario: Scenario, options: RunOptions = {}): Run {
 }
 
 /**
- * Returns the recording options that give a complete `RunResult` for a single run. Time series are omitted where
- * possible, because only the web app shows them.
+ * Returns the recording options for running a scenario once and reporting every field of its `RunResult`. Time series
+ * for charts are not part of that result and only the web app shows them, so they are not recorded where that can be
+ * avoided.
  */
 export function singleRunRecording({ document }: Scenario): Pick<RunOptions, "record" | "analyzesRecovery"> {
   return document.run.record === "metrics" ? { record: "least", analyzesRecovery: true } : {};

@@ -4,7 +4,7 @@
  * where the user wrote the term is suggested. A dotted candidate such as `retry.maxAttempts` is a nested key.
  */
 export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
-  // Call policies
+  // Terms for retries, timeouts and other call policy settings.
   retries: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts", "requests-retried"],
   maxretries: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts"],
   attempts: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts"],
@@ -17,7 +17,7 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   timeout: ["visibilityTimeout", "policy.timeout"],
   pertrytimeout: ["timeout"],
   requesttimeout: ["timeout"],
-  // Systems
+  // Terms for kinds of systems and their options.
   outlierdetection: ["passiveHealthCheck"],
   server: ["service", "services"],
   servers: ["services", "replicas", "nodes", "count"],
@@ -87,7 +87,7 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   cdc: ["options.cdc"],
   idempotencykeys: ["idempotency", "options.idempotency"],
   consumers: ["consumerGroups", "calls", "consumer"],
-  // Clients
+  // Terms for client and workload settings.
   rps: ["rate", "throughput"],
   qps: ["rate", "throughput"],
   throughput: ["rate"],
@@ -96,7 +96,7 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   get: ["read"],
   set: ["write"],
   put: ["write"],
-  // Network, faults and run
+  // Terms for network settings, fault kinds and durations.
   delay: ["latency", "slow-link"],
   lag: ["latency", "consumer-lag max"],
   packetloss: ["loss"],
@@ -107,7 +107,7 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   disconnect: ["cut"],
   duration: ["for", "until"],
   length: ["until"],
-  // Metrics
+  // Terms for metric names.
   tps: ["throughput"],
   successrate: ["availability"],
   failurerate: ["error-rate"],

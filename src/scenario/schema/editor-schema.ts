@@ -71,7 +71,10 @@ function withClauses({ anyOf = [], ...names }: JsonSchema): JsonSchema {
   return { ...names, anyOf: [...anyOf, limited] };
 }
 
-/** Adds the claim functions as examples for `expect`. They are starting points, not complete expressions. */
+/**
+ * Adds the functions that a claim can call, such as `metric(…)`, as editor suggestions for the claim's expression (its
+ * `expect` key). They are starting points, not complete expressions.
+ */
 function withExpressions(claims: JsonSchema): JsonSchema {
   const items = claims.items as JsonSchema;
   const forms = Object.values(claimFunctions).map(({ form }) => form);

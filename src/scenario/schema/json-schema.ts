@@ -40,7 +40,7 @@ function convertSubschema(schema: z.ZodType): JsonSchema {
   return rest;
 }
 
-/** The functions of `schema-walk.ts`, bound to the scenario schema. */
+/** Wrappers for the lookup functions in `schema-walk.ts` that pass the scenario's JSON Schema as the first argument. */
 export const schemasAt = (path: Path, data: unknown): readonly JsonSchema[] =>
   walk.schemasAt(documentJsonSchema(), path, data);
 export const keysAt = (path: Path, data: unknown): string[] => walk.keysAt(documentJsonSchema(), path, data);

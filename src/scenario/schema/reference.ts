@@ -103,7 +103,10 @@ function sectionsPart(): string[] {
   });
 }
 
-/** Sections whose entries have the keys of another section. */
+/**
+ * Text that the reference prints instead of a table of keys, for sections that would repeat another section's table.
+ * For example, each entry of `services` has the same keys as `cluster`.
+ */
 const SECTION_CROSS_REFERENCES: Readonly<Record<string, string>> = {
   services: "A map of names to systems, each with the keys of `cluster`; at most 2000 nodes in total.",
   clients:

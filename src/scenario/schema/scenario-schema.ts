@@ -24,7 +24,8 @@ const names = z.array(name).min(1).max(MAX_NODES);
 /** Applies the node limit to the total of all systems, or of all client groups. */
 function checkTotalNodes(groups: Readonly<Record<string, unknown>>, ctx: z.RefinementCtx): void {
   const sum = Object.values(groups).reduce<number>((all, group) => {
-    // A group that has another error may be only partially parsed.
+    // A system or client group that already failed validation may be only partially parsed, so `count` and `nodes` may
+    // both be missing.
     const { count, nodes = count ?? 0 } = group as Partial<
       Record<"count" | "nodes", number | readonly string[]>
     >;
@@ -232,7 +233,10 @@ function serviceForm([program, { options }]: [string, Registries["programs"][str
     });
 }
 
-/** Returns the schema of a `services` entry. Services have flat options, and stores use the same form as `cluster`. */
+/**
+ * Returns the schema of a `services` entry. The options of a service, load balancer, cache, queue or stream are written
+ * directly in the entry. Those of a store are nested under `options`, as in the top-level `cluster` section.
+ */
 function systemSchemaFor({ programs: known }: Registries) {
   const forms = Object.entries(known).map((entry) =>
     entry[1].isFlat === true ? serviceForm(entry) : clusterForm(entry),
@@ -492,7 +496,10 @@ function formatFor(known: Registries) {
 
 let cachedFormat: ReturnType<typeof formatFor> | undefined;
 
-/** Returns the scenario format for the loaded programs. The result is cached until they change. */
+/**
+ * Returns the schema of a scenario file. Each program defines its own options, so the schema depends on which programs
+ * have been loaded. The result is cached until the set of loaded programs changes.
+ */
 export function scenarioFormat(): ReturnType<typeof formatFor> {
   if (cachedFormat?.programs !== programs) {
     assert(Object.keys(programs).length > 0, "call loadPrograms() before parsing a scenario");

@@ -89,8 +89,8 @@ function alternatives(schema: JsonSchema, data: unknown): readonly JsonSchema[] 
 }
 
 /**
- * Returns whether the data matches the member's discriminator, such as `program`. Other required keys may still be
- * missing.
+ * Returns whether the data matches the discriminator, such as `program: raft`, of one alternative in a union schema.
+ * Other required keys may still be missing.
  */
 function isSelected({ properties = {}, required = [] }: JsonSchema, data: Record<string, unknown>): boolean {
   return Object.entries(properties).every(

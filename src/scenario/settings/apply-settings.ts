@@ -27,12 +27,14 @@ import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 import { formatFlowYaml } from "../edit/flow-text.ts";
 
 /**
- * Applies settings to a scenario in order. This happens before validation, so the new values are validated like those
- * in the file.
+ * Applies `--set` overrides to a scenario in order. This happens before validation, so the new values are validated
+ * like those in the file.
  *
- * A setting's path must name a parameter, exist in the scenario, or be defined by the format. An error in the scenario
- * itself can make a valid path look invalid. So if the scenario has errors, rejected settings are skipped, and
- * validation reports the scenario's errors instead.
+ * Each override must name a parameter, a path that exists in the scenario, or a path that the scenario schema allows.
+ * Otherwise, the result is an error.
+ *
+ * The exception is a scenario file that has errors of its own, which can make a valid path look invalid. In that case,
+ * overrides that cannot be applied are skipped, so that validation reports the errors in the file.
  */
 export function applySettings(
   yaml: YamlText,
@@ -72,7 +74,7 @@ function hasOwnErrors(data: unknown, settings: readonly Setting[]): boolean {
   );
 }
 
-/** Parses the edited scenario again, because setting values can add aliases and nesting. */
+/** Parses the edited scenario again, because the newly inserted values can contain YAML aliases and deeper nesting. */
 function reparse(yaml: YamlText, settings: readonly Setting[]): Result<YamlText, readonly InputError[]> {
   const spliced = withValues(yaml.text, settings);
   if (spliced !== undefined) return ok({ ...spliced, file: yaml.file });

@@ -5,7 +5,10 @@ import { paramPaths, type SettingText } from "./settings.ts";
 import { readYaml } from "../parse/yaml-text.ts";
 import { findParam } from "../migrate/v1-params.ts";
 
-/** The settings that a command applies after the user's `--set` values. */
+/**
+ * The scenario values that a CLI command sets itself for each run, such as the values of a sweep. They are applied
+ * after the user's `--set` values, and so overwrite them.
+ */
 export interface LaterSettings {
   /** Parameter names or paths of `--vary`, in order. */
   readonly varied?: readonly string[];
@@ -27,12 +30,14 @@ interface NamedPath {
 }
 
 /**
- * Finds settings that would have no effect, because another setting overwrites them or the command sets the same path.
+ * Finds `--set` and `--vary` options that would have no effect, because a later option or the command itself sets the
+ * same path.
  *
- * - Two `--vary` settings must not overlap at all.
- * - A later setting may change part of a `--set` map or list, as long as some of it remains.
+ * - The paths of two `--vary` options must not overlap at all.
+ * - A `--set` option conflicts only if its whole value is overwritten. If the value is a map or list, a later option
+ *   may overwrite some of its entries.
  *
- * @returns One error per conflicting setting. Unknown paths and invalid YAML are left to `parseScenario`.
+ * @returns One error per conflicting option. Unknown paths and invalid YAML are left to `parseScenario`.
  */
 export function findSettingConflicts(
   { text, file, set }: Source,
@@ -62,9 +67,9 @@ export function findSettingConflicts(
 }
 
 /**
- * Returns a warning for each key in a `--set` map that the command overwrites (see `LaterSettings.reserved`). This is
- * not an error, because the map may be invalid without that key. For example, a `workload` requires a rate even if the
- * command replaces it.
+ * Returns a warning for each key in a map passed to `--set` that the running CLI command sets itself (see
+ * `LaterSettings.reserved`). This is not an error, because the user may have had to include the key. For example,
+ * `--set workload={…}` needs a `rate` to pass validation, even if the command then replaces that rate.
  */
 export function findIgnoredParts({ text, file, set }: Source, { reserved = {} }: LaterSettings): string[] {
   const params = set.length === 0 ? [] : (paramsOf(text, file) ?? []);
@@ -107,8 +112,11 @@ function overlaps(a: Path, b: Path): boolean {
 }
 
 /**
- * Returns whether a setting at the path `later` overwrites everything that an earlier setting wrote. The earlier
- * setting has the path `earlier` and the YAML value `text`.
+ * Returns whether a second override replaces everything that a first override wrote.
+ *
+ * @param later - The path of the second override.
+ * @param earlier - The path of the first override.
+ * @param text - The value of the first override, as YAML.
  */
 function replaces(later: Path, earlier: Path, text: string): boolean {
   if (!overlaps(later, earlier)) return false;

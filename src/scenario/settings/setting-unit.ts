@@ -14,7 +14,10 @@ export type SettingUnit = "ms" | "per s" | "bytes" | "bytes per s" | "number";
  */
 export interface SettingQuantity {
   readonly unit: SettingUnit;
-  /** Whether every valid value is a plain number or a percentage. */
+  /**
+   * Whether the setting accepts only numbers and percentages, as opposed to also accepting values with a unit, names or
+   * maps.
+   */
   readonly isPlainNumber: boolean;
 }
 
@@ -31,7 +34,8 @@ const PARSERS: Readonly<Record<SettingUnit, (text: string) => number | undefined
 };
 
 /**
- * Returns the quantity of each parameter name or path, or undefined for a non-numeric setting such as a name or a flag.
+ * Returns the unit, such as milliseconds or bytes, of the setting that each parameter name or path refers to. The entry
+ * is undefined for a non-numeric setting, such as a name or a flag.
  */
 export function settingQuantities(
   { text, file, params }: Scenario,

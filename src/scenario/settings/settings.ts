@@ -39,8 +39,9 @@ export function isKnownPath(yaml: Pick<ScenarioData, "data">, path: Path): boole
 }
 
 /**
- * Returns whether the path leads into a system or client group that the scenario does not define. A setting can add one
- * only as a whole, so such a path indicates a misspelled name.
+ * Returns whether the path leads into a system or client group that the scenario does not define. `--set` can add a
+ * system with `services.db={…}`, but not key by key with `services.db.replicas=3`. So such a path indicates a
+ * misspelled name.
  */
 function isPartOfUnknownSystem(yaml: Pick<ScenarioData, "data">, path: Path): boolean {
   const [section] = path;
@@ -120,7 +121,10 @@ export function settablePaths(data: unknown): readonly string[] {
   return [...knownPaths(data), ...systemPaths(data), ...faultPaths(data)];
 }
 
-/** Returns paths into the scenario's systems and client groups. */
+/**
+ * Returns the paths that `--set` accepts inside each of the scenario's systems and client groups, up to two keys deep,
+ * such as `services.api.concurrency`.
+ */
 function systemPaths(data: unknown): string[] {
   if (!isRecord(data)) return [];
   const childPaths = (path: readonly string[]): string[][] => keysAt(path, data).map((key) => [...path, key]);
@@ -133,7 +137,10 @@ function systemPaths(data: unknown): string[] {
     .map((path) => path.join("."));
 }
 
-/** Returns paths into the entries of `faults`, the list that users set most often. */
+/**
+ * Returns the path of each key in the scenario's faults, such as `faults[0].at`. Paths into other lists are not
+ * suggested, because users override them less often.
+ */
 function faultPaths(data: unknown): string[] {
   const faults = isRecord(data) ? data["faults"] : undefined;
   if (!Array.isArray(faults)) return [];

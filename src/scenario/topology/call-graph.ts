@@ -5,7 +5,10 @@ import { callsBetween, clientGroupsOf, systemsOf, type ClientGroup, type System 
 import type { Node, NodeId, SystemCall } from "../../runtime/index.ts";
 import { calledSystems, downstreamSystems, membersOf, storesData, type Nodes } from "./stores.ts";
 
-/** The name of a system or client group; undefined for `cluster` and `workload`. */
+/**
+ * The name of a system or client group. Undefined for the unnamed ones that a scenario's `cluster` and `workload`
+ * sections define.
+ */
 type Name = string | undefined;
 
 interface Call {
@@ -25,7 +28,10 @@ export function systemsInUse(document: ScenarioDocument): readonly System[] {
   return systemsOf(document).filter(({ name }) => entries.length === 0 || reached.has(name));
 }
 
-/** Returns the names of all client groups and of the `systemsInUse`, with "" for `cluster` and `workload`. */
+/**
+ * Returns the names of all client groups and of the systems that requests can reach. The unnamed system and client
+ * group of a scenario's `cluster` and `workload` sections are represented by the empty string.
+ */
 export function namesInUse(document: ScenarioDocument): ReadonlySet<string> {
   return new Set([...clientGroupsOf(document), ...systemsInUse(document)].map(({ name = "" }) => name));
 }
@@ -35,7 +41,10 @@ function maySend({ workload }: ClientGroup, { faults }: ScenarioDocument): boole
   return rate !== 0 || script.length > 0 || faults.some((fault) => "load" in fault || "operation" in fault);
 }
 
-/** Returns a function that finds the connected components of the given names, ignoring the direction of calls. */
+/**
+ * Returns a function that takes the names of some systems or client groups, and returns those names plus the names of
+ * everything connected to them by calls in either direction.
+ */
 export function connectedVia(calls: readonly Call[]): (names: readonly Name[]) => ReadonlySet<Name> {
   return reachableVia([...calls, ...calls.map(({ from, to }) => ({ from: to, to: from }))]);
 }
@@ -49,7 +58,8 @@ function reachableVia(calls: readonly Call[]): (names: readonly Name[]) => Reado
   };
 }
 
-// Finds the systems that requests, and writes in particular, can reach through the call graph of a run.
+// The functions below work on the nodes of a run, and find the systems that its requests can reach. Some of them follow
+// only writes.
 
 /** Returns the names of the stores that a write to a system can reach, including the system itself. */
 export function writtenStores(group: string | undefined, { nodes }: Nodes): (string | undefined)[] {
@@ -87,7 +97,7 @@ export function canReach(from: string, to: string, { nodes }: Nodes): boolean {
   );
 }
 
-/** Returns the replicas of a system and of all systems that receive every write to it. */
+/** Returns the replicas of a system, plus those of each downstream system that all of its writes are forwarded to. */
 export function reachedByEveryWrite(group: string | undefined, { nodes }: Nodes): ReadonlySet<Node> {
   const isMandatory = ({ only, probability = 1 }: SystemCall): boolean =>
     only !== "reads" && probability === 1;

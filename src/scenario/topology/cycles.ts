@@ -10,20 +10,24 @@ import { Topology, type Edge } from "../warnings/topology.ts";
 /** A behavior that recurs with its own period. */
 interface Cycle {
   readonly description: string;
-  /** The mean period. */
+  /** The mean time between two occurrences of the behavior. */
   readonly periodUs: number;
 }
 
 interface DeclaredCycle extends Cycle {
-  /** The setting that declares the cycle. */
+  /**
+   * The path of the scenario setting that causes the periodic behavior, such as `services.api.pauses` or
+   * `services.cache.ttl`.
+   */
   readonly path: Path;
   /**
-   * Whether the cycle can take effect before a full period has passed, as with random intervals or an early refresh.
+   * Whether the behavior can first occur before a full period has passed, as with pauses at random intervals or a cache
+   * entry that is refreshed before its TTL.
    */
   readonly mayActEarly: boolean;
 }
 
-/** The component options that describe a cycle. */
+/** The options of a system that cause periodic behavior: recurring pauses and expiration after a TTL. */
 export interface CycleOptions {
   readonly pauses?: { readonly interval: Distribution };
   readonly ttl?: number;
@@ -37,7 +41,10 @@ interface ArrivalOptions {
   readonly until?: number;
 }
 
-/** A source of events at a constant rate, and the systems that they reach first. */
+/**
+ * Something that happens at a constant rate: a client group's requests, or a system's pauses. `systems` lists the
+ * systems that it affects directly.
+ */
 interface Source {
   readonly name: string;
   readonly systems: readonly (string | undefined)[];
@@ -46,23 +53,30 @@ interface Source {
   readonly until: number;
 }
 
-/** Number of periods of a cycle that an observation must span to average over it. */
+/**
+ * The number of times that a periodic behavior, such as a pause, must occur in a measured time span for its effect to
+ * average out.
+ */
 const MIN_CYCLES = 10;
 /**
- * Two periodic sources line up in a repeating pattern. This is the longest pattern to consider, counted in events of
- * the slower source. In longer patterns, those events are spread almost evenly over the faster source's period, so
- * phase hardly matters.
+ * If two constant rates have a simple ratio, their timing repeats. For example, at 2/s and 3/s it repeats after every 2
+ * events of the slower rate. This is the largest such number of events to consider. Beyond it, the slower events are
+ * spread almost evenly between the faster ones, so their relative timing hardly matters.
  */
 const MAX_PATTERN_EVENTS = 10;
 /**
- * Two rates produce a beat (a slow drift in and out of phase) only if the beat is at least this many times longer than
- * their repeating pattern.
+ * If two constant rates of requests or pauses are close to a simple ratio, such as 2:3, their timing nearly repeats,
+ * but slowly drifts in and out of phase (a beat). The drift is reported only if one beat spans at least this many
+ * repetitions.
  */
 const MIN_PATTERNS_PER_BEAT = 100;
 /** Two rates count as equal if their relative difference is below this, which allows for floating-point error. */
 const RATE_EPSILON = 1e-14;
 
-/** Returns the cycles that the systems declare, slowest first. */
+/**
+ * Returns the periodic behaviors that the systems are configured with (recurring pauses and TTLs), longest period
+ * first.
+ */
 export function cyclesOf(systems: readonly System[]): DeclaredCycle[] {
   const cycles: DeclaredCycle[] = [];
   for (const { name = "cluster", program, settings, optionsAt } of systems) {
@@ -93,8 +107,8 @@ export function findSlowCycle(scenario: Scenario, windowUs: number): Cycle | und
 }
 
 /**
- * Explains why a run of `untilUs` is too short for the scenario's cycles, and how long it must be. Returns undefined if
- * it is long enough.
+ * Explains why a run of `untilUs` is too short to average over the scenario's periodic behavior, such as pauses or
+ * TTLs, and how long it must be. Returns undefined if it is long enough.
  */
 export function describeShortRun(scenario: Scenario, untilUs: number): string | undefined {
   const cycle = findSlowCycle(scenario, untilUs);
@@ -121,8 +135,9 @@ function beatsOf({ document }: Scenario): Cycle[] {
 }
 
 /**
- * Describes closed-loop clients that stay nearly in phase with another periodic source, so that a run of `untilUs` is
- * too short to average over their beat (see `beatsOf`).
+ * Describes closed-loop clients whose request interval nearly lines up with that of other periodic requests or pauses.
+ * The two then drift in and out of phase very slowly, which changes the amount of queueing. Returns undefined if a run
+ * of `untilUs` is long enough to average over that drift.
  *
  * @param cyclesUs - For each closed-loop group that sends at regular intervals, the measured time between the requests
  *   of one client.
@@ -155,7 +170,7 @@ function periodicSources(document: Scenario["document"]): Source[] {
     const load = document.faults
       .flatMap((fault) => ("load" in fault && !fault.disabled && fault.for === undefined ? [fault] : []))
       .findLast((fault) => meanUs(fault.at) === 0 && fault.load.length === 1 && fault.load[0] === name);
-    // A rate curve stays at its last value.
+    // After the last point of a rate curve, the rate stays at that point's value, so use it as the long-term rate.
     const perUs = load?.to ?? (typeof rate === "number" ? rate : rate.at(-1)![1]);
     return arrivals === "constant" && perUs > 0
       ? [{ name: `the arrivals of "${name}"`, systems: [calls, discovery ?? calls], perUs, from, until }]
@@ -192,7 +207,8 @@ function beatPeriodUs(slow: number, fast: number): number | undefined {
   for (let q = 1; q <= MAX_PATTERN_EVENTS; q++) {
     const drift = Math.abs(q * fast - Math.round((q * fast) / slow) * slow);
     if (drift <= RATE_EPSILON * q * fast) return undefined;
-    // Round to three digits, because the difference of two nearly equal rates has few significant digits.
+    // Round the period to three significant digits. `drift` is the difference of two nearly equal numbers, so it has
+    // few accurate digits.
     if (drift * MIN_PATTERNS_PER_BEAT <= slow / q) return Math.round(Number((1 / drift).toPrecision(3)));
   }
   return undefined;

@@ -55,8 +55,9 @@ export function replicaSetsOf(
 }
 
 /**
- * Returns a function that groups replicas by the writes that they must receive. The groups also include the replicas of
- * the stores that the given replicas publish to.
+ * Returns a function that splits replicas into groups that should end up with the same data, because they receive the
+ * writes of the same client-facing systems. The function first adds the replicas of any downstream stores that the
+ * given replicas send their changes to, for example through an outbox.
  */
 export function replicaSplitter(
   writers: readonly (string | undefined)[],

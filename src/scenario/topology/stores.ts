@@ -51,7 +51,10 @@ export function storesData(members: readonly Node[]): boolean {
   return members[0]?.program.store?.contents !== undefined;
 }
 
-/** The replicas of each run by system, so that a query about one system does not scan all nodes. */
+/**
+ * A cache that maps a run's list of nodes to its replicas grouped by system name, so that a query about one system does
+ * not scan all nodes.
+ */
 const replicasBySystem = new WeakMap<readonly Node[], ReadonlyMap<string | undefined, readonly Node[]>>();
 
 /** Returns the replicas of a system, or of all systems if `group` is undefined. */

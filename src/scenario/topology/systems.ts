@@ -20,9 +20,15 @@ export interface System {
 
 export type ClusterSettings = NonNullable<ScenarioDocument["cluster"]>;
 
-/** Clients of one system: an entry of `clients`, or `workload`, the short form for the clients of a single system. */
+/**
+ * A group of clients that call one system. It is defined either by an entry of the scenario's `clients` section or, in
+ * a scenario with a single system, by the `workload` section.
+ */
 export interface ClientGroup {
-  /** The key under `clients`, or undefined for `workload`. */
+  /**
+   * The group's name in the scenario's `clients` section. Undefined for the unnamed group that the `workload` section
+   * defines.
+   */
   readonly name: string | undefined;
   readonly path: Path;
   /** The workload options, including the client names. */
@@ -30,7 +36,10 @@ export interface ClientGroup {
   /** The kind of workload. */
   readonly kind: string;
   readonly clients: readonly string[];
-  /** The key of the system that the clients call, or undefined for `workload`. */
+  /**
+   * The name of the system that the clients call. Undefined if the group is defined by the scenario's `workload`
+   * section, whose clients call the only system.
+   */
   readonly calls: string | undefined;
   /** The key of the service discovery system, which tells the clients which node to call. */
   readonly discovery: string | undefined;

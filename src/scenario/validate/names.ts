@@ -256,7 +256,10 @@ function honorsTokens(name: string): boolean {
   return defaults.success && program.store?.tokens?.(defaults.data) === "honored";
 }
 
-/** The session settings of a workload, with per-client overrides. */
+/**
+ * The workload settings that determine whether clients send session tokens (`session: token`) for guarantees such as
+ * read-your-writes. `overrides` holds the setting for individual clients.
+ */
 interface TokenFields {
   readonly session?: string;
   readonly overrides?: Readonly<Record<string, { readonly session?: string }>>;

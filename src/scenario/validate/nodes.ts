@@ -90,8 +90,8 @@ function checkOptionsOf(
 }
 
 /**
- * Checks that a node's `nodeOptions` do not call a system that the other nodes of its system do not call. The call
- * graph is defined between systems, not nodes.
+ * Checks that a node's own options (`nodeOptions`) call only systems that are also called in the options shared by its
+ * whole system. The call graph is defined between systems, not nodes.
  */
 function checkSameCallees({ calls }: ProgramEntry, common: unknown, own: unknown, path: Path): Diagnostic[] {
   const callees = calls(common).map(({ system }) => system);

@@ -18,7 +18,8 @@ export function checkSystems({ services }: Sections, nodes: Nodes, yaml: Scenari
   const has = (key: string): boolean => hasPath(yaml.data, [key]);
   if (!has("cluster") && !has("services")) return [missing(["cluster"])];
   if (has("cluster") && has("services")) return [conflictingSections("services", "cluster")];
-  // Calls cannot be validated while the clients are in the wrong section.
+  // Clients belong under `clients` if the scenario has `services`, and under `workload` if it has `cluster`. If they
+  // are in the other section, report only that, because their calls cannot be validated.
   if (has("services") && has("workload")) return [conflictingSections("workload", "services", "clients")];
   if (has("cluster") && has("clients")) return [conflictingSections("clients", "cluster", "workload")];
   const calls = services === undefined ? checkSingleSystem(nodes) : checkCalls(nodes);
@@ -39,7 +40,10 @@ function conflictingSections(found: string, otherSection: string, instead?: stri
   };
 }
 
-/** Rejects a `cluster` whose program calls another system. */
+/**
+ * Reports an error if the program in the scenario's `cluster` section calls another system. That section defines only
+ * one system, so there is nothing to call.
+ */
 function checkSingleSystem({ systems }: Nodes): Diagnostic[] {
   return systems
     .filter((system) => callsOf(system).length > 0)

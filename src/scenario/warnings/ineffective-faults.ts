@@ -41,8 +41,9 @@ function whyInapplicable(fault: FaultEntry, topology: Topology): string | false 
   if ("disk-lose-writes" in fault) return all(fault["disk-lose-writes"], noDisk);
   if ("disk-slow" in fault) return all(fault["disk-slow"], noDisk);
   if ("clock-step" in fault) {
-    // A clock step that no program reads normally gets a warning. Omit that warning if a claim uses the
-    // `skipped-faults` metric: the run counts such a step as skipped, and the scenario may demonstrate that on purpose.
+    // Normally, there is a warning if a fault steps a clock that no program reads. Omit that warning if a claim uses
+    // the `skipped-faults` metric. The run counts such a step as skipped, and the scenario may demonstrate that on
+    // purpose.
     const isClaimed = topology.scenario.claims.some(({ expect }) => expect.includes("skipped-faults"));
     return all(fault["clock-step"], (owner) => (isClaimed ? whyNoClock(owner) : whyNoStep(owner, topology)));
   }
@@ -119,8 +120,8 @@ function whyNoLoad(
   const { at, every, for: forUs = Infinity } = fault;
   const firstUs = at.kind === "constant" ? earliestUs(at) : at.kind === "uniform" ? at.highUs : Infinity;
   const lastUs = every === undefined ? firstUs : (fault.until ?? Infinity);
-  // Even a fault that ends before the clients start matters if another `load` fault ramps up or down from the rate that
-  // it sets.
+  // A `load` fault that ends before the clients start normally has no effect. It can have one if another `load` fault
+  // has a ramp, because that ramp may start from the rate that this fault set.
   const startsRamp = topology.faults.some((other) => other !== fault && "load" in other && other.ramp > 0);
   return (
     lastUs + forUs <= from &&
@@ -157,7 +158,8 @@ function nemesisWarnings(topology: Topology): string[] {
     return [
       "`nemesis` has no effect: its first fault, at `from` plus `every`, must come before `until`. By default, the last 5s of the run are a `quietPeriod` without faults.",
     ];
-  // The default kinds include crashes, which always apply.
+  // Warn only about fault kinds that the user listed. The default list includes crashes, which affect any scenario, so
+  // a nemesis with that list always has an effect.
   if (!hasPath(written, ["nemesis", "kinds"])) return [];
   return nemesis.kinds.flatMap((kind, index) => {
     const reason = whyNeverApplies(kind, topology);

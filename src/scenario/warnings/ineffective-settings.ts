@@ -91,7 +91,8 @@ export function describeReason(reason: string): string {
 
 /** Returns whether a value is absent or disables its feature, so that no effect is expected. */
 export function isNeutral(option: string, value: unknown): boolean {
-  // `false` is not neutral for these options, because they default to true.
+  // For most options, `false` just leaves a feature off. These options default to true, so a user who sets one to
+  // `false` expects an effect.
   if (value === false)
     return !/^(blocking|dependencies|fencing|commitWait|durable|retry|(.*\.)?onFailure)$/.test(option);
   if (value === "all") return option.endsWith("retryMethods");
@@ -118,10 +119,11 @@ function systemFindings(
     "queueDiscipline",
     "rateLimit",
   );
-  // On a protocol node without peers, a timer has nothing to do but still consumes CPU time. An otherwise unused option
-  // can therefore still change the run.
+  // On a protocol node without peers, an option such as a heartbeat interval has no useful effect. But its timer still
+  // fires and consumes CPU time, which can change the run. In that case, the warning must not say "has no effect".
   const timersUseCpu = !isService(system) && system.replicas.length === 1 && mayDelayTimers(system, topology);
-  // Unused capacity does not change the run, but it lowers the reported utilization.
+  // `cores` or `concurrency` that the load never uses does not change the run, but it lowers the reported utilization.
+  // So do not warn about these options if the scenario requests a utilization metric that depends on them.
   const isMeasured = (option: string): boolean =>
     isService(system) &&
     requestedMetrics(topology.scenario).some(({ name }) =>
@@ -173,7 +175,10 @@ function systemFindings(
   ];
 }
 
-/** Reports the settings of nodes that are initially down, in a system in which no node restarts. */
+/**
+ * Marks the per-node settings of `initiallyDown` nodes as having no effect. Call this only for a system in which no
+ * node restarts, so that those nodes never run.
+ */
 function stoppedNodeFindings(system: System): Ineffective {
   return Object.fromEntries(
     sparesOf(system).flatMap((name) =>
@@ -187,8 +192,9 @@ function stoppedNodeFindings(system: System): Ineffective {
 
 function overriddenOnAllNodes({ replicas, settings: { nodeOptions } }: System): Ineffective {
   const [first = [], ...others] = replicas.map((name) => Object.keys(nodeOptions[name] ?? {}));
-  // Do not report `calls`, `consumer` or `consumerGroups`. Even if every node overrides them, the system-level values
-  // determine which systems its nodes may call.
+  // A system-level option normally has no effect if every node overrides it. The exceptions are the options that name
+  // downstream systems (`calls`, `consumer` and `consumerGroups`), because their system-level values determine which
+  // systems the nodes may call.
   const keys = first.filter(
     (key) =>
       !["calls", "consumer", "consumerGroups"].includes(key) && others.every((other) => other.includes(key)),
@@ -199,13 +205,14 @@ function overriddenOnAllNodes({ replicas, settings: { nodeOptions } }: System): 
 }
 
 /**
- * Reports ineffective `nodeOptions`. An option that is ineffective on its node is reported only if both of these hold:
+ * Finds the per-node overrides (`nodeOptions`) that have no effect. It is not enough that the new value does nothing on
+ * its node. Both of these must also hold:
  *
- * - The system-level value that it overrides would also be ineffective on that node. Otherwise, overriding that value
- *   is itself an effect.
- * - If the system runs a protocol, the option is ineffective on all nodes, because they depend on each other.
+ * - The system-level value that it replaces would do nothing there either. Otherwise, the override changes behavior by
+ *   turning that value off.
+ * - If the system runs a protocol, the option does nothing on any node, because the nodes depend on each other.
  *
- * @param ineffectiveInAll - Returns the options that are ineffective in each of the given sets of options.
+ * @param ineffectiveInAll - Returns the options that have no effect in every one of the given sets of options.
  */
 function nodeOptionFindings(
   system: System,
@@ -276,8 +283,11 @@ function reconfigureFindings(
 }
 
 /**
- * Returns a function that finds the ineffective options in one reconfiguration of a system. `all` lists all
- * reconfigurations of that system.
+ * Returns a function that takes the new settings of one `reconfigure` fault and finds those that have no effect.
+ *
+ * @param initial - The system's options at the start of the run.
+ * @param all - The new settings of every `reconfigure` fault for this system. They are needed because one fault can
+ *   give another's setting an effect, for example by lowering `concurrency` so that requests queue.
  */
 function createChangeCheck(
   { program }: System,
@@ -306,8 +316,9 @@ function createChangeCheck(
     const values = states
       .map((state) => state[key])
       .filter((value, index) => index === 0 || value !== undefined);
-    // Replacing an effective value is itself an effect. `fifo` counts as effective with `loadShedding`, because only a
-    // FIFO queue can switch to adaptive LIFO.
+    // If any value that this option ever takes has an effect, then changing the option also has one, even if the new
+    // value does nothing. `fifo` counts as having an effect with `loadShedding`, because only a FIFO queue can switch
+    // to adaptive LIFO.
     const replacesEffect = values.some((value) =>
       value === "fifo"
         ? "loadShedding" in initial && initial.loadShedding !== undefined
@@ -320,8 +331,8 @@ function createChangeCheck(
   return (to) => {
     const topLevelReasons = keysOf(to).map((key): [string, string | false] => {
       const { isConstant, replacesEffect } = summaries.get(key)!;
-      // Setting these options to the same value still resets the rate limiter, the adaptive limit or the queue
-      // timeouts.
+      // Setting `rateLimit`, `queueTimeout` or an adaptive `maxInFlight` to the value that it already has still resets
+      // the rate limiter, the queue timeouts or the adaptive limit.
       const resets =
         key === "rateLimit" ||
         key === "queueTimeout" ||
@@ -337,7 +348,8 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
   const { faults, edges, scenario } = topology;
   const isTarget = (selector: readonly string[]): boolean => topology.ownersOf(selector).includes(system);
   const callees = new Set(edges.filter(({ from }) => from === system).map(({ to }) => to));
-  // The model checker issues its own operations.
+  // The model checker issues its own operations, so assume below that a scenario with `modelCheck` has reads, writes
+  // and deletes, whatever its clients send.
   const isModelChecked = valueAtPath(scenario.written, ["modelCheck"]) !== undefined;
   return {
     replicas: system.replicas.length,
@@ -454,8 +466,8 @@ function unusableConcurrencyWarnings(
 }
 
 /**
- * Reports ineffective client settings. A setting of the whole group is reported only if it is ineffective for every
- * client that does not override it.
+ * Finds the client settings that cannot affect any run. A setting of the whole group is reported only if that is true
+ * for every client that does not override it.
  */
 function clientFindings(group: ClientGroup, topology: Topology, addsFaults: boolean): Findings[] {
   const settings = settingsOf(group);
@@ -489,7 +501,8 @@ function clientSettingFindings(
     from >= Math.min(until, topology.scenario.untilUs) &&
     "`from` is not before `until` and the end of the run";
   const isSingleNode = callee.replicas.length === 1 && "the system has only one node";
-  // The timeout restarts on each of up to two redirects.
+  // Without retries, a request can still be redirected to another node up to twice. The timeout restarts each time, so
+  // the request can take three timeouts in total.
   const longestUs = 3 * timeout;
   return {
     ...Object.fromEntries(["from", "until", "maxOperations", "mix"].map((key) => [key, isScripted])),
@@ -514,7 +527,10 @@ function clientSettingFindings(
   };
 }
 
-/** Names the service that drops session tokens. Returns false if they reach a store. */
+/**
+ * Returns a message that names the service at which the session tokens of requests to `first` are dropped. Returns
+ * false if the tokens reach a store.
+ */
 function whyNoTokens(first: System, topology: Topology): string | false {
   const receiver = tokenReceiver(first, topology);
   const { program, name, replicas } = receiver;
@@ -523,7 +539,10 @@ function whyNoTokens(first: System, topology: Topology): string | false {
   );
 }
 
-/** Returns the last system that receives the session tokens of a call to `first`. Proxies forward them. */
+/**
+ * Returns the system at which the session tokens of a request to `first` end up. A proxy, such as a load balancer,
+ * passes tokens on, so this is the first system along the call path that is not a proxy.
+ */
 export function tokenReceiver(first: System, topology: Topology): System {
   const reached = new Set([first]);
   for (const system of reached) {
@@ -556,8 +575,9 @@ function policyFindings(topology: Topology, flows: ReadonlyMap<System, readonly 
 }
 
 /**
- * Reports `retry` if the deadline always expires before the first retry is sent. The check for untriggered settings
- * after a run misses this case, because a retry is counted as soon as it is scheduled.
+ * Marks the `retry` setting as never applying if the deadline always expires before the first retry is sent. A separate
+ * check looks for settings that a finished run never used, but it misses this case, because it counts a retry as soon
+ * as the retry is scheduled.
  */
 function firstRetryFindings(policy: CallPolicy): Ineffective {
   const { timeoutUs, timeoutMultipliers, deadlineUs, retry } = policy;
@@ -570,8 +590,9 @@ function firstRetryFindings(policy: CallPolicy): Ineffective {
 }
 
 /**
- * Marks the `retry` settings as effective for clients that send `update` operations. An update is retried after a
- * conflict regardless of `retry.retryOn` and `deadline`.
+ * Suppresses the "has no effect" warnings about `retry` settings for clients that send `update` operations. An update
+ * is a read followed by a compare-and-set, and is retried after a conflict regardless of `retry.retryOn` and
+ * `deadline`.
  */
 function conflictRetryFindings(from: Owner, { retry }: CallPolicy, topology: Topology): Ineffective {
   if (
@@ -712,9 +733,11 @@ function layerFindings(policy: CallPolicy): Ineffective {
 }
 
 /**
- * Reports policy settings that are ineffective given the caller and the callee.
+ * Finds the policy settings that have no effect because of the caller or the callee, such as `propagateDeadline` toward
+ * a system that ignores deadlines.
  *
- * @param incoming - The requests on whose behalf the calls are made. Empty for clients.
+ * @param incoming - The requests that the caller itself receives, and that lead it to make these calls. Empty if the
+ *   caller is a client group.
  */
 function contextFindings(
   edge: Edge,

@@ -23,7 +23,7 @@ export function minLatencies(topology: Topology): (system: System, kind: Request
   ]);
   const roundTripUs = 2 * latencies.reduce((min, latency) => Math.min(min, minSampleUs(latency)), Infinity);
   const known = { reads: new Map<System, number>(), writes: new Map<System, number>() };
-  /** Returns the bound of a system, given the bounds of the systems that it calls. */
+  /** Returns a lower bound on the latency of a request to `system`, given such bounds for the systems that it calls. */
   const systemBoundUs = (
     system: System,
     kind: RequestKind,

@@ -62,12 +62,13 @@ function intersect(one: Pairs, other: Pairs): Pairs[] {
 }
 
 /**
- * Returns whether every sender-receiver pair is also in one of `others`. Ignores the pair of a node with itself, unless
- * the node has no other receiver.
+ * Returns whether every directed link from a node in `from` to a node in `to` is also in one of `others`. Ignores a
+ * link from a node to itself, unless that node is the only one in `to`.
  */
 function isCovered({ from, to }: Pairs, others: readonly Pairs[]): boolean {
   const senders = others.map((other) => new Set(other.from));
-  // Senders that match the same overrides share one list of uncovered receivers.
+  // For each sender, find the receivers to which none of the overrides in `others` applies. Senders that appear in the
+  // same overrides have the same result, so cache it.
   const uncovered = new Map<string, NodeId[]>();
   return from.every((sender) => {
     const membership = senders.map((set) => Number(set.has(sender))).join("");

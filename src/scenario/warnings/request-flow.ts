@@ -12,7 +12,9 @@ import { meanUs } from "../../kernel/index.ts";
 export interface Flow {
   readonly group: ClientGroup;
   readonly kind: RequestKind;
-  /** The last system that the requests passed through, or undefined if they come directly from clients. */
+  /**
+   * The system that forwards the group's requests to this system, or undefined if they come directly from the clients.
+   */
   readonly via: System | undefined;
   readonly contextFields: ReadonlySet<ContextField>;
 }
@@ -54,7 +56,8 @@ function contextOn(
   topology: Topology,
 ): readonly ContextField[] {
   if (topology.isChanged(from, "policy")) return [...inherited, "deadline", "cancellation"];
-  // A proxy forwards the context unchanged. Other callers send a deadline only if their policy propagates it.
+  // A proxy forwards the tenant, priority, deadline and cancellation of a request unchanged. Other callers send a
+  // deadline only if their policy propagates it.
   if (isSystem(from) && from.program.forwarding?.forwards?.includes("cancellation") === true)
     return inherited;
   const hasDeadline =
@@ -80,8 +83,8 @@ export function whyIgnored(first: System, field: ContextField, topology: Topolog
     const { program } = system;
     if (topology.optionsOf(system).some((options) => program.server?.honors?.(options).includes(field)))
       return false;
-    // Tenant and priority count as used if a fault or parameter can select a queue discipline or rate limit that reads
-    // them.
+    // Do not call the tenant or priority ignored if a `reconfigure` fault or a scenario parameter can change
+    // `queueDiscipline` or `rateLimit`. The new value may be one that uses them.
     const isSelectable =
       topology.isChanged(system, "queueDiscipline", "rateLimit") ||
       topology.hasParameter(system, "queueDiscipline", "rateLimit");

@@ -116,8 +116,9 @@ export class Topology {
       ),
     ];
     this.channels = [
-      // A protocol's nodes exchange messages with each other. A single node counts too if its program serves no
-      // clients, because it may send messages to itself.
+      // A protocol's nodes exchange messages with each other, so pair each such system with itself. A single node that
+      // serves clients has no internal traffic. A single node whose program has no client interface may send messages
+      // to itself, so it gets a pair too.
       ...this.systems
         .filter(
           (system) =>
@@ -201,7 +202,8 @@ export class Topology {
 
   kindsOf(group: ClientGroup): readonly RequestKind[] {
     const operations = Array.from(this.operationsOf(group));
-    // A workload without a `mix` has its own sequence of reads and writes.
+    // Assume that the group sends both reads and writes if it has updates or transactions, or if it has no `mix`. A
+    // workload without a `mix` generates its own sequence of reads and writes.
     const isMixed =
       settingsOf(group).mix === undefined || operations.some((f) => f === "update" || f === "txn");
     return [
@@ -212,8 +214,8 @@ export class Topology {
 }
 
 /**
- * Returns the keys of a scripted or injected step, which include the operation's name. Adds `delete` for a write of
- * null.
+ * Returns the property names of an entry in a client's `script` or of the action of an `operation` fault. One of them
+ * is the operation's name, such as `write`. Adds `delete` for a write of null.
  */
 function operationsIn(step: object): string[] {
   const isDeletion = "write" in step && Array.isArray(step.write) && step.write[1] === null;

@@ -18,8 +18,8 @@ import { findPreset, override, policyPresets } from "../../rpc/index.ts";
 import { isRecord } from "../../base/index.ts";
 
 /**
- * A concurrency limit is saturated if it delayed or rejected at least this many requests, and at least
- * `MIN_HELD_BACK_FRACTION` of all requests.
+ * A concurrency limit counts as saturated if, over the whole run, it delayed or rejected at least this many requests
+ * and at least `MIN_HELD_BACK_FRACTION` of all requests.
  */
 const MIN_HELD_BACK = 10;
 const MIN_HELD_BACK_FRACTION = 0.1;
@@ -32,8 +32,8 @@ export interface UntriggeredSetting {
 }
 
 /**
- * Returns the settings that were not triggered on any of their nodes. A reported setting covers all settings nested in
- * it.
+ * Returns the settings that never came into play on any of their nodes during a run, such as a timeout that never
+ * expired. If a setting such as `policy.retry` is returned, the settings nested in it are not listed separately.
  *
  * @param warnings - The scenario's static warnings. Settings that they name are skipped.
  */
@@ -103,7 +103,10 @@ export function untriggeredSettings(
   );
 }
 
-/** Returns the concurrency limits that were a bottleneck, each with the system whose calls it limits. */
+/**
+ * Finds the limits on concurrent outgoing calls, such as bulkheads, that were a bottleneck in the run. Returns pairs of
+ * the called system and the path of the caller's limit setting.
+ */
 function saturatedLimits(topology: Topology, { nodes }: Cluster): (readonly [callee: System, limit: Path])[] {
   const saturations = new Map(
     nodes.map(({ name, program, state }) => [
@@ -112,8 +115,8 @@ function saturatedLimits(topology: Topology, { nodes }: Cluster): (readonly [cal
     ]),
   );
   return [...topology.groups, ...topology.systems].flatMap((from) => {
-    // Skip callers whose options differ between nodes or change over time: the warning could not name the setting that
-    // imposed the limit.
+    // Skip callers whose options differ between nodes or change over time. For those, the warning could not name a
+    // single setting as the concurrency limit that held requests back.
     const isUniform = isSystem(from)
       ? topology.optionsOf(from).length === 1
       : !topology.isChanged(from, "policy");
@@ -154,7 +157,10 @@ function namesOf(owner: Owner): readonly string[] {
   return isSystem(owner) ? owner.replicas : owner.clients;
 }
 
-/** Returns the direct and indirect callers of the services that may have acted on a propagated deadline. */
+/**
+ * Finds the services that may have dropped a request because its propagated deadline expired, and returns their direct
+ * and indirect callers.
+ */
 function callersOfExpiredDeadlines(
   topology: Topology,
   byNode: ReadonlyMap<string, Ineffective | undefined>,
@@ -173,8 +179,9 @@ function callersOfExpiredDeadlines(
 }
 
 /**
- * Removes the findings for `propagateDeadline`, and for each `timeout` or `deadline` that a policy has sent downstream.
- * Those settings may have taken effect in a callee even if they never did in the caller.
+ * Removes entries from a node's list of unused settings (`findings`): `propagateDeadline`, and each `timeout` or
+ * `deadline` that was propagated to a callee as a request's deadline. Those settings may have taken effect in the
+ * callee even if they never expired in the caller.
  */
 function withoutPropagated(findings: Ineffective): Ineffective {
   const mayHaveActed = (option: string): boolean =>
@@ -192,11 +199,14 @@ function whyTokensUnused(callee: System, topology: Topology): string | false {
   return !isService(store) && areTokensUnneeded && `${program.name} does not use tokens`;
 }
 
-/** Returns the untriggered options of a node, or undefined if it never ran. */
+/**
+ * Returns the options of a node that never came into play during the run, such as a timeout that never expired, each
+ * with a short explanation. Returns undefined if the node never ran.
+ */
 function findingsOf(node: Node, { nowUs }: Cluster): Ineffective | undefined {
   const findings = untriggeredOptions(node, nowUs);
-  // Report nothing for a node whose options may have taken effect without being recorded. For example, the messages on
-  // the disk of a stopped node can still expire.
+  // Report no option as unused if the node cannot tell whether it was used. For example, messages on the disk of a
+  // crashed node can still expire, but the node is not running to record that its TTL applied.
   const isUnobserved = node.state === undefined ? node.accounting !== undefined : findings === undefined;
   return isUnobserved ? {} : findings;
 }
@@ -206,14 +216,15 @@ function findingsOf(node: Node, { nowUs }: Cluster): Ineffective | undefined {
 type Settings = Readonly<Record<string, unknown>>;
 
 /**
- * Adds a finding for each `preset` whose settings were all untriggered during the run. Covers presets in a node's
- * options and in its call policies.
+ * Adds an entry to a node's list of unused settings (`findings`) for each `preset` none of whose settings came into
+ * play during the run. Covers presets in the node's options and in its call policies.
  *
  * @param written - The options as written in the scenario.
  * @param parsed - The node's validated options, in which `preset` is expanded into its settings.
  */
 function withPresets(findings: Ineffective, written: unknown, parsed: unknown): Ineffective {
-  // Every policy has a `policy.retry` key in `findings`, so those keys give the paths of the policies.
+  // `findings` is keyed by option path, and has a key ending in `policy.retry` for every call policy, whether or not it
+  // retried. Use those keys to find the paths of the policies.
   const policies = Object.keys(findings).flatMap((option) => /^(.*policy\.)retry$/.exec(option)?.[1] ?? []);
   const presets = ["", ...policies].flatMap((prefix) => {
     const option = `${prefix}preset`;
@@ -223,7 +234,7 @@ function withPresets(findings: Ineffective, written: unknown, parsed: unknown): 
     if (!isRecord(preset)) return [];
     return [[option, untriggeredPreset(preset, own, (setting) => findings[prefix + setting])] as const];
   });
-  // A program's own finding for its preset takes precedence.
+  // If the program already reported whether its preset was used, keep that entry instead of the one computed here.
   return { ...Object.fromEntries(presets), ...findings };
 }
 
@@ -236,10 +247,12 @@ function presetOfPolicy({ preset: names }: Settings): Settings {
 }
 
 /**
- * Returns evidence that a preset was never triggered, or false if it may have been.
+ * If none of a preset's settings came into play during the run, returns a short explanation for the warning. Returns
+ * false if any of them may have.
  *
  * @param own - The settings written next to `preset`, which override it.
- * @param findingOf - Returns the finding for a setting, by its dotted path relative to `own`.
+ * @param findingOf - Takes a setting's dotted path relative to `own`. Returns a string, such as "never expired", if the
+ *   run did not use that setting.
  */
 function untriggeredPreset(
   preset: Settings,

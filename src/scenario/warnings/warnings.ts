@@ -28,8 +28,8 @@ export interface WarningOptions {
    */
   readonly addsFaults?: boolean;
   /**
-   * Whether the caller continues past `run.until`. If so, settings that need a longer run are not reported. Default:
-   * false.
+   * Whether the command keeps simulating past `run.until`, as `lightcone rare-event` does. If so, settings that need a
+   * longer run are not reported. Default: false.
    */
   readonly isEndless?: boolean;
 }
@@ -83,7 +83,10 @@ function roundedDurations(value: unknown, path: Path): string[] {
   ];
 }
 
-/** Warns about periodic settings whose first period ends after the run. */
+/**
+ * Warns if a pause interval or a TTL is at least as long as the whole run, so that the pause or expiration may never
+ * happen.
+ */
 function missedCycles(scenario: Scenario): string[] {
   return cyclesOf(systemsOf(scenario.document))
     .filter(({ periodUs }) => periodUs >= scenario.untilUs)
@@ -132,8 +135,8 @@ function balancedStore({ name, settings }: System, topology: Topology): string[]
  */
 function listedSpares(system: System, topology: Topology): string[] {
   const spares = sparesOf(system);
-  // Skip stores, whose spare replicas are a deliberate part of their membership. Also skip a system with no running
-  // replica, which is simply down.
+  // Do not warn about a store, whose `initiallyDown` replicas are a deliberate part of its membership. Do not warn
+  // about a system with no running replica either, because it is simply down.
   if (!isService(system) || spares.length === 0 || spares.length === system.replicas.length) return [];
   const warning = (caller: string | undefined, effect: string, advice: string): string =>
     `\`${formatPath([...system.path, "initiallyDown"])}\`: "${caller ?? "workload"}" ${effect} the replicas of "${system.name ?? "cluster"}" that are not running. ${advice}`;
@@ -218,7 +221,8 @@ function idlePartitions(group: ClientGroup, topology: Topology): string[] {
   if (topology.edges.some(({ from, to }) => to === system && from !== group)) return [];
   const partitions = system.program.server?.partitions?.(system.settings.options) ?? 1;
   const { keys = partitions, rate, thinkTime, script = [] } = settingsOf(group);
-  // Scripted and injected operations can name other keys.
+  // Do not warn if there are scripted operations or `operation` faults, because they can use keys outside the group's
+  // `keys` setting.
   if (script.length > 0 || topology.faults.some((fault) => "operation" in fault)) return [];
   const count = typeof keys === "number" ? keys : keys.length;
   if (count >= partitions || (rate === undefined && thinkTime === undefined)) return [];
@@ -237,7 +241,8 @@ function synchronizedClients(group: ClientGroup, topology: Topology, minLatency:
   const count = group.clients.length;
   if (think?.kind !== "constant" || count < 2) return [];
   const callee = topology.systemNamed(group.calls);
-  // Clients that spend most of their time waiting for responses are concurrent regardless of how they start.
+  // Do not warn if the think time is no longer than the minimum latency. Such clients spend most of their time waiting
+  // for responses, so their requests would overlap even if they started at different times.
   if (topology.kindsOf(group).every((kind) => think.us <= minLatency(callee, kind))) return [];
   const reached = new Set([callee]);
   for (const system of reached)
@@ -254,8 +259,8 @@ function synchronizedClients(group: ClientGroup, topology: Topology, minLatency:
 }
 
 /**
- * Returns the limits of a system that reject requests in a burst, each with the number of simultaneous requests that
- * all replicas together admit.
+ * Returns the limits of a system, such as `maxInFlight` or `rateLimit`, that reject the excess when too many requests
+ * arrive at once. Each comes with the number of simultaneous requests that all replicas together admit.
  */
 function burstLimits(system: System, topology: Topology): { path: Path; requests: number }[] {
   const {

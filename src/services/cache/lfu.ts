@@ -21,7 +21,10 @@ import {
  */
 interface Groups {
   readonly queue: SlotQueue;
-  /** The access count and the newest slot of each group. */
+  /**
+   * For each group of cache slots with the same access count, that count and the group's most recently used slot. Both
+   * arrays are indexed by group number.
+   */
   readonly accessCounts: number[];
   readonly newest: number[];
   readonly freeGroups: number[];
@@ -77,8 +80,9 @@ function createLfu(retainsCounts: boolean): EvictionPolicy<Groups> {
 }
 
 /**
- * Returns the last slot in the queue whose access count is below `accessCount`, or `NONE`. The scan is short, because a
- * key that returns to the cache had a low count when it was evicted.
+ * Returns the last slot in the eviction queue whose access count is below `accessCount`, or `NONE`. The queue is sorted
+ * by count, and the scan takes one step per distinct lower count. There are few of those, because an inserted key is
+ * either new or had a low count when it was evicted.
  */
 function lastBelow(policyState: Groups, slots: Slots<CacheKey>, accessCount: number): number {
   let older = NONE;

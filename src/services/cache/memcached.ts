@@ -25,7 +25,10 @@ const ACTIVE = 8;
 const AGE_SHIFT = 4;
 
 const SECOND_US = 1_000_000;
-/** In `memcachedFlat`, a key moves to the front of the queue at most once in this interval. */
+/**
+ * In Memcached's single-queue LRU mode (`memcachedFlat`), a key moves to the front of the queue at most once in this
+ * interval.
+ */
 const UPDATE_SECONDS = 60;
 const HOT_FRACTION = 0.2;
 const WARM_FRACTION = 0.4;

@@ -19,7 +19,10 @@ export type EvictionContext = Pick<Context, "random" | "monotonicTime">;
 /** An eviction policy, as functions over its own state. */
 export interface EvictionPolicy<Own> {
   create(entries: number): Own;
-  /** See `accessKey`. */
+  /**
+   * Accesses a key and returns whether it was a hit. On a miss, inserts the key and sets `cache.evicted` to the evicted
+   * key, if any.
+   */
   request<K extends CacheKey>(cache: Replacement<K, Own>, key: K, around: EvictionContext): boolean;
   /** Removes a slot from the policy's state before the slot is released. */
   remove(cache: Replacement<CacheKey, Own>, slot: number): void;

@@ -117,7 +117,10 @@ const IN_MAIN = 4;
 interface Queues {
   readonly small: SlotQueue;
   readonly main: SlotQueue;
-  /** Keys recently evicted from the small queue. */
+  /**
+   * The keys, without values, that S3-FIFO recently evicted from its small queue, where new keys start. If such a key
+   * is requested again, it goes directly to the main queue.
+   */
   readonly ghosts: Slots<CacheKey>;
   readonly ghostQueue: SlotQueue;
 }
@@ -131,7 +134,8 @@ export const s3Fifo: EvictionPolicy<Queues> = {
   create: (capacity) => ({
     small: createQueue(),
     main: createQueue(),
-    // One extra slot, because a new ghost is added before the oldest is removed.
+    // The list of recently evicted keys (ghosts) needs one slot more than its capacity, because a new key is added
+    // before the oldest is removed.
     ghosts: createSlots(ghostCapacity(capacity) + 1),
     ghostQueue: createQueue(),
   }),
@@ -165,7 +169,10 @@ function s3FifoVictim({ policyState, slots, capacity }: Replacement<CacheKey, Qu
   return slot;
 }
 
-/** Promotes keys until it finds one to evict. Returns `NONE` if the small queue becomes empty. */
+/**
+ * Returns the slot to evict from S3-FIFO's small queue, where new keys start. Scans from the oldest key, and moves keys
+ * with enough hits to the main queue instead of evicting them. Returns `NONE` if the small queue becomes empty.
+ */
 function victimOfSmall({ small, main }: Queues, slots: Slots<CacheKey>): number {
   while (small.size > 0 && slots.meta[small.oldest]! >= PROMOTION_HITS) {
     const slot = small.oldest;

@@ -10,11 +10,14 @@ interface Pool {
   readonly scores: number[];
 }
 
-/** The encoding and scoring of per-slot metadata. */
+/**
+ * How an eviction policy tracks the use of a key, and scores the key for eviction. Each cached key has one integer of
+ * metadata: its last access time for LRU, or a time and a hit counter for LFU.
+ */
 interface Rules {
   /** Returns the metadata of a new key. */
   onInsert(around: EvictionContext): number;
-  /** Returns the metadata after a hit. */
+  /** Returns the updated metadata of a key after a cache hit on that key. */
   onHit(note: number, around: EvictionContext): number;
   /** Returns the eviction score. Higher scores are evicted first. */
   score(note: number, around: EvictionContext): number;

@@ -41,7 +41,7 @@ export interface Slots<K extends CacheKey> {
 
 export const NONE = -1;
 
-/** The record width in `records`, followed by the field offsets. */
+/** Each slot takes `WIDTH` array elements in `Slots.records`. The next three constants are offsets within a slot. */
 const WIDTH = 4;
 const NEXT = 1;
 const OLDER = 2;

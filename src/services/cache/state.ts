@@ -21,20 +21,21 @@ export interface CacheState {
   /** The work in progress: requests that are waiting out the cache's `serviceTime`, and calls to the backing system. */
   readonly tasks: Slab<Task>;
   /**
-   * For each key, the handles in `tasks` of the fetches in flight that no write has invalidated. A miss can join the
-   * last of them.
+   * For each key, the fetches that are in flight and that no write has invalidated, as indices into `tasks`. With the
+   * `singleFlight` or `leases` option, a cache miss waits for the newest of these fetches instead of starting another.
    */
   readonly fetches: Map<string, number[]>;
   /**
-   * Whether `leases` has changed the cache's behavior in either of these ways:
+   * Whether the `leases` option, which protects an entry from races with concurrent writes, has changed the cache's
+   * behavior in either of these ways:
    *
-   * - A write invalidated a fetch that later reads could have reused.
+   * - A write invalidated a fetch in flight. Otherwise, later reads could have shared the result of that fetch.
    * - A write-through update overlapped another write, so the entry was deleted instead of updated.
    */
   hasLeaseConflict: boolean;
   /**
-   * Whether `slidingTtl` has had an effect: a read hit an entry that would have expired or been refreshed if hits did
-   * not restart its TTL.
+   * Whether the `slidingTtl` option, which restarts an entry's TTL on every hit, has had an effect. That is the case
+   * once a read hits an entry that is so old that, with a fixed TTL, it would have expired or been due for a refresh.
    */
   hasRenewedHit: boolean;
   /**
@@ -47,8 +48,8 @@ export interface CacheState {
   /** Acknowledged writes that have not been flushed to the store. */
   readonly unwritten: PersistentMap<string, DirtyEntry>;
   /**
-   * The keys in `unwritten` whose flush has failed or outlasted a flush interval, with the time at which each became
-   * overdue, in microseconds. Oldest first.
+   * The keys whose write-behind flush to the store has failed or outlasted a flush interval, oldest first. Maps each
+   * key to the time at which that first happened, in microseconds.
    */
   readonly overdue: Map<string, number>;
   /** The time of the last successful fetch, in microseconds, or undefined if there has been none. */
@@ -61,26 +62,35 @@ export interface CacheState {
   rejectedFlushes: number;
   /** Reads that found an expired entry, by the option that set its lifetime. */
   readonly expired: { ttl: number; negativeTtl: number };
-  /** Fetches started by `refreshAhead`, by the option that set the entry's lifetime. */
+  /**
+   * The number of background fetches that the `refreshAhead` option has started. Entries that expire after `ttl` and
+   * "key not found" entries that expire after `negativeTtl` are counted separately.
+   */
   readonly refreshed: { ttl: number; negativeTtl: number };
   discardedFetches: number;
   writes: number;
   readonly crashLosses: CrashLosses;
 }
 
-/** Counts of the keys that were in `unwritten` at a crash. */
+/**
+ * Counts of the keys that, when a write-behind cache crashed, had a write that the cache had acknowledged but the store
+ * had not confirmed.
+ */
 export interface CrashLosses {
-  /** Keys whose latest write had not been sent at the last crash. */
+  /** The number of keys whose latest write had not been sent to the store when the cache last crashed. */
   readonly unflushed: number;
-  /** Keys whose latest write may have been sent but had no successful response, summed over all crashes. */
+  /**
+   * The number of keys whose latest write may have been sent to the store, but had no successful response when the
+   * cache crashed. Each crash adds to this total.
+   */
   readonly unconfirmed: number;
 }
 
 /** An immutable cache entry. Times are in microseconds on the monotonic clock, and Infinity means never. */
 export interface Entry {
   /**
-   * Undefined if no store produced the response, as when the backing system is a service that calls nothing. See
-   * `ClientResponse.isStateless`.
+   * The cached value. Undefined if the request that filled the entry never reached a system that stores data, for
+   * example because the cache is in front of a stateless service. See `ClientResponse.isStateless`.
    */
   readonly value: Value | undefined;
   readonly storedUs: number;
@@ -94,7 +104,10 @@ export interface PendingRequest {
   readonly client: NodeId;
   readonly request: ClientRequest;
   readonly arrivedUs: number;
-  /** The time at which the cache's own service time for the request ended. */
+  /**
+   * The time at which the request had waited out the cache's `serviceTime`. Any call to the backing system starts after
+   * this time.
+   */
   readonly readyUs: number;
 }
 
@@ -113,12 +126,14 @@ export type Task =
 
 export interface WritesInFlight {
   count: number;
-  /** Whether writes have overlapped, so that their order at the store is unknown. */
+  /**
+   * Whether two writes to this key have been in flight at the same time, so that their order at the store is unknown.
+   */
   hasOverlap: boolean;
 }
 
 export interface DirtyEntry extends WrittenValue {
-  /** The sequence number of the write. */
+  /** The sequence number of the latest write to this key, counted over all writes that the cache has received. */
   readonly version: number;
   /** The version being flushed, or undefined if no flush is in flight. */
   readonly flushingVersion?: number;
@@ -214,7 +229,10 @@ function ttlOf({ options }: CacheState, value: Entry["value"], ctx: Context): nu
   return us === Infinity || us === 0 ? us : Math.max(1, Math.round(us * factor));
 }
 
-/** Returns the option that sets the lifetime of an entry with this value. */
+/**
+ * Returns the name of the option that sets how long `value` stays cached: `negativeTtl` if the value means "key not
+ * found" and that option is set, and `ttl` otherwise.
+ */
 export function lifetimeOption(
   { negativeTtl }: CacheState["options"],
   value: Entry["value"],

@@ -66,9 +66,10 @@ function beginWriting({ writesInFlight }: CacheState, key: string): void {
 function endWriting(state: CacheState, key: string): boolean {
   const { writesInFlight } = state;
   const inFlight = writesInFlight.get(key)!;
-  // Record whether `leases` made a difference. With any of these options, later reads would have reused the fetch in
-  // flight, so invalidating it changes the run. Without them, the only effect is that the fetched value is discarded,
-  // which `discardedFetches` counts when the fetch succeeds.
+  // Record whether the `leases` option made a difference. With `singleFlight`, `staleWhileRevalidate` or
+  // `refreshAhead`, later reads would have reused a fetch in flight, so invalidating the fetch changes the run. Without
+  // these three options, the only effect is that the fetched value is discarded. `discardedFetches` counts that case
+  // when the fetch succeeds.
   const { singleFlight, staleWhileRevalidate, refreshAhead } = state.options;
   state.hasLeaseConflict ||=
     state.fetches.has(key) && (singleFlight || staleWhileRevalidate > 0 || refreshAhead !== undefined);

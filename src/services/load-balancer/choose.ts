@@ -93,7 +93,8 @@ function roundRobin(servers: Servers, alive: readonly number[]): number {
  * is none.
  */
 function lowerBound(backends: readonly number[], first: number): number {
-  // Fast path: if the array contains every backend index up to `first`, then `first` is at position `first`.
+  // Fast path: the array holds distinct backend indices in ascending order. If no backend is missing up to the index
+  // that is searched for (`first`), then that index equals its own position, as in [0, 1, 2, 5] for 2.
   if (backends[first] === first) return first;
   return countLeading(backends.length, (index) => backends[index]! < first);
 }
@@ -154,7 +155,7 @@ function drawWeighted(
   return backends.find((_, at) => (remaining -= weights[at]!) < 0) ?? backends.at(-1)!;
 }
 
-/** Returns the first backend in rotation at or after `point` on the hash ring. */
+/** Walks the hash ring from the position `point`, and returns the first backend that is in rotation. */
 function lookupRing({ ring, alive }: Servers, point: number): number {
   const first = countLeading(ring.length, (index) => ring[index]![0] < point);
   for (let step = 0; ; step++) {
@@ -233,7 +234,7 @@ function shardFor(
 interface Shard {
   /** The indices of the shard's backends. */
   readonly backends: readonly number[];
-  /** The shard's round-robin position. */
+  /** The position of the round robin over this tenant's backends. Each tenant has its own position. */
   turn: number;
 }
 
@@ -241,7 +242,7 @@ interface Weighted {
   readonly weight: number;
 }
 
-/** Shards by tenant. */
+/** Maps each tenant to its shuffle shard, which is the subset of backends that serves the tenant. */
 export type Shards = Map<string, Shard>;
 
 export function shardOf(shards: Shards, tenant: string, size: number, nodes: readonly Weighted[]): Shard {

@@ -77,8 +77,12 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       if ("rateLimit" in to) state.limiter.clear();
     },
     untriggeredOptions: ({ options, throttled, hadFailure, triggered }) => ({
-      // A preset differs from the defaults only in failure handling, waiting for a connection and `withReplacement`. It
-      // is untriggered if none of these came into play.
+      // The `preset` option selects the defaults of a real load balancer, such as HAProxy. Report that it had no effect
+      // on the run unless one of its differences from our defaults came into play:
+      //
+      // - the handling of failed attempts
+      // - waiting for a connection
+      // - sampling with replacement in the power-of-two-choices algorithm
       preset:
         !hadFailure &&
         !triggered.connections &&

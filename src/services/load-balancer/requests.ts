@@ -78,8 +78,10 @@ function forward(state: BalancerState, handle: number, ctx: Context): void {
   if (server === "none") {
     failRequest(state, handle, "rejected", ctx);
   } else if (server === "full" || isFull(state, server)) {
-    // A retry that must avoid the backend where it failed waits in that backend's queue. At the head of the shared
-    // queue, it would block later requests that could use that backend.
+    // Every backend is at its connection limit, or the chosen one is. If no backend was chosen, the request normally
+    // waits in the shared queue. A retry that must avoid the backend where it failed would block that queue, because
+    // the requests behind it could use that backend. Such a retry is therefore parked in the queue of the backend that
+    // it avoids. The queue does not determine the destination: `admit` chooses a backend again.
     const excluded = state.options.retries.to === "another" ? pending.failedBackends.at(-1) : undefined;
     queueForConnection(
       state,
@@ -265,8 +267,8 @@ export function onDisconnect(
 /** Handles a request's timer: a response timeout, a connection queue timeout or the end of a retry delay. */
 export function onTimeout(state: BalancerState, handle: number, ctx: Context): void {
   const pending = state.pending[handle]!;
-  // A connection queue timeout also marks the `timeout` option as triggered, because `connections.queueTimeout`
-  // defaults to `timeout`.
+  // Record that the `timeout` option has affected the run, so that it is not reported as unused. This includes a
+  // timeout in the connection queue, because `connections.queueTimeout` defaults to `timeout`.
   if (pending.waitingFor !== "retry")
     state.triggered[pending.client === undefined ? "healthCheck.timeout" : "timeout"] = true;
   if (pending.waitingFor === undefined) {
@@ -305,9 +307,9 @@ function retry(state: BalancerState, handle: number, failure: Failure, ctx: Cont
   const { most, to, wait, on, onlyIdempotent } = state.options.retries;
   const { f } = pending.request;
   if (!on.includes(failure)) return false;
-  // `retries.most` normally matters only if a request needs a second retry, or if the limit is 1. With
-  // `same-then-algorithm` it always matters, because only the last retry goes to the backend that the algorithm
-  // selects.
+  // Record whether the retry limit (`retries.most`) has affected the run. Normally it has only if a request needs a
+  // second retry, or if the limit is 1. With `retries.to: same-then-algorithm`, the limit affects every retry: the last
+  // allowed retry goes to the backend that the algorithm selects, and the earlier ones go to the same backend.
   if (pending.retries > 0 || most === 1 || to === "same-then-algorithm")
     state.triggered["retries.most"] = true;
   if (pending.retries >= most) return false;
@@ -323,8 +325,8 @@ function retry(state: BalancerState, handle: number, failure: Failure, ctx: Cont
   recordLatency(pending, LATENCY_COMPONENT.retry, ctx);
   ctx.cancelTimer("timeout", handle);
   if (to === "same" || (to === "same-then-algorithm" && pending.retries < most)) {
-    // As in HAProxy, the request still counts against its backend. Otherwise, a dead backend would always be the least
-    // loaded.
+    // While the request waits for its retry, it stays in the backend's count of requests in flight, as in HAProxy.
+    // Otherwise, a dead backend would always be the least loaded.
     pending.id = ++state.lastRequestId;
     pending.waitingFor = "retry";
     state.triggered["retries.wait"] = true;

@@ -164,8 +164,8 @@ export function balancerCalls(config: BalancerConfig): readonly SystemCall[] {
     ...validateWeights(weights, nodes),
     ...validateShardSize(shuffleShardSize, calls, nodes),
   ];
-  // `connections` is not a hard bound on the requests at a backend, because health checks and canceled requests hold no
-  // connection.
+  // Name the option that limits concurrency, but do not declare a numeric `bound`. A backend can have more requests
+  // than `connections` allows, because health checks and canceled requests hold no connection.
   const concurrency = connections && { option: "connections" };
   return [{ at: ["calls"], system: calls, weights, membership, concurrency, problems }];
 }
@@ -251,16 +251,17 @@ export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage)
     !usage.hasConnections &&
     on.length > 0 &&
     on.every((failure) => failure === "unreachable" || failure === "disconnected") &&
-    // With a preset, the warning must not say "has no effect", because the setting may override a preset value that
-    // does have an effect.
+    // This text goes into the warning about an `on` list whose failures cannot occur. With a preset, the warning says
+    // "never applies" instead of "has no effect", because the list may override a list in the preset that does have an
+    // effect.
     `${config.preset === undefined ? "" : NEVER_APPLIES}\`unreachable\` and \`disconnected\` require \`network.connections\``;
   const ignoredWeights = Object.keys(weights).filter(
     (name) => weightValues.includes(0) && weights[name] !== 1,
   );
   return {
     ...Object.fromEntries(ignoredWeights.map((name) => [`weights.${name}`, hasNoChoice || isHashed])),
-    // The warning must not say "has no effect", because some algorithms consume a random number even when there is no
-    // choice.
+    // With only one eligible backend, warn that `algorithm` "never applies" rather than "has no effect". Some
+    // algorithms still draw a random number, which changes the rest of the run.
     algorithm: hasNoChoice && NEVER_APPLIES + hasNoChoice,
     choiceCount: samplingUnused,
     withReplacement: samplingUnused,
@@ -280,7 +281,8 @@ export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage)
     shuffleShardSize:
       shuffleShardSize !== undefined &&
       shuffleShardSize >= eligible &&
-      // The warning must not say "has no effect", because each tenant still has its own round-robin position.
+      // Warn that `shuffleShardSize` "never applies" rather than "has no effect". Setting it still changes the run,
+      // because each tenant gets its own round-robin position.
       `${NEVER_APPLIES}every tenant gets all nodes${weightValues.includes(0) ? " with a weight above 0" : ""}`,
     retries: !retriesDisabled && ((retries.to === "another" && hasNoChoice) || neverOccur(retries.on)),
     "retries.most":

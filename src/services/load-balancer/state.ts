@@ -14,7 +14,10 @@ import type { Shards } from "./choose.ts";
 import { createServers, type Servers } from "./servers.ts";
 import { attemptKey } from "../requests.ts";
 
-/** For each setting, by path, the text to report if the run never triggered it (see `BalancerState.triggered`). */
+/**
+ * Maps the dotted path of each setting to the explanation that the user sees if the setting had no effect on the run.
+ * `BalancerState.triggered` records which settings may have had an effect.
+ */
 export const EVIDENCE = {
   retries: "no retry",
   timeout: "never expired",
@@ -37,14 +40,18 @@ export interface BalancerState {
   /** Requests by handle. Undefined for a free handle. */
   readonly pending: (Pending | undefined)[];
   readonly freeHandles: number[];
-  /** Handles by the caller's attempt key, for cancellation. Undefined if the backends do not support cancellation. */
+  /**
+   * Maps a caller's attempt, identified by `attemptKey`, to the index of its request in `pending`, so that a
+   * cancellation can find the request. Undefined if the backends do not support cancellation.
+   */
   readonly handleByAttempt: Map<number, number> | undefined;
   /**
    * The queues of requests waiting for a connection: one per backend, then a shared one.
    *
-   * - A backend's queue holds the requests that must go to it, because of their key or a retry, and the retries that
-   *   must avoid it.
+   * - A backend's queue holds the requests that must go to that backend, because of their key or a retry.
    * - The shared queue holds the requests that can go to any backend.
+   * - A retry that can go to any backend except one is parked in the queue of that excluded backend, although it is
+   *   sent elsewhere. In the shared queue, it would block requests that can use the excluded backend.
    *
    * Entries are removed lazily, so some may be stale.
    */
@@ -52,7 +59,10 @@ export interface BalancerState {
   waiting: number;
   /** The number of requests waiting for a connection, excluding the health checks and heartbeats of callers. */
   waitingLoad: number;
-  /** The saturation of the `connections` limit. */
+  /**
+   * Counts how often the `connections` limit was a bottleneck: all requests, and those that joined a long queue for a
+   * connection or timed out in the queue.
+   */
   readonly saturation: Saturation;
   readonly limiter: RateLimiter;
   readonly shards: Shards;
@@ -63,8 +73,9 @@ export interface BalancerState {
   throttled: number;
   retried: number;
   /**
-   * The settings that may have affected the run. A setting is omitted if a counter, such as `throttled`, already shows
-   * its effect.
+   * The settings that came into play during the run, such as a timeout that expired. The others are reported to the
+   * user as having had no effect. `rateLimit` is not tracked here, because the `throttled` counter already shows
+   * whether it came into play.
    */
   readonly triggered: Partial<Record<keyof typeof EVIDENCE, true>>;
   /** Whether any attempt has failed at a backend. */
@@ -128,7 +139,7 @@ export function createBalancer(config: BalancerConfig, ctx: Context): BalancerSt
  * `BalancerState.pending`.
  */
 export interface Pending {
-  /** Undefined for a health check. */
+  /** The node that sent the request, or undefined for the load balancer's own health check. */
   readonly client: NodeId | undefined;
   readonly request: ClientRequest;
   readonly arrivedUs: number;
@@ -140,7 +151,7 @@ export interface Pending {
   redirects: number;
   /** The indices of the backends at which the request has failed. */
   failedBackends: readonly number[];
-  /** Whether a backend in `failedAt` may have executed the request. */
+  /** Whether a failed attempt may nevertheless have executed the request, for example because the attempt timed out. */
   isUncertain: boolean;
   /** The reason for which the request is waiting, if any. */
   waitingFor: "connection" | "retry" | undefined;

@@ -100,8 +100,8 @@ function orphan(state: QueueState, delivery: Delivery, handle: number): void {
 }
 
 /**
- * Orphans (see `orphan`) the deliveries sent to a consumer before `beforeUs`, because the consumer lost them in a
- * restart.
+ * Frees the prefetch slots of the deliveries that were sent to a consumer before `beforeUs`, because the consumer lost
+ * those deliveries in a restart. See `orphan`.
  */
 function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ctx: Context): void {
   let inDoubt: ReadonlySet<number> | undefined;
@@ -125,7 +125,7 @@ function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ct
 
 /**
  * Handles a heartbeat response, which carries the start time of the consumer's process. Deliveries sent before that
- * time were lost in a restart and are orphaned.
+ * time were lost in a restart, so they stop counting against the consumer's prefetch limit.
  */
 export function onHeartbeatReply(state: QueueState, { session, value }: ClientReply, ctx: Context): void {
   const index = sessionSlot(session, ctx.self, 1);
@@ -150,7 +150,10 @@ function clearSuspicion(state: QueueState, index: number, ctx: Context): void {
   resume(state, index);
 }
 
-/** Resumes deliveries to a consumer and releases the prefetch slots that were withheld while it was suspended. */
+/**
+ * Resumes deliveries to a consumer after a backoff or a suspected failure. The consumer's free prefetch slots, which
+ * were set aside during the pause, become available again.
+ */
 export function resume(state: QueueState, index: number): void {
   const consumer = state.consumers[index]!;
   consumer.isSuspended = false;
@@ -170,13 +173,16 @@ export function expireAllDeliveries(state: QueueState, index: number, ctx: Conte
 // A queue can deliver to a replicated store whose nodes have roles, such as leader and follower. The whole store then
 // counts as one consumer, and the queue uses redirects and heartbeats to find the node that accepts writes.
 
-/** The backoff while a store has no leader. It matches a client's defaults. */
+/**
+ * The initial pause in deliveries while the queue searches for the leader of a store. The pause doubles with each
+ * consecutive redirect, up to the maximum below. Both values match the default backoff of a simulated client.
+ */
 const INITIAL_BACKOFF_US = 20_000;
 const MAX_BACKOFF_US = 16 * INITIAL_BACKOFF_US;
 
 /**
- * Switches to another node of a store after a redirect. If this is the first redirect in a row and it names a leader,
- * deliveries continue immediately. Otherwise, they pause with exponential backoff.
+ * Switches to another node of a store after a delivery was redirected. If the redirect names a leader and the previous
+ * response was not a redirect, deliveries continue immediately. Otherwise, they pause with exponential backoff.
  */
 export function findLeader(state: QueueState, index: number, hint: NodeId | undefined, ctx: Context): void {
   const consumer = state.consumers[index]!;
@@ -194,7 +200,8 @@ export function findLeader(state: QueueState, index: number, hint: NodeId | unde
 /** Suspends deliveries until a node that accepts writes responds to a heartbeat. */
 export function suspectStore(state: QueueState, ctx: Context): void {
   const consumer = state.consumers[0]!;
-  // Try the next node, because the current one may respond to heartbeats even though it is partitioned from its peers.
+  // In a leaderless store, switch to the next node now. The current node may be partitioned from its peers, in which
+  // case it would keep responding to heartbeats while its writes time out.
   if (!consumer.isSuspected && isLeaderless(consumer)) consumer.node = nodeAfter(state, consumer.node, ctx);
   suspect(state, 0, ctx);
 }
@@ -212,16 +219,21 @@ export function onStoreHeartbeat(
   orphanWhere(state, ({ node, sentUs }) => (anyNodeWrites || node === from) && sentUs < (value as number));
   if (from === consumer.node) consumer.pendingHeartbeats = 0;
   if (term === undefined) {
-    // A response without a term is not from a leader. Switch to its sender only if the store is leaderless, because a
-    // follower would just redirect the next message to the unresponsive leader.
+    // A response without a term is not from a leader. Deliver to its sender only if the store is leaderless. In a store
+    // with a leader, the sender is a follower, which would only redirect the queue back to the leader.
     if (!anyNodeWrites) return;
     if (isUnresponsive || consumer.pendingHeartbeats > 1) switchTo(state, from);
   } else if (leader === undefined || term > leader.term || from === leader.node || isUnresponsive) {
-    // Responses can be lost in a new term even if the leader is unchanged, as when a chain loses its tail.
+    // A new term counts as a failover even if the leader is the same node, because responses to deliveries in flight
+    // may have been lost. In chain replication, for example, this happens when the tail fails and the head stays.
     if (from !== consumer.node || term !== (leader?.term ?? term)) {
-      // If the previous leader is back in the same term and no redirect has named another leader, there was no
-      // failover, so the deliveries keep their prefetch slots. An unchanged term alone does not prove that, because a
-      // replaced Redis primary restarts with its old term.
+      // After a failover, `switchTo` stops counting the deliveries in flight against the prefetch limit. Skip that step
+      // if there was no failover, which requires all of the following:
+      //
+      // - The response is from the previous leader.
+      // - The term is unchanged.
+      // - No redirect has named another leader in the meantime. The first two conditions are not enough, because a
+      //   replaced Redis primary restarts with its old term.
       if (from === leader?.node && term === leader.term && !consumer.isLeaderReplaced) consumer.node = from;
       else switchTo(state, from);
     }
@@ -249,8 +261,8 @@ function switchTo(state: QueueState, node: NodeId): void {
 }
 
 /**
- * Orphans the matching deliveries, which frees their prefetch slots (see `orphan`). The store may still apply their
- * messages, so they do not count as lost.
+ * Marks the matching deliveries as unlikely to get a response, and frees their prefetch slots (see `orphan`). The store
+ * may still apply their messages, so they do not count as lost.
  */
 function orphanWhere(state: QueueState, matches: (delivery: Delivery) => boolean): void {
   state.deliveries.items.forEach((delivery, handle) => {

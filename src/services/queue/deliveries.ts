@@ -154,15 +154,19 @@ export function onVisibilityTimeout(state: QueueState, handle: number, ctx: Cont
   } else suspect(state, consumer, ctx);
 }
 
-/** Returns the at-most-once deliveries that are waiting for a response and count as neither lost nor unconfirmed. */
+/**
+ * Returns the at-most-once deliveries that are still waiting for a response. Excludes those that the queue has given up
+ * on, for example after a visibility timeout, because the metrics already count them.
+ */
 export function atMostOnceDeliveries({ options, deliveries, expiredDeliveries }: QueueState): Delivery[] {
   if (options.delivery !== "at-most-once") return [];
   return deliveries.items.filter((one) => one !== undefined).filter(({ id }) => !expiredDeliveries.has(id));
 }
 
 /**
- * Tells the recovery analysis to keep waiting, by returning a cooldown, if more than half of the current deliveries are
- * past their visibility timeout.
+ * Reports the queue as temporarily stalled if more than half of the current deliveries are past their visibility
+ * timeout. The result tells the analysis of recovery from a fault how long the stall can last, so that the analysis
+ * waits before it gives a verdict.
  */
 export function overdueCooldowns({ deliveries, overdue, options }: QueueState): Cooldown[] {
   const isStalled = 2 * overdue > deliveries.items.length - deliveries.free.length;

@@ -36,8 +36,9 @@ export function requeueOrDeadLetter(
   const { rejections, expiries } = state.messages.items[handle]!;
   const failures = maxExpiries === Infinity ? rejections + expiries : rejections;
   state.triggered.deliveries ||= failures >= maxDeliveries;
-  // `maxStalledCount` also has an effect if it keeps a message alive: without it, expired deliveries would count toward
-  // `maxDeliveries`.
+  // Record whether the limit on expired deliveries (`maxStalledCount`) has affected the run. It has if the message
+  // reached that limit. It also has if the message would have been dead-lettered without the option, because expired
+  // deliveries would then count toward `maxDeliveries`.
   state.triggered.expiries ||=
     expiries >= maxExpiries || (expiries > 0 && rejections + expiries >= maxDeliveries);
   if (failures >= maxDeliveries || expiries >= maxExpiries) {

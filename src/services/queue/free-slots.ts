@@ -2,8 +2,9 @@ import { createFifo, dequeue, enqueue, type Fifo } from "../../base/index.ts";
 import type { QueueState } from "./state.ts";
 
 /**
- * The free prefetch slots of all consumers, in order of use. Slots released together share one entry, so the cost of
- * suspending and resuming a consumer does not depend on `prefetch`. Plain data.
+ * The free prefetch slots of all consumers, in the order in which new deliveries will take them. When several slots of
+ * a consumer are released at once, they are stored as one entry with a count. The cost of suspending and resuming a
+ * consumer therefore does not depend on `prefetch`. Plain data.
  */
 export interface FreeSlots {
   /**

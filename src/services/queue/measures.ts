@@ -145,17 +145,20 @@ export interface QueueAccounting {
   readonly enqueueTimesUs: readonly number[];
   /** The ids of the messages that were acknowledged or dropped, but are still on disk because their removal was not synced. */
   readonly removed: readonly number[];
-  /** The entries of `enqueueTimesUs` that belong to the messages in `removed`. */
+  /**
+   * The enqueue times of the messages that a restart will restore even though they were already acknowledged or
+   * dropped. A subset of `enqueueTimesUs`.
+   */
   readonly removedUs: readonly number[];
   readonly deadLetters: number;
   /** The number of waiting messages and dead letters that were acknowledged to their producers but were not on disk. */
   readonly lost: number;
   /**
-   * The value of the `unconfirmed` measure (at-most-once deliveries that got no response), plus the at-most-once
-   * deliveries in flight at the crash.
+   * The number of at-most-once deliveries whose outcome was unknown when the queue crashed: those that had already
+   * expired without a response, plus those still in flight.
    */
   readonly unconfirmed: number;
-  /** The number of messages that were in flight to a consumer and not on disk. */
+  /** The number of messages that were in flight to a consumer, and not on disk, when the queue crashed. */
   readonly interrupted: number;
 }
 

@@ -241,8 +241,9 @@ export function messagesOnDisk({ cells }: Durable): Message[] {
  * Restores the messages on disk in queue order.
  *
  * @param undelivered - The ids of the messages that were never delivered. All others count as delivered once.
- * @param removed - The ids of the messages whose removal was not synced before the crash. An at-most-once queue does
- *   not restore them, because it is assumed to make each removal durable immediately.
+ * @param removed - The ids of the messages that had left the queue, but are still on disk because the crash came before
+ *   the next sync. They are restored too, except in an at-most-once queue, where that could deliver them twice. Such a
+ *   queue is modeled as if it synced each removal immediately.
  */
 export function restore(
   state: QueueState,

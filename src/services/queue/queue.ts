@@ -119,7 +119,9 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
       const noOverflow =
         refused === 0 && triggered.backpressure !== true && triggered.overflow !== true && "no overflow";
       const noRedelivery = triggered.redelivery !== true && "no unexpired message requeued";
-      // The requeue position can also matter in an overflow, which may drop a message based on its position.
+      // The `requeue` option sets where a failed message reenters the queue. That position can matter in two cases:
+      // when several messages are ready for delivery at once, and when an overflow drops a message based on its
+      // position.
       const noChoice = triggered.order !== true && triggered.overflow !== true;
       const noRejected = noChoice || triggered["requeue.rejected"] !== true;
       const noExpired = noChoice || triggered["requeue.expired"] !== true;
@@ -182,7 +184,8 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
       const { maxDeliveries = Infinity, maxStalledCount = maxDeliveries } = { ...preset, ...own };
       return maxDeliveries > 1 || maxStalledCount > 1 ? ["redelivery by"] : [];
     },
-    // A suspended consumer receives no messages, so its overdue deliveries hold no usable capacity.
+    // The send times of the deliveries that tie up consumer capacity. A delivery past its visibility timeout is omitted
+    // while the queue has paused deliveries to its consumer, because no other message could use its prefetch slot.
     outstanding: ({ deliveries, consumers }) =>
       deliveries.items.flatMap((one) =>
         one === undefined || (one.isOverdue && consumers[one.consumer]!.isSuspended) ? [] : one.sentUs,

@@ -39,7 +39,7 @@ export interface QueueState extends SyncedSteps<Sender> {
   /** The number of waiting messages whose first delivery is not due yet. */
   delayed: number;
   readonly deliveries: Slab<Delivery>;
-  /** The number of deliveries with `isOverdue`. */
+  /** The number of current deliveries whose visibility timeout has expired. */
   overdue: number;
   /**
    * The message handle of each delivery that expired without a response, by delivery id. A late response may still
@@ -47,8 +47,8 @@ export interface QueueState extends SyncedSteps<Sender> {
    */
   readonly expiredDeliveries: Map<number, number>;
   /**
-   * For each delivery that the network duplicated, by id, the copy number of the request that has failed so far. See
-   * `isFinalResponse`.
+   * The network can duplicate a delivery request into copies 1 and 2. If one copy has failed and the other has no
+   * response yet, this maps the delivery id to the number of the failed copy. See `isFinalResponse`.
    */
   readonly failedCopies: Map<number, number>;
   readonly consumers: readonly Consumer[];
@@ -56,8 +56,9 @@ export interface QueueState extends SyncedSteps<Sender> {
   /** Producers blocked until the queue has capacity. */
   readonly blocked: Fifo<Sender>;
   /**
-   * With `deduplicationWindow`: for each `operationId`, the number of copies of that message in `blocked`, and whether
-   * any of these copies has since been stored.
+   * Tracks duplicates among the messages of blocked producers, which arise when a producer retries while the queue is
+   * full. For each `operationId`, holds the number of blocked copies and whether one of them has since been stored.
+   * Used only with `deduplicationWindow`.
    */
   readonly blockedCopies: Map<number | undefined, { count: number; isStored: boolean }>;
   /** Undefined without `deduplicationWindow`. */
@@ -74,11 +75,15 @@ export interface QueueState extends SyncedSteps<Sender> {
   /** The last id assigned to a message or a delivery. Ids increase monotonically, even across restarts. */
   lastId: number;
   readonly counts: QueueCounts;
-  /** The saturation of the `prefetch` limit. */
+  /**
+   * Counts how often the `prefetch` limit was a bottleneck: all messages that became ready, and those that found a long
+   * backlog of ready messages while a delivery was in flight.
+   */
   readonly saturation: Saturation;
   /**
-   * The settings that may have affected the run. A setting is omitted if a counter in `counts` already shows its
-   * effect.
+   * The settings that came into play during the run, such as a TTL that expired. The others are reported to the user as
+   * having had no effect. Some settings need no flag here, because a counter in `counts` gives the same information, as
+   * `deduplicated` does for `deduplicationWindow`.
    */
   readonly triggered: Partial<
     Record<
@@ -123,15 +128,18 @@ export interface Sender {
 }
 
 export interface Message extends Operation {
-  /** Always smaller than the ids of the message's deliveries. */
+  /**
+   * The message's id. Messages and deliveries take their ids from one increasing counter, so a response to a delivery
+   * with a smaller id cannot be for this message.
+   */
   readonly id: number;
   readonly tenant: string | undefined;
   readonly priority: number;
   /** Whether the message was redriven from the dead-letter queue, which makes its first delivery a redelivery. */
   readonly isRedriven: boolean;
   /**
-   * Whether the message had already left the queue, but a crash brought it back because the removal was not synced. Its
-   * outcome has already been counted, so dropping it now does not count.
+   * Whether the message had already left the queue, but a crash brought it back because the removal was not synced. The
+   * metrics have already counted its outcome, so if it is dropped now, the `dropped` counter does not increase.
    */
   readonly wasRemoved?: true;
   readonly storedUs: number;
@@ -160,12 +168,15 @@ export interface Delivery {
    * consumer may still be processing it.
    */
   isDetached: boolean;
-  /** Whether the first visibility timeout has expired. */
+  /**
+   * Whether the delivery's visibility timeout has expired. The delivery may keep its prefetch slot for some time after
+   * that.
+   */
   isOverdue: boolean;
   readonly sentUs: number;
   /**
-   * Whether the consumer has restarted or failed over since the delivery was sent. The delivery then waits for its
-   * visibility timeout but no longer counts against `prefetch`.
+   * Whether the consumer has restarted or failed over since the delivery was sent. The delivery then no longer counts
+   * against `prefetch`, but its message is not redelivered until the visibility timeout expires.
    */
   isOrphaned: boolean;
 }
@@ -177,8 +188,8 @@ export interface Consumer {
    */
   node: NodeId;
   /**
-   * The start time of the consumer's process, in microseconds. Undefined until it responds to a heartbeat, and for a
-   * store with roles.
+   * The start time of the consumer's process, in microseconds. Undefined until the consumer responds to a heartbeat.
+   * Always undefined if the consumer is a replicated store whose nodes have roles, such as leader and follower.
    */
   startedUs: number | undefined;
   /**
@@ -195,9 +206,13 @@ export interface Consumer {
    */
   isSuspected: boolean;
   /**
-   * Whether the consumer has been suspected for a full `HEARTBEAT_INTERVAL_US`, or was `initiallyDown` and still
-   * stopped when the queue started. If the consumer is a store, the queue then switches to any node that accepts
-   * writes, even a leader with an older term. Implies `isSuspected` and is cleared with it.
+   * Whether the consumer is considered down, which is a stronger state than `isSuspected`. It is set in either case:
+   *
+   * - The queue suspected a failure, and then got no heartbeat response for a full `HEARTBEAT_INTERVAL_US`.
+   * - The scenario declares the consumer `initiallyDown`, and it was not running yet when the queue started.
+   *
+   * If the consumer is a replicated store, the queue then switches to any node that accepts writes, even a leader with
+   * an older term. Implies `isSuspected` and is cleared with it.
    */
   isUnresponsive: boolean;
   /**
@@ -206,20 +221,29 @@ export interface Consumer {
    */
   readonly slowDeliveries: Set<number>;
   isProbing: boolean;
-  /** The number of free prefetch slots skipped while the consumer was suspended. */
+  /**
+   * The number of this consumer's free prefetch slots that are set aside because deliveries to it are paused. They
+   * become available again when deliveries resume.
+   */
   withheld: number;
   /** The number of consecutive redirects that have changed `node`. Any other response to a delivery resets it. */
   consecutiveRedirects: number;
   /** For a store with roles: the leader with the highest term that has responded to a heartbeat. */
   leader: { readonly node: NodeId; readonly term: number } | undefined;
   /**
-   * Whether a redirect has named another leader since a heartbeat last confirmed `leader`. A successful delivery to
-   * another node does not set this, because in chain replication any node forwards writes to the head.
+   * Whether a redirect has named a different leader than the one in `leader`. The next accepted heartbeat response from
+   * a leader clears it.
+   *
+   * Only a redirect is evidence of a new leader. That another node has accepted a delivery is not, because in chain
+   * replication any node forwards writes to the head.
    */
   isLeaderReplaced: boolean;
   /** Whether the store has ever redirected a delivery, which shows that not every node accepts writes. */
   hasRedirected: boolean;
-  /** The number of heartbeats sent because of slow deliveries since `node` last responded to a heartbeat. */
+  /**
+   * The number of unanswered heartbeats, counting only those sent to check on slow deliveries. Reset when `node`
+   * responds to a heartbeat.
+   */
   pendingHeartbeats: number;
 }
 

@@ -3,8 +3,9 @@ import { respond, type ServiceResponse } from "../requests.ts";
 import type { ServiceState } from "./state.ts";
 
 /**
- * The latest request of a session and its response, for deduplication. Tracked only for requests that name the process
- * they are meant for (`ClientRequest.process`), as a stream's deliveries do.
+ * The latest request of a session and its response, for deduplication. Tracked only for requests that are addressed to
+ * one incarnation of this node, identified by its start time (`ClientRequest.process`). A stream addresses its
+ * deliveries that way.
  */
 export interface LastRequest {
   readonly id: number;

@@ -37,7 +37,10 @@ export interface ServiceOptions {
   readonly tenantWeights: Weights;
   /** The limit on running plus queued requests, above which requests are rejected. Default: unlimited. */
   readonly maxInFlight?: number | AdaptiveLimitPolicy | undefined;
-  /** The limit on queued requests alone, above which requests are rejected. Default: unlimited. */
+  /**
+   * The limit on queued requests, above which requests are rejected. Unlike `maxInFlight`, it does not count running
+   * requests. Default: unlimited.
+   */
   readonly queueSize?: number | undefined;
   readonly loadShedding?: Shedding | undefined;
   readonly rateLimit?: RateLimit | undefined;
@@ -221,7 +224,8 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
       "no request ever waits, because `maxInFlight` does not exceed `concurrency`");
   const unused = calls.map(({ at, only, probability }) => [
     ["calls", ...at.slice(0, -1)].join("."),
-    // The warning must not say "has no effect", because an unused call still consumes a random number.
+    // Warn that a call that is never made "never applies" rather than "has no effect". Deciding to skip the call still
+    // draws a random number, which changes the rest of the run.
     (probability === 0 && `${NEVER_APPLIES}its \`probability\` is 0`) ||
       (only !== undefined &&
         !(only === "reads" ? usage.hasReads : usage.hasWrites) &&

@@ -39,13 +39,19 @@ interface WeightClass {
 
 interface RunningJob {
   readonly handle: number;
-  /** The sequence number, in order of addition. */
+  /**
+   * The request's sequence number: 1 for the first request that `addWork` added, and so on. It breaks ties in `doneAt`,
+   * and distinguishes requests that reuse a handle.
+   */
   readonly sequence: number;
   /** The value of `virtualTimeUs` at which the request completes. */
   readonly doneAt: number;
 }
 
-/** Whether the service needs processor sharing from the start. Pauses require it only once the first one begins. */
+/**
+ * Whether the service must track its requests with processor sharing from the start. A service with the `pauses` option
+ * also uses processor sharing, to stall all requests together, but switches to it only when the first pause begins.
+ */
 export function needsProcessorSharing({
   concurrency,
   cores = concurrency,
@@ -100,7 +106,10 @@ export function cancelWork(
   armTimer(sharing, options, nowUs, ctx);
 }
 
-/** Stops all work until at least `untilUs` on the work clock. */
+/**
+ * Stops all work until at least `untilUs`. The time is on the node's work clock (`Context.workTime`), which slows down
+ * during a `slow-node` fault and stops during a `pause` fault.
+ */
 export function stallUntil(
   sharing: ProcessorSharing,
   options: ServiceOptions,

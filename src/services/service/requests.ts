@@ -114,7 +114,7 @@ function limitWait(state: ServiceState, job: Job, nowUs: number, ctx: Context): 
   state.hadShortWait ||= job.maxWaitUs === loadShedding.targetUs;
 }
 
-/** Whether requests have been waiting continuously for a slot or the CPU for more than an interval. */
+/** Whether requests have been waiting continuously for a slot or the CPU for longer than `loadShedding.interval`. */
 function hasStandingQueue(state: ServiceState, { intervalUs }: Shedding, nowUs: number): boolean {
   const { queue, cpuBacklog } = state;
   return (
@@ -316,8 +316,8 @@ function resultOf({ results }: Job): ServiceResponse {
   if (results === undefined) return DONE;
   const { hasMismatch, valueIndex, value } = results;
   if (!hasMismatch) return valueIndex < 0 ? DONE : { outcome: "ok", value };
-  // A compare-and-set failed. If another system has already applied it, the write is partial and its outcome is
-  // indeterminate.
+  // A compare-and-set failed its comparison at one downstream system. If it succeeded at a different downstream system,
+  // the write is partial and its outcome is indeterminate.
   return valueIndex < 0 ? { outcome: "fail" } : { outcome: "info", error: "partial" };
 }
 

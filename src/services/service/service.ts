@@ -101,7 +101,8 @@ const littlesLaw: Invariant<ServiceState> = {
   ghost: () => null,
   check(_ghost, { occupancy, sojourn, pausedUs, arrived, arrivalTimeSumUs }) {
     const { areaUs, inSystem, sinceUs } = occupancy;
-    // The sum of arrival times is stored modulo 2^32, so the two sides are compared in 32-bit arithmetic.
+    // Compute the total time that requests have spent in the system, minus the integral of the number of requests. This
+    // uses 32-bit arithmetic, because the sum of arrival times is stored modulo 2^32.
     const errorUs =
       (((sojourn.sum - pausedUs - areaUs) | 0) + Math.imul(inSystem, sinceUs) - arrivalTimeSumUs) | 0;
     // Allow for floating-point error once the totals exceed 2^53 µs, where additions are no longer exact.
@@ -191,8 +192,9 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
         ? [{ name: "warm-up", durationUs: options.warmUp.duration }]
         : []),
     ],
-    // `isAdaptive` means that an overload may end by itself. This includes services with `cores` or `contention`: the
-    // number of requests that share cores can still be growing while their total remaining work is already shrinking.
+    // `isAdaptive` means that an overload may end by itself, even if the number of requests is still growing. That is
+    // possible with `cores` or `contention`, where running requests slow each other down: they all progress at once, so
+    // their total remaining work can shrink while few of them complete.
     isAdaptive: ({ options, adaptiveLimit, downstream }) =>
       (adaptiveLimit ?? options.rateLimit ?? options.cores ?? options.contention) !== undefined ||
       downstream.some(({ caller }) => isAdaptiveCaller(caller)),
@@ -269,11 +271,13 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     contention: noWork,
     warmUp: !state.hadWarmUpWork && "no request had any service time during a warm-up",
     ...Object.fromEntries(policies),
-    // `lastSlot` is not an option, but records that the service never used all its slots. If a caller's own concurrency
-    // limit was saturated, `untriggeredSettings` reports this under `concurrency`.
+    // `lastSlot` is not an option. It records that the service never used all of its `concurrency` slots. If a caller's
+    // concurrency limit was holding requests back, `untriggeredSettings` uses this entry to tell the user that the
+    // service's `concurrency` had no effect.
     lastSlot: !state.hadAllSlotsInUse && state.waited + checks.waited === 0 && "never all in use",
-    // `inheritedDeadline` is not an option, but records that no propagated deadline expired here. `untriggeredSettings`
-    // uses it to decide whether the callers' `propagateDeadline` had an effect.
+    // `inheritedDeadline` is not an option. It records that no deadline received from a caller expired in this service
+    // or in its downstream calls. `untriggeredSettings` uses this entry to decide whether the callers'
+    // `propagateDeadline` option had an effect.
     inheritedDeadline:
       expired === 0 &&
       downstream.every(({ caller }) => caller.layers?.triggered.propagateDeadline !== true) &&

@@ -50,21 +50,22 @@ export const shedding = z
   });
 
 /**
- * The period during which requests have waited continuously for the node's CPU, inferred from the requests that the
- * service has read.
+ * The period during which incoming requests have waited continuously for the node's CPU. The service cannot see the
+ * requests that are still waiting, so it infers the period from the waits of those that have reached its handler.
  */
 export interface CpuBacklog {
   sinceUs: number;
   /**
-   * The estimated end of the backlog: the time at which the latest request was read, plus the time that it had waited
-   * for the CPU.
+   * The estimated time at which the CPU backlog will be gone, in microseconds. It is the time at which the latest
+   * request reached the service's handler, plus that request's wait for the CPU. The estimate assumes that a request
+   * that arrives now waits equally long.
    */
   untilUs: number;
 }
 
 /**
- * Updates the backlog with a request that the service has just read. Waiting for a pause to end does not count as
- * backlog.
+ * Updates the estimated period of the CPU backlog from the wait of a request that has just reached the service's
+ * handler. Time spent waiting for a paused node to resume does not count as backlog.
  */
 export function trackCpuBacklog(backlog: CpuBacklog, request: ClientRequest, nowUs: number): void {
   const { queuedUs = 0, pausedUs = 0, cpuUs = 0 } = request;
@@ -89,8 +90,8 @@ interface CodelPolicy {
 
 export interface Codel {
   /**
-   * The time at which the delay will have exceeded the target for an interval, or Infinity while it is below the target
-   * (`first_above_time_`).
+   * The time at which the queueing delay will have been above `targetUs` for a full `intervalUs`, so that shedding may
+   * start. Infinity while the delay is below `targetUs`. RFC 8289 calls this `first_above_time_`.
    */
   firstAboveUs: number;
   isShedding: boolean;
@@ -143,7 +144,7 @@ export function shouldShed(
   return codel.hasJustShed;
 }
 
-/** Resets CoDel when a slot is free and the queue is empty. */
+/** Resets CoDel when the service could start another request but the queue is empty. */
 export function onEmptyQueue(codel: Codel): void {
   codel.firstAboveUs = Infinity;
   codel.isShedding = false;

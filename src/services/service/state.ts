@@ -21,7 +21,10 @@ export interface ServiceState {
   /** For each session whose requests are deduplicated, its latest request. */
   readonly lastRequestBySession: Map<number, LastRequest>;
   queue: WaitingQueue;
-  /** The number of slots in use over time, in [0, `capacity`]. */
+  /**
+   * The number of worker slots in use, and its integral over time. Each slot serves one request at a time. The number
+   * is between 0 and the number of slots in `capacity`.
+   */
   readonly inUse: Occupancy;
   /** The number of slots over time. After a reduction, a busy slot remains until its request completes. */
   readonly capacity: Occupancy;
@@ -35,8 +38,9 @@ export interface ServiceState {
    */
   processorSharing: ProcessorSharing | undefined;
   /**
-   * The start time of the process, in microseconds on the node's work clock (see `Context.workTime`). -Infinity if the
-   * process was already warm when the run began.
+   * The start time of the process, in microseconds on the node's work clock (`Context.workTime`), which slows down or
+   * stops when a fault slows or pauses the node. -Infinity if the process was already running at full speed when the
+   * run began.
    */
   startedUs: number;
   /** The duration of the latest cold start, in microseconds, or 0 if there was none. */
@@ -86,13 +90,16 @@ export interface ServiceState {
   hadExcess: boolean;
   /** Whether two requests have ever been queued at the same time, so that their order mattered. */
   hadBacklog: boolean;
-  /** Whether a request has joined a standing queue and so could wait only for `loadShedding.target`. */
+  /**
+   * Whether load shedding has ever cut a request's maximum wait to `loadShedding.target`. That happens if the request
+   * arrives when the queue has been nonempty for longer than `loadShedding.interval`.
+   */
   hadShortWait: boolean;
   /** Whether `loadShedding.adaptiveLifo` has let a request overtake another. */
   hadLifoOvertake: boolean;
   /** Whether any request has had a nonzero service time. */
   hadWork: boolean;
-  /** Whether the requests in service have ever exceeded `cores`. */
+  /** Whether more requests have ever been running at once than the service has `cores`. */
   hadSharedCore: boolean;
   /** Whether a request with a nonzero service time has started during a warm-up. */
   hadWarmUpWork: boolean;
@@ -100,8 +107,9 @@ export interface ServiceState {
   readonly sojourn: Histogram;
   readonly wait: Histogram;
   /**
-   * The part of the total in `sojourn` that requests spent waiting for a pause to end, in microseconds. `occupancy`
-   * does not include this time.
+   * The total time that departed requests spent waiting for the paused node to resume, in microseconds. The histogram
+   * of time in the system (`sojourn`) includes this time, but the integral of requests in flight (`occupancy`) does
+   * not.
    */
   pausedUs: number;
   readonly occupancy: Occupancy;
@@ -178,7 +186,10 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
   };
 }
 
-/** Returns the counters that a request belongs to. */
+/**
+ * Returns the counters to update for a request: the separate `checks` counters for a health check or heartbeat, and the
+ * service's main counters otherwise.
+ */
 export function countsOf(state: ServiceState, request: ClientRequest): Counts {
   return isProbe(request) ? state.checks : state;
 }

@@ -12,7 +12,7 @@ import type { QueueDiscipline } from "./options.ts";
 export interface WaitingQueue {
   /** The number of waiting requests, excluding removed ones. */
   length: number;
-  /** The number of health checks among them. */
+  /** The number of waiting requests that are health checks. They are included in `length`. */
   checks: number;
   /** The last time at which the queue went from empty to nonempty. */
   nonEmptySinceUs: number;
@@ -21,7 +21,10 @@ export interface WaitingQueue {
   readonly laneOf: Map<string, number>;
   readonly activeLanes: Fifo<number>;
   readonly weights: Weights;
-  /** The smallest weight of a tenant that has waited. That tenant gets one request per turn. */
+  /**
+   * The smallest weight of any tenant that has had a request in the queue. In each round of the round robin across
+   * tenants, a tenant may dequeue its weight divided by `minWeight` requests.
+   */
   minWeight: number;
 }
 
@@ -31,10 +34,13 @@ interface Lane {
   head: number;
   /** The number of entries in `handles` whose request has already left the queue. */
   removedCount: number;
-  /** For fair queueing: whether the lane is in `activeLanes`. */
+  /** For fair queueing: whether this tenant's sub-queue is in the round-robin rotation (`WaitingQueue.activeLanes`). */
   isActive: boolean;
   readonly weight: number;
-  /** The number of requests left in the lane's turn. A fraction carries over to the next turn. */
+  /**
+   * For fair queueing: how many more requests this tenant may dequeue before the round robin moves on to the next
+   * tenant. A fraction carries over to the next round.
+   */
   credit: number;
 }
 
@@ -97,7 +103,8 @@ export function leaveQueue(queue: WaitingQueue, jobs: Jobs, handle: number): voi
   changeLength(queue, job, -1);
   lane.removedCount++;
   if (lane.removedCount < 64 || lane.removedCount * 2 < lane.handles.length - lane.head) return;
-  // Compact the lane, because with LIFO, dequeuing might never reach the removed entries at the old end.
+  // At least half of the entries in this sub-queue are for requests that have already left, so filter them out now.
+  // With LIFO, dequeuing might never reach those at the old end.
   const entries = lane.handles.slice(lane.head);
   lane.handles = entries.filter((one) => !jobs.items[one]!.hasLeft);
   for (const one of entries) if (jobs.items[one]!.hasLeft) slabRemove(jobs, one);
@@ -135,7 +142,11 @@ function activateLane(queue: WaitingQueue, index: number): void {
   lane.isActive = true;
 }
 
-/** Charges a lane for one request. The lane keeps its turn while it has credit. */
+/**
+ * Accounts for one request dequeued from a tenant's sub-queue, as in deficit round robin. In each round, the tenant
+ * gets credit in proportion to its weight, and each request costs 1. The next tenant is served once the credit falls
+ * below 1 or the sub-queue is empty.
+ */
 function chargeLane(queue: WaitingQueue, index: number): void {
   const lane = queue.lanes[index]!;
   if (lane.credit < 1) lane.credit += lane.weight / queue.minWeight;
@@ -169,7 +180,10 @@ function laneFor(queue: WaitingQueue, order: QueueDiscipline, { request, client 
   return index;
 }
 
-/** Returns the lane to serve next. With fair queueing, it may be empty. */
+/**
+ * Returns the index of the sub-queue to serve next. With fair queueing, that sub-queue may be empty, because it can
+ * stay in the rotation after its requests have timed out or been canceled.
+ */
 function nextLane({ lanes, activeLanes }: WaitingQueue, order: QueueDiscipline): number {
   if (order === "fair") return activeLanes.items[activeLanes.head]!;
   if (order !== "priority") return 0;

@@ -1,5 +1,6 @@
-// Models a request's own service time. Each request has a `work` timer as long as requests do not affect each other's
-// speed. Otherwise, the service uses processor sharing.
+// Models the time that a service itself spends on a request, excluding downstream calls. As long as requests do not
+// affect each other's speed, each request has a timer, named `work`, that fires when this time is over. Otherwise, the
+// service uses processor sharing.
 import type { ClientRequest, Context, NodeId, Value } from "../../runtime/index.ts";
 import { tenantOf, weightOf } from "../requests.ts";
 import {
@@ -58,7 +59,10 @@ export function resampleServiceTimes(state: ServiceState, ctx: Context): void {
   }
 }
 
-/** Starts the next of the service's `pauses`, or extends the one in progress. */
+/**
+ * Starts one of the recurring pauses that the `pauses` option configures, and schedules the next. If the service is
+ * still stalled, for example by the previous pause, the new pause begins when that stall ends.
+ */
 export function onPause(state: ServiceState, ctx: Context): void {
   const { interval, duration: length } = state.options.pauses!;
   const sharing = enableProcessorSharing(state, ctx);
@@ -87,8 +91,9 @@ function weightOfJob({ options }: ServiceState, { client, request }: Job): numbe
 }
 
 /**
- * Records that the process starts and begins its warm-up at `startedUs` on the work clock. No request may be in
- * service.
+ * Records `startedUs` as the start time of the process, which is also when its warm-up begins. The time is on the
+ * node's work clock (`Context.workTime`), which slows down or stops when a fault slows or pauses the node. No request
+ * may be in service.
  */
 export function startProcess(state: ServiceState, startedUs: number, ctx: Context): void {
   const { warmUp } = state.options;
@@ -105,8 +110,8 @@ export interface Job {
   readonly client: NodeId;
   readonly request: ClientRequest;
   /**
-   * The time at which the service read the request, in microseconds. The request may have waited before that; see
-   * `waitOf`.
+   * The time at which the request reached the service's handler, in microseconds. Before that, the request may have
+   * waited at the node for the CPU or for a pause to end. See `waitOf`.
    */
   readonly arrivedUs: number;
   /** The current step of `calls`, or -1 until the request's own service time has ended. */
@@ -125,8 +130,8 @@ export interface Job {
   /** The longest wait that load shedding allows, in microseconds, or Infinity. */
   maxWaitUs: number;
   /**
-   * The end of the service time, in microseconds on the node's work clock (see `Context.workTime`). Set only if the
-   * service may later switch to processor sharing.
+   * The end of the service time, in microseconds on the node's work clock (`Context.workTime`), which slows down or
+   * stops when a fault slows or pauses the node. Set only if the service may later switch to processor sharing.
    */
   workEndUs: number;
   /** The results of the request's calls so far. Undefined until the first call ends. */
@@ -135,15 +140,19 @@ export interface Job {
   lane: number;
 }
 
-/** The combined results of a request's calls, excluding errors. */
+/**
+ * A summary of the downstream calls that a request has completed so far, from which the service builds its response.
+ * Calls that end with an error are not recorded, because they end the request immediately.
+ */
 export interface CallResults {
-  /** Whether a call has succeeded. */
+  /** Whether any of the request's downstream calls has succeeded. */
   hasSuccess: boolean;
   /** Whether the comparison of a `cas` has failed. */
   hasMismatch: boolean;
   /**
-   * The response carries the `value` of the successful call to a stateful system that has the highest `index`.
-   * `valueIndex` is that index, or -1 if there is no such call.
+   * `value` is the value that the service will return to its caller. Of the successful calls to stateful systems, it
+   * comes from the one listed last in the `calls` option. `valueIndex` is the position of that call in the option, or
+   * -1 if there is no such call.
    */
   valueIndex: number;
   value: Value;
@@ -152,7 +161,10 @@ export interface CallResults {
 /** Requests by handle. Queues, timers and calls refer to requests by their handles. */
 export type Jobs = Slab<Job>;
 
-/** Returns a queued request's total wait for the CPU, for a pause to end and for a slot, in microseconds. */
+/**
+ * Returns how long a queued request has waited in total, in microseconds. This includes waiting for the node's CPU, for
+ * a paused node to resume, and in the service's queue.
+ */
 export function waitOf({ request, arrivedUs }: Job, nowUs: number): number {
   return (request.queuedUs ?? 0) + nowUs - arrivedUs;
 }

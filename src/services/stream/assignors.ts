@@ -72,13 +72,19 @@ function assignSticky<Id extends string | number>(
 
 interface Holder<Id> {
   readonly id: Id;
-  /** Partitions by subscribed topic. Previously owned ones come first and are moved last. */
+  /**
+   * The partitions that the member holds, by subscribed topic. Those that it also owned in the previous assignment come
+   * first in each list. Balancing takes partitions from the end, so they are the last to go to another member.
+   */
   readonly held: Map<string, Ownership<Id>[]>;
   /** The total number of partitions held. */
   load: number;
 }
 
-/** A partition, its previous owner if still eligible, and its current owner. */
+/**
+ * A partition with its previous and current owners. `previousOwner` is set only if that member is still in the group
+ * and still subscribes to the topic.
+ */
 interface Ownership<Id> {
   readonly topicPartition: TopicPartition;
   previousOwner: Holder<Id> | undefined;

@@ -27,8 +27,9 @@ export function setCommitTimer(group: ConsumerGroup, ctx: Context): void {
 }
 
 /**
- * Persists the group's processing position in a partition. Must be called whenever `processedUpTo` changes without a
- * commit.
+ * Writes to disk how far the group has processed a partition (`processedUpTo`). This offset can be ahead of the
+ * committed offset, and storing it keeps a restart of the stream from rewinding live consumers. Must be called whenever
+ * `processedUpTo` changes without a commit.
  */
 export function persistPosition(
   state: StreamState,

@@ -17,18 +17,22 @@ export interface ConsumerGroup {
   readonly members: readonly Member[];
   /** The committed offset, from which a new owner resumes if the partition's owner dies. */
   readonly committed: Float64Array;
-  /** The offset before which every message was processed or lost. */
+  /**
+   * For each partition, the offset before which the group is done with every message. Each of those messages was either
+   * processed or lost, for example because retention deleted it first.
+   */
   readonly processedUpTo: Float64Array;
   /** The next offset to deliver. */
   readonly next: Float64Array;
   /**
-   * The high-water mark of `processedUpTo`, which itself moves back when a member dies. Every message before this
-   * offset was processed at least once or lost.
+   * For each partition, the offset before which every message has had its outcome counted: either it was processed at
+   * least once, or it was lost. It is the highest value that `processedUpTo` has reached. Unlike `processedUpTo`, it
+   * does not move back when a member dies.
    */
   readonly settled: Float64Array;
   /**
-   * By partition: the offsets at or above `settled` that were processed or lost while an earlier message was still in
-   * flight.
+   * For each partition, the offsets of the messages that got their outcome (processed or lost) out of order, while a
+   * message with a lower offset was still in flight. Holds only offsets at or above the partition's entry in `settled`.
    */
   readonly settledAhead: Map<number, Set<number>>;
   /** The offset before which every message was delivered at least once. */
@@ -48,14 +52,22 @@ export interface ConsumerGroup {
   redelivered: number;
   /** Successful deliveries, including redeliveries. This is the work that consumers did. */
   processed: number;
-  /** Processed messages, each counted once. The finished, lost and unconfirmed messages are disjoint. */
+  /**
+   * The number of processed messages, each counted once even if it was redelivered. A message counts toward at most one
+   * of `finished`, `lost` and `unconfirmed` (outcome unknown).
+   */
   finished: number;
-  /** Messages that were deleted before the group received them, or committed but not processed. */
+  /**
+   * The number of messages that the group will never process. Either they were deleted before the group received them,
+   * or their offset was committed before processing and the processing did not complete.
+   */
   lost: number;
   /**
-   * Deliveries that were abandoned without a response, by request id. Their messages count as neither finished nor lost
-   * until the consumer responds or restarts, or a later delivery succeeds. `settle` has already been called for them,
-   * so that they are not counted twice.
+   * The deliveries whose outcome is unknown because the stream stopped waiting for a response, by request id. Their
+   * messages count as neither finished nor lost until the consumer responds, the consumer restarts, or a later delivery
+   * succeeds. Their offsets are already marked as counted (see `settle`), so that no message is counted twice.
+   *
+   * Two fields can be -1:
    *
    * - `member` is -1 if a crash of the stream may have lost the response. A later restart of the consumer then does not
    *   prove that the message was lost.
@@ -63,11 +75,14 @@ export interface ConsumerGroup {
    */
   readonly unconfirmed: Map<number, Pick<Delivery, "partition" | "offset" | "member">>;
   /**
-   * An index into `unconfirmed`: the request id of each message, by `partition:offset`. It may refer to an entry that
-   * has since been removed.
+   * Maps a message, written as `partition:offset`, to the request id of its delivery whose outcome is unknown. That id
+   * is the key of the delivery in `unconfirmed`, where the entry may since have been removed.
    */
   readonly unconfirmedIds: Map<string, number>;
-  /** For each delivery that the network duplicated, by id, the copy that has failed so far. See `isFinalResponse`. */
+  /**
+   * The network can duplicate a delivery request into copies 1 and 2. If one copy has failed and the other has no
+   * response yet, this maps the request id to the number of the failed copy. See `isFinalResponse`.
+   */
   readonly failedCopies: Map<number, number>;
   rebalances: number;
   /**
@@ -77,7 +92,10 @@ export interface ConsumerGroup {
   retried: number;
   /** Whether two messages of one partition have ever been in flight concurrently. */
   hadOverlap: boolean;
-  /** The saturation of `maxPollRecords`, over all partitions. */
+  /**
+   * Counts how often the `maxPollRecords` limit was a bottleneck, over all partitions: all appended messages, and those
+   * that found their partition at the limit with a long backlog.
+   */
   readonly saturation: Saturation;
 }
 
@@ -98,13 +116,19 @@ export interface Member {
 }
 
 export interface Delivery {
-  /** The current request, which is new for each redelivery. Undefined before the first send. */
+  /**
+   * The request that carries the message to the consumer. Each redelivery creates a new request. Undefined until the
+   * message is first sent.
+   */
   request: ClientRequest | undefined;
-  /** The time of the first send, in microseconds. */
+  /**
+   * The time at which this delivery was first sent to the consumer, in microseconds. Retransmissions and retries do not
+   * change it.
+   */
   readonly sentUs: number;
   /**
-   * The time from the first send until the pending `poll` timer fires, in microseconds. That timer retransmits the
-   * message or enforces `maxPollInterval`.
+   * How long the consumer will have had the message when the pending `poll` timer fires, in microseconds.
+   * Retransmissions do not reset this time. The timer retransmits the message or enforces `maxPollInterval`.
    */
   waitUs: number;
   readonly partition: number;
@@ -162,8 +186,10 @@ export function createGroup(
 }
 
 /**
- * Creates a member. `startedUs` is the persisted start time of its process. It is undefined if the start time is
- * unknown, and null if the member was not in the group.
+ * Creates a member from the state on the stream's disk.
+ *
+ * @param startedUs - The start time of the member's process as last persisted. Null if the member was out of the group
+ *   when the stream crashed, and undefined if no start time is known, as at the start of a run.
  */
 function createMember(node: NodeId, startedUs: number | null | undefined, ctx: Context): Member {
   return {
@@ -206,7 +232,10 @@ export function settle(
   return true;
 }
 
-/** Records that request `id` was abandoned without a response. */
+/**
+ * Records that the stream has stopped waiting for a response to the delivery with request id `id`, so that the outcome
+ * of the delivery is unknown.
+ */
 export function addUnconfirmed(
   group: ConsumerGroup,
   id: number,
@@ -238,14 +267,20 @@ export function seek(group: ConsumerGroup, partition: number, offset: number): v
 }
 
 /**
- * The names of the disk cells that hold a group's state. Kafka consumers track their own positions. Here the stream
- * persists them, so that a stream restart does not rewind a live consumer.
+ * Builds the keys under which the stream stores a group's state on its simulated disk. Kafka consumers track their own
+ * positions. Here the stream persists them, so that a stream restart does not rewind a live consumer.
  */
 export const cells = {
   committed: (group: string, partition: number): string => `${group} ${partition}`,
-  /** The processed offset of a partition. Absent if every offset is committed immediately. */
+  /**
+   * Returns the disk key for the offset up to which the group has processed a partition. Nothing is stored under this
+   * key if every offset is committed immediately.
+   */
   position: (group: string, partition: number): string => `${group} ${partition} position`,
-  /** The start time of a member's process, or null while it is not in the group. */
+  /**
+   * Returns the disk key for the start time of a member's process. The stored value is null while the member is not in
+   * the group.
+   */
   member: (group: string, node: NodeId): string => `${group} ${node} member`,
 };
 

@@ -58,7 +58,7 @@ function skipDeleted(state: StreamState, group: ConsumerGroup, partition: number
   return true;
 }
 
-/** Delivers or redelivers a message to its member. */
+/** Sends or resends a message to the consumer that the delivery is assigned to. */
 export function send(state: StreamState, group: ConsumerGroup, handle: number, ctx: Context): void {
   const delivery = group.deliveries.items[handle]!;
   const { partition, offset, member } = delivery;
@@ -82,8 +82,10 @@ const RETRANSMIT_TIMEOUT_US = 1_000_000;
  * Retransmits a message, because the message or its response may have been lost. The consumer deduplicates
  * retransmissions.
  *
- * If `maxPollInterval` has elapsed, returns false without retransmitting. The exception is a consumer that has already
- * left the group: retransmissions to it continue until it responds, restarts or its session times out.
+ * A consumer that has already left the group gets retransmissions until it responds, it restarts or its session times
+ * out. Any other consumer gets them only until it has had the message for `maxPollInterval`.
+ *
+ * @returns False if that limit has been reached, in which case nothing is sent.
  */
 export function retransmit(group: ConsumerGroup, handle: number, ctx: Context): boolean {
   const { request, member, waitUs, isLate } = group.deliveries.items[handle]!;

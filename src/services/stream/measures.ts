@@ -4,8 +4,8 @@ import { deliveriesInFlight, type ConsumerGroup } from "./consumer-group.ts";
 import { countFrom, countLost, countAbandoned, retainedOffsets, type StreamState } from "./state.ts";
 
 /**
- * A measure of a stream. The `firstOffsets` parameter of `of` is the oldest retained offset of each partition, if the
- * caller has already computed it.
+ * A counter or gauge of a stream. The method `of` computes its value. A caller that has already computed the oldest
+ * retained offset of each partition can pass those offsets as `firsts`.
  */
 type Measured = Omit<Measure, "of"> & {
   of(state: StreamState, nowUs: number, firsts?: readonly number[]): number;
@@ -108,7 +108,11 @@ export function measureStream(state: StreamState, nowUs: number): readonly numbe
   return all.map(({ of }) => of(state, nowUs, firstOffsets));
 }
 
-/** Implements `Program.forwarding.undelivered` for the group that is furthest behind in time. */
+/**
+ * Returns the backlog of the consumer group that has the oldest unprocessed message: the number of messages that are
+ * unsent or in flight, and the time at which that oldest message was appended. Implements
+ * `Program.forwarding.undelivered`.
+ */
 export function undeliveredOf(state: StreamState, nowUs: number): { count: number; sinceUs: number } {
   const firstOffsets = retainedOffsets(state, nowUs);
   return state.groups

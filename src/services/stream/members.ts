@@ -20,7 +20,10 @@ import { assignors, type TopicPartition } from "./assignors.ts";
  */
 export const HEARTBEAT_US = 3_000_000;
 
-/** Sends a heartbeat to every consumer of a group, including nonmembers, and schedules the next round. */
+/**
+ * Sends a heartbeat to every consumer node configured for a group, and schedules the next round. This includes nodes
+ * that have left the group or not yet joined it, because they join by responding.
+ */
 export function sendHeartbeats(group: ConsumerGroup, ctx: Context): void {
   group.members.forEach((_, memberIndex) => sendHeartbeat(group, memberIndex, ctx));
   const intervalUs = Math.min(HEARTBEAT_US, Math.ceil(group.options.sessionTimeout / 3));
@@ -54,7 +57,10 @@ export function openSessions(group: ConsumerGroup, ctx: Context): void {
   ctx.setTimer("heartbeat", 0, group.index);
 }
 
-/** Handles a heartbeat response, which renews the consumer's session and may reveal a rejoin or a restart. */
+/**
+ * Handles a consumer's heartbeat response, which renews its session. The response may also show that the consumer has
+ * restarted, or that it is back after leaving the group.
+ */
 export function onHeartbeat(
   state: StreamState,
   group: ConsumerGroup,
@@ -63,7 +69,8 @@ export function onHeartbeat(
   ctx: Context,
 ): void {
   const member = group.members[memberIndex]!;
-  // A delayed response from an earlier process is not another restart.
+  // Ignore a delayed response that the consumer sent before its last restart. Its different start time would otherwise
+  // be mistaken for a new restart.
   if (startedUs < (member.startedUs ?? 0)) return;
   const isFirst = member.startedUs === undefined;
   const hasRestarted = !isFirst && member.startedUs !== startedUs;
@@ -123,9 +130,11 @@ function persistMember(state: StreamState, { name }: ConsumerGroup, member: Memb
 /**
  * Revokes a member's partitions and resets them to their committed offsets.
  *
- * @param restartedUs - If the member has restarted, the start time of its new process. Messages sent since then were
- *   addressed to the old process and never received, so they do not count as lost. This compares clocks across nodes,
- *   which a real broker need not do: it learns from the consumer's fetch what the consumer has received.
+ * @param restartedUs - If the member has restarted, the start time of its new process. Until the stream learns of the
+ *   restart, it keeps addressing messages to the old process, and the new process ignores them. Messages sent after
+ *   `restartedUs` were therefore never received, so they are delivered again instead of counting as lost. This compares
+ *   clocks across nodes, which a real broker need not do: it learns from the consumer's fetch what the consumer has
+ *   received.
  */
 function revokePartitions(
   state: StreamState,
@@ -141,8 +150,9 @@ function revokePartitions(
     const holder = first === undefined ? owner[partition] : deliveries.items[first]!.member;
     if (holder !== memberIndex) continue;
     const sent = (inFlight.get(partition) ?? []).map((handle) => deliveries.items[handle]!);
-    // Mark the deliveries as unconfirmed, except after a restart with `commit: after`. A restart is known to have
-    // aborted processing, so such a message is redelivered, or lost if it expires.
+    // Record the outcome of the deliveries in flight as unknown. Skip this if the consumer has restarted and the group
+    // commits offsets after processing. In that case, the restart is known to have aborted the processing, so each
+    // message is redelivered, or is lost if it expires first.
     if (options.commit === "before" || restartedUs === Infinity)
       for (const delivery of sent) if (delivery.sentUs < restartedUs) abandon(group, delivery);
     const ignored = sent.find(({ sentUs }) => sentUs >= restartedUs);
@@ -165,7 +175,10 @@ export function abandon(group: ConsumerGroup, delivery: Delivery): void {
   if (settle(group, delivery)) addUnconfirmed(group, delivery.request!.id, delivery);
 }
 
-/** Counts a restarted consumer's unconfirmed deliveries as lost, except for those that may still take effect. */
+/**
+ * After a consumer restarts, counts as lost the deliveries to it that never got a response. Skips those that may still
+ * take effect, for example through a downstream call that the consumer made before it crashed.
+ */
 function confirmLosses(group: ConsumerGroup, memberIndex: number, ctx: Context): void {
   let inDoubt: ReadonlySet<number> | undefined;
   for (const [id, { member }] of group.unconfirmed) {
@@ -181,7 +194,10 @@ function confirmLosses(group: ConsumerGroup, memberIndex: number, ctx: Context):
   }
 }
 
-/** Stops waiting for the deliveries that a consumer was processing when it left the group. */
+/**
+ * Discards the deliveries that a consumer was still processing when it was removed from the group for being slow.
+ * Called when that consumer dies or restarts, so the stream no longer expects responses to them.
+ */
 function endLateDeliveries(group: ConsumerGroup, memberIndex: number, ctx: Context): void {
   if (group.members[memberIndex]!.lateDeliveries === 0) return;
   group.deliveries.items.forEach((delivery, handle) => {

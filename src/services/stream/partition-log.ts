@@ -14,7 +14,7 @@ export interface LogRecord extends Pick<
   ClientRequest,
   "session" | "id" | "f" | "key" | "value" | "operationId"
 > {
-  /** The append time on the stream's clock, in microseconds. */
+  /** The time at which the message was appended, in microseconds on the monotonic clock of the stream's node. */
   readonly atUs: number;
 }
 

@@ -14,7 +14,9 @@ import { deliver, endDelivery, send, retransmit, timerKey, withdraw } from "./de
 import { abandon, rejoin, onHeartbeat, sendHeartbeat } from "./members.ts";
 import type { StreamState } from "./state.ts";
 
-/** Handles a consumer's response to a delivery or to a heartbeat, which has id 0. */
+/**
+ * Handles a consumer's response to a delivery or to a heartbeat. Heartbeats and their responses have the request id 0.
+ */
 export function onReply(state: StreamState, reply: ClientReply, ctx: Context): void {
   const group = state.groups[(-1 - reply.session) % MAX_DOWNSTREAM_SYSTEMS]!;
   const handle = sessionSlot(reply.session, ctx.self, group.index);

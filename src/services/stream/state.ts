@@ -17,7 +17,7 @@ type Waiting = { readonly client: NodeId; readonly request: ClientRequest } | un
 
 export interface StreamState extends SyncedSteps<Waiting> {
   readonly options: StreamOptions;
-  /** Logs by partition. */
+  /** The log of each partition, indexed by partition number. */
   readonly logs: readonly PartitionLog[];
   /** The latest request id of each producer session, for deduplication. */
   readonly lastIdBySession: PersistentMap<number, number>;
@@ -104,8 +104,10 @@ export function createStream(
 
 /**
  * The statistics of a consumer group that are carried across a crash of the stream. `lost` counts the messages lost in
- * the crash. The offsets record what was already counted, so that the restarted stream does not count a first delivery
- * or a loss twice.
+ * the crash.
+ *
+ * The offsets record which messages have already been delivered, and which have already been counted as processed or
+ * lost. The restarted stream needs them to recognize redeliveries and to avoid counting a loss twice.
  */
 type GroupAccounting = Pick<
   ConsumerGroup,
@@ -114,7 +116,10 @@ type GroupAccounting = Pick<
 
 export interface StreamAccounting {
   readonly groups: readonly GroupAccounting[];
-  /** The state that a restart would begin with. */
+  /**
+   * The stream's state rebuilt from its disk at the time of the crash, as a restart would rebuild it. The metrics are
+   * computed from this state while the stream is down.
+   */
   readonly onDisk: StreamState;
 }
 
@@ -135,7 +140,10 @@ export function saveAccounting(state: StreamState, durable: Durable, ctx: Contex
   return { groups, onDisk: createStream(state.options, ctx, durable, groups) };
 }
 
-/** Returns a group's accounting after a crash has abandoned its deliveries. Does not modify the group. */
+/**
+ * Returns copies of a group's `settledAhead` and `unconfirmed` maps as they should be after a crash of the stream, with
+ * the outcome of the deliveries in flight recorded as unknown. Does not modify the group.
+ */
 function abandonAll(group: ConsumerGroup): Pick<GroupAccounting, "settledAhead" | "unconfirmed"> {
   const settledAhead = new Map(
     Array.from(group.settledAhead, ([partition, offsets]) => [partition, new Set(offsets)]),
@@ -190,7 +198,10 @@ export function countFrom(
   );
 }
 
-/** Counts the unconfirmed deliveries whose message will not be redelivered to the group. */
+/**
+ * Counts the deliveries that the stream gave up on without a response, and whose message will not be redelivered to the
+ * group because it is already committed or has expired.
+ */
 export function countAbandoned(
   { options, unconfirmed }: ConsumerGroup,
   firstOffsets: readonly number[],

@@ -214,8 +214,9 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     }),
     ineffectiveOptions: ({ consumerGroups }, { calleeReplicas, hasWrites }) => {
       const noWrites = !hasWrites && "no writes arrive";
-      // Without writes, settings that affect rebalances can still change the run, because a rebalance moves partitions
-      // and commits their offsets even if there are no messages.
+      // If no writes arrive, warn that the settings that affect rebalances "never apply" rather than "have no effect".
+      // They can still change the run, because a rebalance moves partitions and commits their offsets even if there are
+      // no messages.
       const onlyRebalances = noWrites && NEVER_APPLIES + noWrites;
       const ofGroup = {
         assignor: (calleeReplicas === 1 && "the group has only one consumer") || onlyRebalances,
@@ -327,8 +328,8 @@ function unprocessed(state: StreamState, nowUs: number): readonly PendingUpdate[
       );
       return [
         ...retained.map(({ f, key, value, operationId }) => ({ f, key, value, operationId, to })),
-        // Also include messages in delivery that are already committed or have expired, because they are still
-        // retransmitted.
+        // Add the messages that are in flight to a consumer but are already committed or have expired. The list above
+        // omits them, but they may still be processed, because the stream keeps retransmitting them.
         ...deliveries.items.flatMap((one) => {
           if (one === undefined) return [];
           const { f, key, value, operationId } = one.request!;

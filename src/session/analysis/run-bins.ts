@@ -41,7 +41,7 @@ export class RunBins {
    * 1 if the event is a delivery or a drop.
    */
   #netSent = new Int32Array(0);
-  /** Number of messages without a causing event. */
+  /** The number of messages for which the trace has no sending event (`NO_CAUSE`). They count as sent at time 0. */
   #sentAtStart = 0;
   /**
    * First bin of `#peakInFlight` that must be recomputed. A message appears in the trace only when it is delivered or
@@ -75,8 +75,8 @@ export class RunBins {
   }
 
   /**
-   * Processes run data added since the last call, stopping early if `isLate` returns true. Returns whether all data has
-   * been processed.
+   * Processes the run data added since the last call, stopping early if `shouldYield` returns true. Returns whether all
+   * data has been processed.
    */
   extend(shouldYield: () => boolean): boolean {
     const { columns, keyEvents, pending } = this.#data;
@@ -188,8 +188,12 @@ export class RunBins {
   }
 
   /**
-   * Counts a sent message. Clicking its bin in the chart goes to the event that sent it, or to `record` if the message
-   * has no causing event.
+   * Counts a message in the bin of its send time.
+   *
+   * @param cause - The trace index of the event that sent the message. Clicking the bin in the chart goes to the
+   *   earliest such event.
+   * @param record - The trace index to go to instead if the message has no sending event. It is the index of the
+   *   message's delivery or drop, or 0 if the message is still in flight.
    */
   #addSend(tag: number, cause: number, record: number): void {
     const family = this.#families[tag] ?? "other";

@@ -12,7 +12,7 @@ import { NodeHistory } from "./trace/node-history.ts";
 import { Operations } from "./trace/operations.ts";
 import { BackendHealthHistory } from "./trace/backend-health.ts";
 
-/** The trace data in one engine response. */
+/** The new trace data that the simulation worker returns from one call to `SessionApi.advance`. */
 export type RunChunk = Pick<Progress, "columns" | "notes" | "history" | "violations" | "faults" | "pending">;
 
 /** Number of records copied per chunk, which takes a few milliseconds. */
@@ -168,7 +168,10 @@ export class RunData {
   }
 }
 
-/** Counts the entries before record `event` in a list sorted by event. */
+/**
+ * Counts the entries whose trace index (their `event` field) is less than the given `event`. The list must be sorted by
+ * that field.
+ */
 function countBefore(list: readonly { readonly event: number }[], event: number): number {
   return countLeading(list.length, (index) => list[index]!.event < event);
 }

@@ -21,14 +21,18 @@ export interface ExportInput {
   readonly faults: readonly FaultSpan[];
   readonly scenario: Scenario;
   /**
-   * The base name for exported files, which includes the branch for an edited run. Default: the scenario's file name.
+   * The base name for exported files. If the user has edited the scenario, it includes the name of that variant, as in
+   * `first-election.crash-n1-at-1-s.yaml`. Default: the scenario's file name.
    */
   readonly fileName?: string;
   readonly seed: string;
   readonly engine: string;
   /** The fingerprint, if the run is complete. */
   readonly fingerprint?: string;
-  /** The branch tree that contains the run. Default: a tree with only this run. */
+  /**
+   * The data for reopening the run in the web app: the original scenario and all of its edited variants (branches).
+   * Default: only this run's scenario and seed.
+   */
   readonly saved?: SavedRun;
 }
 

@@ -36,7 +36,10 @@ function* shivizLines(exportInput: ExportInput): Generator<string> {
   }
 }
 
-/** Returns unique host names without whitespace, because the pattern ends a host name at the first space. */
+/**
+ * Returns unique host names without whitespace, because the regular expression with which ShiViz parses the log
+ * (`SHIVIZ_PATTERN`) ends a host name at the first space.
+ */
 function hostNames({ cluster }: ExportInput): string[] {
   const names = [...cluster.nodes.map(({ name }) => name.replaceAll(/\s+/g, "_")), FAULTS];
   return names.map((name, position) => (names.indexOf(name) === position ? name : `${name}#${position}`));
@@ -162,13 +165,19 @@ export class VectorClocks {
     this.#effects = countEffects(trace);
   }
 
-  /** Returns a record's process: its node, or `nodes` for the fault plan. */
+  /**
+   * Returns the vector clock position for the trace record at `index`. This is the record's node ID. Faults belong to
+   * no node, so they get one extra position after the last node.
+   */
   processOf(index: number): number {
     const node = this.#trace.node(index);
     return node === NO_NODE ? this.#nodes : node;
   }
 
-  /** Returns the clock of the next record, or undefined for a dropped message. The caller must not modify it. */
+  /**
+   * Advances to the next trace record and returns its vector clock, or undefined if the record is a dropped message.
+   * The caller must not modify the result.
+   */
   next(): Uint32Array | undefined {
     const index = this.#next++;
     const cause = this.#trace.cause(index);

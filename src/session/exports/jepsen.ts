@@ -60,8 +60,9 @@ function exportedClients(cluster: ExportInput["cluster"]): ReadonlySet<NodeId> {
 }
 
 /**
- * Copies the history entries of forwarded updates, once for each store that the update is forwarded to. Returns the
- * copies keyed by the index of the original entry.
+ * An update that a client sends to one store can be forwarded to others, for example by an outbox. This copies the
+ * history entries of such an update, once for each store that it is forwarded to. Returns the copies keyed by the index
+ * of the original entry.
  */
 function forwardedEntries(cluster: ExportInput["cluster"]): ReadonlyMap<number, readonly RecordedEntry[]> {
   const history = valuesOf(cluster.history);

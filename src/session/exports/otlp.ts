@@ -308,7 +308,9 @@ interface TracedOperation extends Operation {
  */
 interface OperationTraces {
   readonly operations: readonly TracedOperation[];
-  /** For each record, the root record of its trace. */
+  /**
+   * For each simulator event, by index, the index of the event that starts the OpenTelemetry trace to which it belongs.
+   */
   readonly root: Uint32Array;
   /**
    * For each record, the index of the nearest message record in its chain of causes, which may be the record itself. If

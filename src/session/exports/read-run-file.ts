@@ -27,7 +27,11 @@ const change = z.discriminatedUnion("do", [
 
 const branch = z.strictObject({ name, parent: count, changes: z.array(change).max(10_000) });
 
-/** Version 1 of the format. Parents precede their children. Index 0 is `main`, which is not in the list. */
+/**
+ * Version 1 of the format of a saved run. `branches` lists the edited variants of the run, each after the branch that
+ * it was derived from. Branch numbers start at 1, because 0 stands for the original run (`main`), which is not in the
+ * list.
+ */
 export const savedRunSchema = z
   .strictObject({
     lightcone: z.literal("run"),

@@ -40,7 +40,10 @@ export function readTraceFile(text: string, file: string): Result<SavedRun, Inpu
   return err([{ file, line: 1, column: 1, problem: `the file is truncated: it is the start of ${kind[0]}` }]);
 }
 
-/** Returns whether a JSON trace or ShiViz log is truncated before the point where an export embeds its run. */
+/**
+ * Lightcone writes the scenario and seed into the header of each export. Returns whether a JSON trace or ShiViz log is
+ * cut off so early that this part of the header is missing.
+ */
 function endsInHeader(head: string): boolean {
   if (head.length >= MAX_PREAMBLE_LENGTH) return false;
   return head.startsWith("{") ? !isBalanced(head) : /^[^\n]*\(\?<[^\n]*\n*(?:#[^\n]*)?$/.test(head);
@@ -53,7 +56,8 @@ function endsInHeader(head: string): boolean {
 export function isTraceTruncated(text: string): boolean {
   const trimmed = text.trim();
   if (trimmed.startsWith("{")) return !isBalanced(trimmed);
-  // Both formats end each event with a map. The header of a history without events ends with a line break.
+  // ShiViz logs and Jepsen histories both end each event with a map in braces. A Jepsen history without events has only
+  // `;` comment lines, and must end with a line break.
   const lastLine = trimmed.slice(trimmed.lastIndexOf("\n") + 1);
   return lastLine.startsWith(";") ? !text.endsWith("\n") : !lastLine.endsWith("}") || !isBalanced(lastLine);
 }
@@ -95,7 +99,10 @@ function cannotReopen([description, , isHistory]: (typeof KINDS)[number], file: 
 interface EmbeddedRun {
   readonly json: string;
   readonly location: { readonly line: number; readonly column: number };
-  /** Whether the file ends on the line of the saved run. */
+  /**
+   * Whether no line break follows the start of the embedded JSON. If that JSON then fails to parse, the file was
+   * probably truncated.
+   */
   readonly isLastLine: boolean;
 }
 

@@ -1,7 +1,10 @@
 import { EventKind, isDrop, type PendingMessage } from "../../runtime/index.ts";
 import { NO_CAUSE, type Trace } from "../../kernel/index.ts";
 
-/** Record indexes by group, in trace order. Uses 4 bytes per record and per group. */
+/**
+ * The indices of trace records, sorted into numbered lists (groups), such as one list per sending node. Each list is in
+ * trace order. Uses 4 bytes per record and per list.
+ */
 export interface RecordLists {
   readonly count: (group: number) => number;
   readonly at: (group: number, place: number) => number;
@@ -47,7 +50,10 @@ export function kindName(kind: number): string {
   return NAMES.get(kind) ?? String(kind);
 }
 
-/** Returns the state of a message that has no event yet: in flight, or queued at a busy or paused node. */
+/**
+ * Returns the state of a message that has been neither delivered nor dropped yet: in flight, or queued at a busy or
+ * paused node.
+ */
 export function pendingKindName({ isQueued }: PendingMessage): string {
   return isQueued ? "queued" : "inFlight";
 }

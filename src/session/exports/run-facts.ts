@@ -6,7 +6,9 @@ import type { ExportInput } from "./export-input.ts";
 /**
  * Returns the input for exporting a run.
  *
- * A run that a limit or `--until` stopped early gets no fingerprint, because reopening it runs to the scenario's end.
+ * If a limit or `--until` stopped the run early, the export has no fingerprint (the hash that verifies a rerun).
+ * Reopening the export simulates the whole scenario, so the fingerprints would not match.
+ *
  * The scenario's file name omits the directory, so that the exported bytes do not depend on where the file is.
  */
 export function exportFactsOf({ cluster, scenario: opened, seed }: Run, outcome: Advance): ExportInput {

@@ -17,7 +17,10 @@ export function line(fields: Readonly<Record<string, unknown>>): string {
   return `${JSON.stringify(fields)},\n`;
 }
 
-/** A line of a trace file and the event after which it is written. */
+/**
+ * A line of a Perfetto trace file. `event` determines its place in the file: the line is written after those for the
+ * simulator event with that index.
+ */
 export interface SliceLine {
   readonly event: number;
   readonly text: string;

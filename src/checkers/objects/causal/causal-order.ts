@@ -11,7 +11,10 @@ export class CausalOrder {
   readonly processes: number;
   readonly #history: ObservedHistory;
   readonly #clocks: Int32Array;
-  /** For each version that consists of several writes (appends), the element-wise maximum of their vector clocks. */
+  /**
+   * Indexed by version, the ID of a value that a key can hold. For a value that was built by several writes (appends),
+   * this is the element-wise maximum of the vector clocks of those writes.
+   */
   readonly #joined: (Int32Array | undefined)[] = [];
   /**
    * For each process, the first operation that has no vector clock because it is on a causal cycle or depends on one.
@@ -55,8 +58,8 @@ export class CausalOrder {
   }
 
   /**
-   * Assigns vector clocks in causal order. Returns, for each process that a cycle stopped, its first operation without
-   * a clock.
+   * Assigns vector clocks in causal order. An operation that is on a causal cycle, or depends on one, never gets a
+   * clock. Returns the first such operation of each process that has any.
    */
   #assignClocks(budget: Budget): number[] {
     const { byProcess, process, position } = this.#history.layout;

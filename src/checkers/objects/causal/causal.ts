@@ -13,8 +13,11 @@ import { findThinAir, type Violation } from "../violation.ts";
  * - WriteCORead: a read returns the value of w1 although w2, a write to the same key, is causally between w1 and the
  *   read.
  *
- * For appendable values, every write in the value acts as w1. A missing write must not causally follow any of them, and
- * the appends must not contradict the causal order.
+ * With appends, a read returns the result of several writes. WriteCORead then covers two cases:
+ *
+ * - A write to the key is in the read's causal past but absent from its result, and causally follows a write that is
+ *   present.
+ * - The result shows two writes in the reverse of their causal order.
  */
 export function findCausalViolation(history: ObservedHistory, budget: Budget): Violation | undefined {
   const thinAir = findThinAir(history);
@@ -46,7 +49,10 @@ export function findCausalViolationInOrder(
   return undefined;
 }
 
-/** Returns each process's last write to the read's key that is in the read's causal past but was not observed by it. */
+/**
+ * Finds writes to the read's key that causally precede the read but are absent from the value that the read returned.
+ * Returns the latest such write of each process.
+ */
 export function missingWrites(
   { layout, versions, reads }: ObservedHistory,
   order: CausalOrder,
@@ -67,9 +73,11 @@ export function missingWrites(
 }
 
 /**
- * Returns a write in `version` that causally precedes the write `missing`. In that case, `missing` overwrote the
- * version, so the read is stale. Returns -1 if the version derives from the initial value, which precedes every write.
- * Returns undefined if there is no such write.
+ * `version` identifies the value that a read returned, which is built by a put (or the initial value) and any later
+ * appends. Returns one of these writes that causally precedes the write `missing`, which proves that the read is stale.
+ *
+ * Returns -1 if the value builds on the initial value, which precedes every write. Returns undefined if there is no
+ * such write.
  */
 function findOverwritten(
   { layout, versions }: ObservedHistory,
@@ -87,8 +95,8 @@ function findOverwritten(
 }
 
 /**
- * Returns two writes that appear in a version in the reverse of their causal order. `checked` holds the versions
- * already verified.
+ * `version` identifies a value that was built by a sequence of writes (appends). Returns two of these writes whose
+ * order in the value is the reverse of their causal order. `checked` holds the versions already verified.
  */
 function findInversion(
   { layout, versions }: ObservedHistory,
@@ -164,9 +172,11 @@ function staleViolation(
 }
 
 /**
- * Returns a short cycle of process-order and reads-from edges. The causal order must be cyclic. For consecutive
- * operations of one process, only the first and last are returned. The result is the shortest of the cycles found
- * through the operations in `blocked`.
+ * Returns a short cycle of process-order and reads-from edges. Call it only if the causal order has a cycle.
+ *
+ * `blocked` lists each process's first operation that is on a cycle or depends on one. The function looks for a cycle
+ * through each of these operations and returns the shortest. Of consecutive operations of one process, only the first
+ * and last are included.
  */
 function findBlockedCycle(history: ObservedHistory, { blocked }: CausalOrder): number[] {
   const cycles = blocked.map((start) => cycleThrough(history, start)).filter((cycle) => cycle.length > 0);
@@ -201,7 +211,10 @@ function cycleThrough(history: ObservedHistory, start: number): number[] {
   return [];
 }
 
-/** Returns whether `write` is `start` or follows it in the same process, which closes the cycle. */
+/**
+ * Returns whether `write` is `start` or follows it in the same process. If `start` also depends on `write`, the two are
+ * on a causal cycle.
+ */
 function isSelfOrLater({ layout }: ObservedHistory, start: number, write: number): boolean {
   return (
     layout.process[write] === layout.process[start] && layout.position[write]! >= layout.position[start]!

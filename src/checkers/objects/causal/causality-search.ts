@@ -13,16 +13,17 @@ export function isCausal(level: string): level is CausalLevel {
 type Past = readonly number[];
 
 /**
- * Checks the causal levels for any object by search. It assigns each operation a causal past that explains its result,
- * ignoring the results of other operations (Perrin, Mostéfaoui and Jard, PPoPP 2016). For registers, these levels are
- * CC, CM and CCv of Bouajjani et al., POPL 2017.
+ * Checks the causal levels for any object by search (Perrin, Mostéfaoui and Jard, PPoPP 2016). For each operation, the
+ * search chooses a causal past: the set of operations that it observed. Replaying that past must produce the
+ * operation's recorded result. The replayed operations need not produce their own recorded results, except as stated
+ * below. For registers, these levels are CC, CM and CCv of Bouajjani et al., POPL 2017.
  *
  * - Causal: some order of the past that respects causality produces the result.
  * - Causal memory: that order also produces all results of the same process.
- * - Causal convergence: that order is part of one global order, the order in which the search schedules operations.
+ * - Causal convergence: that order is part of one global order, the order in which the search handles the operations.
  *
- * Only minimal pasts are tried. A smaller past imposes fewer constraints on later operations, which can still extend
- * it.
+ * Only minimal pasts are tried. This loses no solutions, because a later operation that inherits a small past can add
+ * more operations to its own past.
  */
 export class CausalitySearch {
   readonly #level: CausalLevel;
@@ -70,7 +71,10 @@ export class CausalitySearch {
     return isFound ? "found" : "exhausted";
   }
 
-  /** Returns whether all remaining operations can be scheduled. */
+  /**
+   * Handles the remaining operations one at a time, with backtracking. Returns whether each can be given a causal past
+   * that produces its recorded result.
+   */
   #search(): boolean {
     const next = this.#next();
     if (next.every((operation) => this.#operations[operation]!.type === "info")) return true;
@@ -78,8 +82,9 @@ export class CausalitySearch {
     if (this.#exhausted.has(memoKey)) return false;
     for (const operation of next) {
       const minPast = this.#minPast(operation);
-      // If the operation's smallest causal past explains its result, schedule it now. Deferring the operation can help
-      // only if its position in the global order matters, as for a write under causal convergence.
+      // An operation always inherits the causal past of its process. If that alone produces the recorded result, append
+      // the operation to `#order` now and try no alternatives. Deferring the operation can help only if its position in
+      // the global order matters, as for a write under causal convergence.
       const isOrderIndependent = this.#level !== "causal-convergence" || this.#isObserver[operation] === true;
       if (isOrderIndependent && this.#explains(operation, minPast)) return this.#schedule(operation, minPast);
     }
@@ -119,14 +124,17 @@ export class CausalitySearch {
     return order.map((operation) => `${operation}:${this.#pasts[operation]!.join()}`).join(" ");
   }
 
-  /** Returns the past that an operation inherits from its own process. */
+  /**
+   * Returns the smallest causal past that an operation can have: the earlier operations of its process and everything
+   * that they observed.
+   */
   #minPast(operation: number): Past {
     const processOperations = this.#byProcess[this.#processOf[operation]!]!;
     const position = processOperations.indexOf(operation);
     return position === 0 ? this.#byProcess.map(() => 0) : this.#pasts[processOperations[position - 1]!]!;
   }
 
-  /** Returns the minimal pasts that explain the operation's result. */
+  /** Returns the minimal causal pasts (sets of observed operations) that produce the operation's recorded result. */
   #pastsOf(operation: number): Past[] {
     const found: Past[] = [];
     const queue = new Map([[this.#minPast(operation).join(), this.#minPast(operation)]]);
@@ -140,8 +148,9 @@ export class CausalitySearch {
   }
 
   /**
-   * Returns the next larger candidates for `past`: one per process, adding that process's next scheduled write and the
-   * causal past of that write.
+   * Returns the causal pasts that extend `past` by one write and by that write's own causal past. There is at most one
+   * result per process. It adds the process's first write that the search has already placed in `#order` and that
+   * `past` lacks.
    */
   #largerThan(past: Past): Past[] {
     const first = new Map<number, number>();
@@ -177,8 +186,9 @@ export class CausalitySearch {
   }
 
   /**
-   * Returns whether the rest of `past` can be ordered to produce the operation's result. `done` and `states` describe
-   * the prefix ordered so far.
+   * Returns whether the operations in the causal past `past` can be ordered so that `operation` then produces its
+   * recorded result. The function is recursive: `done` is the part of `past` that is already ordered, and `states`
+   * holds each key's state after that part.
    */
   #hasOrder(
     operation: number,
@@ -216,8 +226,8 @@ export class CausalitySearch {
   }
 
   /**
-   * Applies an operation without checking its recorded result. Reads and inapplicable operations leave the state
-   * unchanged.
+   * Applies an operation with its recorded result hidden, that is, treated as unknown and not checked. The state is
+   * unchanged by a read or by an operation that cannot take effect, such as a dequeue from an empty queue.
    */
   #stepHidden(state: number, operation: number): number {
     if (this.#isObserver[operation] === true) return state;

@@ -27,9 +27,12 @@ export function findMonotonicReadsViolation(history: ObservedHistory, budget: Bu
 
 /** One process's reads of one key. */
 interface SeenOfKey {
-  /** The latest read, or -1 if there is none. */
+  /** The process's latest read of the key, or -1 if there is none. */
   last: number;
-  /** The first read of each version. */
+  /**
+   * For each value that the process has read from the key, its first read of that value. Values are identified by
+   * version ID, which distinguishes equal values from different writes.
+   */
   readonly readers: Map<number, number>;
   /**
    * For each writing process, the latest of its writes that was observed and the first read that observed it. `rank` is
@@ -114,9 +117,9 @@ function findOlderThanOwn(history: ObservedHistory, read: number): Violation | u
 /**
  * Detects a read that returns a value that the process had already read and has since written over.
  *
- * A value's base is the overwrite that it starts with. `firstReads` maps each base to the process's first read of a
- * value with that base. If the process wrote after that first read, a value with the same base that lacks the write is
- * stale.
+ * A value consists of a put (its base) followed by any appends. `firstReads` maps each put to the process's first read
+ * of a value based on it. A write by the process after that read is newer than the put. A later read of a value based
+ * on the same put is therefore stale unless the value includes that write as an append.
  */
 function findReadBefore(
   history: ObservedHistory,
@@ -130,7 +133,8 @@ function findReadBefore(
   const process = layout.process[read]!;
   const rank = versions.newestMissing(version, process, newestOwn(history, read));
   const write = layout.writesOf(process, layout.key[read]!)[rank];
-  // A cas reads before it writes, so it can be both the first read and the write.
+  // The violation requires that `write` does not precede the read `first`. The two may be the same operation, because a
+  // cas reads before it writes.
   if (write === undefined || layout.position[write]! < layout.position[first]!) return undefined;
   return {
     pattern: "read-your-writes",

@@ -5,9 +5,9 @@ import type { Violation } from "../violation.ts";
 import { countLeading } from "../../../base/index.ts";
 
 /**
- * Checks monotonic writes (Terry et al., PDIS 1994). If a process writes w1 and then w2, to any keys, a process that
- * has read w2 must not later read a value older than w1 (see `findOlder`). If both writes are to the same key, it must
- * also not read w1 without w2.
+ * Checks monotonic writes (Terry et al., PDIS 1994). Suppose that one process writes w1 and then w2, possibly to
+ * different keys. A process that has read w2 must not later read a value of w1's key that is older than w1 (see
+ * `findOlder`). If both writes are to the same key, it must also not later read a value that reflects w1 but not w2.
  */
 export function findMonotonicWritesViolation(
   history: ObservedHistory,
@@ -34,9 +34,9 @@ export function findMonotonicWritesViolation(
 }
 
 /**
- * Returns a write that `read` saw in place of the newer `write`, which the reader had already observed. The result is
- * an earlier write by the same process to the same key. Returns undefined if there is none or if `read` also saw
- * `write`.
+ * Detects a reader that goes back to an older write. An earlier read by the same reader observed `write`. If the result
+ * of `read` does not include `write` but does include an earlier write to that key by the same writer, returns that
+ * earlier write. Otherwise, returns undefined.
  */
 function findEarlier(
   history: ObservedHistory,
@@ -71,9 +71,11 @@ function toViolation(read: number, missing: number, { write, read: observer }: O
 }
 
 /**
- * Checks writes follow reads (Terry et al., PDIS 1994). If a process reads w0 and then writes w2, to any keys, a
- * process that has read w2 must not later read a value older than w0 (see `findOlder`). If both writes are to the same
- * key, it must also not read the value that w2's process read and then overwrote.
+ * Checks writes follow reads (Terry et al., PDIS 1994). Suppose that process P reads the result of write w0 and then
+ * issues write w2, possibly to a different key. Once any process has read w2, these rules apply to its later reads:
+ *
+ * - It must not read a value of w0's key that is older than w0 (see `findOlder`).
+ * - If w0 and w2 are to the same key, it must not read the value that P read, because w2 replaced that value.
  */
 export function findWritesFollowReadsViolation(
   history: ObservedHistory,
@@ -131,8 +133,9 @@ class PastReads {
   }
 
   /**
-   * Returns, for each writer, the newest write to the key that `process` had read by `position`. The position is
-   * inclusive because a cas reads before it writes.
+   * Returns the newest write to `key` that `process` has observed from each writer. Only reads at or before index
+   * `position` in that process's sequence of operations count. The bound is inclusive because a cas reads before it
+   * writes.
    */
   newestBy(process: number, key: number, position: number): ReadOfKey["newest"] | undefined {
     const list = this.#reads.get(this.#indexOf(process, key)) ?? [];
@@ -203,7 +206,10 @@ function findOverwritten(
   };
 }
 
-/** The latest write by `process` that the tracked process has observed, and the first read that observed it. */
+/**
+ * What one reader has observed from the writer `process`. `write` is the writer's latest write that the reader has
+ * seen, and `read` is the reader's first read that saw it.
+ */
 interface Observation {
   readonly process: number;
   readonly write: number;

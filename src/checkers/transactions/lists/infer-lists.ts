@@ -50,15 +50,21 @@ const NO_VERSIONS: Version[] = [];
 type Joined = Pick<Inference, "versions" | "reads" | "writes">;
 
 /**
- * The versions of every key, with their readers and next writers. Versions are generated one key at a time during
- * iteration, because building a graph needs them only once. They are stored only if `joined` is accessed.
+ * The versions of every list, each with the transactions that read it and the transactions that may have appended next.
+ *
+ * Iteration generates the versions one key at a time and does not retain them, because building a graph needs them only
+ * once. The `joined` getter builds and stores all versions for callers that need random access.
  */
 class ListVersions implements Iterable<Version> {
   readonly #orders: ListOrders;
   /** Each operation's index among the committed transactions. */
   readonly #numbers: Int32Array;
   readonly #reads: ExternalReadSlots;
-  /** For each list version (a slot of `ListOrders`), the offset in `#readers` at which its readers start. */
+  /**
+   * The readers of all versions are concatenated in `#readers`. This array holds the offset at which each version's
+   * readers start. It is indexed by the version's position in the combined version order of all keys (see
+   * `ListOrders`).
+   */
   readonly #readersFrom: Int32Array;
   readonly #readers: Int32Array;
   #joined: Joined | undefined;
@@ -91,8 +97,9 @@ class ListVersions implements Iterable<Version> {
   }
 
   /**
-   * Returns the key's slots in `ListOrders` that represent real versions: the empty list and the appends that were read
-   * or committed.
+   * Returns the positions (slots) of a key's versions in the combined version order of all keys. The result covers the
+   * empty list and each append that was read or committed. It omits elements that no transaction appended, repeated
+   * elements, and unread appends that did not commit.
    */
   #slotsOf(key: number): readonly number[] {
     const { starts } = this.#orders;
@@ -106,7 +113,10 @@ class ListVersions implements Iterable<Version> {
     return slots;
   }
 
-  /** Builds a key's versions from last to first, because each needs the writer of the next. */
+  /**
+   * Builds a key's versions. The loop runs from last to first, because each version's `later` field lists the writer of
+   * the version that follows it.
+   */
   #versionsOf(key: number, slots: readonly number[]): readonly Version[] {
     const start = this.#orders.starts[key]!;
     const end = this.#orders.endOfRead(key);

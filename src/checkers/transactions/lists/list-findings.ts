@@ -28,7 +28,10 @@ export class ListFindings {
     return this.#isSeen[operation] === 1;
   }
 
-  /** Checks the elements of a key's longest read for anomalies and marks their writers as observed. */
+  /**
+   * Checks the elements of the longest list read from a key for anomalies. Also records that the transactions that
+   * appended those elements were observed, so that indeterminate ones count as committed.
+   */
   checkOrder(key: number): void {
     const orders = this.#orders;
     const { shownBy, elements } = orders.appends.longest[key]!;
@@ -105,8 +108,8 @@ export class ListFindings {
   }
 
   /**
-   * Records a read that has one transaction's appends out of order: it contains `append`, but not preceded by the same
-   * transaction's previous append.
+   * Records a read that shows one transaction's appends out of order. The list contains the element of `append`, but
+   * the element that the same transaction appended just before is missing or comes later.
    */
   #addOwnOrder(key: number, append: number): void {
     const { keys, longest, values } = this.#orders.appends;
@@ -135,7 +138,10 @@ export class ListFindings {
   }
 }
 
-/** Returns whether an append is missing from the key's version order or comes after position `slot` in it. */
+/**
+ * Returns whether `append` fails to precede the list element at index `slot` of the version order, because it either
+ * comes later or is missing from that order. Used to detect a transaction's appends appearing out of order.
+ */
 function isBehind(orders: ListOrders, append: number, slot: number): boolean {
   if (append === NONE) return false;
   const appendSlot = orders.slotOf(append);

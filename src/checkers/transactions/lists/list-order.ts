@@ -2,21 +2,27 @@ import { IntList } from "../../../base/index.ts";
 import { visitSteps, type Operation, type Value } from "../../../history/index.ts";
 import { identity, KeyNumbers } from "../steps.ts";
 
-/** The sentinel for a missing slot or append. */
+/** The sentinel for a missing index, either of an append or of a position in the version order. */
 export const NONE = -1;
 
 /**
- * The version order of each list, as in Elle (§4 of the paper). A list shows every append before its last element, so
- * the longest read of a key gives the order of its versions. Unread appends come after all observed ones.
+ * The version order of each list, as in Elle (§4 of the paper). A read returns all elements appended so far, in order,
+ * so the longest list read from a key gives the order of its appends. Appends that no read returned come after those.
  *
  * One array holds the version orders of all keys, and an index into it is called a slot. Each key has a contiguous
  * range of slots: one for the empty list, one for each element of its longest read, and one for each remaining append.
- * An append is assigned the first slot that holds its element. An element that was appended several times is attributed
- * to the last of those appends.
+ *
+ * Duplicates are resolved as follows:
+ *
+ * - If an element occurs several times in the longest read, `slotOf` returns the slot of its first occurrence.
+ * - If several appends wrote the same element, the element is attributed to the last of those appends.
  */
 export class ListOrders {
   readonly appends: ListAppends;
-  /** The slot of each key's empty list, followed by the total number of slots. */
+  /**
+   * For each key, the index at which its versions start in the combined version order of all keys. That first entry
+   * represents the empty list. The last element of this array is the total number of entries.
+   */
   readonly starts: Int32Array;
   /** Whether an element is appended to the same key more than once. */
   hasRepeatedAppends = false;
@@ -46,12 +52,18 @@ export class ListOrders {
     this.starts[keys.length] = this.#appendAt.length;
   }
 
-  /** Returns the slot after the last element of the key's longest read. */
+  /**
+   * Returns the index in the version order just past the elements of the longest list read from `key`. The key's unread
+   * appends start at this index.
+   */
   endOfRead(key: number): number {
     return this.starts[key]! + 1 + this.appends.longest[key]!.length;
   }
 
-  /** Returns the append in a slot, or `NONE`. */
+  /**
+   * Returns the ID of the append that produced the version at index `slot` of the version order. Returns `NONE` for the
+   * empty list and for an element that was never appended.
+   */
   appendAt(slot: number): number {
     return this.#appendAt.data[slot]!;
   }
@@ -77,7 +89,10 @@ export class ListOrders {
     return this.#operations[this.operationOf(append)]!.type;
   }
 
-  /** Returns the append of an element, or `NONE`. `appendAt` is faster for elements of the longest read. */
+  /**
+   * Returns the ID of the append that wrote `element` to `key`, or `NONE`. If the element's position in the version
+   * order is already known, `appendAt` is faster.
+   */
   find(key: number, element: Value): number {
     let appends = this.#byElement.get(key);
     if (appends === undefined) {
@@ -181,7 +196,7 @@ function sortByKey({ keys, keyOf }: ListAppends): {
 interface LongestRead {
   elements: readonly Value[];
   length: number;
-  /** The operation that read the list, or -1 if no element was read. */
+  /** The index of the operation that performed this read, or -1 if no read of the key returned any elements. */
   shownBy: number;
 }
 

@@ -8,8 +8,11 @@ import { identity } from "../steps.ts";
 type List = readonly Value[];
 
 /**
- * The list versions that transactions read, excluding their own appends. Each version is given as its slot (index) in
- * `ListOrders`. Each operation's entries in `slots` begin at `starts[operation]`.
+ * The list versions that each transaction read from other transactions. Elements that the reader appended itself are
+ * first stripped from the end of the list.
+ *
+ * `slots` holds the versions for all operations, each as an index into the version order (see `ListOrders`). An
+ * operation's entries begin at `starts[operation]`.
  */
 export interface ExternalReadSlots {
   readonly starts: Int32Array;
@@ -26,8 +29,9 @@ class Expected {
   baseLength = 0;
   own: Value[] = [];
   /**
-   * The longest `base` that the transaction has read so far, and the corresponding `baseLength`. A later read may be
-   * shorter.
+   * The longest list that this transaction has read from the key so far, not counting its own trailing appends. It
+   * consists of the first `longestBaseLength` elements of `longestBase`. It is tracked separately because a later read
+   * may be shorter.
    */
   longestBase: List = [];
   longestBaseLength = 0;
@@ -45,7 +49,10 @@ export class ListReads {
   /** For each list version (a slot of `ListOrders`), the last operation recorded as reading it. */
   readonly #lastReader: Int32Array;
   #operation = 0;
-  /** The index of the next append, in step order. */
+  /**
+   * The ID of the next append to be replayed. Appends are numbered across the whole history, by transaction and then by
+   * position within the transaction.
+   */
   #append = 0;
 
   constructor(operations: readonly Operation[], orders: ListOrders, findings: ListFindings) {

@@ -5,7 +5,10 @@ import type { OrderForm } from "./problem.ts";
 import type { CycleCase, ExplainedDependency } from "../explain.ts";
 import { KIND } from "../graph.ts";
 
-/** The step limit for testing whether a subset is still unsatisfiable. Subsets that need more are skipped. */
+/**
+ * The step limit for testing whether a subset of the transactions still has no valid order. Subsets that need more
+ * steps are skipped.
+ */
 const MAX_SUBSET_STEPS = 100_000;
 
 /**
@@ -41,8 +44,9 @@ export function findCore(
 }
 
 /**
- * Removes transactions in chunks that grow after a success and shrink after a failure, until all remaining ones are
- * needed or the budget is exhausted.
+ * Shrinks a set of transactions that has no valid order. It tries to remove several transactions at a time. The batch
+ * size doubles if the rest still has no valid order, and halves otherwise. It stops when no single transaction can be
+ * removed or the budget is exhausted.
  */
 function shrink(
   start: readonly number[],
@@ -67,7 +71,10 @@ function shrink(
   return [...needed, ...open].sort((a, b) => a - b);
 }
 
-/** The maximum history size for which pairs of writers are searched. */
+/**
+ * The maximum number of transactions for which `findEitherOrder` looks for two writers of a key that cause a cycle in
+ * either order.
+ */
 const MAX_TRANSACTIONS = 60;
 
 /**
@@ -112,7 +119,10 @@ function assumeOrder(inference: Inference, before: Version, after: Version): Inf
   return copy;
 }
 
-/** Restricts an inference to the given transactions. Reads from removed transactions are dropped. */
+/**
+ * Restricts the dependencies inferred from a history to the transactions in `retained`. Reads of values written by
+ * other transactions are dropped.
+ */
 export function restrict(inference: Inference, retained: readonly number[]): Inference {
   const numbers = new Map(retained.map((one, number) => [one, number]));
   const renumber = (items: readonly number[]): number[] => items.flatMap((one) => numbers.get(one) ?? []);

@@ -10,7 +10,7 @@ class DecisionQueue {
   #cursor = -1;
   #moves = 0;
 
-  /** Adds the next variable at the front, unassigned. */
+  /** Creates a new, unassigned SAT variable at the front of the queue, so that the solver decides it next. */
   add(): void {
     const variable = this.#newer.length;
     this.#newer.push(-1);
@@ -20,7 +20,9 @@ class DecisionQueue {
     this.#cursor = variable;
   }
 
-  /** Moves an assigned variable to the front. */
+  /**
+   * Moves an assigned variable to the front of the queue, giving it the highest priority once it is unassigned again.
+   */
   moveToFront(variable: number): void {
     if (variable === this.#front) return;
     const newer = this.#newer[variable]!;
@@ -31,7 +33,10 @@ class DecisionQueue {
     this.#putInFront(variable);
   }
 
-  /** Marks a variable as unassigned again. */
+  /**
+   * Called when backtracking unassigns a SAT variable. Moves the cursor to that variable if it is closer to the front
+   * of the queue, so that `findOpen` considers it again.
+   */
   reopen(variable: number): void {
     if (this.#cursor < 0 || this.#moved[variable]! > this.#moved[this.#cursor]!) this.#cursor = variable;
   }

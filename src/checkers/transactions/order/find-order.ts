@@ -6,7 +6,10 @@ import { PolygraphSearch } from "./polygraph-search.ts";
 import { createProblem, type OrderForm, type OrderProblem } from "./problem.ts";
 import { Pruning, type InferredOrder } from "./prune.ts";
 
-/** The search steps per transaction before the first round of pruning. */
+/**
+ * The number of steps, per transaction, that the first search for an order may take. If that search does not finish,
+ * the checker infers more ordering edges (see `Pruning`) and tries again.
+ */
 const SEARCH_STEPS = 50;
 
 /**
@@ -14,7 +17,8 @@ const SEARCH_STEPS = 50;
  *
  * - `found`: an order exists.
  * - `running`: the budget ran out.
- * - A list of transactions: no order exists. These transactions usually have no valid order on their own either.
+ * - A list of transactions: no order exists, and these transactions were involved in the proof. A history of only these
+ *   transactions usually has no valid order either, so the list is a starting point for a small witness.
  */
 export type OrderResult = "found" | "running" | readonly number[];
 
@@ -55,11 +59,14 @@ function decide(inference: Inference, form: OrderForm, budget: Budget, start?: I
 
 interface SearchResult {
   readonly outcome: OrderResult;
-  /** The order at which the search ended. */
+  /** The candidate order of the graph's nodes when the search stopped. A later search can start from it. */
   readonly order: Int32Array | undefined;
 }
 
-/** Searches from the given order, or from a heuristic guess. */
+/**
+ * Searches for a valid order of the transactions for at most `steps` steps. The first candidate is `start`, which
+ * defaults to a heuristic guess.
+ */
 function search(
   problem: OrderProblem,
   inference: Inference,
@@ -82,7 +89,10 @@ const MAX_TRACED_INFERENCES = 2000;
  */
 const MAX_BLOCK_WRITERS = 100;
 
-/** Returns the transactions involved in the contradiction by which pruning proved that no order exists. */
+/**
+ * Returns the transactions that prove that no valid order exists. Call it after `pruning`, which infers the write
+ * orders that are forced by the known edges, has reached a contradiction.
+ */
 function findEvidence(inference: Inference, problem: OrderProblem, pruning: Pruning): readonly number[] {
   return new Evidence(inference, problem, pruning).find();
 }
@@ -91,7 +101,10 @@ class Evidence {
   readonly #inference: Inference;
   readonly #problem: OrderProblem;
   readonly #pruning: Pruning;
-  /** The number of edges before the first inference. */
+  /**
+   * The number of edges that `problem.known` had before pruning appended any inferred edges. It is also the index of
+   * the first inferred edge.
+   */
   readonly #first: number;
   readonly #transactions = new Set<number>();
   readonly #incoming: Int32Array;
@@ -131,7 +144,9 @@ class Evidence {
   }
 
   /**
-   * Returns the path that justifies an inferred order. Together with this path, the opposite order would form a cycle.
+   * Explains why one chain of writes to a key (`before`) was inferred to precede another (`after`). Returns the edges
+   * of a path in the graph of known ordering constraints. Together with this path, the opposite order would form a
+   * cycle.
    */
   #findPath({ before, after, edges }: InferredOrder): readonly number[] {
     for (const { writers } of [before, after])
@@ -163,7 +178,10 @@ class Evidence {
     }
   }
 
-  /** Adds the writers of the versions that `reader` read and `writer` overwrote. */
+  /**
+   * For each key that `reader` read and `writer` wrote, adds the transaction whose version `reader` saw to the evidence
+   * (`#transactions`).
+   */
   #addOverwritten(reader: number, writer: number): void {
     const { reads, writes } = this.#inference;
     for (const version of reads[reader] ?? [])

@@ -5,13 +5,17 @@ import type { Inference, Version } from "../inference.ts";
 import type { OrderForm } from "./problem.ts";
 
 /**
- * Guesses a topological order that is often valid if the store behaved correctly. A transaction is delayed in two
- * cases:
+ * Guesses an order of the transactions in which every read observes the latest preceding commit. The guess is often
+ * right if the store behaved correctly.
  *
- * - It would overwrite a version whose readers have not all been scheduled.
+ * The order is a topological sort of `graph` that follows the history's own order where possible. A transaction is
+ * postponed in favor of later ones in two cases:
+ *
+ * - It would overwrite a version whose readers are not all in the order yet.
  * - Under snapshot isolation, it would write a key that another transaction is writing.
  *
- * If all transactions are delayed, the earliest proceeds. Returns undefined if the graph has a cycle.
+ * If all available transactions are postponed, the earliest is placed anyway. Returns undefined if the graph has a
+ * cycle.
  */
 export function guessOrder(inference: Inference, form: OrderForm, graph: Graph): Int32Array | undefined {
   return new Guess(inference, form, graph).run();
@@ -24,7 +28,7 @@ class Guess {
   readonly #priority: Float64Array;
   /** The number of unscheduled predecessors of each node. */
   readonly #inDegrees: Int32Array;
-  /** The number of pending readers of each version. */
+  /** For each version, the number of its readers that have not been placed in the order yet. */
   readonly #pending: Map<Version, number>;
   readonly #current = new Map<number, Version>();
   readonly #writing = new Map<number, number>();
@@ -47,9 +51,13 @@ class Guess {
   }
 
   /**
-   * Computes each node's scheduling priority. Gates (intermediate nodes that are not transactions) come first.
-   * Transaction nodes follow in the order of their invocation or completion entries. Without timestamps, sessions
-   * advance in lockstep.
+   * Computes each node's priority for placement in the order. Lower values go first.
+   *
+   * - Intermediate nodes that are not transactions (gates) come before all others.
+   * - A transaction's snapshot node uses the history index of its invocation. Its commit node, or its only node, uses
+   *   the index of its completion.
+   * - If the history has no timing information, a transaction's position within its session is used instead. All first
+   *   transactions then precede all second transactions, and so on.
    */
   #prioritize(): Float64Array {
     const { transactions } = this.#inference;
@@ -107,7 +115,11 @@ class Guess {
     }
   }
 
-  /** Returns the key that blocks a node, if any. */
+  /**
+   * Returns a key that prevents the graph node from being placed next in the order, or undefined if there is none. This
+   * is a key that the node's transaction writes and whose current version still has unplaced readers. Under snapshot
+   * isolation, it can also be a key that another transaction is writing.
+   */
   #findObstacle(node: number): number | undefined {
     const { layout, isExclusive } = this.#form;
     if (node >= layout.nodes) return undefined;

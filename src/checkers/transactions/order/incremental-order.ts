@@ -83,7 +83,9 @@ export class IncrementalOrder {
 
   /**
    * Returns the nodes reachable from `start` that are not ordered after `end`, or undefined if `end` is reachable.
-   * Paths with the fewest labeled edges are explored first.
+   *
+   * An edge has a nonnegative label if it comes from a solver decision, and -1 if it is a fixed constraint. Paths with
+   * the fewest decision edges are explored first, so that a reported cycle involves as few decisions as possible.
    */
   #visitLater(start: number, end: number): number[] | undefined {
     const round = ++this.#round;

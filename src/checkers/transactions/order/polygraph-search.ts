@@ -4,7 +4,8 @@ import { visitChoice, type Block, type OrderProblem } from "./problem.ts";
 import { Decisions } from "./decisions.ts";
 
 /**
- * The maximum number of ordering choices that one scan adds for each `Block` (a chain of consecutive writes to a key).
+ * Limits the work of one `#addChoices` call. Each chain of consecutive writes to a key (`Block`) is paired with at most
+ * this many later chains that overlap it. The solver must then decide the order of each pair.
  */
 const MAX_CHOICES_PER_BLOCK = 8;
 
@@ -16,7 +17,10 @@ const MAX_CHOICES_PER_BLOCK = 8;
 export class PolygraphSearch implements Interruptible<"found" | "impossible"> {
   readonly #problem: OrderProblem;
   readonly #solver: ChoiceSolver;
-  /** The blocks of each key, in the order found by the last scan. */
+  /**
+   * For each key, its chains of consecutive writes, sorted by their position in the candidate order as of the last
+   * `#addChoices` call.
+   */
   readonly #blocks: readonly Block[][];
   readonly #size: number;
   #isPossible = true;
@@ -41,7 +45,7 @@ export class PolygraphSearch implements Interruptible<"found" | "impossible"> {
     return this.#solver.bytes;
   }
 
-  /** All nodes, in the current order. */
+  /** All nodes of the transaction graph, in the topological order that the solver currently proposes. */
   get order(): Int32Array {
     const { position } = this.#solver.order;
     const order = new Int32Array(position.length);
@@ -72,7 +76,11 @@ export class PolygraphSearch implements Interruptible<"found" | "impossible"> {
     return "running";
   }
 
-  /** Adds a choice for pairs of blocks that overlap in the current order. Returns false if there are none. */
+  /**
+   * Finds pairs of write chains (`Block`) on one key that conflict in the candidate order, and asks the solver to put
+   * one chain entirely before the other. Two chains conflict if the second writes the key before the first chain's
+   * writes and reads have finished. Returns false if no pair conflicts, in which case the order is valid.
+   */
   #addChoices(): boolean {
     const { position } = this.#solver.order;
     this.#scanned += this.#size;
@@ -129,7 +137,10 @@ export class ChoiceSolver {
   readonly conflictNodes = new Set<number>();
   readonly #decisions = new Decisions();
   readonly #choices: Choice[] = [];
-  /** For each assigned literal whose edges have been inserted, the number of edges before the insertion. */
+  /**
+   * Each true SAT literal selects a set of edges to insert into the graph. Element i is the graph's edge count before
+   * the edges of the i-th assigned literal were inserted. Backtracking truncates the graph to that count.
+   */
   readonly #lengths: number[] = [];
   #conflicts = 0;
   #restarts = 0;
@@ -152,7 +163,9 @@ export class ChoiceSolver {
   }
 
   /**
-   * Makes one decision. Returns `decided` if every choice is assigned and `impossible` if the problem is unsatisfiable.
+   * Runs one solver step: either learns from a conflict or selects an alternative for one undecided either-or
+   * constraint (`Choice`). Returns `decided` if every constraint has a selection, and `impossible` if no selection
+   * keeps the graph acyclic.
    */
   advance(): "decided" | "impossible" | "running" {
     const decisions = this.#decisions;

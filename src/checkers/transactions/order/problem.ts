@@ -2,7 +2,7 @@ import { visitTimeOrder, type NodeLayout, type TimeOrder } from "../dependencies
 import { EdgeList, KIND } from "../graph.ts";
 import { INITIAL, type Inference, type Version } from "../inference.ts";
 
-/** The constraints on the order being searched for. */
+/** The requirements that an isolation level places on a total order of the transactions. */
 export interface OrderForm {
   readonly layout: NodeLayout;
   /**
@@ -18,27 +18,34 @@ export interface OrderForm {
  * write may come between them.
  */
 export interface Block {
-  /** The writers of all versions, in order. */
+  /** The transactions that wrote the versions in this chain of consecutive writes, oldest first. */
   readonly writers: readonly number[];
-  /** The snapshot and commit nodes of the first writer. */
+  /**
+   * The graph nodes for the snapshot (`begin`) and the commit (`end`) of the first transaction in this chain of writes.
+   */
   readonly begin: number;
   readonly end: number;
-  /** The commit node of the last writer. */
+  /** The graph node for the commit of the last transaction in this chain of writes. */
   readonly last: number;
-  /** The snapshot nodes of the transactions that read the last version. */
+  /**
+   * For each transaction that read the last version in this chain of writes, the graph node at which it takes its
+   * snapshot.
+   */
   readonly readers: readonly number[];
   /**
-   * A node that is ordered after the last commit and after all of `readers`, so that one edge from it can replace an
-   * edge from each of them.
+   * A graph node that is ordered after this chain's last write and after all readers of that write. A single edge from
+   * this node therefore orders another write after the whole chain and its readers.
    */
   readonly gate: number;
 }
 
 /**
  * The problem of finding a total order of transactions in which every read observes the latest preceding commit. It is
- * a polygraph (Papadimitriou, JACM 1979) in the generalized form of PolySI (Huang et al., VLDB 2023): a graph of known
- * edges, plus a choice of order for each pair of blocks of a key. An order exists if and only if some combination of
- * choices leaves the graph acyclic.
+ * a polygraph (Papadimitriou, JACM 1979) in the generalized form of PolySI (Huang et al., VLDB 2023).
+ *
+ * The writes to each key are grouped into blocks: chains of writes that are known to be consecutive. The problem
+ * consists of a graph of known edges plus, for each pair of blocks on the same key, the choice of which comes first. An
+ * order exists if and only if some combination of choices leaves the graph acyclic.
  */
 export interface OrderProblem {
   readonly form: OrderForm;
@@ -48,7 +55,10 @@ export interface OrderProblem {
    */
   readonly nodes: number;
   readonly known: EdgeList;
-  /** The blocks of each key whose relative order must be chosen. */
+  /**
+   * For each key, its chains of consecutive writes, whose relative order the search must choose. Keys with fewer than
+   * two chains are omitted.
+   */
   readonly blocks: readonly (readonly Block[])[];
   /**
    * For each gate (the intermediate node that follows all readers of a version), the transaction that wrote that
@@ -61,7 +71,10 @@ export function createProblem(inference: Inference, form: OrderForm): OrderProbl
   return new Builder(inference, form).build();
 }
 
-/** Visits the edges that order one block before another. */
+/**
+ * Calls `visit` for each graph edge that is needed to order the chain of writes `before`, including its readers, ahead
+ * of the chain `after` on the same key.
+ */
 export function visitChoice(
   { isExclusive }: OrderForm,
   before: Block,
@@ -162,8 +175,9 @@ class Builder {
     const { begin, end, isSplit, nodes } = this.#form.layout;
     const { writer } = version;
     if (writer >= 0) for (const reader of version.readers) this.#link(end(writer), begin(reader));
-    // Exclude the reader that writes the next version. If a transaction is a single node, ordering it before its own
-    // write would create a self-loop.
+    // Leave the reader that writes the next version out of `readers`, because `readers` are ordered before that write.
+    // When one graph node represents both a transaction's reads and its writes, including that reader would create a
+    // self-loop.
     const next = isSplit ? undefined : this.#next.get(version)?.writer;
     const readers = version.readers.filter((reader) => reader !== next).map(begin);
     let gate = readers[0] ?? (writer < 0 ? -1 : end(writer));

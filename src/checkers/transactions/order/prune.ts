@@ -3,8 +3,8 @@ import { Graph, KIND } from "../graph.ts";
 import { visitChoice, type Block, type OrderProblem } from "./problem.ts";
 
 /**
- * An inferred order of two blocks (chains of consecutive writes to a key). The first `edges` edges of the graph contain
- * a path that rules out the opposite order.
+ * An inferred order of two blocks (chains of consecutive writes to a key). `edges` is the number of edges that
+ * `OrderProblem.known` had when the order was inferred. Those edges contain a path that rules out the opposite order.
  */
 export interface InferredOrder {
   readonly before: Block;
@@ -21,8 +21,10 @@ export class Pruning {
   /** The inference that produced each added edge. */
   readonly inferredOrders: InferredOrder[] = [];
   /**
-   * If pruning found two blocks (chains of writes) that fit in neither order, holds both rejected orders. Undefined if
-   * the contradiction is instead a cycle formed by several inferences of the same round.
+   * Explains why `run` returned `impossible`. There are two possible causes:
+   *
+   * - Two chains of writes to a key form a cycle whichever comes first. This field then holds both orders.
+   * - Several edges that one `run` call inferred form a cycle together. This field is then undefined.
    */
   contradiction: readonly InferredOrder[] | undefined;
 
@@ -48,15 +50,19 @@ export class Pruning {
     return known.length === length ? "done" : "more";
   }
 
-  /** Infers the forced orders among one key's blocks. If a pair can go in neither order, returns both orders. */
+  /**
+   * Examines each pair of write chains (blocks) on one key. If one order of a pair would close a cycle, adds the edges
+   * for the opposite order. If both orders would close a cycle, stops and returns them as the contradiction.
+   */
   #decide(blocks: readonly Block[], closure: Closure, edges: number): readonly InferredOrder[] | undefined {
     const { isExclusive } = this.#problem.form;
     const positions = sortBlocks(blocks, closure.position);
     const { sorted, begin, end, last, gate } = positions;
     const isBefore = (one: number, other: number): boolean =>
       closure.has(gate[one]!, end[other]!) && (!isExclusive || closure.has(last[one]!, begin[other]!));
-    // Placing `one` before `other` adds an edge to the first commit of `other` and, under snapshot isolation, an edge
-    // to its first snapshot. Either edge can close a cycle.
+    // `one` and `other` are indexes of two chains of writes. Placing `one` first adds an edge to the commit of the
+    // first transaction in `other`. Under snapshot isolation, it also adds an edge to that transaction's snapshot.
+    // Either edge can close a cycle.
     const isImpossible = (one: number, other: number): boolean =>
       end[other] === gate[one] ||
       closure.has(end[other]!, gate[one]!) ||
@@ -95,7 +101,11 @@ export class Pruning {
   }
 }
 
-/** Sorts blocks by the position of their first commit and returns the positions of their nodes. */
+/**
+ * Sorts chains of writes (blocks) by where their first commit falls in a topological order. `position` maps each graph
+ * node to its index in that order. Also returns that index for the `begin`, `end`, `last` and `gate` node of each
+ * sorted chain.
+ */
 function sortBlocks(
   blocks: readonly Block[],
   position: Int32Array,
@@ -143,7 +153,10 @@ class Closure {
    * the row is then at this offset plus w.
    */
   readonly #offsets: Int32Array;
-  /** The work done. Sixteen words count as one step, because they take about as long as a search step. */
+  /**
+   * The work done to build the closure, in budget steps. Merging sixteen 32-bit words of the bit matrix counts as one
+   * step, because it takes about as long as a search step.
+   */
   readonly steps: number;
 
   constructor(graph: Graph, order: Int32Array) {
@@ -169,7 +182,10 @@ class Closure {
     return (nodes * nodes) / 16 + 8 * nodes;
   }
 
-  /** Returns whether there is a path between the nodes at two positions. */
+  /**
+   * Returns whether there is a path from one node to another. `from` and `to` are the nodes' indexes in the topological
+   * order.
+   */
   has(from: number, to: number): boolean {
     return to > from && (this.#rows[this.#offsets[from]! + (to >> 5)]! & (1 << (to & 31))) !== 0;
   }

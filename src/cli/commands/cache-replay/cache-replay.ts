@@ -45,7 +45,7 @@ interface Row {
 /** Maximum cache capacity. It is large enough to hold every key of the largest trace that the command can read. */
 const MAX_CAPACITY = 100_000_000;
 const MAX_COLUMNS = 1_000;
-/** Number of capacities to replay by default. Each capacity is twice the previous one. */
+/** Number of cache sizes to simulate if `--capacity` is not set. Each size is twice the previous one. */
 const DEFAULT_CAPACITY_COUNT = 8;
 /** Maximum number of capacities for which the table shows hit counts in addition to ratios. */
 const MAX_CAPACITIES_WITH_HITS = 3;

@@ -105,7 +105,7 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
       false,
     );
   if (result.failures.length > 0 || result.unfinished !== undefined) return EXIT.invalid;
-  // The time limit is the normal end of a search.
+  // Fuzzing normally runs until its time limit, so reaching that limit does not make the result `unknown`.
   const isStoppedEarly = ended !== undefined && ended !== "time";
   return isStoppedEarly || whyInconclusive(result, checked) !== undefined ? EXIT.unknown : EXIT.valid;
 }

@@ -71,7 +71,7 @@ interface RunOptions extends RunFlags, ExecutorFlags {
   readonly maxRuns: number;
 }
 
-/** Number of events between checks for a signal. */
+/** Number of events to simulate between checks for a termination signal, such as Ctrl+C. */
 const SLICE_EVENTS = 4_000;
 /** Wall-clock limit for simulating between two checks for a signal, in milliseconds. */
 const SLICE_MS = 50;
@@ -152,7 +152,8 @@ async function run(name: string, options: RunOptions, cancellation: Cancellation
   const { scenario, limits, record, saved } = opened.value;
   const traceProblem = options.trace === undefined ? undefined : checkTraceFile(options.trace);
   if (traceProblem !== undefined) return printInputErrors([traceProblem], json);
-  // Compute the warnings first, because for a large scenario they take too long to compute after a signal.
+  // Compute the warnings before the run. For a large scenario, computing them afterward would take too long if the user
+  // had pressed Ctrl+C, after which the command must exit within a second.
   const { warnings, simulation } = await cancellation.startUp(() => ({
     warnings: warningsOf(scenario),
     simulation: createRun(scenario, {
@@ -235,7 +236,8 @@ function interruptedResult({ scenario, seed, cluster }: Run, isSimulated: boolea
     const expected = scenario.violations.includes(check.name) && { expected: "invalid" as const };
     if (found !== undefined)
       return { ...check, ...expected, verdict: "invalid", why: found.message, event: found.event };
-    // A name with a slash is an invariant. Invariants are checked during the run, so they need no evaluation.
+    // A name with a slash is an invariant. Invariants are checked during the simulation, so their verdicts stand
+    // despite the interruption. All other checks need the evaluation that was skipped, so they become `unknown`.
     return check.name.includes("/") ? check : { ...check, verdict: "unknown", why };
   });
   const isViolated = checks.some(({ verdict, expected }) => verdict === "invalid" && expected === undefined);

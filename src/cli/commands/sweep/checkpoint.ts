@@ -77,16 +77,19 @@ export class SweepCheckpoint {
   }
 
   /**
-   * Closes the checkpoint after the sweep reaches its time limit. `--resume` can continue from it, and a new sweep may
-   * overwrite it.
+   * Closes the checkpoint after the sweep reaches its time limit, and marks the file as cleanly closed. `--resume` can
+   * continue from it. A later sweep without `--resume` overwrites it, whereas that sweep would refuse to overwrite the
+   * checkpoint of an interrupted sweep.
    */
   closeAtTimeLimit(): void {
     if (this.runs > 0) this.#try(() => this.#open().close(true));
   }
 
   /**
-   * Writes all stored rows to the output file. If the table has several batches of rows and is still unfinished when
-   * the grace period after a signal ends, it is abandoned.
+   * Writes all stored rows to the output file as a table.
+   *
+   * After a termination signal such as Ctrl+C, writing is abandoned if it does not finish within `GRACE_MS`. A table
+   * with fewer than `ROWS_PER_BATCH` rows is always written.
    *
    * @returns A message if the table was abandoned; undefined if it was written.
    * @throws DamagedRowsError if the checkpoint has lost rows. An existing table is then left unchanged.

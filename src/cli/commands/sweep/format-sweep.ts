@@ -113,7 +113,10 @@ function describeSweep(
   ].join("\n");
 }
 
-/** Returns a warning for each metric that omits many requests because they were still in flight. */
+/**
+ * Returns a warning for each metric whose value may be inaccurate because it excludes many requests that were still in
+ * flight when the run ended.
+ */
 function describeCensoring(cells: readonly CellResult[]): string[] {
   return Object.keys(cells[0]!.metrics).flatMap((name) => {
     const censored = cells.map(({ metrics }) => metrics[name]!).filter(({ isCensored }) => isCensored);
@@ -129,13 +132,14 @@ function describeCensoring(cells: readonly CellResult[]): string[] {
   });
 }
 
-/** Returns the value of a metric if it is the same in every run of every combination. */
+/** Returns the value of a metric if it is the same in every run, across all combinations of the swept parameters. */
 function constantValue(name: string, cells: readonly CellResult[]): number | undefined {
   const first = cells[0]!.metrics[name]!.value;
   const isSame = cells.every(({ metrics, runs }) => {
     const mean = metrics[name]!;
-    // Do not treat the metric as constant if it reports how many requests it covers, or if some of its values are
-    // censored. Printing those details takes one table row per combination.
+    // A constant metric is printed as one line instead of a table. Keep the table if the metric has extra details to
+    // show for each parameter combination: the share of requests that it measured (`coverage`), or runs that gave only
+    // a bound on its value (`bounded`).
     return (
       mean.coverage === undefined &&
       mean.bounded === undefined &&
@@ -246,8 +250,11 @@ function passRatesOf({ checks, claims }: CellResult): Readonly<Record<string, Pr
 }
 
 /**
- * Partitions checks and claims into those that pass in every run, those that no run can decide, and those that are
- * reported per combination.
+ * Groups the checks and claims by their results across all runs of the sweep:
+ *
+ * - `steady`: passed in every run.
+ * - `undecided`: no run could decide them.
+ * - `varied`: all others. Their pass rates are printed for each combination of parameter values.
  */
 function partitionByPassRate(
   cells: readonly CellResult[],

@@ -259,7 +259,8 @@ function safeFinding(
   if (noSafeValue === "too-few-runs") return ["No safe value yet: confirming one needs more runs."];
   if (safe === undefined) return [];
   const setting = `${parameter} = ${rangeValue(range, safe.value)}`;
-  // If no run failed, the direction in which the condition gets worse is unknown.
+  // If the `--condition` held in every run, it is unknown whether higher or lower parameter values make it fail. Say
+  // "safe at" instead of "safe up to" or "safe from".
   const hasDirection = result.trials.some(({ passed, runs }) => passed < runs);
   const side = !hasDirection ? "at" : holds === "up-to" ? "up to" : "from";
   const failures = formatFailedRequests(setting, result.requestsAtSafe);
@@ -280,8 +281,9 @@ function backlogWarning(
 }
 
 function contradictions({ vary: [parameter, range] }: ThresholdFlags, result: ThresholdResult): string[] {
-  // If longer runs contradicted several candidate safe values, show the candidate nearest to the safe end of the range,
-  // which is the most informative.
+  // A parameter value that looks safe is rechecked with longer runs, which may give a different result. If that
+  // happened for several values, show the value nearest to the end of the range at which the condition holds. That
+  // value is the most informative.
   const fromSafeSide = result.holds === "up-to" ? result.contradictions : result.contradictions.toReversed();
   const shown = ["fails-later", "fails-early"].flatMap(
     (kind) => fromSafeSide.find(({ contradiction }) => contradiction === kind) ?? [],

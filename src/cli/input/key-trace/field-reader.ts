@@ -32,7 +32,7 @@ export class FieldReader implements Span {
   /** The last field read, excluding surrounding quotes and whitespace. */
   start = 0;
   end = 0;
-  /** The line on which that field starts, counting from 1. */
+  /** The line on which the most recently read field starts, counting from 1. */
   line = 1;
   /** The parse error, if any. Reading stops after an error. */
   problem: string | undefined;
@@ -67,8 +67,9 @@ export class FieldReader implements Span {
   }
 
   /**
-   * Reads a record and sets `target` to the field in `column`, or to an empty span if there is none. Returns the number
-   * of fields, or 0 for a line that is empty or only `*`.
+   * Reads one row and sets `target` to the field in `column`, or to an empty span if there is none. Returns the number
+   * of fields in the row. Returns 0 for an empty line and for a line with only `*`, which some public traces use as a
+   * section separator.
    */
   nextRecord(column: number, target: Span): number {
     let count = 0;

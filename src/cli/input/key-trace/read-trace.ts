@@ -66,7 +66,8 @@ export function parseKeyTrace(
   }
   if (column === undefined || column === 0)
     return internKeys(bytes, file, new FieldReader(bytes, undefined, begin), 1);
-  // An explicit column implies a table, so the first line is enough to detect the separator.
+  // The user named a column, so the file is known to be a table. Only its separator is unknown, and the first line is
+  // enough to detect that.
   const { code } = detectSeparator(bytes, begin, 1) ?? SEPARATORS[0]!;
   const fields = new FieldReader(bytes, code, begin);
   const columnIndex = typeof column === "number" ? ok(column) : findColumn(column, bytes, file, fields);
@@ -177,7 +178,9 @@ function traceError(
 class ByteInterner {
   count = 0;
   readonly #bytes: Uint8Array;
-  /** The hash, start and end of the first occurrence, by id. */
+  /**
+   * For each distinct key, indexed by id: its hash, and the start and end offsets of its first occurrence in the file.
+   */
   readonly #hashes: number[] = [];
   readonly #starts: number[] = [];
   readonly #ends: number[] = [];

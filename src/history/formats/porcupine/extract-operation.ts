@@ -25,7 +25,10 @@ const OUTCOME_FIELDS = [
 ];
 /** The fields of a standard Porcupine operation. */
 const PORCUPINE_FIELDS = ["clientid", "input", "output", "call", "return"];
-/** Values of `type` that only mark a line as an operation and do not name it. */
+/**
+ * Values of the `type` field that only say that a line describes an operation. Unlike `read` or `write`, they are not
+ * the operation's name.
+ */
 const GENERIC_TYPE = /^(?:op|operation|event|record|call)$/i;
 
 /**
@@ -63,8 +66,8 @@ export function extractOperation(record: ReadonlyMap<string, { readonly value: V
     rawInput === undefined
       ? whole
       : { ...whole, ...(inputFields ? Object.fromEntries(inputFields) : { value: rawInput }) };
-  // A response such as "ok" is the operation's outcome if another field holds its value. Otherwise, the word itself is
-  // the value that was read.
+  // A response such as "ok" is ambiguous. If the record has a separate `value` or input field, the response is the
+  // operation's status. Otherwise it is data: a read returned the string "ok".
   const isOutcome = entryTypeOf(response) !== undefined && (rest.has("value") || rawInput !== undefined);
   if (isOutcome) return { client, input, output: { ...whole, outcome: response! } };
   const hasInputOrOutput = response !== undefined || rawInput !== undefined;
@@ -82,7 +85,10 @@ function extractTransaction(fields: ReadonlyMap<string, Value>): ExtractedOperat
   return { client, input, output: withOutcomeFields(fields, { ...outcome, value: steps }, undefined) };
 }
 
-/** Merges the output with the outcome fields next to it. */
+/**
+ * Builds an operation's output from its `response` and from the record's top-level status fields, such as `error` or
+ * `found` (see `OUTCOME_FIELDS`). `rest` holds the record's top-level fields.
+ */
 function withOutcomeFields(
   rest: ReadonlyMap<string, Value>,
   response: Value | undefined,

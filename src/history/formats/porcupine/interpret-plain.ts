@@ -98,8 +98,8 @@ export function interpretPlainCall(
 }
 
 /**
- * Returns whether the input has a numeric operation, as in the MIT 6.5840 model, where a missing key reads as the empty
- * string.
+ * Returns whether the input has a `key` and gives its `op` as a numeric code, as in `{"op": 0, "key": "x"}`. That is
+ * the key-value model of MIT's 6.5840 course, in which a missing key reads as the empty string.
  */
 export function isCourseInput(input: Value): boolean {
   const inputFields = fieldsOf(input);

@@ -114,7 +114,7 @@ export function findTimestampFields(fields: ReadonlyMap<string, OtherField>): {
   end?: TimestampField;
 } {
   // An entry of a Jepsen-style history (one with `type` and `f`, or with a known entry type) is not a Porcupine
-  // operation, even if it has such time fields.
+  // operation, even if it has fields with names such as `start` and `end`.
   if (fields.has("type") && (fields.has("f") || entryTypeOf(fields.get("type")!.value) !== undefined))
     return {};
   const call = findTimestampField(fields, "call", CALL);

@@ -9,7 +9,10 @@ const NUMBER_BYTES = 8;
 
 /** Sentinel write IDs for a value that predates the test and for a missing value. */
 const NO_WRITER: readonly (number | string)[] = [0xbebeebee, 0xdeadbeef];
-/** Sentinel write IDs that identify no writer: reads of deleted keys and of Cobra's own bookkeeping writes. */
+/**
+ * Sentinel write IDs that do not say which transaction wrote the value. Cobra logs them for reads of deleted keys and
+ * for reads of its own bookkeeping writes.
+ */
 const UNKNOWN_WRITER: readonly (number | string)[] = [0xabcdefab, 0x23332333, 0x66666666];
 
 /** Returns whether the bytes begin with a start record, an optional timestamp, and another record. */
@@ -46,7 +49,7 @@ export function readCobraLog(bytes: Uint8Array, session: number | string): Sessi
 interface ParsedTransaction {
   readonly steps: readonly MicroOperation[];
   readonly isCommitted: boolean;
-  /** The number of omitted reads. */
+  /** The number of reads that were left out of `steps`, because the log does not say which write they observed. */
   readonly omittedCount: number;
 }
 

@@ -57,7 +57,8 @@ function readTransaction(reader: ByteReader, number: number): Pick<SessionTransa
     const isWrite = readFlag(reader, label);
     const key = reader.integer(label);
     const value = reader.integer(label);
-    // An unsuccessful event has no effect.
+    // The last flag of each read or write (an "event" in dbcop) says whether it succeeded. One that failed has no
+    // effect, so skip it.
     if (readFlag(reader, label)) steps.push([isWrite ? "w" : "r", key, value]);
   }
   return { steps, type: readFlag(reader, label) ? "ok" : "fail" };

@@ -35,7 +35,10 @@ export function toEntries(transactions: readonly SessionTransaction[]): LocatedE
   return withoutClock(numberProcesses(completions).entries);
 }
 
-/** Prepends an invocation for each completion, so that all operations overlap. */
+/**
+ * Builds a history for operations that have no timestamps: one invocation per operation, followed by all the
+ * completions. All operations then overlap, so a checker cannot infer a real-time order that the file does not record.
+ */
 export function withoutClock(completions: readonly LocatedEntry[]): LocatedEntry[] {
   const invocations = completions.map((entry) => changeEntry(entry, { type: "invoke" }));
   return [...invocations, ...completions];

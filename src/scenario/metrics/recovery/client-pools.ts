@@ -7,11 +7,11 @@ import type { Cluster, NodeId } from "../../../runtime/index.ts";
 import { mergeSeries, type ClientGroupEvidence, type RequestSeries } from "../../../metrics/index.ts";
 
 /**
- * Merges each set of similar client groups (see `findSimilarGroups`) into one pool, named after the group that comes
- * first in the scenario.
+ * Merges client groups that have the same workload and are subject to the same faults and link settings. Each merged
+ * group is named after the member that comes first in the scenario.
  *
- * @param cluster - The run whose faults determine which groups are similar. The requests in `groups` may come from its
- *   control run instead.
+ * @param cluster - The run whose faults determine which groups are merged. The requests in `groups` may come from a
+ *   rerun of the same scenario without the faults.
  */
 export function poolGroups(cluster: Cluster, groups: readonly ClientGroupEvidence[]): ClientGroupEvidence[] {
   if (groups.length === 0) return [];

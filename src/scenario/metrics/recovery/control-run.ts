@@ -49,9 +49,15 @@ import { groupNames } from "../request-log.ts";
 
 type Recovered = Extract<Recovery, { kind: "recovered" }>;
 
-/** A symptom up to this multiple of its value in the control run is not attributed to the faults. */
+/**
+ * A measurement, such as a latency or a backlog, is not blamed on the faults unless it exceeds this multiple of its
+ * value in the same run without the faults.
+ */
 export const MAX_FACTOR = 1.5;
-/** Two runs match while their signals are within this factor of each other. */
+/**
+ * The runs with and without the faults count as matching while their failure counts, latencies and backlogs are within
+ * this factor of each other.
+ */
 const MATCH_FACTOR = 1.1;
 
 /** Two runs have similar failure rates if the rates differ by at most this amount. */
@@ -59,12 +65,16 @@ const MAX_FAILURE_DIFFERENCE = 0.1;
 /** The maximum failure rate at which clients count as healthy in the control run. */
 const MAX_HEALTHY_FAILURES = 0.1;
 
-/** How long a control run continues past the compared time span, in addition to the duration of one request. */
+/**
+ * When a time span of a run is compared with a control run (the same run without the faults), the control run continues
+ * this long past the span. Callers may add the time that a request needs to complete.
+ */
 export const CONTROL_MARGIN_US = 2_000_000;
 
 /**
- * A finished run, with a cache of the control runs and continuations that check its recovery verdict. All independent
- * subgraphs of the call graph share the cache.
+ * A finished run, with a cache of the extra simulations that check whether it recovered. These are reruns without the
+ * faults and copies that continue past the end. Unconnected parts of the system are analyzed separately, but share this
+ * cache.
  */
 export interface CheckedRun {
   readonly cluster: Cluster;
@@ -78,27 +88,37 @@ export interface Comparison {
    * baseline period was too short to include one.
    */
   readonly isAsDegraded: boolean;
-  /** Whether the signals of the control run are within their limits throughout the observation. */
+  /**
+   * Whether the run without the faults has normal failure rates, latencies and backlogs from the end of the last fault
+   * to the end of the run.
+   */
   readonly isHealthy?: boolean;
   /**
-   * A clause that describes a persistent symptom of the control run. If `isAsDegraded` is true, the only symptom
-   * reported is a high failure rate.
+   * Text that describes a lasting problem that also occurs without the faults, such as a growing backlog. If the system
+   * is equally degraded with and without the faults, the only problem reported here is a high failure rate.
    */
   readonly symptom?: string | undefined;
-  /** If `isAsDegraded`, a description of a backlog that grows both with the faults and in the control run. */
+  /**
+   * A description of a backlog that grows both with and without the faults. Set only if the system is equally degraded
+   * in both runs.
+   */
   readonly overload?: string | undefined;
-  /** Whether the backlog in `overload` was already growing in the control run when the last fault ended. */
+  /**
+   * Whether the backlog that grows both with and without the faults started early. True if, in the run without the
+   * faults, it was already growing at the time when the last fault would have ended.
+   */
   readonly isAlwaysOverloaded?: boolean;
   /**
-   * Whether `isAlwaysOverloaded` is true and the control run's backlog also never emptied after startup. If the backlog
-   * did empty, the overload was triggered by a later event, such as a pause.
+   * Whether the system is overloaded from the start, even without the faults. This requires `isAlwaysOverloaded`, and
+   * also that the backlog never emptied after startup in the run without the faults. If the backlog did empty, a later
+   * event, such as a pause, triggered the overload.
    */
   readonly isOverloadedFromStart?: boolean;
 }
 
 /**
- * Compares a subgraph (a connected component of the call graph) that has not recovered with its control run. Returns a
- * `Stop` if the control run does not finish.
+ * Checks whether a part of the system that has not recovered is just as degraded in a control run: the same scenario
+ * and seed without the faults. If the control run does not finish, returns the reason (a `Stop`).
  */
 export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence): Comparison | Stop {
   const control = controlEvidence(run, evidence);
@@ -106,26 +126,29 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
   const recovery = analyzeRecovery(control);
   if (recovery.kind === "recovered") return { isAsDegraded: false, isHealthy: recovery.recoveryTimeUs === 0 };
   const [found, without] = [symptomsOf(evidence), symptomsOf(control)];
-  // Count requests in flight as failures only if the control run has itself not recovered.
+  // Find the requests with a high failure rate in the run without the faults. Count requests in flight as failed
+  // ("failures") only if that run also got the verdict "not-recovered". Otherwise, count only actual failures
+  // ("errors").
   const failing = Array.from(without).filter(
     ([, { signal, value }]) =>
       signal === (recovery.kind === "not-recovered" ? "failures" : "errors") && value > MAX_HEALTHY_FAILURES,
   );
   const failures = (symptoms: Symptoms, owner: string): number =>
     symptoms.get(`failures ${owner}`)?.value ?? 0;
-  // If the failure rates are similar in both runs, ignore the latency of the remaining requests and the length of the
-  // queue.
+  // Find the requests that fail about as often with the faults as without them. The comparison below ignores the
+  // latency of those that still succeed, and also ignores queue lengths.
   const owners = new Set(
     failing
       .map(([, { owner }]) => owner)
       .filter((owner) => failures(found, owner) <= failures(without, owner) + MAX_FAILURE_DIFFERENCE),
   );
-  // If the control run is also degraded, a difference within sampling error does not implicate the faults.
+  // If the system is degraded even without the faults, blame the faults for a worse measurement only if it differs
+  // between the two runs by more than 3 standard errors.
   const z = recovery.kind === "not-recovered" ? 3 : 0;
   const isSecondary = ({ signal, owner }: Symptom): boolean =>
     signal === "errors" || (signal === "queue" ? owners.size > 0 : signal === "latency" && owners.has(owner));
-  // Detect a backlog or other gauge that grows only in the run with faults. Comparing the two runs' values would miss
-  // it, because a gauge that has just started to rise is still close to its control value.
+  // Detect a backlog or other gauge that grows with the faults but not without them. Comparing only its level in these
+  // two runs would miss the growth, because a gauge that has just started to rise is still close to its normal level.
   const isOwnGrowth =
     findAbnormalSignals(evidence).some(({ state }) => state === "growing") &&
     findAbnormalSignals(control).every(({ state }) => state === "unclear") &&
@@ -170,9 +193,11 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
 }
 
 /**
- * Returns whether significantly fewer requests succeed in the second half of the observation than in the control run.
- * Considers only client groups with few failures in the control run. Counts requests by completion time, because long
- * requests that start in the second half are still in flight in both runs.
+ * Returns whether significantly fewer requests succeed than in the same run without the faults (`control`). Considers
+ * only the second half of the time after the last fault, and only client groups with few failures in `control`.
+ *
+ * Requests are counted by completion time. Counting by start time would miss long requests, which would still be in
+ * flight at the end of both runs.
  */
 function hasLostGoodput({ groups, faultEndUs, endUs }: RecoveryEvidence, control: RecoveryEvidence): boolean {
   const completed = (group: ClientGroupEvidence) =>
@@ -188,8 +213,9 @@ function hasLostGoodput({ groups, faultEndUs, endUs }: RecoveryEvidence, control
 }
 
 /**
- * Adds control-run data to the evidence, so that random latency tails and busy periods are not blamed on a fault.
- * Returns the same evidence object if no control run is needed, and a `Stop` if the control run does not finish.
+ * Adds data from a control run (the same run without the faults) to `evidence`, so that random latency tails and busy
+ * periods are not blamed on a fault. Returns `evidence` itself if no control run is needed. If the control run does not
+ * finish, returns the reason (a `Stop`).
  */
 export function withRandomPeaks(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const withTails = withLongTails(run, evidence);
@@ -198,19 +224,20 @@ export function withRandomPeaks(run: CheckedRun, evidence: RecoveryEvidence): Re
 }
 
 /**
- * Adds a control run to the evidence if random busy periods can distort the recovery time. Returns a `Stop` if the
- * control run does not finish.
+ * Adds data from a control run (the same run without the faults) to `evidence` if random busy periods can distort the
+ * recovery time. If the control run does not finish, returns the reason (a `Stop`).
  *
- * A queue near capacity has random busy periods that a short baseline does not show. The two runs use the same random
- * numbers, so they have the same busy periods once the fault's backlog has drained. `matchesControlUs` records the time
- * span in which the runs match, even though the signals are not back at their baselines.
+ * A queue near capacity has random busy periods, which a short period before the fault may not show. They can look like
+ * a slow recovery. Both runs use the same random numbers, so they have the same busy periods once the fault's backlog
+ * has drained. `matchesControlUs` records the time span in which the two runs behave alike. High latencies and backlogs
+ * in that span are not caused by the faults.
  */
 function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { faultEndUs, endUs, isDisturbed, isLasting, isWithoutEffect } = evidence;
   if (!isDisturbed || isLasting || isWithoutEffect) return evidence;
   const normalUs = normalSince(evidence) ?? 0;
-  // Start after any backlog from before the fault has drained. Both runs have that backlog, but it is not a random busy
-  // period.
+  // Start comparing only after any backlog from before the fault has drained. That backlog exists with and without the
+  // faults, so it would otherwise be mistaken for a random busy period.
   const startUs = Math.max(faultEndUs, endOfEarlierBacklog(evidence));
   if (normalUs - startUs < WINDOW_US) return evidence;
   const lull = startUs === faultEndUs ? findLull(evidence, normalUs) : undefined;
@@ -224,7 +251,8 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
   };
   const differsFrom = (fromUs: number): boolean => {
     const span = [fromUs, toUs, MATCH_FACTOR, 0] as const;
-    // A blocked closed-loop client sends no new requests, so also compare the earlier request that it is blocked on.
+    // A blocked closed-loop client sends no new requests, so also compare the earlier request that it is blocked on
+    // with the run without the faults.
     const blockedUs = oldestStartUs(closedLoop.groups, fromUs);
     return (
       isEverWorse(evidence, control, ...span) ||
@@ -234,10 +262,12 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
   };
   const bins = Math.floor((normalUs - startUs) / REQUEST_BIN_US);
   const differing = countLeading(bins, (index) => differsFrom(startUs + index * REQUEST_BIN_US));
-  // Move the match forward to the next backlog sample. Without a sample, nothing shows that the backlogs match.
+  // Find the time from which the runs with and without the faults behave alike, and round it up to the next backlog
+  // sample. Between samples, nothing shows that their backlogs are equal.
   const matchUs = observedAtUs(evidence, startUs + differing * REQUEST_BIN_US);
   const fromUs = lull !== undefined && matchUs <= lull.toUs ? Math.min(matchUs, lull.fromUs) : matchUs;
-  // An outage must be reported even if it also occurs without the faults.
+  // Normally, a time span in which both runs behave alike does not count toward the recovery time. If requests fail in
+  // that span, record it separately, because an outage must be reported even if it also occurs without the faults.
   const match: Partial<RecoveryEvidence> = hasFailures(evidence, fromUs, toUs)
     ? { failsLikeControlFromUs: fromUs }
     : { matchesControlUs: [fromUs, toUs] };
@@ -250,9 +280,10 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
 }
 
 /**
- * Adds an uncertainty range to a recovery time if the last failures before the recovery may be unrelated to the faults.
- * That is the case if requests fail at the same rate in the control run or after the recovery. A short baseline can
- * miss such background failures. Returns a `Stop` if the control run does not finish.
+ * Adds an uncertainty range to a recovery time if the last failures before the recovery may be ordinary background
+ * failures. That is the case if requests fail just as often after the recovery, or in a control run (the same run
+ * without the faults). A short period before the fault can miss such failures. If the control run does not finish,
+ * returns the reason (a `Stop`).
  */
 export function withRandomFailures(
   run: CheckedRun,
@@ -267,7 +298,8 @@ export function withRandomFailures(
     ...(evidence.earlierStages?.find(({ endUs }) => endUs > us) ?? evidence),
     faultEndUs,
   });
-  // Random failures can also hide a recovery before the next fault, which merges two incidents.
+  // Background failures can make the system look degraded until the next fault starts. The recovery time then spans
+  // several faults, so check the period after the first fault separately.
   const [first, last] = [stageAt(faultEndUs), stageAt(normalUs)];
   const isJoined = first.endUs < last.endUs && normalSince(first) === undefined;
   const earlierUs = (randomFailureRate: (group: string, operation: string) => number): number | undefined => {
@@ -278,8 +310,11 @@ export function withRandomFailures(
   if (earlierUs(() => MAX_HEALTHY_FAILURES) === undefined) return recovery;
   const control = controlEvidence(run, evidence);
   if ("advice" in control) return control;
-  // The control run omits permanent faults and changes, so also use this run's failure rate after the recovery. Under a
-  // permanent fault, assume at least one failure, because a few successes do not prove a failure rate of zero.
+  // Estimate the background failure rate in two ways, and use the higher result:
+  //
+  // - From the run without the faults.
+  // - From this run after the recovery, which includes the effect of permanent faults and changes. Under a permanent
+  //   fault, assume at least one failure, because a few successes do not prove a failure rate of zero.
   const rates = [
     failureRates(control, faultEndUs, 0),
     failureRates(evidence, lastRecoveryUs ?? normalUs, Number(evidence.isLasting)),
@@ -291,10 +326,11 @@ export function withRandomFailures(
 }
 
 /**
- * Returns a function that computes the failure rate since `fromUs` for a client group and operation. The result is the
- * higher of the operation's rate and the whole group's rate.
+ * Returns a function that computes the failure rate since `fromUs` for a client group and an operation type, such as
+ * "read". The result is the higher of that type's rate and the whole group's rate, capped at `MAX_HEALTHY_FAILURES`.
  *
- * @param minFailures - The minimum number of failures to assume for a group.
+ * @param minFailures - A group with fewer failures counts as having this many, because a few successes do not prove a
+ *   failure rate of zero.
  */
 function failureRates(
   { groups }: RecoveryEvidence,
@@ -317,8 +353,8 @@ function failureRates(
 }
 
 /**
- * Returns a lull: a time span soon after the fault in which all signals are temporarily normal. They exceed their
- * limits again later, before the final recovery at `normalUs`.
+ * Returns a lull: a time span soon after the fault in which failure rates, latencies and backlogs are all temporarily
+ * normal. They become abnormal again before the final recovery at `normalUs`.
  */
 function findLull(
   evidence: RecoveryEvidence,
@@ -333,8 +369,9 @@ function findLull(
 }
 
 /**
- * Adds the control run's latency tails to the evidence if a few isolated slow requests could change the verdict or the
- * recovery time. Returns a `Stop` if the control run does not finish.
+ * Adds to `evidence` how slow the slowest requests are in a control run (the same run without the faults). Does so only
+ * if a few isolated slow requests could change whether or when the system counts as recovered. If the control run does
+ * not finish, returns the reason (a `Stop`).
  */
 function withLongTails(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { isDisturbed, isWithoutEffect, groups, earlierStages = [] } = evidence;
@@ -355,15 +392,16 @@ function withLongTails(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvi
 }
 
 /**
- * Adds the latencies of the control run to the evidence if a series of slow requests may follow one of the faults.
- * Returns a `Stop` if the control run does not finish.
+ * Adds the latencies of a control run (the same run without the faults) to `evidence`. They are needed only if slow
+ * requests may keep recurring after a fault, when all other measurements are back to normal. If the control run does
+ * not finish, returns the reason (a `Stop`).
  */
 function withNormalLatencies(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { isDisturbed, isWithoutEffect, earlierStages = [] } = evidence;
   const isNeeded = (stage: RecoveryEvidence): boolean => mayHaveSlowSeries(stage, () => normalSince(stage));
   if (!isDisturbed || isWithoutEffect || ![evidence, ...earlierStages].some(isNeeded)) return evidence;
-  // A baseline between two faults can itself lie within a series of slow requests, so the control run also omits the
-  // earlier faults.
+  // The baseline (the period that defines normal latency) can lie between two faults, while an earlier fault still
+  // causes slow requests. So the control run omits all faults, not only those after the baseline.
   const faultStartUs = Math.min(evidence.faultStartUs, evidence.startsUs[0] ?? Infinity);
   const baselineStartUs = Math.min(evidence.baselineStartUs, faultStartUs);
   const control = controlEvidence(run, { ...evidence, baselineStartUs, faultStartUs });
@@ -377,12 +415,12 @@ function hasCensoredBaseline(evidence: RecoveryEvidence): boolean {
 }
 
 /**
- * Copies the control-run latencies from the evidence of the original run (`initial`) to the evidence of its
- * continuation (`latest`). The continuation gets its own control run if the original run is too short to evaluate
- * either of these:
+ * Carries the latencies measured without the faults over from the analysis of the original run (`initial`) to the
+ * analysis of a copy that continued past its end (`latest`). Measures them again, in a longer run without the faults,
+ * in these cases:
  *
- * - a censored baseline, in which mostly the fast requests completed
- * - a series of slow requests
+ * - The period before the fault is so short that mostly the fast requests completed in it.
+ * - Slow requests may keep recurring in the copy after all other measurements are back to normal.
  */
 export function withLaterLatencies(
   run: CheckedRun,
@@ -395,12 +433,16 @@ export function withLaterLatencies(
     ...initial,
     ...(tails && { longTails: new Map([...(initial.longTails ?? []), ...tails]) }),
   });
-  // Skip this under a permanent fault, because `harmComparedWithControl` then checks the end of the continuation.
+  // Under a permanent fault, do not measure the normal latencies again. `harmComparedWithControl` then compares the end
+  // of the extended run with a run without the faults.
   const compared = latest.isLasting ? inherited : withNormalLatencies(run, inherited);
   return "advice" in compared ? inherited : compared;
 }
 
-/** Sets the control-run latencies on the evidence and on each of its `earlierStages`. */
+/**
+ * Returns a copy of `evidence` with the given latencies, which were measured in a run without the faults. Also sets
+ * them in `earlierStages`, which holds the data for the run up to each later fault.
+ */
 export function withLatencies(
   evidence: RecoveryEvidence,
   { longTails, normalLatencies }: Pick<RecoveryEvidence, "longTails" | "normalLatencies">,
@@ -431,7 +473,10 @@ function isNeverEmpty({ systems, sampleTimesUs, faultStartUs }: RecoveryEvidence
   );
 }
 
-/** Returns the evidence with the signals of the control run, or a `Stop` if it does not finish. */
+/**
+ * Simulates the run without the faults, and returns a copy of `evidence` with that run's request counts, latencies and
+ * backlogs. If the simulation does not finish, returns the reason (a `Stop`).
+ */
 function controlEvidence(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { faultStartUs, endUs } = evidence;
   const spec = withoutFaults(run.cluster, faultStartUs);
@@ -439,8 +484,8 @@ function controlEvidence(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
 }
 
 /**
- * Returns the evidence with the signals of a control run that omits the `excluded` faults, or a `Stop` if that run does
- * not finish.
+ * Simulates the run without the `excluded` faults, and returns a copy of `evidence` with that run's request counts,
+ * latencies and backlogs. If the simulation does not finish, returns the reason (a `Stop`).
  */
 export function evidenceWithout(
   run: CheckedRun,
@@ -454,11 +499,12 @@ export function evidenceWithout(
 }
 
 /**
- * Returns whether a signal is ever significantly worse than in a control run that omits the `excluded` faults. Returns
- * a `Stop` if the control run does not finish. The control run ends early if the runs already differ shortly after the
- * fault `first`.
+ * Returns whether failures, latencies or backlogs are ever significantly worse than in a control run: the same run
+ * without the `excluded` faults. If the control run does not finish, returns the reason (a `Stop`).
  *
- * @param countsImprovement - Whether a significantly better signal also counts as a difference.
+ * @param first - The fault at which the comparison starts. If the runs already differ shortly after this fault, the
+ *   rest of the control run is skipped.
+ * @param countsImprovement - Whether being significantly better than the control run also counts as a difference.
  */
 export function differsFromControl(
   run: CheckedRun,
@@ -469,10 +515,12 @@ export function differsFromControl(
 ): boolean | Stop {
   const control = createControl(run.cluster, withoutDisturbances(run.cluster, excluded));
   const marginUs = CONTROL_MARGIN_US + typicalMaxDurationUs(evidence);
-  // If all clients are already blocked, a fault shows only in the requests that started before it.
+  // If all clients are already waiting for responses when the fault starts, it can affect only requests that started
+  // earlier. Include those requests in the comparison.
   const fromUs = Math.min(first.fromUs, oldestStartUs(evidence.groups, first.fromUs) + WINDOW_US);
   for (const toUs of [first.toUs + WINDOW_US, evidence.endUs]) {
-    // Run the control until the stalled requests have completed. Otherwise, it would count them as unsuccessful.
+    // Continue the control run at least until the requests that started before `toUs` have completed in the original
+    // run. Otherwise, slow requests would still be in flight in the control run and count as unsuccessful.
     const completedUs = Math.max(toUs, lastCompletionUs(evidence.groups, toUs));
     const endUs = Math.min(evidence.endUs, completedUs + marginUs);
     const signals = signalsOf(control, run, { ...evidence, endUs });
@@ -503,11 +551,13 @@ function signalsOf(control: Cluster, run: CheckedRun, evidence: RecoveryEvidence
 }
 
 /**
- * Describes how client requests fare worse than in a control run under the same load, or returns undefined if they do
- * not. A comparison with the baseline can miss such harm if the baseline has few requests or was slowed by a cold start
- * or a pause. Returns a `Stop` if the control run does not finish.
+ * Describes how client requests fare worse than in a control run (the same run with its load changes but no other
+ * faults), or returns undefined if they do not. If the control run does not finish, returns the reason (a `Stop`).
  *
- * @param spansUs - The time spans to compare. Default: the second half of the observation.
+ * Comparing with the period before the fault can miss such harm, if that period has few requests or was slowed by a
+ * cold start or a pause.
+ *
+ * @param spansUs - The time spans to compare. Default: the second half of the time after the last fault.
  */
 export function harmComparedWithControl(
   run: CheckedRun,
@@ -525,9 +575,14 @@ export function harmComparedWithControl(
 }
 
 /**
- * Describes how client requests after `normalUs` fare worse than in a control run that has only the load changes, or
- * returns undefined if they do not. A comparison with the baseline misses such harm if the baseline has too few
- * requests, has a lower load or is itself slow. Returns a `Stop` if the control run does not finish.
+ * Checks an apparent recovery against a control run: the same run with its load changes but no other faults. Describes
+ * how client requests fare worse after the recovery, or returns undefined if they do not. If the control run does not
+ * finish, returns the reason (a `Stop`).
+ *
+ * Comparing with the period before the fault misses such harm if that period has too few requests, has a lower load or
+ * is itself slow.
+ *
+ * @param normalUs - The time at which the system appears to have recovered.
  */
 export function harmAfterRecovery(
   run: CheckedRun,
@@ -537,14 +592,18 @@ export function harmAfterRecovery(
   const { hasLastingFault, isWithoutEffect, intervals, endUs } = evidence;
   if (isWithoutEffect || intervals.every(({ isLoad }) => isLoad)) return undefined;
   const spansUs: [number, number][] = [[normalUs, endUs]];
-  // Compare shorter spans only if no fault is permanent. A permanent fault can reduce capacity, which causes higher
-  // random peaks than in the control run.
+  // Besides the whole time after the recovery, also compare just its beginning, in spans of doubling length. Skip those
+  // spans if a fault is permanent. Such a fault can reduce capacity, which makes random latency peaks higher than in
+  // the run without the faults.
   if (!hasLastingFault)
     for (let us = AFTERMATH_US; normalUs + us < endUs; us *= 2) spansUs.push([normalUs, normalUs + us]);
   return harmComparedWithControl(run, { ...evidence, groups: withoutSeriesTested(evidence) }, spansUs);
 }
 
-/** Returns the control run for `key`, creating it from `spec` on first use. */
+/**
+ * Returns a cached control run, creating it from `spec` on first use. The cache key `key` states which faults the run
+ * omits and when it ends.
+ */
 function controlOf({ cluster, cachedRuns }: CheckedRun, key: string, spec: Cluster["spec"]): Cluster {
   if (!cachedRuns.has(key)) cachedRuns.set(key, createControl(cluster, { ...spec, sampling: "recovery" }));
   return cachedRuns.get(key)!;
@@ -562,41 +621,49 @@ export function createControl(
   return Cluster.create(spec, kernel.seed, "off", { recording });
 }
 
-/** A signal in the second half of the observation. A higher value is worse. */
+/**
+ * One measurement, such as a failure rate or a mean backlog, over the second half of the time after the last fault. A
+ * higher value is worse.
+ */
 interface Symptom {
   /**
-   * The kind of signal:
+   * The kind of measurement:
    *
    * - `failures`: the failure rate, counting requests in flight as failed.
    * - `errors`: the failure rate among completed requests only.
-   * - `queue`: a gauge of a synchronous system, whose queueing delay is visible to clients.
+   * - `latency`: the mean latency, or the time per successful request of open-loop clients.
+   * - `queue`: a gauge, such as the backlog, of a system whose clients wait for its queued work.
+   * - `other`: anything else, such as the number of blocked clients.
    */
   readonly signal: "failures" | "errors" | "latency" | "queue" | "other";
-  /** The requests or the system that the symptom describes. */
+  /** A label for what was measured: a system's name, or a phrase such as "read requests". */
   readonly owner: string;
   readonly value: number;
   readonly noise: number;
-  /** The standard error of the value, if it is estimated from a sample of requests. */
+  /** The standard error of `value`, if `value` is estimated from a sample of requests. Otherwise 0. */
   readonly error: number;
 }
 
 type Symptoms = ReadonlyMap<string, Symptom>;
 
 /**
- * Returns whether a symptom is significantly worse than in the control run.
+ * Returns whether a measurement is significantly worse than its counterpart in the run without the faults (`control`).
+ * Both conditions must hold:
  *
- * @param z - The number of standard errors by which the symptom must also exceed that of the control run.
+ * - It exceeds `MAX_FACTOR` times the control value, plus its `noise` allowance.
+ * - It exceeds the control value by more than `z` standard errors.
  */
 function isWorse({ value, noise, error }: Symptom, control: Symptom | undefined, z: number): boolean {
   const { value: normal = 0, error: other = 0 } = control ?? {};
   return value > Math.max(MAX_FACTOR * normal + noise, normal + z * Math.sqrt(error * error + other * other));
 }
 
-/** The length of the windows in which requests are compared. */
+/** The length of the time windows in which requests are compared between the runs with and without the faults. */
 const WINDOW_US = 1_000_000;
 
 /**
- * Returns whether a signal is significantly worse than in a control run at any time from `fromUs` to `toUs`.
+ * Returns whether failures, latencies or backlogs in the run `found` are significantly worse than in the run `control`
+ * at any time from `fromUs` to `toUs`. Usually, `control` is the same run without the faults.
  *
  * @param leadUs - Requests that start up to this long before `fromUs` also count, since they may still be in flight.
  */
@@ -617,8 +684,9 @@ export function isEverWorse(
         const [a, b] = [sumBins(byStart, us, endUs), other && sumBins(other, us, endUs)];
         if (exceeds(a.requests - a.succeeded, b === undefined ? 0 : b.requests - b.succeeded)) return true;
         if (other === undefined || a.succeeded === 0) continue;
-        // At a low rate, a closed-loop client's requests can fall into different windows in the two runs. If the
-        // control's window has no successes, use the nearest ones.
+        // At a low rate, the same request of a closed-loop client can fall into different time windows in `found` and
+        // `control`. If `control` has no successful request in this window, compare with its requests that are closest
+        // in time.
         const reference = b!.succeeded > 0 ? b! : nearestSuccesses(other, (us + endUs) / 2);
         if (exceeds(a.latencyUs * reference.succeeded, reference.latencyUs * a.succeeded)) return true;
       }
@@ -646,7 +714,10 @@ export function isEverWorse(
   );
 }
 
-/** Returns the successful requests of the nonempty bin closest to `atUs`. */
+/**
+ * Finds the time bin closest to `atUs` in which any request started. Returns the number of successful requests in that
+ * bin and the sum of their latencies.
+ */
 function nearestSuccesses(
   { timesUs, succeeded, latencyUs }: RequestSeries["byStart"],
   atUs: number,
@@ -672,8 +743,8 @@ function symptomsOf(evidence: RecoveryEvidence): Symptoms {
       const totals = sumBins(byStart, fromUs, Infinity);
       const { requests, succeeded, failed, latencyUs } = totals;
       const perRequest = (count: number): number => count / Math.max(1, requests);
-      // Some requests are always in flight at the end. Their number is Poisson distributed, so its standard error is
-      // its square root.
+      // Some requests are always in flight at the end of a run. Their number is Poisson distributed, so its standard
+      // error is the square root of that number.
       const inFlightError = perRequest(Math.sqrt(requests - succeeded - failed));
       add("failures", "failures", perRequest(requests - succeeded), FAILURE_NOISE, inFlightError);
       add("errors", "errors", failed / Math.max(1, succeeded + failed));

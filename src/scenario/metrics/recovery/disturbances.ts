@@ -1,7 +1,8 @@
 /**
- * Derives the faults, reconfigurations and load changes of a run from their effects, so that equivalent schedules give
- * the same result. A fault may end through `for` or an explicit undo. Load may change through a `rate` curve, `load`
- * faults or a client group with `from` and `until`.
+ * Determines when a run's faults, reconfigurations and load changes (together, "disturbances") start and end. The times
+ * come from how the state of the system changed, not from how the scenario is written, so equivalent scenarios give the
+ * same result. For example, a fault may end through `for` or an explicit undo. Load may change through a `rate` curve,
+ * `load` faults or a client group with `from` and `until`.
  */
 import { addToGroup, groupBy, rateAt, valuesOf } from "../../../base/index.ts";
 import {
@@ -21,7 +22,10 @@ import { loadOf } from "./load-plan.ts";
 import { findSubgraphs, isIn } from "./outages.ts";
 import { requestLog } from "../request-log.ts";
 
-/** The kinds of `faults` entries that control a run without disturbing the system. */
+/**
+ * The kinds of `faults` entries that are not really faults. They only steer the simulation, for example by changing the
+ * random seed or starting a client operation.
+ */
 export const HARMLESS_FAULTS: ReadonlySet<Fault["do"]> = new Set([
   "reseed",
   "operation",
@@ -29,13 +33,19 @@ export const HARMLESS_FAULTS: ReadonlySet<Fault["do"]> = new Set([
   "fire-timer",
   "sync",
 ]);
-/** The kinds of notes that show when a fault ends. A copy of a run that continues past its end must record them. */
+/**
+ * The kinds of recorded annotations that show when a fault ends. A copy of a run must keep recording them when it
+ * continues past the end of the original run.
+ */
 export const FAULT_END_NOTES: ReadonlySet<string> = new Set(["fault-end", "status"]);
-/** The minimum time between a load change and the first fault for the two to count as separate. */
+/**
+ * The minimum time from a load change to the first fault for the new load to count as the normal load. A load change
+ * that is closer to the fault counts as something to recover from.
+ */
 export const MIN_BASELINE_US = 2_000_000;
 /**
- * A load increase is a warm-up, which defines the normal load, if it starts within this fraction of the time before the
- * first fault.
+ * A load increase that starts early in the run is a warm-up, which defines the normal load. "Early" means no later than
+ * this fraction of the first fault's start time, such as by 10s if the fault starts at 40s.
  */
 const EARLY_FRACTION = 1 / 4;
 
@@ -45,22 +55,30 @@ const EARLY_FRACTION = 1 / 4;
  */
 export interface Disturbance {
   /**
-   * The ID of the fault. Undefined for a `rate` curve or a surge (a client group that starts on top of existing load).
+   * The ID of the fault that caused this disturbance. Undefined for load changes that do not come from `faults`: a
+   * change in a client's `rate` curve, or a client group that starts on top of existing load.
    */
   readonly id?: number | undefined;
   /**
-   * The `faults` entries that this disturbance represents. Overlapping entries can be merged into one disturbance. Not
-   * set for `load` and `reconfigure`.
+   * The `faults` entries that this object represents. There are several if overlapping entries were merged, such as two
+   * crashes of one node. Not set for `load` and `reconfigure`.
    */
   readonly entries?: FaultPeriod["entries"];
-  /** The JSON of the fault, which is the same for all repetitions. Undefined for a `rate` curve. */
+  /**
+   * The fault serialized as JSON. All occurrences of a repeating fault (`every`) have the same key. Undefined for a
+   * load change that does not come from `faults`, such as a change in a client's `rate` curve.
+   */
   readonly key: string | undefined;
   readonly kind: Fault["do"];
-  /** Undefined for a `rate` curve. */
+  /**
+   * The fault as defined in the scenario. Undefined for a load change that does not come from `faults`, such as a
+   * change in a client's `rate` curve.
+   */
   readonly fault?: Fault;
   /**
-   * The faults that reproduce only this disturbance in a control run. Set if the original `faults` entry cannot be
-   * used, because the disturbance covers only part of it or another entry cancels it.
+   * Replacement faults that reproduce exactly this object's nodes and time span, for reruns that keep some faults and
+   * omit others. Set only if the original `faults` entry would not reproduce them, such as when its nodes are repaired
+   * at different times or another entry cancels it.
    */
   readonly plan?: readonly PlannedFault[];
   /** For an admin command, the nodes in its `target`. */
@@ -73,18 +91,23 @@ export interface Disturbance {
   readonly isLasting: boolean;
   readonly isEndHidden?: FaultPeriod["isEndHidden"];
   /**
-   * For a load change, the rate added to each client, which is negative for a reduction. Omitted if the change is the
-   * start of a whole client group.
+   * For a load change, the request rate added to each client, which is negative for a reduction. Omitted if the load
+   * changes because a client group starts sending partway through the run.
    */
   readonly addedRates?: readonly { readonly node: number; readonly perUs: number }[];
-  /** For a reconfiguration or load reduction that is later undone, the time span in which it is in full effect. */
+  /**
+   * For a reconfiguration or load reduction that is later undone, the time span in which the new setting applies. It
+   * excludes any gradual ramp to or from that setting.
+   */
   readonly activeSpan?: { readonly fromUs: number; readonly toUs: number };
-  /** For a reconfiguration or load change, the IDs of the earlier reconfigurations or load changes that it ends. */
+  /**
+   * For a reconfiguration or load change, the fault IDs of the earlier changes that this change undoes or overrides.
+   */
   readonly replaces?: readonly (number | undefined)[];
   readonly hadEffect: boolean;
 }
 
-/** Returns the disturbances that start by `toUs`. */
+/** Returns the faults, reconfigurations and load changes that start by `toUs`. */
 export function disturbancesOf(cluster: Cluster, toUs: number): Disturbance[] {
   return derive(cluster)
     .all.filter(({ id, fromUs }) => (id === undefined ? fromUs < toUs : fromUs <= toUs))
@@ -102,8 +125,10 @@ export function beforeUndo(one: Disturbance): Disturbance {
 }
 
 /**
- * Returns the spec of a run without the `excluded` disturbances. If these include a rate ramp or a surge of clients,
- * all later ramps and surges are removed too.
+ * Returns the spec of a run without the `excluded` faults, reconfigurations and load changes.
+ *
+ * Load changes that are defined in the workload (a change in a `rate` curve, or a client group that starts on top of
+ * existing load) are removed by start time. Excluding one of them also removes all later ones.
  */
 export function withoutDisturbances(
   cluster: Cluster,
@@ -120,8 +145,8 @@ export function withoutDisturbances(
     const entry = `${atUs} ${JSON.stringify(fault)}`;
     return !entries.has(entry) && !replaced.has(entry);
   };
-  // A `load` fault that is part of the warm-up is not a disturbance, but its end is. To exclude that end, remove the
-  // fault's `for`.
+  // A `load` fault during the warm-up sets the normal load, so what the system must recover from is the moment when
+  // that load ends. If that moment is in `excluded`, keep the fault but remove its `for`, so that it never ends.
   const withoutEnd = (planned: PlannedFault): PlannedFault => {
     const { atUs, fault } = planned;
     if (fault.do !== "load" || fault.forUs === undefined) return planned;
@@ -151,7 +176,10 @@ export function withoutRateChanges(
   );
 }
 
-/** Returns the surges: client groups that start on top of existing load, and therefore count as a load change. */
+/**
+ * Returns the surges. A surge is a client group that starts sending while other clients are already sending, and
+ * therefore counts as a load change.
+ */
 export function surgesOf(cluster: Cluster): readonly Disturbance[] {
   return derive(cluster).surges;
 }
@@ -164,15 +192,19 @@ export function sparePeriodsOf(cluster: Cluster): readonly FaultPeriod[] {
 interface Derived {
   readonly all: readonly Disturbance[];
   readonly sparePeriods: readonly FaultPeriod[];
-  /** The disturbances that consist of a whole client group. */
+  /** The load changes caused by a client group that starts sending while other clients are already sending. */
   readonly surges: readonly Disturbance[];
-  /** The time and JSON of each `faults` entry that is replaced by the `plan` of its disturbances. */
+  /**
+   * The `faults` entries that a rerun must not use as written, each as its start time and JSON. The rerun uses the
+   * replacement faults in `Disturbance.plan` instead.
+   */
   readonly replaced: ReadonlySet<string>;
 }
 
 /**
- * Disturbances cached by run, because the analysis reads them for every subgraph and for each period between faults. A
- * cache entry is stale if the number of executed or pending events has changed.
+ * Caches the faults, reconfigurations and load changes of each run. The recovery analysis reads them many times: for
+ * each connected part of the system and each period between faults. A cache entry is stale if the number of executed or
+ * pending events has changed.
  */
 const derived = new WeakMap<Cluster, Derived & { events: number; pending: number }>();
 
@@ -181,7 +213,8 @@ function derive(cluster: Cluster): Derived {
   const known = derived.get(cluster);
   if (known?.events === events && known.pending === pending) return known;
   const notes = valuesOf(cluster.notes);
-  // A fault that is healed early ends twice, and the first end counts.
+  // A fault that is healed before its `for` expires has two end times. Reverse the list so that the map keeps the
+  // earlier one.
   const endsUs = new Map(
     [
       ...notes
@@ -207,8 +240,8 @@ function derive(cluster: Cluster): Derived {
   const settings = new Map(started.filter(isSetting).map((note) => [note.value, note]));
   const firstFaultUs = faults.find((one) => one.hadEffect)?.fromUs ?? Infinity;
   const hasBackgroundLoad = overBackground(cluster, steps);
-  // Ignore a burst that is the only load on its system. Such a burst is the workload itself, so there is no normal
-  // state to recover to.
+  // Do not count a temporary rise in the request rate as a load change if the system has no other load. Such a burst is
+  // the workload itself, so there is no normal state to recover to.
   const changes = settingChanges(steps, firstFaultUs).flatMap((excursions) =>
     fromExcursions(excursions, settings.get(excursions[0]!.step.id ?? -1), cluster).filter(
       (one) =>
@@ -249,8 +282,8 @@ function stopsSpares({ fault, timeUs }: Note, { nodes }: Cluster): boolean {
 }
 
 /**
- * Returns a permanent disturbance for each `restart` fault that starts spare nodes, since adding nodes reconfigures the
- * system. Skips a `restart` that also ends one of the crashes in `faults`.
+ * Returns a permanent change for each `restart` fault that starts spare nodes (those with `initiallyDown`), since
+ * adding nodes reconfigures the system. Skips a `restart` that also ends one of the crashes in `faults`.
  */
 function spareStarts(
   periods: readonly FaultPeriod[],
@@ -328,7 +361,10 @@ export function rampsOf(node: Node): Ramp[] {
   return ramps.filter(({ fromUs }) => fromUs < untilUs);
 }
 
-/** Returns a node's spec without the ramps of its `rate` curve that start at or after `fromUs`. */
+/**
+ * Returns a node's spec with its `rate` curve cut off before the first rise or fall that starts at or after `fromUs`.
+ * The request rate stays constant from there on.
+ */
 function withoutRamps(node: Node, fromUs: number): Node["spec"] {
   const ramps = rampsOf(node);
   const count = ramps.findIndex((ramp) => ramp.fromUs >= fromUs);
@@ -341,8 +377,8 @@ function withoutRamps(node: Node, fromUs: number): Node["spec"] {
 }
 
 /**
- * Returns a load change for each client group that starts after time 0. The change is permanent if the group never
- * stops.
+ * Returns an entry for each client group that starts sending after time 0, since that raises the request rate. The
+ * entry lasts until the group stops sending, and is marked permanent if the group never stops.
  */
 function loadWindows(cluster: Cluster): Disturbance[] {
   const late = cluster.nodes.filter((node) => (loadOf(node)?.fromUs ?? 0) > 0);
@@ -374,8 +410,11 @@ function loadEndUs(node: Node, cluster: Cluster): number {
 }
 
 /**
- * Returns a predicate for whether a burst adds to background load. Background load comes from a client in the same
- * connected component of the call graph that starts before the burst and outlasts it.
+ * Returns a function that tests whether a temporary load increase (a burst) adds to background load. There is
+ * background load if some client meets both conditions:
+ *
+ * - It is in the same connected component of the call graph as the burst's clients.
+ * - It starts sending before the burst and stops after it.
  */
 function overBackground(cluster: Cluster, steps: readonly Step[]): (burst: Disturbance) => boolean {
   const { nodes } = cluster;
@@ -393,7 +432,10 @@ function overBackground(cluster: Cluster, steps: readonly Step[]): (burst: Distu
   };
 }
 
-/** Returns whether a load was established well before the first fault and ends only after that fault has started. */
+/**
+ * Returns whether a load increase is a warm-up. It must reach its full rate (at `establishedUs`) well before the first
+ * fault, and last at least until that fault starts.
+ */
 function isWarmUp(establishedUs: number, endUs: number, firstFaultUs: number): boolean {
   return establishedUs + MIN_BASELINE_US <= firstFaultUs && firstFaultUs <= endUs;
 }
@@ -427,8 +469,8 @@ function fromPeriod(period: FaultPeriod, cluster: Cluster): Disturbance {
 }
 
 /**
- * Returns the planned faults that reproduce one period in a control run. The plan of an admin command has no end,
- * because a separate `faults` entry undoes the command.
+ * Returns the faults to schedule in a rerun so that they affect exactly the targets and time span of one `FaultPeriod`.
+ * An admin command gets no duration, because a separate `faults` entry undoes it.
  */
 function planOf({ fault, targets, fromUs, toUs }: FaultPeriod, cluster: Cluster): PlannedFault[] {
   const { forUs: _, ...lasting } = { forUs: undefined, ...fault };
@@ -463,14 +505,17 @@ function hadEffect(note: Note, cluster: Cluster): boolean {
   return explainSkippedFault(cluster, note) === undefined;
 }
 
-/** A rate per microsecond, or the JSON of any other setting. */
+/**
+ * The value of a node's setting: a number for a client's request rate per microsecond, or a JSON string for an option
+ * that `reconfigure` changes.
+ */
 type Value = number | string | undefined;
 
 /** A change to one setting of one node. */
 interface Step {
   /**
-   * A key that identifies what caused the step: the start of a fault, the end of a fault, or one ramp of a client
-   * group.
+   * A key that identifies what caused this change: the start of a fault, the end of a fault, or one rise or fall in a
+   * client group's `rate` curve.
    */
   readonly cause: string;
   readonly id: number | undefined;
@@ -513,8 +558,8 @@ function isUnapplied({ unapplied }: Node, id: number | undefined, setting?: stri
 }
 
 /**
- * Returns the steps of each client's request rate. The latest active `load` fault overrides earlier `load` faults and
- * the client's `rate` curve.
+ * Returns every change in each client's request rate. The latest active `load` fault overrides earlier `load` faults
+ * and the client's `rate` curve.
  */
 function loadSteps({ nodes }: Cluster, notes: readonly Note[], endsUs: ReadonlyMap<number, number>): Step[] {
   type Source = Ramp & { readonly id?: number };
@@ -568,14 +613,14 @@ function loadSteps({ nodes }: Cluster, notes: readonly Note[], endsUs: ReadonlyM
 interface Excursion {
   readonly step: Step;
   readonly before: Value;
-  /** The IDs of the earlier steps that `step` undoes. */
+  /** The fault IDs of the earlier changes to the same setting that the change in `step` undoes. */
   readonly replaces: readonly Step["id"][];
   undo?: Step;
 }
 
 /**
- * Pairs the steps of each setting, which must be in time order, with the steps that undo them. Returns the pairs
- * grouped by cause.
+ * Pairs each change to a setting with the later change that undoes it, if any. The changes to each setting must be in
+ * time order. Returns the pairs grouped by the event that caused the first change, such as the start of a fault.
  */
 function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion[][] {
   const open = new Map<string, Excursion[]>();
@@ -596,7 +641,8 @@ function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion
     for (const one of undone) one.undo = step;
     const before = stack.length === 0 ? step.initial : stack.at(-1)!.step.value;
     if (step.value === before && index >= 0) continue;
-    // A step that does not change the value is an excursion of zero length, so no later step has to undo it.
+    // A change that leaves the setting at its current value is recorded as undoing itself, so that no later change has
+    // to undo it.
     const excursion = {
       step,
       before,
@@ -610,12 +656,16 @@ function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion
 }
 
 /**
- * Returns whether a step ends an excursion. Any new value ends a reconfiguration, and any drop ends a rise in the rate.
+ * Returns whether a new change to a setting (the first argument) ends an earlier change (the second). In general:
  *
- * If the step does not restore the original value, the remaining difference becomes a new excursion. So returning to
+ * - Any different value ends a reconfiguration.
+ * - Any drop in the request rate ends a rise.
+ * - Only a return to at least the previous rate ends a drop.
+ *
+ * If the original value is not restored exactly, the remaining difference counts as a new change. So returning to
  * nearly the original value gives the same start and end times as returning to it exactly.
  *
- * @param firstStepUs - The start of the first step after the initial load.
+ * @param firstStepUs - The start time of the first change after the initial load.
  */
 function isUndoneBy(
   { value, fromUs, toUs, id }: Step,
@@ -626,16 +676,19 @@ function isUndoneBy(
   if (typeof value !== "number") return value !== step.value;
   if (!isRise({ step, before })) return value >= (before as number);
   const isInitial = step.fromUs < MIN_BASELINE_US;
-  // Lowering the rate after a fault does not undo a warm-up, since the warm-up would then count as a burst. Exceptions:
-  // - The rise was not early and is reversed exactly, for example by its `for`.
-  // - The rise is reversed by its own end, and its clients have no other load.
+  // A rise in the request rate well before the first fault is a warm-up: it sets the normal load. A drop after the
+  // fault does not end it, since the normal load would then count as a temporary overload. There are two exceptions:
+  // - The rise did not start near the beginning of the run (see `EARLY_FRACTION`), and the drop restores the previous
+  //   nonzero rate exactly.
+  // - The rate returns to zero because the same `load` fault or `rate` curve that raised it has ended.
   const isEarly = isInitial || step.fromUs <= EARLY_FRACTION * firstFaultUs;
   if (
     isWarmUp(step.toUs, fromUs, firstFaultUs) ||
     (isInitial && isWarmUp(step.toUs, fromUs - 1, firstStepUs))
   )
     return value === before && (value > 0 ? !isEarly : id === step.id);
-  // A warm-up can overshoot, so only a drop to the previous rate or below undoes it.
+  // A rise that sets the normal load (a warm-up) can overshoot and then settle lower. So such a rise ends only if the
+  // rate drops to or below its value before the rise.
   const mayBeWarmUp = isInitial || (firstFaultUs < Infinity && toUs + MIN_BASELINE_US <= firstFaultUs);
   return mayBeWarmUp ? value <= (before as number) : value < (step.value as number);
 }
@@ -645,8 +698,8 @@ function isRise({ step, before }: Pick<Excursion, "step" | "before">): boolean {
 }
 
 /**
- * Converts the excursions that share a `Step.cause` into disturbances. Nodes whose excursions end at the same time
- * share a disturbance.
+ * Converts the per-node setting changes that one event caused, such as one `load` fault, into `Disturbance` objects.
+ * Nodes whose changes end at the same time share one object.
  */
 function fromExcursions(
   excursions: readonly Excursion[],

@@ -6,31 +6,44 @@ import type { Cluster } from "../../../runtime/index.ts";
 import { findExceededLimit, nextLimitCheck, type RunLimits } from "../../run/limits.ts";
 
 export interface ExtraRunOptions {
-  /** The limits, which apply to each additional run separately. */
+  /**
+   * The resource limits, such as the maximum number of events. They apply separately to each simulation that checks the
+   * main run's result.
+   */
   readonly limits?: RunLimits;
   /** Polled every few thousand events. Returning true stops the additional run. */
   readonly shouldStop?: (() => boolean) | undefined;
   /**
-   * The name of the limit that `shouldStop` enforces, for messages. Set only for a limit that the user did not choose.
+   * The name of the limit that `shouldStop` enforces, as shown in the text that tells the user why the simulation
+   * stopped. Set only for a built-in limit, as opposed to a time limit that the user requested.
    */
   readonly limitName?: string | undefined;
-  /** Called every few thousand events with the name of the additional run and its virtual end time. */
+  /**
+   * Called every few thousand events of a simulation that checks the main run's result. Receives that simulation's
+   * name, such as "control run", and its virtual end time.
+   */
   readonly onProgress?: ((name: string, cluster: Cluster, untilUs: number) => void) | undefined;
 }
 
 /** The reason why an additional run did not finish. */
 export interface Stop {
-  /** A clause, such as "the lookahead exceeded the limit of 1000 events". */
+  /**
+   * Text that names the simulation and says why it stopped, such as "the control run exceeded the limit of 1000
+   * events".
+   */
   readonly reason: string;
   /** An imperative sentence without a final period. */
   readonly advice: string;
-  /** Whether the run reached the `maxEvents` argument rather than a limit that the user controls. */
+  /**
+   * Whether the run stopped at the internal event limit passed to `runExtra` (`maxEvents`), rather than at a limit that
+   * the user controls.
+   */
   readonly isAtMaxEvents: boolean;
 }
 
 /**
  * Runs a cluster until `untilUs` or until it has executed `maxEvents` events in total. Returns undefined if it reached
- * `untilUs`.
+ * `untilUs`. Otherwise, returns the reason why it stopped early.
  */
 export function runExtra(
   name: string,

@@ -1,6 +1,7 @@
 /**
- * Derives when faults are active from the state that they leave on each node, link and backend. An entry of `faults`
- * has several periods if its targets are repaired at different times, and none if it only undoes another entry.
+ * Determines the time spans (periods) in which each fault is active, by tracking the state of each node, link and
+ * backend. One entry of `faults` can have several periods, such as a crash of two nodes that restart at different
+ * times. An entry that only undoes another entry, such as a `restart`, has none.
  */
 import { addToGroup, countLeading } from "../../../base/index.ts";
 import {
@@ -22,8 +23,9 @@ export type Target = readonly [node: number, other?: number];
 export interface FaultPeriod {
   readonly note: Note;
   /**
-   * The fault of `note`. If that fault is a speedup that partly cancels an earlier slowdown, this is the remaining
-   * slowdown instead.
+   * The fault that is in effect, which is normally the one recorded in `note`. If that fault is a speedup that partly
+   * cancels an earlier slowdown, this is the net slowdown instead. For example, a factor of 0.5 after a factor of 10
+   * gives a factor of 5.
    */
   readonly fault: Fault;
   /**
@@ -39,11 +41,14 @@ export interface FaultPeriod {
    * If so, `toUs` is the time at which the masking began.
    */
   readonly isEndHidden?: true;
-  /** Whether the period represents its `faults` entry completely and unchanged by other entries. */
+  /**
+   * Whether this period is exactly what its `faults` entry alone would cause. False if it covers only some of the
+   * entry's targets, or if other entries merged with it or changed its times or strength.
+   */
   readonly isWholeEntry: boolean;
   /**
-   * The fault and any overlapping faults that were merged into this period, each with the time at which it stops
-   * applying to a target.
+   * The `faults` entries behind this time span: the fault itself and any overlapping faults that were merged with it.
+   * Each is listed with the time at which that fault stops applying to an affected node or link.
    */
   readonly entries: readonly Release[];
 }
@@ -61,10 +66,14 @@ interface Hold {
   readonly note: Note;
   readonly fault: Fault;
   readonly target: Target | undefined;
-  /** The time at which the fault's `for`, a repair or a restart ends the hold, or Infinity if it never ends. */
+  /**
+   * The time at which the fault stops affecting this node or link, because of its `for`, a repair or a restart.
+   * Infinity if it never stops.
+   */
   readonly endUs: number;
   /**
-   * The original holds with their own end times. Set if overlapping faults were merged into this hold or extended it.
+   * The individual faults that this object represents, each with its own end time. Set if overlapping faults were
+   * merged into this object or extended its end time.
    */
   readonly joined?: readonly Release[];
 }
@@ -78,10 +87,11 @@ export function isRepair(fault: Fault, { nodes }: Cluster): boolean {
 }
 
 /**
- * Returns the periods of `faults` in the order of their notes. `faults` must not include `load`, `reconfigure` or
- * repairs.
+ * Returns the time spans in which the given faults are active, in the order of `faults`.
  *
- * @param notes - All notes of the run.
+ * @param notes - All annotations that the run recorded, such as fault starts and node status changes.
+ * @param faults - The annotations that record the start of each fault. They must not include `load`, `reconfigure` or
+ *   repairs such as `restart`.
  * @param endsUs - The time at which `for` or a `heal` ends each fault, by fault ID.
  */
 export function faultPeriods(
@@ -91,8 +101,8 @@ export function faultPeriods(
   endsUs: ReadonlyMap<number, number>,
 ): FaultPeriod[] {
   const endOf = findEnds(cluster, notes);
-  // Track `slow-link` faults per link only if the run has a speedup (a factor below 1), since nothing else can undo a
-  // slowdown on just some of its links. Per-link state is expensive in a large cluster.
+  // Per-link state is expensive in a large cluster, so track `slow-link` faults per link only if the run has a speedup
+  // (a factor below 1). Without a speedup, a `slow-link` fault always ends on all of the links that it affects at once.
   const tracksLinks = faults.some(
     ({ fault: note }) => note!.fault.do === "slow-link" && note!.fault.factor < 1,
   );
@@ -153,16 +163,16 @@ export function isBlocking(fault: Fault): boolean {
 }
 
 /**
- * Returns whether a fault saturates its target, meaning that a second fault of the same kind has no further effect, as
- * with a crash. Slowdowns and probabilities below 1 compound instead.
+ * Returns whether a fault is all-or-nothing, such as a crash: a second fault of the same kind on the same target has no
+ * further effect. Slowdowns and probabilities below 1 compound instead.
  */
 function isSaturating(fault: Fault): boolean {
   return SATURATING.has(fault.do) || ("probability" in fault && fault.probability === 1);
 }
 
 /**
- * The link faults that delay a message or its duplicate. A temporary crash does not mask them, because the message can
- * still arrive after the restart.
+ * The link faults that delay a message or its duplicate. These faults still have an effect while a node is temporarily
+ * crashed, because the message can arrive after the restart.
  */
 const DELAYING: ReadonlySet<Fault["do"]> = new Set(["slow-link", "duplicate", "reorder"]);
 
@@ -175,18 +185,18 @@ const HIDDEN_BY: Partial<Record<Fault["do"], readonly Fault["do"][]>> = Object.f
 ]);
 
 /**
- * Shortens each period that ends while other faults mask it on all of its targets, such as a pause that ends while its
- * node is crashed. The shortened period ends when the masking began.
+ * Shortens each fault that ends while other faults mask its effect on all of its targets. For example, if a pause ends
+ * while its node is crashed, the pause is treated as ending when the crash began.
  *
- * Control runs also use the shortened fault. Otherwise, a control run without the crash would still have the full
- * pause, which would make the crash look harmless.
+ * Reruns that omit one fault to measure its effect also use the shortened fault. Otherwise, a rerun without the crash
+ * would still have the full pause, which would make the crash look harmless.
  */
 function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): FaultPeriod[] {
   const linksIn = cachedLinks(cluster);
   const masks = ({ note, targets }: FaultPeriod, [node, other]: Target): boolean =>
     targets.length === 0
       ? hasLink(linksIn(note) ?? [], node, other!)
-      : // If connections are simulated, a crash does not mask a link fault, because the link fault also prevents peers from noticing the crash.
+      : // If connections are simulated, a link fault still has an effect while one of its nodes is crashed: it prevents peers from noticing the crash.
         (other === undefined || cluster.connections === undefined) &&
         targets.some(([id]) => id === node || id === other);
   const latestFirst = periods.toSorted((a, b) => b.fromUs - a.fromUs);
@@ -204,7 +214,8 @@ function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): Fault
     const { note, fault, targets, fromUs, toUs } = period;
     const maskingPeriods =
       maskingPeriodsByKind.get(fault.do)?.filter((one) => one.fromUs < toUs && one.toUs > fromUs) ?? [];
-    // Leave a period alone if it has not ended yet, because a repair may still end it earlier.
+    // Do not shorten a fault that is still active, because a later `restart`, `resume` or `heal` may still end it
+    // before its planned end.
     if (maskingPeriods.length === 0 || toUs > cluster.nowUs) return period;
     let sinceUs: number | undefined;
     for (const target of targets.length > 0 ? targets : eachLink(linksIn(note) ?? [])) {
@@ -222,15 +233,14 @@ function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): Fault
 }
 
 /**
- * Merges overlapping faults whose effects do not add up (see `isSaturating`), such as two crashes of one node. All
- * holds must be of one fault kind and ordered by start time.
+ * Merges overlapping faults whose effects do not add up (see `isSaturating`), such as two crashes of one node.
  *
- * - A hold is extended while other holds keep its node, or all of its links, in the same state. Its own end changes
- *   nothing in that case.
- * - A hold absorbs later holds that start on exactly the same target while it is active.
+ * - A fault is extended for as long as other faults keep its node, or all of its links, in the same state.
+ * - A fault absorbs later faults that start on exactly the same node or links while it is active.
  *
- * @param repairsUs - The times of repairs, such as `restart` or `heal`. A hold that starts at one of these times starts
- *   after the repair, so it extends no earlier hold.
+ * @param holds - The faults, each with its target and end time. They must be of one kind and ordered by start time.
+ * @param repairsUs - The times of repairs, such as `restart` or `heal`. A fault that starts at one of these times
+ *   starts after the repair, so it extends no earlier fault.
  */
 function joinOverlapping(
   holds: readonly Hold[],
@@ -239,8 +249,8 @@ function joinOverlapping(
 ): readonly Hold[] {
   if (holds.length < 2) return holds;
   const linksIn = cachedLinks(cluster);
-  // Checks whether the holds in `others` together affect the node or all links of a hold. If so, returns the covering
-  // hold that ends first. Otherwise, returns undefined.
+  // Checks whether the faults in `others` together affect the node, or all of the links, of the fault in the second
+  // argument. If so, returns the covering fault that ends first. Otherwise, returns undefined.
   const findCover = (others: readonly Hold[], { note, target }: Hold): Hold | undefined => {
     if (target !== undefined) return others[0];
     const links = linksIn(note);
@@ -289,8 +299,8 @@ function joinOverlapping(
 }
 
 /**
- * Returns a memoized function that maps a network fault to its links. It returns undefined for a `majority-ring`
- * partition. All such partitions cut the same links.
+ * Returns a memoized function that maps a network fault to its links. The function returns undefined for a
+ * `majority-ring` partition. Callers can still compare two such partitions, because they always cut the same links.
  */
 export function cachedLinks({ nodes: { length } }: Cluster): (note: Note) => LinkSet | undefined {
   const known = new Map<Note, LinkSet | undefined>();
@@ -326,13 +336,16 @@ function targetsOf({ fault: note }: Note, tracksLinks: boolean): readonly Target
   return "nodes" in fault && fault.do !== "isolate" ? nodes.map((node) => [node]) : [];
 }
 
-/** Returns a function that computes when a fault ends on a target, ignoring its `for` and any `heal`. */
+/**
+ * Returns a function that computes when a fault ends on a target, for example through a `restart`, a `resume` or an
+ * admin command that undoes it. The caller accounts for the fault's `for` and for `heal`.
+ */
 function findEnds(
   { nodes }: Cluster,
   notes: readonly Note[],
 ): (note: Note, target: Target | undefined) => number {
-  // Maps each status change or admin command to the indexes of its notes. Use indexes, because timestamps cannot order
-  // simultaneous events.
+  // Maps each status change or admin command to the positions in the `notes` array at which it was recorded. Use
+  // positions, because timestamps cannot order simultaneous events.
   const events = new Map<string, number[]>();
   const indexes = new Map<Note, number>();
   notes.forEach((note, index) => {
@@ -362,8 +375,8 @@ function findEnds(
 }
 
 /**
- * Replays the starts and ends of the holds, and calls `report` for each time span in which one is in effect. All holds
- * must be of one fault kind and on one target.
+ * Replays the starts and ends of the faults in `holds`, and calls `report` for each time span in which one of them is
+ * in effect. All of the faults must be of one kind and on the same node or link.
  */
 function replay(
   holds: readonly Hold[],
@@ -384,8 +397,8 @@ function replay(
       const fault = current.get(note);
       if (fault === held.fault || (fault !== undefined && valueOf(fault) === valueOf(held.fault))) continue;
       open.delete(note);
-      // If a fault and its inverse end at the same time, one is briefly active alone. Do not report that zero-length
-      // period.
+      // If two faults that cancel each other, such as factors of 2 and 0.5, end at the same time, one is briefly active
+      // alone. Do not report that zero-length period.
       if (fromUs < timeUs || fromUs === note.timeUs) report(held, fromUs, timeUs);
     }
     for (const one of state) if (!open.has(one.note)) open.set(one.note, { hold: one, fromUs: timeUs });
@@ -404,8 +417,8 @@ function delayOf(fault: Slowdown): number {
 }
 
 /**
- * Returns the state of a target after applying another hold. Factors multiply, clock steps add, and the latest drift
- * wins.
+ * Returns the faults that are in effect on a node or link after the fault in `hold` is added to those in `state`.
+ * Slowdown factors multiply, clock steps add up, and the latest clock drift wins.
  */
 function combine(state: readonly Hold[], hold: Hold, cluster: Cluster): readonly Hold[] {
   const { fault, target } = hold;
@@ -429,8 +442,10 @@ function combine(state: readonly Hold[], hold: Hold, cluster: Cluster): readonly
 }
 
 /**
- * Combines slowdowns. A factor cancels its inverse. Any other factor below 1 replaces the latest slowdown with the
- * product of the two.
+ * Adds a slowdown or speedup to those already in effect (`state`):
+ *
+ * - Two factors whose product is 1, such as 4 and 0.25, cancel each other.
+ * - Any other speedup (a factor below 1) merges with the most recent slowdown. For example, 10 and 0.5 become 5.
  */
 function combineSlowdowns(state: readonly Hold[], hold: Hold, fault: Slowdown): readonly Hold[] {
   const factors = state.map((one) => (one.fault as Slowdown).factor);

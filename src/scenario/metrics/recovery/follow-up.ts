@@ -1,6 +1,6 @@
 /**
- * The result of a follow-up: a copy of a finished run that continues past its end, to show what happens to in-flight
- * requests and backlogs.
+ * A follow-up simulates a copy of a finished run past its end, to show what happens to the in-flight requests and the
+ * backlogs. `FollowUp` holds what that simulation found.
  */
 import { formatDuration, mean, valuesOf } from "../../../base/index.ts";
 import { Cluster, EventKind } from "../../../runtime/index.ts";
@@ -31,49 +31,67 @@ import {
 export interface FollowUp {
   /** The requests that started during the run, with their eventual outcomes. */
   readonly view: RunView;
-  /** The time up to which the requests were followed. */
+  /** The time up to which the copy of the run was simulated, or the end of the original run if no copy was needed. */
   readonly endUs: number;
-  /** The client groups at the end of the run, and at the end of the follow-up. */
+  /**
+   * The requests of each client group: `groupsAtEnd` at the end of the original run, and `groups` after simulating
+   * further, until `endUs`.
+   */
   readonly groupsAtEnd: readonly ClientGroupEvidence[];
   readonly groups: readonly ClientGroupEvidence[];
   /**
-   * A description of a backlog that keeps growing. `backlog` and `trend` are extrapolations, so they can make a search
-   * condition unknown, but never false.
+   * A description of a backlog that keeps growing. Growth is only an extrapolation. So in a parameter search, this
+   * field and the `trend` field can make a condition such as `latency p99 < 50ms` inconclusive, but never false.
    */
   readonly backlog?: string | undefined;
   /**
-   * Whether the growing backlog can affect the metric. True if the backlog is at the metric's servers, or if the
-   * metric's clients see worse results after the run than during it.
+   * Whether the growing backlog can affect the requested metric. True in either case:
+   *
+   * - The backlog is at a server that the metric is restricted to.
+   * - The clients that the metric measures see higher latency or more unserved requests in the extra simulated time
+   *   than in the original run.
    */
   readonly isAffected?: boolean;
-  /** A description of another sign that the metric has not settled, such as a draining burst allowance or a leak. */
+  /**
+   * A description of a sign, other than a growing backlog, that the requested metric has not reached a steady state.
+   * Examples are a rate limiter that is using up its burst capacity, and calls that never release their concurrency
+   * slots.
+   */
   readonly trend?: string | undefined;
 }
 
 type Backlog = Pick<SystemEvidence, "name" | "backlog" | "consumerGroups">;
 
-/** Requests are followed up to this multiple of the run's duration. */
+/**
+ * To see how in-flight requests end, a copy of the run continues until at most this multiple of the original duration.
+ */
 const MAX_DURATION = 4;
-/** Multiples of the run's duration at which a follow-up ends if all requests have completed. */
+/**
+ * The times, as multiples of the original run's duration, at which the continued copy of the run stops if all of the
+ * original requests have completed.
+ */
 const STOPS = [1 + 1 / 64, 1.25, 2, MAX_DURATION];
-/** The number of times that in-flight requests are sampled. */
+/** The number of evenly spaced times, over the whole simulated time, at which the requests in flight are counted. */
 const SAMPLES = 64;
-/** A backlog of at least this fraction of all requests may be due to overload, even if it is short. */
+/**
+ * A backlog may indicate overload if its size is at least this fraction of the total number of requests in the run,
+ * even if it holds only a few requests.
+ */
 const NOTABLE_BACKLOG = 0.01;
 /**
- * A follow-up is not extended once it has this many requests. At that size, a backlog of the fraction `NOTABLE_BACKLOG`
- * is large enough to detect its growth.
+ * To detect a slowly growing backlog, a run with few requests is extended repeatedly until it has this many. At that
+ * point, a backlog of 1% of the requests (`NOTABLE_BACKLOG`) is large enough for its growth to be detected.
  */
 const MAX_EXTENDED_REQUESTS = 10_000;
 /**
- * The minimum number of requests for `findSlowGrowth`. With this many requests, a backlog that only fluctuates randomly
- * shrinks at some point, so it is not mistaken for growth.
+ * The minimum number of requests that a run must have before `findSlowGrowth` looks for a slowly growing backlog. With
+ * this many requests, a backlog that only fluctuates randomly shrinks at some point, so it is not mistaken for growth.
  */
 const MIN_REQUESTS_FOR_SLOW_GROWTH = 400;
 
 /**
- * The limits of `drain`: 30 days of virtual time, and as many events as the follow-up has executed plus
- * `MIN_DRAIN_EVENTS`.
+ * The limits on letting a run finish its pending work (see `drain`). It may take 30 more days of virtual time, and as
+ * many more events as it has already executed plus `MIN_DRAIN_EVENTS`.
  */
 const MAX_DRAIN_US = 30 * 86_400e6;
 const MIN_DRAIN_EVENTS = 10_000;
@@ -81,8 +99,11 @@ const MIN_DRAIN_EVENTS = 10_000;
 const followUps = new WeakMap<RunView, Map<string, FollowUp>>();
 
 /**
- * Returns the follow-up of a whole, finished run for a metric. The load continues during the follow-up, and the
- * original run is not modified. Reports growth only if the metric's time span reaches the end of the run.
+ * Simulates a copy of a finished run past its end, with the load continuing, to find out what happens to its in-flight
+ * requests and backlogs. The original run is not modified. Reports a growing backlog only if the metric's time span
+ * reaches the end of the run.
+ *
+ * @param run - The whole run, not restricted to a time span or to some nodes.
  */
 export function followUp(run: RunView, { of, toUs = Infinity }: MetricRequest): FollowUp {
   const reachesEnd = toUs >= run.untilUs;
@@ -125,7 +146,8 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
   const view = continuedView(run, cluster);
   if (!mayGrow) return { view, endUs, groupsAtEnd, groups };
   let later = growingBacklog(cluster);
-  // With few requests, an overload takes longer to build a backlog that stands out from ordinary queueing.
+  // With few requests, an overload takes longer to build a backlog that stands out from ordinary queueing. So keep
+  // extending the run until growth is detected, the backlog is no longer significant, or there are enough requests.
   let last: RunView = { ...view, untilUs: cluster.spec.untilUs };
   for (
     let expected = MAX_DURATION * requests;
@@ -154,9 +176,12 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
     inContinuation(
       cluster,
       drainingBurst(cluster) ??
-        // Calls that stay in flight for longer than the run's duration indicate a leak, unless queueing explains the long waits.
+        // The copy has run several times as long as the original. If one of its calls has been in flight for longer
+        // than the whole original run, that call has leaked its concurrency slot. Skip this check if a growing backlog
+        // explains the long wait.
         (later === undefined ? hangingCalls(cluster, untilUs, cluster.nowUs - untilUs) : undefined) ??
-        // Even without queueing, the number of requests in flight rises to its steady state and fluctuates.
+        // Check for a rising number of requests in flight only if the metric got worse (`isAffected`). Even without
+        // queueing, that number rises to its steady state and fluctuates.
         (isAffected
           ? findGrowingBacklog(inFlightOverTime(groups, endUs), sampleTimesUs(endUs), endUs)
           : undefined),
@@ -173,7 +198,10 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
   };
 }
 
-/** Appends a note that a finding comes from continuing the run, since its times may be past the end of the run. */
+/**
+ * Appends "(measured by continuing the run past its end)" to a description. Without that remark, the times in the
+ * description could be confusing, because they may be later than the end of the run.
+ */
 function inContinuation(cluster: Cluster, finding: string | undefined): string | undefined {
   return (
     finding &&
@@ -181,7 +209,10 @@ function inContinuation(cluster: Cluster, finding: string | undefined): string |
   );
 }
 
-/** Returns the view of a run's requests with their outcomes in a continuation of it. */
+/**
+ * Returns a view with the time span of `run`, but with the request outcomes from `cluster`, a copy of the run that
+ * continued past its end.
+ */
 function continuedView(run: RunView, cluster: Cluster): RunView {
   return cluster.observer instanceof RunMetrics
     ? { ...run, cluster, counted: cluster.observer }
@@ -191,9 +222,9 @@ function continuedView(run: RunView, cluster: Cluster): RunView {
 const drains = new WeakMap<RunView, RunView>();
 
 /**
- * Continues a follow-up until its pending work is done, to distinguish slow requests from lost ones. Open-loop clients
- * stop sending, and no fault starts or ends. An event limit ends the run, because periodic timers and closed-loop
- * clients never stop.
+ * Simulates a copy of a run until its pending work is done, to distinguish slow requests from lost ones. Open-loop
+ * clients stop sending, and no fault starts or ends. The number of events is capped, because periodic timers and
+ * closed-loop clients never stop.
  */
 export function drain(view: RunView): RunView {
   if (drains.has(view)) return drains.get(view)!;
@@ -208,15 +239,20 @@ export function drain(view: RunView): RunView {
   return drains.get(view)!;
 }
 
-/** Returns the total event count at which a continuation to `MAX_DURATION` is considered a runaway. */
+/**
+ * Returns the maximum total number of events for a copy of a run that continues to `MAX_DURATION` times the original
+ * duration. A copy that reaches this number has a far higher event rate than the original, and is stopped.
+ */
 function maxEventsAfter({ events }: Cluster): number {
   return 4 * MAX_DURATION * events + 100_000;
 }
 
 /**
- * Returns whether the nodes in `of` do worse in the continuation than in the original run, which ended at `untilUs`.
- * Servers do worse if their backlog grows. Clients do worse if their latency or fraction of unserved requests rises. If
- * `of` is undefined, considers all clients.
+ * Returns whether some nodes do worse after `untilUs`, when the original run ended, than before. Servers do worse if
+ * their backlog grows. Clients do worse if their latency or fraction of unserved requests rises.
+ *
+ * @param cluster - A copy of the run that continued past `untilUs`.
+ * @param of - The names of the nodes to check. Default: all clients.
  */
 function affects(cluster: Cluster, of: readonly string[] | undefined, untilUs: number): boolean {
   const names =
@@ -234,8 +270,8 @@ function affects(cluster: Cluster, of: readonly string[] | undefined, untilUs: n
     .some(({ byStart }) => {
       const during = summarizeRequests(sumBins(byStart, 0, untilUs));
       const after = summarizeRequests(sumBins(byStart, endUs / 2, 0.75 * endUs));
-      // Estimate the number of additional waiting requests with Little's law. This reveals a queue even if the queueing
-      // delay is small compared with the service time.
+      // Use Little's law to estimate how many more requests are waiting than during the original run. This reveals a
+      // queue even if the queueing delay is small compared with the service time.
       const waiting = ((after.meanUs - during.meanUs) * after.requests) / (endUs / 4);
       return (
         after.unserved > 2 * during.unserved + 0.01 || after.meanUs > (waiting >= 1 ? 1.1 : 2) * during.meanUs
@@ -243,13 +279,18 @@ function affects(cluster: Cluster, of: readonly string[] | undefined, untilUs: n
     });
 }
 
-/** Returns the time that a continuation has reached and the requests that started after `untilUs`, by client group. */
+/**
+ * Summarizes a copy of a run that continued past the original end, `untilUs`. The result contains:
+ *
+ * - `endUs`: the time that the copy has reached.
+ * - `groups`: for each client group, the totals of the requests that started after `untilUs`.
+ */
 export function laterRequests(
   cluster: Cluster,
   untilUs: number,
 ): { endUs: number; groups: Map<string, RequestTotals[]> } {
   const endUs = Math.max(untilUs, cluster.nowUs);
-  // Exclude the last requests, which have not had time to complete.
+  // Exclude the requests from the last tenth of the time after `untilUs`, which may not have had time to complete.
   const toUs = endUs - (endUs - untilUs) / 10;
   const groups = clientGroups(cluster, Infinity).map(
     ({ name, operations }) =>
@@ -258,7 +299,10 @@ export function laterRequests(
   return { endUs, groups: new Map(groups) };
 }
 
-/** Returns a copy of a whole, finished run that can continue until `endUs`. */
+/**
+ * Copies the final state of a run into a new cluster whose end time is `endUs`, so that the copy can be simulated
+ * further. The first argument must describe the entire run, not a part of it.
+ */
 export function copyOf(
   { cluster, counted, untilUs }: Pick<RunView, "cluster" | "counted" | "untilUs">,
   endUs: number,
@@ -276,7 +320,10 @@ export function omitsRepetitions({ spec }: Cluster): boolean {
   return spec.faults.some(({ series }) => series !== undefined);
 }
 
-/** Formats the end time of a continuation, noting if the continuation differs from a run of that length. */
+/**
+ * Formats the end time of a run that was continued past its original end. Adds a remark if it has repeating faults,
+ * because they do not repeat past the original end as they would in a run configured to be that long.
+ */
 export function formatHorizon(cluster: Cluster, endUs: number): string {
   return `${formatDuration(endUs)}${omitsRepetitions(cluster) ? WITHOUT_REPETITIONS : ""}`;
 }
@@ -310,7 +357,10 @@ function findSlowGrowth(systems: readonly Backlog[], requests: number, untilUs: 
   return `the backlog of ${formatSystem(growing)} grew steadily, to ${growing.backlog.at(-1)} at ${formatDuration(untilUs)}`;
 }
 
-/** Returns whether a backlog in the last tenth of a run is a notable fraction of the run's requests. */
+/**
+ * Returns whether any system's mean backlog in the last tenth of a run is at least 1% (`NOTABLE_BACKLOG`) of
+ * `requests`, the total number of requests in the run.
+ */
 function isNotable(systems: readonly Backlog[], requests: number): boolean {
   return (
     requests > 0 &&

@@ -1,6 +1,6 @@
 /**
- * Returns the configured load of a client. The web app needs this module at startup, so it must not import the
- * analyses.
+ * Reads the configured load of clients. The web app loads this module at startup, so it must not import the recovery
+ * analysis code.
  */
 import { isRandom, resolveNodes, type Cluster, type Node } from "../../../runtime/index.ts";
 import { withWarmUp, type ClientLoadPlan } from "../../../metrics/index.ts";
@@ -12,7 +12,10 @@ export function loadOf({ isReplica, spec }: Node): ClientOptions["load"] {
 
 const plansBySpec = new WeakMap<Cluster["spec"], readonly ClientLoadPlan[]>();
 
-/** Returns the configured load of each node by ID, including a warm-up that is written as `load` faults. */
+/**
+ * Returns the planned request rate of each node, indexed by node ID. If a scenario ramps up its initial load with
+ * `load` faults instead of a `rate` curve, the plan includes that ramp.
+ */
 export function loadPlansOf(cluster: Cluster): readonly ClientLoadPlan[] {
   const known = plansBySpec.get(cluster.spec);
   if (known !== undefined) return known;
@@ -33,8 +36,8 @@ export function loadPlansOf(cluster: Cluster): readonly ClientLoadPlan[] {
 
 function loadPlanOf(node: Node): ClientLoadPlan {
   const { fromUs = 0, untilUs, rate, mix } = loadOf(node) ?? {};
-  // Leave the request rate unknown if the workload has `update` operations or its own sequence of steps. One update or
-  // step may consist of several requests.
+  // Leave the request rate unknown if the workload has `update` operations, or generates its operations itself instead
+  // of drawing them from a `mix`. One such operation may consist of several requests.
   return {
     calls: node.spec.calls,
     priorRate: (node.spec.options as ClientOptions | undefined)?.priorRate,

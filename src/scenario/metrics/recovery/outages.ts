@@ -4,12 +4,17 @@ import type { ClientGroupEvidence, Outage, RecoveryEvidence } from "../../../met
 import type { ClientOptions } from "../../../workloads/index.ts";
 import { callsOf } from "../../topology/stores.ts";
 
-/** The name under which the measures of clients without a group are summed. */
+/** The name under which the gauges and counters, such as queue lengths, of all clients without a group are summed. */
 export const UNGROUPED_CLIENTS = "workload";
 
 type Call = Pick<SystemCall, "system" | "only" | "probability">;
 
-/** Returns `RecoveryEvidence.outages` of a subgraph for the current status of its nodes. */
+/**
+ * Finds the client groups and systems that depend, directly or indirectly, on a system whose replicas are all currently
+ * down or paused. Maps the name of each to that dependency.
+ *
+ * @param names - The client groups and systems to consider, which form a connected component of the call graph.
+ */
 export function findOutages(
   allNodes: readonly Node[],
   names: ReadonlySet<string>,
@@ -31,7 +36,8 @@ export function findOutages(
       incoming.get(call.system)!.push({ caller: nameOf(node), call });
     }
   }
-  // Searches breadth-first toward the clients, and returns the nearest down system for each caller.
+  // Searches the call graph breadth-first, from the systems that are down toward the clients. Maps each caller to the
+  // unavailable system that is the fewest calls away from it.
   const search = (passesCaches: boolean, follows: (call: Call) => boolean): Map<string, string> => {
     const nearest = new Map(down.map((system) => [system, system]));
     for (const [callee, system] of nearest) {
@@ -47,8 +53,8 @@ export function findOutages(
     return {
       reachable: search(true, applies),
       uncached: search(false, applies),
-      // A down system is not required if the call to it has a `probability` below 1, because a retry can avoid that
-      // call.
+      // A request can succeed without an unavailable system if the call to that system has a `probability` below 1,
+      // because a retry can avoid the call. So follow only the calls that always happen.
       required: search(false, isCertain),
       requiredOnMiss: search(true, isCertain),
     };
@@ -82,7 +88,10 @@ export function findOutages(
   return outages;
 }
 
-/** Returns the operations that a client can send, however rarely. An update starts with a read. */
+/**
+ * Returns the operation types that a client can send, however rarely. An `update` is a read followed by a
+ * compare-and-set, so it also adds "read".
+ */
 function possibleOperations({ spec }: Node): string[] {
   const mix = (spec.options as ClientOptions | undefined)?.load?.mix ?? { read: 1, write: 1 };
   return Object.keys(mix)
@@ -110,8 +119,8 @@ export function findSubgraphs(nodes: readonly Node[]): Set<string>[] {
     }
     subgraphs.push(names);
   }
-  // A subgraph without a client that generates load has no requests to evaluate. If any such subgraph exists, treat the
-  // whole scenario as a single subgraph.
+  // Recovery is judged from client requests, so a connected component without a client that generates load cannot be
+  // evaluated on its own. If there is such a component, treat the whole scenario as one.
   const loaded = nodes
     .filter(
       ({ isReplica, spec }) => !isReplica && (spec.options as ClientOptions | undefined)?.load !== undefined,

@@ -71,17 +71,18 @@ import { findOutages, isIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
 import { requestLog } from "../request-log.ts";
 
 /**
- * The maximum number of stages (periods between two faults). Each stage requires a pass over the run, so a run with
- * more stages gets no recovery time.
+ * The maximum number of periods between consecutive faults (stages) that are analyzed. Each requires a pass over the
+ * run, so the recovery time is not computed for a run that has more.
  */
 const MAX_STAGES = 100;
 
 /**
- * Returns the evidence of a subgraph (a connected component of the call graph) for the time span from `fromUs` to
- * `toUs`. If set, `fromUs` replaces the end of the last fault. Returns undefined if the run has no fault, or no client
- * with a rate or a think time.
+ * Collects the input to the recovery analysis for the client groups and systems in `names`, which form a connected
+ * component of the call graph. Returns undefined if the run has no fault, or no client with a rate or a think time.
  *
- * @param ignored - The keys of disturbances to treat as if they had not occurred.
+ * @param fromUs - The time from which recovery is measured. Default: the end of the last fault.
+ * @param toUs - The end of the analyzed time.
+ * @param ignored - The keys of the faults, reconfigurations and load changes to treat as if they had not occurred.
  */
 export function recoveryEvidence(
   cluster: Cluster,
@@ -111,8 +112,9 @@ export function recoveryEvidence(
 }
 
 /**
- * Returns the longest gap between two disturbances, to use as the baseline. Returns undefined unless the system is
- * healthy in that gap and the gap is longer than the time before the first disturbance.
+ * Looks for a better baseline (the period that defines normal behavior) than the time before the first fault. Returns
+ * the longest gap between two faults or changes, if the system is healthy in that gap and the gap is longer than the
+ * current baseline. Otherwise, returns undefined.
  */
 function laterBaseline(
   cluster: Cluster,
@@ -124,16 +126,16 @@ function laterBaseline(
   let [longestUs, endUs, quietUs] = [minUs, 0, faultStartUs];
   for (const { fromUs, toUs, isLasting } of disturbances.toSorted((a, b) => a.fromUs - b.fromUs)) {
     if (fromUs <= faultEndUs && fromUs - quietUs > longestUs) [longestUs, endUs] = [fromUs - quietUs, fromUs];
-    // Time under a permanent fault cannot be a baseline, because several small degradations could then add up
-    // unnoticed.
+    // Time under a permanent fault cannot define normal behavior. Each of several small degradations would be compared
+    // only with the state just before it, so their total would go unnoticed.
     if (isLasting) break;
     quietUs = Math.max(quietUs, toUs);
   }
   const before = endUs === 0 ? undefined : evidenceBefore(endUs);
   const normalUs = before && normalSince(before);
   if (normalUs === undefined) return undefined;
-  // A baseline counts requests by completion time, so start it after the requests that the earlier incident delayed
-  // have completed.
+  // Earlier faults may have delayed some requests. The baseline counts requests by completion time, so start it only
+  // after those requests have completed.
   const startUs = Math.max(normalUs, lastCompletionUs(before!.groups, normalUs));
   if (endUs - startUs <= minUs) return undefined;
   return {
@@ -143,8 +145,8 @@ function laterBaseline(
 }
 
 /**
- * Returns the last time that a client group of a subgraph started or stopped, which changes the load. Considers only
- * times at least `MIN_BASELINE_US` before the fault.
+ * Returns the last time at which one of the client groups in `names` started or stopped sending, which changes the
+ * load. Considers only times at least `MIN_BASELINE_US` before the fault.
  */
 function settledLoadUs({ nodes }: Cluster, names: ReadonlySet<string>, faultStartUs: number): number {
   return nodesIn(nodes, names)
@@ -154,10 +156,12 @@ function settledLoadUs({ nodes }: Cluster, names: ReadonlySet<string>, faultStar
 }
 
 /**
- * Returns the evidence and the disturbances that it covers. The baseline is the time before the first fault.
+ * Collects the input to the recovery analysis. The result contains:
  *
- * `relief` normally is empty. If a load change during the warm-up lowers a rate, it holds all warm-up changes. Lowering
- * a rate can end an overload, so these changes get a recovery time even though they precede the baseline.
+ * - `evidence`: the requests, backlogs and fault times. The time before the first fault defines normal behavior.
+ * - `disturbances`: the faults, reconfigurations and load changes that the system must recover from.
+ * - `relief`: the changes made during the initial warm-up, if any of them lowers a request rate. Otherwise empty.
+ *   Warm-up changes normally get no recovery time, but these do, because lowering a rate can end an overload.
  */
 function collectEvidence(
   cluster: Cluster,
@@ -173,14 +177,15 @@ function collectEvidence(
   const isIgnored = ({ key }: Disturbance): boolean => ignored?.has(key) === true;
   const noted = started.filter((one) => !isIgnored(one));
   const faults = noted.filter(({ id }) => id !== undefined);
-  // Faults without an effect do not shift the baseline or the observation period of the others.
+  // Ignore faults that had no effect when choosing the periods before and after the faults that are compared with each
+  // other.
   const effective = noted.filter((one) => one.hadEffect);
   const applies = (one: Disturbance): boolean => appliesTo(one, cluster, names);
   const hasUnusedFault = noted.some(
     (one) => !one.hadEffect && (one.isLasting || one.toUs > toUs) && applies(one),
   );
-  // A fault that is still active but has had no effect may have one later. The recovery of its subgraph then counts as
-  // untested, even if faults in other subgraphs had an effect.
+  // A fault that is still active but has had no effect may have one later. If no other fault has affected the systems
+  // in `names`, their recovery counts as untested, even if faults had an effect on unconnected systems.
   const isUntested = effective.length === 0 || (hasUnusedFault && !effective.some(applies));
   const all = isUntested ? noted.filter((one) => effective.length === 0 || applies(one)) : effective;
   const disturbances = withoutWarmUps(all.filter(applies));
@@ -195,7 +200,8 @@ function collectEvidence(
   const lowersRate = warmUps.some(({ addedRates = [] }) => addedRates.some(({ perUs }) => perUs < 0));
   const relief = lowersRate && fromUs === undefined ? warmUps : [];
   const isBystander = everywhere.size > 0 && disturbances.length === 0;
-  // The baseline must start after all warm-ups, even those in `ignored`.
+  // The period that defines normal behavior must start after all initial load changes and node starts (warm-ups). That
+  // includes those that the caller asked to ignore.
   const own = started.filter((one) => one.hadEffect && applies(one));
   const afterWarmUp = new Set(withoutWarmUps(own));
   const harmlessWarmUps = own.filter(
@@ -208,7 +214,8 @@ function collectEvidence(
     toUs === cluster.spec.untilUs ? scheduledFaults(cluster).find(({ id }) => !elsewhere.has(id)) : undefined;
   const delayed =
     latentCooldown(cluster, names, toUs - faultEndUs) ??
-    // Requests that a slow link has delayed add to the load when they arrive.
+    // After a `slow-link` fault has ended, look for messages that it delayed and that have not arrived yet. They will
+    // add to the load, so the fault's full effect may still be ahead.
     (toUs === cluster.spec.untilUs &&
     disturbances.some(({ kind, isLasting }) => kind === "slow-link" && !isLasting)
       ? delayedMessage(cluster, faultEndUs, names)
@@ -219,7 +226,8 @@ function collectEvidence(
       : undefined);
   const evidence: RecoveryEvidence = {
     names,
-    // If the metric has an explicit `from`, every subgraph counts as disturbed, whether or not it has a fault.
+    // If the metric has an explicit `from`, measure the recovery of these systems from that time, even if no fault
+    // affected them.
     isDisturbed: fromUs !== undefined || !isBystander,
     isBystander,
     baselineStartUs: Math.max(
@@ -275,7 +283,10 @@ function idsOf({ id, entries }: Disturbance): Disturbance["id"][] {
   return entries?.map(({ note }) => note.value) ?? [id];
 }
 
-/** Describes a disturbance that would keep repeating in a longer run. Prefers a permanent one. */
+/**
+ * Describes a fault with `every` that would keep repeating in a longer run. If there are several, prefers one with an
+ * occurrence that is never undone.
+ */
 function repeatingFault(
   { spec, notes }: Cluster,
   disturbances: readonly Disturbance[],
@@ -304,8 +315,8 @@ function repeatingFault(
 }
 
 /**
- * Describes a repeating `faults` entry whose next repetition, after the end of the run, could undo a fault that the
- * evidence treats as permanent.
+ * Describes a repeating `faults` entry that, in a longer run, could undo a fault that looks permanent in this run. An
+ * example is a periodic `restart` whose next occurrence would end a crash.
  */
 export function repeatingUndo(cluster: Cluster, evidence: RecoveryEvidence): string | undefined {
   const lasting = lastingIn(cluster, evidence);
@@ -334,8 +345,8 @@ function appliesTo({ nodes }: Disturbance, cluster: Cluster, names: ReadonlySet<
 }
 
 /**
- * Returns the time at which the evidence's faults end when its run is continued. A fault that looked permanent may be
- * undone in the continuation.
+ * Returns the time at which the last of the original run's faults ends in `continuation`, a copy of the run that
+ * continued past its end. A fault that looked permanent in the original run may be undone in the copy.
  */
 export function faultEndIn(continuation: Cluster, { names, startsUs }: RecoveryEvidence): number {
   const starts = new Set(startsUs);
@@ -347,8 +358,10 @@ export function faultEndIn(continuation: Cluster, { names, startsUs }: RecoveryE
 }
 
 /**
- * Describes an entry of `faults` that is scheduled after the end of a continued run and can undo one of the evidence's
- * permanent faults.
+ * Describes an entry of `faults` that has not started yet and can undo a fault that looks permanent, such as a
+ * `restart` after a crash.
+ *
+ * @param continuation - A copy of the run that was simulated past the original end.
  */
 export function scheduledUndo(continuation: Cluster, evidence: RecoveryEvidence): string | undefined {
   const lasting = lastingIn(continuation, evidence);
@@ -363,8 +376,8 @@ function describeScheduled({ text, timeUs }: { text: string; timeUs: number }): 
 }
 
 /**
- * Converts a disturbance to an interval. The event name omits parameters, so that equivalent schedules give the same
- * name.
+ * Converts a fault, reconfiguration or load change to a `FaultInterval`. The description shown to the user (`endEvent`)
+ * omits parameters such as the duration, so that equivalent scenarios give the same text.
  */
 function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
   const { fromUs, toUs, key, kind, fault, nodes, commandTargets = [], isLasting, activeSpan } = one;
@@ -372,7 +385,8 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
   const subjects =
     commandTargets.length > 0 ? [`(${formatList(namesOf(commandTargets, cluster), " ")})`] : [];
   const names = formatLinkEnds(one, cluster)?.join(" ") ?? formatList(namesOf(nodes, cluster), " ");
-  // A `rate` curve or a client group with `from` changes the load without a `load` fault.
+  // Do not call a load change a `load` fault. It may instead come from a `rate` curve, or from a client group that
+  // starts partway through the run.
   const event =
     kind === "load"
       ? `the load change of ${names}`
@@ -439,10 +453,11 @@ export function endOfBaseline(cluster: Cluster): number {
 }
 
 /**
- * Removes warm-ups, which are changes that precede the baseline. A warm-up is either of these:
+ * Removes the warm-ups: changes that only set up the normal state of the system. The period that defines normal
+ * behavior (the baseline) starts after them. A warm-up is either of these:
  *
  * - a load change that settles well before the first fault
- * - the start of a spare node, if treating it as a warm-up leaves a longer baseline
+ * - the start of a spare node, if there is at least as much time between it and the first fault as there is before it
  */
 function withoutWarmUps(all: readonly Disturbance[]): Disturbance[] {
   const otherUs = earliest(
@@ -452,8 +467,9 @@ function withoutWarmUps(all: readonly Disturbance[]): Disturbance[] {
     ({ kind, fromUs }) => kind === "restart" && (otherUs === Infinity || 2 * fromUs > otherUs),
   );
   const firstUs = Math.min(otherUs, earliest(lateStarts));
-  // If the first disturbance is a reconfiguration, it may be the response to an earlier load surge, which must not
-  // count as a warm-up. In that case, a load change is a warm-up only if it starts at time 0.
+  // If a reconfiguration comes before any fault, it may be the response to an earlier rise in load. That rise must not
+  // be taken for the normal load. So in this case, a load change counts as initial setup (a warm-up) only if it starts
+  // at time 0.
   const isFirstReconfiguration = all.some((one) => isReconfiguration(one) && one.fromUs === firstUs);
   const isWarmUp = ({ kind, fromUs, toUs }: Disturbance): boolean =>
     firstUs < Infinity &&
@@ -480,8 +496,13 @@ function lastingEffects(disturbances: readonly Disturbance[]): LastingEffects {
 }
 
 /**
- * Returns the spec of a run without the faults, rate ramps and client surges that start at or after `fromUs`. Keeps
- * client groups that start late but never stop.
+ * Returns the spec of a run without the following, if they start at or after `fromUs`:
+ *
+ * - faults
+ * - rises and falls in the clients' `rate` curves
+ * - client groups that temporarily add to the existing load
+ *
+ * A client group that starts late but never stops is kept.
  */
 export function withoutFaults(cluster: Cluster, fromUs: number): Cluster["spec"] {
   return {
@@ -513,8 +534,8 @@ function latest(disturbances: readonly Disturbance[]): number {
 }
 
 /**
- * Describes an operation that succeeded before the first fault but not since the last one, although its clients are
- * still sending.
+ * Describes an operation type, such as reads, that succeeded before the first fault but has not succeeded since the
+ * last fault ended, although its clients are still sending.
  */
 export function unconfirmedRequests({
   groups,
@@ -584,8 +605,8 @@ export function clientGroups(
       .filter((node) => isSending(node, toUs) && !hasRateEnded(node, toUs, cluster))
       .map(({ spec }) => spec.group ?? ""),
   );
-  // A surge (a client group that starts on top of existing load) does not count as stopped when it ends. Its end is a
-  // load change that the system has to recover from.
+  // Do not record a stop time (`stoppedUs`) for a client group that only adds temporary load on top of other clients.
+  // The end of such a surge is not the end of the workload, but a load change that the system has to recover from.
   const surging = new Set(surgesOf(cluster).flatMap((one) => one.nodes));
   const timed = new Set(
     nodes
@@ -680,8 +701,8 @@ export function fillingCache(cluster: Cluster): string | undefined {
 }
 
 /**
- * Returns the measures over a whole run for each system, or only for those in `names`. Empty if the run took no
- * samples.
+ * Returns the sampled gauges and counters, such as backlog and lag, over a whole run for each system, or only for those
+ * in `names`. Empty if the run took no samples.
  */
 export function sampledSystems(cluster: Cluster, names?: ReadonlySet<string>): SystemEvidence[] {
   const taken = valuesOf(cluster.samples.taken);
@@ -703,21 +724,24 @@ export interface Discards {
    * which is a lower bound on the number of distinct messages lost.
    */
   readonly discarded: number;
-  /** The nonzero components of `discarded`. */
+  /** The number of discarded messages, broken down by what happened to them. Zero counts are omitted. */
   readonly outcomes: Readonly<Partial<Record<"dropped" | "lost" | "dead-lettered", number>>>;
   readonly rejected: number;
   readonly unflushed: number;
   readonly unconfirmed: number;
   readonly consumerGroups: number;
-  /** Whether the system's consumers reach a store, which reveals the updates that were lost. */
+  /**
+   * Whether the system's consumers call a data store, directly or indirectly. If so, the store's contents show which
+   * updates were lost.
+   */
   readonly hasStore: boolean;
   /** Whether the system is a queue or stream rather than a cache. */
   readonly isBroker: boolean;
 }
 
 /**
- * Returns the discards of each queue, stream and write-behind cache at the end of a run. Includes messages that expire
- * after the last event.
+ * Counts the messages that each queue, stream and write-behind cache has discarded or rejected by the end of a run.
+ * Includes messages that expire between the last simulated event and the end of the run.
  */
 export function discardsOf(view: RunView): Discards[] {
   const { cluster, untilUs } = view.whole ?? view;
@@ -757,11 +781,13 @@ export function discardsOf(view: RunView): Discards[] {
 }
 
 /**
- * Finds the replicas that end the run paused while other replicas of their system are up. Maps each to the index of the
- * first sample in its pause.
+ * Finds the replicas that are still paused at the end of the run while other replicas of their system are up. Maps each
+ * replica's ID to the index of the first sample in its pause.
  *
- * The requests that such a replica holds do not count as a backlog, because they matter only to their callers, as after
- * a crash. Queues and streams are excluded, because no caller waits for their messages.
+ * The requests that such a replica holds do not count as a backlog. Like requests lost in a crash, they show up as
+ * failures or delays at their callers instead.
+ *
+ * Replicas of queues and streams are never returned, because no caller waits for their messages.
  */
 function abandonedReplicas(cluster: Cluster): Map<number, number> {
   const { nodes, notes } = cluster;
@@ -804,7 +830,8 @@ function collectSystemEvidence(
   >();
   const ids = new Set<number>();
   for (const { id, isReplica, spec, program } of nodesIn(nodes, names)) {
-    // Most clients have no signal of their own, and a run can have thousands of client groups.
+    // Skip clients that have no gauge or wait time to analyze. That is true of most clients, and a run can have
+    // thousands of client groups.
     const hasSignal = Object.values(program.metrics?.measures ?? {}).some(
       ({ role, canChange }) => role !== undefined && canChange?.(spec.options) !== false,
     );
@@ -849,8 +876,9 @@ function collectSystemEvidence(
       );
     }
     const sums = system[role === "in-flight" ? "inFlight" : role];
-    // Some backlog gauges include the requests that wait for a paused node. For those gauges, also add the requests
-    // that wait for the CPU, to match the `queued` measure.
+    // Some backlog gauges already count the requests that have arrived at a paused node but have not been handled yet.
+    // For those gauges, also add the requests that wait for a busy CPU, so that the total matches the queue length that
+    // metrics report (`queued`).
     const atCpu = ({ cpuQueues }: Pick<Sample, "cpuQueues">): number =>
       role === "backlog" && whilePaused === "requests" ? (cpuQueues.get(node) ?? 0) : 0;
     const pausedRow =
@@ -871,9 +899,12 @@ function collectSystemEvidence(
   for (const system of byName.values()) {
     const { backlog, inFlight, isAsync } = system;
     const pairs = [backlog, inFlight].map((sums) => [sums, offGridSums.get(sums) ?? sums] as const);
-    // Check for aliasing: periodic work that the regular sample times misrepresent. Work moves between the backlog and
-    // in-flight gauges, so switch both to off-grid samples together. Check the in-flight gauge only in an asynchronous
-    // system, since the analysis sets no limit on it elsewhere.
+    // Periodic work can line up with the regular sample times and distort the samples (aliasing). If it does, switch to
+    // the off-grid samples, which are taken between the regular times.
+    //
+    // Work moves between the backlog and in-flight gauges, so switch both together. Test the in-flight gauge for
+    // aliasing only in queues and streams. In other systems, the recovery analysis does not compare that gauge with a
+    // threshold.
     if (isAliased(...pairs[0]!) || (isAsync && isAliased(...pairs[1]!))) {
       for (const pair of pairs) useOffGrid(...pair);
       byName.set(system.name, { ...system, isOffGrid: true });
@@ -887,9 +918,9 @@ function collectSystemEvidence(
 }
 
 /**
- * Overwrites the regular samples with off-grid samples, which are taken between the regular times to avoid aliasing.
- * All samples are replaced, so that the baseline stays comparable. The exception is the last sample, because verdicts
- * quote it with its time.
+ * Overwrites the samples taken at regular times with those taken between the regular times (`offGrid`), to avoid
+ * aliasing with periodic work. Samples from before the fault are replaced too, so that they stay comparable with later
+ * ones. The last sample is kept, because reports print its value together with its regular sample time.
  */
 function useOffGrid(regular: number[], offGrid: readonly number[]): void {
   for (let row = 0; row < regular.length - 1; row++) regular[row] = offGrid[row]!;
@@ -929,9 +960,11 @@ function replicationOf(
 }
 
 /**
- * Returns the running replicas that lack updates and are partitioned from the most up-to-date replica. The result is
- * empty unless those replicas are a minority and the store uses consensus. Such a store is designed to work without
- * them.
+ * Returns the running replicas that are behind and are partitioned from the most up-to-date replica. The result is
+ * empty unless both conditions hold:
+ *
+ * - The store uses consensus, so it is designed to work without a minority of its replicas.
+ * - The partitioned replicas are fewer than half of the running replicas.
  */
 function cutOffMinority(
   { nodes, network }: Pick<Cluster, "nodes" | "network">,
@@ -993,11 +1026,15 @@ function describeRemaining(replicas: readonly Node[], state: string): string[] {
 
 type Waits = SystemEvidence["waits"][number][];
 
-/** Returns the wait times over the run for each resource that is busy in the last sample or had a long wait earlier. */
+/**
+ * Returns, by node, how long work had to wait for a resource, such as the CPU or the network, at each sample. Includes
+ * only resources that are busy in the last sample or had a long wait earlier.
+ */
 function waitsByNode(taken: readonly Sample[], nodes: readonly Node[]): Map<number, Waits> {
   const byNode = new Map<number, Waits>();
-  // Report busy resources only if the simulator's number of pending events has grown substantially. Each item of queued
-  // work is one such event, and a few slow items are normal queueing.
+  // Include the resources that have waiting work in the last sample only if the simulator has substantially more
+  // pending events than at some earlier sample. Each item of waiting work is one such event, and a few slow items are
+  // normal queueing.
   const last = taken.at(-1);
   const hasMany = taken.some(
     ({ pendingEvents }) => last!.pendingEvents - pendingEvents >= MIN_REPORTED_BACKLOG,
@@ -1017,8 +1054,8 @@ function waitsByNode(taken: readonly Sample[], nodes: readonly Node[]): Map<numb
     for (const { node, resource, waitUs } of waits)
       series.get(`${node} ${resource}`)?.fill(waitUs, row, row + 1);
   });
-  // While a node is paused, its CPU shows no waiting work. If a long wait disappears and later returns at about the
-  // same length, fill in the gap.
+  // While a node is paused, the samples show a CPU wait time of 0 although work is still waiting. If a long wait time
+  // drops to 0 and later returns to about its previous value, replace the zeros with that value.
   for (const waitsUs of series.values()) {
     let busyRow = 0;
     waitsUs.forEach((waitUs, row) => {
@@ -1042,12 +1079,14 @@ export function pendingReaction(
   names?: ReadonlySet<string>,
 ): string | undefined {
   const observedUs = cluster.spec.untilUs - faultEndUs;
-  // Check cooldowns, such as an open circuit breaker, first, because they identify a cause. An old timer, such as the
-  // TTL of a queued message, may be only a symptom.
+  // First check for mechanisms that block traffic for a while, such as an open circuit breaker, because they explain
+  // why the system has not recovered. A timer that has been pending for long, such as the TTL of a queued message, may
+  // be only a symptom.
   const cooldown = pendingCooldown(cluster, observedUs, names);
   if (cooldown !== undefined) return cooldown;
-  // A request timeout that has been pending for long is normal under overload. It matters only if the request started
-  // before the fault ended, since the fault may then have lost it.
+  // Under overload, it is normal for a request to wait a long time with its timeout timer pending. Report such a timer
+  // only if the request started before the fault ended. The fault may have lost that request, and the timeout would
+  // then unblock its caller.
   const timer = pendingTimer(
     cluster,
     names,
@@ -1057,8 +1096,11 @@ export function pendingReaction(
 }
 
 /**
- * Describes a message that a fault delayed or that a connection is retransmitting. Ignores messages that are part of a
- * backlog: those waiting for a CPU, or for a link whose backlog has not shrunk.
+ * Describes a message that is still in transit because a fault delayed it or a connection is retransmitting it. Ignores
+ * messages that are only waiting in a queue:
+ *
+ * - those waiting for a CPU
+ * - those whose delay is no longer than the sender's network queueing delay at the last sample
  */
 function delayedMessage(
   cluster: Cluster,
@@ -1090,7 +1132,7 @@ function delayedMessage(
 
 /**
  * Describes a cooldown, such as an open circuit breaker, that is active at the end of a run and lasts for more than a
- * quarter of the observation.
+ * quarter of `observedUs`, the time from the end of the last fault to the end of the run.
  */
 export function pendingCooldown(
   { nodes, spec }: Cluster,
@@ -1118,8 +1160,8 @@ function describeCooldown(node: Node, { name, durationUs }: Cooldown): string {
 }
 
 /**
- * Describes a countdown that has advanced between the cluster states `earlier` and `later`. A countdown is a node's
- * progress toward an action such as an ejection or a failover.
+ * Describes a node that is getting closer to an automatic action, such as an ejection or a failover, based on the
+ * cluster states `earlier` and `later`. That action may still change whether the system recovers.
  */
 export function runningCountdown(
   earlier: Cluster,
@@ -1130,8 +1172,8 @@ export function runningCountdown(
     const before = countdownsAt(earlier, id);
     const running = countdownsAt(later, id).find((countdown, index) => {
       if ("elapsedUs" in countdown) return countdown.elapsedUs > later.nowUs / 4;
-      // Ignore a countdown over a sliding window that spans at most half of the run. It has reached its steady state
-      // and only fluctuates.
+      // Some actions are triggered by a count over a sliding time window, such as recent failures. Ignore such a count
+      // if its window spans at most half of the run. It has reached its steady state and only fluctuates.
       const { remaining, windowUs = Infinity } = countdown;
       const old = before[index];
       const wasRemaining = old !== undefined && "remaining" in old ? old.remaining : 0;
@@ -1149,7 +1191,10 @@ function countdownsAt(cluster: Cluster, id: number): readonly Countdown[] {
     : (program.recovery?.countdowns?.(state, cluster.localTime(id), cluster.nowUs) ?? []);
 }
 
-/** A caveat for timers that are selected only by age. Their effect on the signals is unknown. */
+/**
+ * A caveat appended when a timer is reported only because it has been pending for a long time. It is not known whether
+ * firing it would help the system recover.
+ */
 export const MAY_BE_UNRELATED = "(which may be unrelated)";
 
 /**
@@ -1165,7 +1210,8 @@ export function pendingTimer(
     if (queue.kind[one] !== EventKind.timer) return false;
     const node = nodes[queue.node[one]!]!;
     const name = tagNames[queue.tag[one]!]!;
-    // For a client, consider only RPC timers. Its other timers generate its load.
+    // Of a client's timers, report only the RPC timers, such as request timeouts. Its other timers only generate its
+    // load.
     if (!node.isReplica && !RPC_TIMERS.includes(name)) return false;
     return isIn(node, names) && matches(queue.scheduledAtUs[one]!, name, node);
   });
@@ -1174,8 +1220,9 @@ export function pendingTimer(
     const name = tagNames[queue.tag[slot]!]!;
     if (byName.has(name)) continue;
     const owner = nodes[queue.node[slot]!]!.name;
-    // Under processor sharing, the `progress` timer stands for the next completion. Its name matches no scenario
-    // setting, so describe the work instead.
+    // When requests share a node's CPU, the internal `progress` timer fires when the next of them finishes. Users would
+    // not recognize that name, because it appears in no scenario setting. So describe the unfinished work instead of
+    // the timer.
     const event =
       name === "progress"
         ? `no work in progress on ${owner} is due to finish`
@@ -1185,7 +1232,10 @@ export function pendingTimer(
   return slots.length === 0 ? undefined : Array.from(byName.values()).join(" and ");
 }
 
-/** Formats a time, rounded down to 100 ms so that "not until" stays true. */
+/**
+ * Formats a time for a message such as "does not arrive until 1.2s". Rounds down to 100 ms, so that the event never
+ * happens before the printed time.
+ */
 function formatEarliest(timeUs: number): string {
   return `${Math.floor(timeUs / 100_000) / 10}s`;
 }
@@ -1201,8 +1251,9 @@ function endingLoad(
   faultEndUs: number,
 ): string | undefined {
   const ending = nodesIn(nodes, names).filter((node) => isLoadEnding(node, spec.untilUs));
-  // A group's load can end only if at least one client with requests left to send is not blocked. Start each count at
-  // minus the number of blocked clients.
+  // A closed-loop client that is stuck waiting for a response never sends its remaining requests. So report a group
+  // only if it has more clients with requests left than stuck clients. `unblocked` holds the difference for each group:
+  // it starts at minus the number of stuck clients, and `find` adds 1 per client with requests left.
   const unblocked = new Map<string, number>();
   for (const { name, operations, closedLoopClients } of groups) {
     const blocked = Array.from(operations.values()).reduce(
@@ -1218,7 +1269,10 @@ function endingLoad(
   return finite && `the load of ${finite.name} ends after the run`;
 }
 
-/** Describes a `rate` curve that starts to rise or fall after the end of the evidence. */
+/**
+ * Describes a client's `rate` curve that starts to rise or fall after the analyzed part of the run, which ends at
+ * `endUs`.
+ */
 export function laterRateChange({ nodes }: Cluster, { names, endUs }: RecoveryEvidence): string | undefined {
   for (const node of nodesIn(nodes, names)) {
     const change = rampsOf(node).find(({ fromUs }) => fromUs >= endUs);
@@ -1240,7 +1294,8 @@ export function spentReserve(cluster: Cluster, fromUs = 0, names?: ReadonlySet<s
   const { untilUs } = cluster.spec;
   const beforeUs = untilUs - (untilUs - fromUs) / 10;
   if (hangingCalls(cluster, fromUs, beforeUs, names) === undefined) return undefined;
-  // A call is not stuck if other requests take equally long and succeed.
+  // A long call may just be slow. Report it as stuck only if it has been in flight for more than 1.5 times the highest
+  // mean latency of successful requests.
   return hangingCalls(
     cluster,
     fromUs,
@@ -1260,7 +1315,10 @@ function maxMeanLatencyUs(cluster: Cluster, fromUs: number, names?: ReadonlySet<
     .reduce((maxUs, { latencyUs, succeeded }) => Math.max(maxUs, latencyUs / Math.max(1, succeeded)), 0);
 }
 
-/** Describes a call that started between two times and still holds capacity, if any. */
+/**
+ * Describes a call that started between `fromUs` and `toUs`, has no response yet and still occupies its caller's
+ * capacity, such as a concurrency slot. Returns undefined if there is none.
+ */
 export function hangingCalls(
   { nodes, nowUs }: Cluster,
   fromUs: number,
@@ -1277,8 +1335,9 @@ export function hangingCalls(
 }
 
 /**
- * Describes the longest latent cooldown: a delay that postpones the effect of a fault, such as a queue's delivery
- * delay. Returns undefined unless these delays add up to more than half of the observation.
+ * Checks whether configured delays that postpone the effect of a fault, such as a queue's delivery delay, are too long
+ * for the run to show that effect. If they add up to more than half of `observedUs`, the time since the last fault
+ * ended, describes the longest of them. Otherwise, returns undefined.
  */
 function latentCooldown(
   cluster: Cluster,
@@ -1293,7 +1352,8 @@ function latentCooldown(
 }
 
 /**
- * Returns the delays that postpone the effect of a fault (see `Cooldown.isLatent`) at the end of a run, shortest first.
+ * Returns the configured delays that make a fault's effect appear later, such as a queue's delivery delay (see
+ * `Cooldown.isLatent`). They are read from the nodes' final states and sorted shortest first.
  */
 function latentCooldowns({ nodes, spec }: Cluster, names: ReadonlySet<string>) {
   return nodesIn(nodes, names)
@@ -1303,8 +1363,8 @@ function latentCooldowns({ nodes, spec }: Cluster, names: ReadonlySet<string>) {
 }
 
 /**
- * Returns the total delay of the cooldowns. The delays of systems in series add up, but those of replicas of one system
- * do not.
+ * Returns the sum of the given delays, such as the delivery delays of queues. The delays of systems in series add up,
+ * but each system counts only once, with the longest delay among its replicas.
  */
 function totalDelayUs(latent: ReturnType<typeof latentCooldowns>): number {
   const bySystem = new Map(latent.map(({ node, durationUs }) => [node.spec.group, durationUs]));
@@ -1312,8 +1372,8 @@ function totalDelayUs(latent: ReturnType<typeof latentCooldowns>): number {
 }
 
 /**
- * Describes cached data that may still hide a fault or load change: it will expire, but has not been refetched in the
- * second half of the observation.
+ * Describes a cache whose hits may be keeping clients from seeing the effect of a fault or load change. Its data will
+ * expire, but has not been refetched in the second half of the time after the last fault.
  */
 function unexpiredData(
   { nodes, spec }: Cluster,
@@ -1331,11 +1391,13 @@ function unexpiredData(
   } of nodesIn(nodes, names)) {
     const stored = state === undefined ? undefined : program.recovery?.storedData?.(state);
     if (stored === undefined || stored.refreshedUs > middleUs) continue;
-    // Cache hits cannot hide a slowdown of the cache itself.
+    // Skip this cache if the only faults slow down the cache itself. Cache hits would be slowed too, so expiring
+    // entries would reveal nothing new.
     const isExposed = (one: Disturbance): boolean =>
       one.kind === "slow-node" && !one.hadEffect && one.nodes.every((id) => nodes[id]!.spec.group === group);
     if (disturbances.every(isExposed)) continue;
-    // The cache no longer hides the effect of a load change once every entry has expired under the new load.
+    // After a load change, hits on older entries can keep the new load away from the backend. That ends once every
+    // entry of this node's cache has had time to expire under the new load.
     if (!hasLastingFault && faultEndUs + stored.lifetimeUs < spec.untilUs) continue;
     if (stored.lifetimeUs < Infinity && stored.refreshedUs + stored.lifetimeUs > middleUs)
       return `${name} still serves data that it fetched earlier, for up to ${formatDuration(stored.lifetimeUs)}`;
@@ -1344,8 +1406,9 @@ function unexpiredData(
 }
 
 /**
- * Describes a long-pending flush of a write-behind cache or an outbox. Its writes encounter a fault or add to the load
- * only when they are sent.
+ * Describes a write-behind cache or an outbox whose flush timer has been pending for a long time. Its buffered writes
+ * have not reached the downstream system yet. So the run does not show whether they will fail because of a fault, or
+ * overload that system.
  */
 function deferredFlush(cluster: Cluster, names: ReadonlySet<string>, faultEndUs: number): string | undefined {
   const { untilUs } = cluster.spec;
@@ -1380,10 +1443,12 @@ function maskOf(
     return {
       description: `the client ${stopped.name} has stopped, so its requests are missing from the load`,
       isStoppedClient: true,
-      // Only a later fault can restart the client.
+      // Advise the user to keep the clients sending only if no more faults are scheduled. A scheduled fault, such as a
+      // `restart`, could still bring the stopped client back.
       ...(scheduledFaults(cluster).length === 0 && { advice: KEEP_SENDING }),
     };
-  // Callers have no fallback, so clients can miss the outage of a system only because their requests rarely need it.
+  // Look for a system that is still down although the clients appear healthy. Callers have no fallback for a failed
+  // call, so the only explanation is that the clients' requests rarely reach that system.
   const outages = findOutages(cluster.nodes, names, groups);
   const outageOf = (node: Node) => outages.get(node.spec.group ?? "");
   const reached = nodes.flatMap((node) => (node.isReplica ? [] : (outageOf(node) ?? [])));

@@ -1,6 +1,6 @@
 /**
- * Measures the recovery time of a run with several faults. Control runs determine which faults the time can be measured
- * from.
+ * Measures the recovery time of a run with several faults. The time is measured from the end of a fault that actually
+ * caused the degradation. To find those faults, the scenario is rerun with some faults omitted (control runs).
  */
 import { groupBy } from "../../../base/index.ts";
 import {
@@ -34,17 +34,25 @@ import { recoveryEvidence } from "./recovery-evidence.ts";
 
 export type Recovered = Extract<Recovery, { kind: "recovered" }>;
 
-/** A run has no recovery time if more distinct faults than this need a control run. */
+/**
+ * The maximum number of distinct faults to test for harm, each by rerunning the scenario without it. If more would have
+ * to be tested, no recovery time is reported.
+ */
 const MAX_TESTED_FAULTS = 12;
 /** Recovery times that differ by at most this amount are considered equal, however short they are. */
 const RECOVERY_NOISE_US = 500_000;
 
 /**
- * Returns the evidence of a recovered run without its harmless faults, meaning those that make no signal significantly
- * worse. Left in, a harmless fault could shorten the baseline, relax the limits or determine where an incident ends.
+ * Returns the input to the recovery analysis (`evidence`) with the harmless faults left out. A fault is harmless if
+ * failures, latencies and backlogs are not significantly worse than in a rerun without it. Left in, such a fault could
+ * distort the result in these ways:
  *
- * A fault that improves a degraded system (a mitigation) is not removed, because it may be the only fault in its
- * incident. Returns a `Stop` if a control run does not finish.
+ * - It could shorten the period before the first fault, which defines normal behavior.
+ * - If it is permanent, it could loosen the thresholds for what counts as normal.
+ * - Its end could become the time from which recovery is measured.
+ *
+ * A fault that improves a degraded system is kept, because it may be the only event from which that recovery can be
+ * measured. If a rerun does not finish, returns the reason (a `Stop`).
  */
 export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { names, intervals, endUs } = evidence;
@@ -62,8 +70,8 @@ export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidenc
     if (!matters) harmless.push(group);
   }
   const keys = new Set(harmless.map(([first]) => first!.key));
-  // A reconfiguration that replaces a harmful setting can look harmless, because its control run keeps the harmful
-  // setting. Do not remove it.
+  // A reconfiguration that replaces a harmful setting can look harmless, because the rerun without it keeps the harmful
+  // setting and does no better. Take such a reconfiguration out of the set of harmless faults (`keys`).
   const tested = new Set(groups.map(([first]) => first!.key));
   const harmfulIds = new Set<number | undefined>();
   for (const { id, key, replaces = [] } of disturbancesOf(run.cluster, endUs)) {
@@ -79,12 +87,13 @@ export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidenc
 }
 
 /**
- * Replaces the verdict's recovery time, which is measured from the last fault, with the longest recovery time of any
- * incident in the run. Returns a `Stop` if a control run does not finish.
+ * Replaces the recovery time in `recovery`, which is measured from the last fault, with the longest recovery time of
+ * any incident in the run. An incident is a series of faults between which the system did not return to normal. If a
+ * rerun that tests a fault does not finish, returns the reason (a `Stop`).
  *
- * @param recovery - The verdict of `analyzeRecovery` for `evidence`.
- * @param isFromLookahead - Whether the verdict's time comes from continuing the run past its end, rather than from
- *   `evidence`.
+ * @param recovery - The result of `analyzeRecovery` for `evidence`.
+ * @param isFromLookahead - Whether the recovery time in `recovery` was measured in a copy of the run that continued
+ *   past its end, rather than in the run itself.
  */
 export function withLongestRecovery(
   run: CheckedRun,
@@ -98,8 +107,9 @@ export function withLongestRecovery(
   const incidents = findIncidents(evidence, lastUs);
   const observeFrom = ({ stage, normalUs }: Incident, faultEndUs: number): number | undefined => {
     if (faultEndUs === evidence.faultEndUs) return lastUs;
-    // Do not use the whole run's evidence if a permanent fault or load change follows the incident. Under a permanent
-    // change, the limits within which a signal counts as normal are looser.
+    // The code below finds the recovery from these faults in the data of the whole run. Skip that and return undefined
+    // if a permanent fault or load change comes later. Such a change loosens the thresholds for normal latencies and
+    // backlogs, which would make the earlier recovery look too fast.
     const hasSameLimits =
       stage.hasLastingFault === evidence.hasLastingFault &&
       stage.isLoadChanged === evidence.isLoadChanged &&
@@ -108,7 +118,8 @@ export function withLongestRecovery(
     const since = analyzeRecovery({ ...evidence, faultEndUs });
     if (since.kind !== "recovered") return undefined;
     const us = faultEndUs + since.recoveryTimeUs;
-    // Degradation after the end of a later fault, such as the catch-up of a restarted replica, is a separate incident.
+    // Do not attribute to these faults any degradation that follows the end of a subsequent fault, such as the catch-up
+    // of a restarted replica. That degradation gets its own recovery time.
     const coversAnother = incidents.some(
       (one) => one.stage.faultEndUs > normalUs && one.stage.faultEndUs < Math.min(us, one.normalUs),
     );
@@ -148,8 +159,8 @@ export function withLongestRecovery(
   const normalTimesUs = [normalUs, ...incidents.map((one) => one.normalUs)];
   const silence = normalTimesUs.map((us) => findSilence(evidence, us)).find((one) => one !== undefined);
   const stragglers = worstStragglers(normalTimesUs.map((us) => findStragglers(evidence, us)));
-  // The recovery time comes either from the evidence up to the next fault (`stage`) or from the whole run, so look for
-  // the last signal to recover in both.
+  // Find the measurement, such as a latency or a backlog, that was the last to return to normal. The recovery time was
+  // computed either from the data up to the next fault (`stage`) or from the whole run, so look in both.
   const signalIn = (observed: RecoveryEvidence): string | undefined =>
     findSignalNormalAt({ ...observed, faultEndUs: timed.faultEndUs }, normalUs);
   const lastSignal =
@@ -183,12 +194,17 @@ function maxTimeUs({ faults, normalUs }: Incident): number {
 }
 
 /**
- * Returns the faults of an incident that its recovery time can be measured from:
+ * Returns the faults that the recovery time of an incident can be measured from. An incident is a series of faults
+ * between which the system did not return to normal.
  *
- * - The faults that degrade the system on their own. If there are none, the faults whose removal makes the incident
+ * If the incident is milder without its faults, the result contains:
+ *
+ * - The faults that degrade the system on their own or, if there are none, the faults whose removal makes the incident
  *   milder.
  * - Any other faults that prolong the outage (see `withSustainingFaults`).
- * - Faults that mitigate the incident, if the incident also occurs without any of its faults.
+ *
+ * If the system is degraded even without the faults, the result also contains those that improve it, such as a
+ * reconfiguration that ends an overload. The recovery is then measured from that remedy.
  *
  * Repetitions of a fault are tested together.
  */
@@ -199,7 +215,8 @@ function findCauses(
 ): readonly FaultInterval[] | Stop {
   const { intervals } = evidence;
   const { stage, faults, normalUs } = incident;
-  // Skip the control run for a single ordinary fault. It would double the cost of the most common kind of scenario.
+  // If the run has only one fault, assume that it is the cause, unless it is a reconfiguration or a temporary load
+  // reduction. Verifying that with a rerun would double the cost of the most common kind of scenario.
   if (intervals.length === 1 && !faults[0]!.isReconfiguration && !faults[0]!.withoutUndo) return faults;
   const fromUs = faults[0]!.fromUs;
   const toUs = Math.max(normalUs, ...faults.map((one) => one.toUs));
@@ -217,8 +234,11 @@ function findCauses(
   const isMitigated = isWorse(none) && isDegradedAfter(none, faults);
   if (!isCaused && !isMitigated) return [];
   const groups = groupRepetitions(faults);
-  // Choose the time to measure each fault from. `withoutUndo` measures a change from when it takes effect, even if it
-  // is undone later. Use it for a mitigation, and for a dip in the load that is tested together with a surge.
+  // Recovery is normally measured from the end of a fault. For a temporary reconfiguration or load reduction,
+  // `withoutUndo` instead measures from when the change takes effect. Use it in two cases:
+  // - The change relieved a degradation instead of causing it.
+  // - It is a load reduction that has the same key as a load increase, as in one `rate` curve, so the two were tested
+  //   together.
   const timed = new Set(faults.filter((one) => one.withoutUndo === undefined).map(({ key }) => key));
   const origins = faults.map((one) =>
     !isCaused || (!one.isReconfiguration && timed.has(one.key)) ? (one.withoutUndo ?? one) : one,
@@ -252,13 +272,15 @@ function findCauses(
 }
 
 /**
- * Adds to `causes` the faults that outlast them and significantly prolong the recovery, such as a database crash that
- * outlasts a cache purge.
+ * Returns `causes` plus any other faults that end later and significantly prolong the recovery. For example, a cache
+ * purge starts an overload, and a database crash that is still active afterward keeps it going.
  *
- * Faults are tested in order of end time. Each test omits the faults that end later, because those could prolong the
- * recovery just as much and hide the effect of the tested fault.
+ * Each candidate is tested, in order of end time, by rerunning the scenario with and without it. Both reruns omit the
+ * candidates that end later, because those could prolong the recovery just as much and hide the effect of the tested
+ * fault.
  *
- * @param later - The faults after the incident.
+ * @param causes - The faults that are already known to cause the degradation.
+ * @param later - The faults that start after the system recovered.
  */
 function withSustainingFaults(
   run: CheckedRun,
@@ -273,8 +295,9 @@ function withSustainingFaults(
   const pending = groupRepetitions(faults.filter(({ key }) => !keys.has(key))).sort(
     (a, b) => a.at(-1)!.toUs - b.at(-1)!.toUs,
   );
-  // The control runs also omit the faults that were harmless or had no effect in this run. Such a fault may only have
-  // been redundant, and could cause the same damage once the tested fault is removed.
+  // The reruns also omit the faults that were harmless or had no effect in this run. Such a fault may have looked
+  // harmless only because the tested fault had already done the same damage. Once the tested fault is removed, it could
+  // do that damage instead.
   const omitted = disturbancesOf(run.cluster, evidence.endUs).filter(({ key }) =>
     evidence.intervals.every((one) => one.key !== key),
   );
@@ -283,8 +306,8 @@ function withSustainingFaults(
       ...[...omitted, ...later, ...pending.flat()].filter(({ toUs }) => toUs > faultEndUs),
       ...counted().filter(({ fromUs }) => fromUs > faultEndUs),
     ];
-    // Observe for twice the recovery time, because a recovery requires normal signals in the second half of the
-    // observation.
+    // Simulate twice the recovery time. A system counts as recovered only if it is normal throughout the second half of
+    // the simulated time after the fault.
     const window = controlWindow(evidence, incident, normalUs + (normalUs - faultEndUs));
     const without = evidenceWithout(run, window, [...excluded, ...group]);
     if ("advice" in without) return without;
@@ -303,7 +326,8 @@ function withSustainingFaults(
     const endsUs = mergeOverlapping(counted())
       .map(({ toUs }) => toUs)
       .filter((us) => us < normalUs && own.some(({ fromUs, toUs }) => fromUs <= us && us < toUs));
-    // Testing only the first and the last outage bounds the cost of repeating faults.
+    // The faults that are known to be causes can repeat and cause many outages. To limit the number of reruns, check
+    // only whether this fault prolongs the first and the last of those outages.
     for (const us of endsUs.filter((_, index) => index === 0 || index === endsUs.length - 1)) {
       const isSustaining = keys.has(own[0]!.key) || prolongs(own, us);
       if (typeof isSustaining === "object") return isSustaining;
@@ -314,8 +338,8 @@ function withSustainingFaults(
 }
 
 /**
- * Returns the incident's evidence, with `endUs` set far enough past `toUs` for a control run to complete the requests
- * that are in flight at `toUs`.
+ * Returns the analysis input for a series of faults (`stage`), with its end time adjusted for a rerun that is compared
+ * with the original run up to `toUs`. The end time is late enough for the requests in flight at `toUs` to complete.
  */
 function controlWindow({ endUs }: RecoveryEvidence, { stage }: Incident, toUs: number): RecoveryEvidence {
   return { ...stage, endUs: Math.min(endUs, toUs + CONTROL_MARGIN_US + typicalMaxDurationUs(stage)) };
@@ -326,11 +350,13 @@ function groupRepetitions(faults: readonly FaultInterval[]): FaultInterval[][] {
 }
 
 /**
- * Returns whether any signal is abnormal after any of these times: the start of the first fault, the end of the first
- * fault, or the end of the last fault.
+ * Returns whether failure rates, latencies or backlogs are abnormal during or after the faults. The check runs from
+ * three starting times, because the result depends on the length of the analyzed period: the start of the first fault,
+ * the end of the first fault, and the end of the last fault.
  */
 function isDegradedAfter(evidence: RecoveryEvidence, faults: readonly FaultInterval[]): boolean {
-  // Use the strict limits. The relaxed limits for a permanent fault or load change would hide a temporary degradation.
+  // The thresholds for normal latencies and backlogs are looser after a permanent fault or load change, which would
+  // hide a temporary degradation. Clear these flags to use the regular thresholds.
   const limits = { isLasting: false, hasLastingFault: false, isLoadChanged: false, isLoadRaised: false };
   return [faults[0]!.fromUs, faults[0]!.toUs, Math.max(...faults.map(({ toUs }) => toUs))].some(
     (faultEndUs) => normalSince({ ...evidence, ...limits, faultEndUs }) !== faultEndUs,

@@ -105,7 +105,8 @@ const common = {
     }
     if (recovery.kind !== "inconclusive") return undefined;
     if (toUs > cluster.spec.untilUs) return recovery.reason;
-    // A longer run does not extend a time span with an explicit end, so advise increasing `to`.
+    // If the metric's `to` parameter sets the end of its time span, a longer run does not extend that span. So advise
+    // the user to increase `to`.
     return recovery.reason.replace(
       RUN_LONGER_ADVICE,
       `$1 "to"${toUs < cluster.spec.untilUs ? "" : " and run.until"}`,
@@ -160,13 +161,19 @@ export const recoveryMetrics: readonly Metric[] = [
   },
 ];
 
-/** Returns the length of the observation if the system is known not to have recovered within it. */
+/**
+ * If the system is known not to have recovered, returns for how long after the last fault it was seen to stay degraded.
+ * Otherwise, returns undefined.
+ */
 function degradedForUs(recovery: Recovery | undefined): number | undefined {
   if (recovery?.kind === "inconclusive") return recovery.overloadedForUs;
   return recovery?.kind === "not-recovered" ? recovery.withinUs : undefined;
 }
 
-/** Returns the recovery time and the endpoints of its uncertainty ranges. */
+/**
+ * Returns the measured recovery time and the other values that it could have, given coarse sampling, random busy
+ * periods and the result of a longer run. The minimum and maximum of the list bound the true recovery time.
+ */
 function possibleTimesUs({
   faultEndUs,
   busyPeriod,
@@ -183,7 +190,10 @@ function possibleTimesUs({
   return timesUs;
 }
 
-/** Returns the range of a recovery time that the verdict reports as uncertain or as an upper bound. */
+/**
+ * Returns the lowest and highest possible recovery time, in milliseconds, with the reason for the uncertainty. Returns
+ * undefined if the recovery time is exact.
+ */
 function boundsOfTime(recovery: Recovered): Bounds | undefined {
   const { busyPeriod, resolutionUs, lookahead } = recovery;
   if (resolutionUs === undefined && lookahead === undefined && busyPeriod === undefined) return undefined;
@@ -208,7 +218,8 @@ const verdicts = new WeakMap<RunView, Map<string, Recovery | undefined>>();
  */
 export function recoveryOfView(view: RunView): Recovery | undefined {
   const { untilUs, whole = view } = view;
-  // Unlike `view.fromUs`, this distinguishes `from 0s` from no `from`.
+  // Read the metric's `from` parameter directly, because `view.fromUs` is 0 both for `from 0s` and if there is no
+  // `from`. The two differ: without `from`, recovery is measured from the end of the last fault.
   const fromUs = view.part?.fromUs;
   const known = verdicts.get(whole) ?? new Map<string, Recovery | undefined>();
   verdicts.set(whole, known);
@@ -218,8 +229,9 @@ export function recoveryOfView(view: RunView): Recovery | undefined {
 }
 
 /**
- * Returns the recovery verdict of a time span. Timers, outages and in-flight requests are known only at the end of a
- * run, so a span that ends earlier is simulated again up to its end.
+ * Returns the recovery verdict of a time span. The analysis needs the state at the end of the span: the nodes' pending
+ * timers, the nodes that are down and the requests in flight. A run keeps only its final state, so a span that ends
+ * earlier is simulated again up to its end.
  */
 function analyzeSpan(whole: RunView, fromUs: number | undefined, endUs: number): Recovery | undefined {
   // A time span excludes its end time, so it also excludes a fault that starts at that time.
@@ -242,7 +254,10 @@ function analyzeSpan(whole: RunView, fromUs: number | undefined, endUs: number):
   return fromUs === undefined ? analyze(view, undefined, toUs) : analyzeFrom(view, fromUs, toUs);
 }
 
-/** Returns the verdict of a time span with `from`. The recovery time is measured from that time. */
+/**
+ * Returns the recovery verdict for a metric that sets an explicit start time (`from`). The recovery time is measured
+ * from `fromUs` instead of from the end of the last fault.
+ */
 function analyzeFrom(view: RunView, fromUs: number, toUs: number): Recovery | undefined {
   const all = disturbancesOf(view.cluster, toUs);
   const effective = all.filter((one) => one.hadEffect);
@@ -252,12 +267,13 @@ function analyzeFrom(view: RunView, fromUs: number, toUs: number): Recovery | un
   const recovery = analyze(view, startUs, toUs);
   if (recovery?.kind !== "recovered") return recovery;
   const normalUs = startUs + recovery.recoveryTimeUs;
-  // A recovery from an earlier fault does not cover a later one.
+  // If another fault starts after this recovery, the system must recover from the last fault too.
   if (startsUs.some((us) => us > normalUs)) {
     const last = analyze(view, undefined, toUs);
     if (last?.kind !== "recovered") return last;
   }
-  // If the first fault did no harm, measure only the degradation before that fault, such as a cold start.
+  // If the system is normal from the first fault on, it may still have been degraded between `fromUs` and that fault,
+  // for example by a cold start. Measure the recovery in that earlier period instead.
   if (recovery.recoveryTimeUs === 0 && startUs > fromUs) {
     const earlier = analyze(view, fromUs, startUs - 1);
     if (earlier?.kind === "inconclusive") {
@@ -277,7 +293,10 @@ function analyzeFrom(view: RunView, fromUs: number, toUs: number): Recovery | un
   };
 }
 
-/** A run whose recovery verdict is being checked. `fromUs` is the metric's `from` clause, if it has one. */
+/**
+ * A run whose recovery verdict is being checked. `fromUs` is the start time that the user gave to the `recovered` or
+ * `recovery-time` metric with `from`, if any.
+ */
 interface Analysis extends CheckedRun {
   readonly view: RunView;
   readonly fromUs: number | undefined;
@@ -292,7 +311,8 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   if (cluster.samples.nextUs === Infinity) return undefined;
   const run: Analysis = { view, cluster, fromUs, options: extraRuns, cachedRuns: new Map() };
   const isAffected = (one: RecoveryEvidence): boolean => one.isDisturbed && !one.isWithoutEffect;
-  // Sort the longest observation first. Break ties by name, so that the order in the scenario does not matter.
+  // Sort the parts of the system that a fault affected first, and then by the end of their last fault, earliest first.
+  // Break ties by name, so that the order in the scenario does not matter.
   const firstName = ({ names }: RecoveryEvidence): string => Array.from(names).sort()[0] ?? "";
   const subgraphs = findSubgraphs(cluster.nodes)
     .flatMap((names) => recoveryEvidence(cluster, names, fromUs, toUs) ?? [])
@@ -303,8 +323,8 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
         (firstName(a) < firstName(b) ? -1 : 1),
     );
   /**
-   * Returns whether to leave a subgraph out of the recovery time and the reported impact. This applies if it has
-   * nothing to recover from while another subgraph does.
+   * Returns whether to leave a connected part of the system out of the recovery time and the reported impact. That is
+   * the case if no fault affected this part, while the run's faults belong to or affected another part.
    */
   const isExempt = (one: RecoveryEvidence): boolean =>
     !isAffected(one) && (!one.isDisturbed || isAffected(subgraphs[0]!));
@@ -317,12 +337,14 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
       add(withdrawUnchecked(subgraph, analyzeRecovery(subgraph), compared));
       continue;
     }
-    // A metric with `from` also measures degradation that no fault causes. The control run has that degradation too, so
-    // matching the control run from the start of the span does not count as a recovery.
+    // With an explicit start time (`from`), the metric also measures degradation that no fault causes, such as a cold
+    // start. The run without the faults has that degradation too. So if the two runs behave alike from the start time
+    // on, do not take that as a sign of recovery.
     const isExplicit = fromUs !== undefined && compared.matchesControlUs?.[0] === fromUs;
     const evidence = isExplicit ? withLatencies(subgraph, compared) : compared;
     const signals = analyzeRecovery(evidence);
-    // Skip a subgraph without a fault unless it is degraded. If it is, the run has not recovered.
+    // Skip a part of the system that had no fault and is healthy. If a part is degraded even without a fault, analyze
+    // it, because the run as a whole has then not recovered.
     if (!evidence.isDisturbed && !staysDegraded(run, evidence, signals)) continue;
     const verdict = withRecoveryTime(run, evidence, checkVerdict(run, evidence, signals));
     if (verdict.kind === "not-recovered") {
@@ -355,8 +377,8 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   const lastRecoveryUs = Math.max(...recovered.map((one) => one.lastRecoveryUs ?? normalUsOf(one)));
   const counted = subgraphs.filter((one) => !isExempt(one));
   const intervals = counted.flatMap((subgraph) => subgraph.intervals);
-  // Find the faults to use for deciding whether clients were idle during the faults. Leave out load changes and client
-  // pauses if possible, because they may be why the clients were idle.
+  // The result notes if no client was active while the faults lasted. For that check, ignore load changes and client
+  // pauses, because they may be the reason why the clients were idle. Use them only if the run has no other faults.
   const withoutLoad = intervals.filter((one) => !one.isLoad);
   const faults =
     [withoutLoad.filter((one) => !one.isClientPause), withoutLoad].find(({ length }) => length > 0) ??
@@ -395,8 +417,9 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
 }
 
 /**
- * Returns the longest recovery among independent subgraphs, preferring the latest on a tie. Its uncertainty range is
- * adjusted to bound the maximum of all their recovery times.
+ * Given the recoveries of several unconnected parts of the system, returns the one that took longest. On a tie, prefers
+ * the one whose fault ended last. If the times are uncertain, another part may really be the slowest, so the result's
+ * lower and upper bounds are each the highest among all parts.
  */
 function longestOf(all: readonly Recovered[]): Recovered {
   if (all.length === 1) return all[0]!;
@@ -421,8 +444,8 @@ function longestOf(all: readonly Recovered[]): Recovered {
 }
 
 /**
- * Returns whether a subgraph without a fault is clearly degraded, or still has an abnormal signal when the run is
- * continued past its end.
+ * Returns whether a part of the system that had no fault is degraded anyway. That is the case if a failure rate,
+ * latency or backlog is clearly abnormal, or is still abnormal when the run is continued past its end.
  */
 function staysDegraded(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): boolean {
   const abnormal = findAbnormalSignals(evidence);
@@ -433,8 +456,12 @@ function staysDegraded(run: Analysis, evidence: RecoveryEvidence, signals: Recov
 }
 
 /**
- * Adds bounds to a recovery time that is uncertain because of coarse samples, busy periods or random failures. If the
- * baseline is too low to measure the recovery against, returns an inconclusive verdict instead.
+ * Adds lower and upper bounds to a recovery time that is uncertain because of coarse samples, random busy periods or
+ * background failures.
+ *
+ * Returns an inconclusive verdict instead if the period before the fault is not a reliable reference for normal
+ * behavior. For example, it may be so short that only the fast requests completed in it, or it may have a different
+ * load.
  */
 function withUncertainty(run: Analysis, evidence: RecoveryEvidence, verdict: Recovered): Recovery {
   const needsBaseline = verdict.recoveryTimeUs > 0 || verdict.slowdown !== undefined;
@@ -457,8 +484,9 @@ function withUncertainty(run: Analysis, evidence: RecoveryEvidence, verdict: Rec
 }
 
 /**
- * Adds the subgraph's names to an inconclusive reason, since a statement such as "all signals are normal" may not hold
- * for other subgraphs.
+ * Prefixes the reason of an inconclusive verdict with the names of the client groups and systems that it covers.
+ * Unconnected parts of a scenario are analyzed separately, so a statement such as "all signals are normal" may not hold
+ * for the others.
  */
 function withScope(verdict: Recovery, { names }: RecoveryEvidence): Recovery {
   if (verdict.kind !== "inconclusive") return verdict;
@@ -471,8 +499,9 @@ function normalUsOf({ faultEndUs, recoveryTimeUs }: Recovered): number {
 }
 
 /**
- * Replaces the recovery time since the last fault with the longest recovery time of any incident. Does so both for the
- * verdict and for its `lookahead`, the result of continuing the run past its end.
+ * The recovery time in `verdict` is measured from the last fault, but recovering from an earlier fault may have taken
+ * longer. Returns the verdict with the longest of these times. If the verdict also has a time from continuing the run
+ * past its end (`lookahead`), updates that time in the same way.
  */
 function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Recovery): Recovery {
   if (verdict.kind !== "recovered") return verdict;
@@ -516,14 +545,14 @@ function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Re
 }
 
 /**
- * Checks the verdict from a subgraph's signals against two more runs: the control run (without the faults) and the
- * lookahead (a continuation past the end).
+ * Checks a preliminary verdict (`signals`), which is based only on the run's own failure rates, latencies and backlogs.
+ * Uses up to two more simulations: the same run without the faults, and a copy of the run that continues past its end.
  */
 function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): Recovery {
   const { cluster } = run;
   const canContinue = evidence.endUs === cluster.spec.untilUs;
-  // The lookahead omits further repetitions of a repeating fault, so it cannot confirm a verdict that those repetitions
-  // can reverse.
+  // Verdicts are confirmed by continuing the run past its end, but a fault with `every` stops repeating there. So a
+  // verdict cannot be confirmed if further repetitions could reverse it.
   if (
     signals.kind === "recovered" &&
     !signals.isWithoutEffect &&
@@ -557,9 +586,10 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
         { text: "Remove that cause to get a healthy baseline", needsLongerRun: false },
       );
   }
-  // A plateau is a symptom that neither improves nor worsens. For a plateau, the lookahead only improves the advice, so
-  // experiments (`sampling: "recovery"`) skip it to save time. Exception: once the load has ended, only the lookahead
-  // can show whether a longer run helps.
+  // A plateau is a degradation that neither improves nor worsens, so its verdict stays inconclusive. Continuing the run
+  // past its end only helps to tell the user whether a longer run would decide it. Experiments (`sampling: "recovery"`)
+  // skip that simulation to save time, unless the load has ended. In that case, nothing else can show whether a longer
+  // run helps.
   const isPlateau =
     signals.kind === "inconclusive" &&
     signals.plateau !== undefined &&
@@ -573,7 +603,8 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
 
 /**
  * Handles a verdict that would be "no recovery" if it were not for a pending action, such as an election timeout.
- * Continues the run, and decides the verdict if the action completes in that time.
+ * Continues a copy of the run for up to 10 times the original duration (see `LOOKAHEAD_FACTORS`). Decides the verdict
+ * if the action completes by then and the system is still degraded.
  */
 function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): Recovery {
   const settled = { ...evidence, pendingAction: undefined };
@@ -601,8 +632,8 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
         needsLongerRun: true,
       },
     );
-  // If the pending action completed during the continuation, it no longer explains why the verdict is undecided. Report
-  // the continuation's reason instead.
+  // The verdict was undecided because of an action that had not happened yet, such as an election timeout. If that
+  // action completed when the run was continued past its end, report why the longer run is undecided instead.
   return later.needsLongerRun && latest.pendingAction !== undefined
     ? signals
     : {
@@ -612,7 +643,10 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
       };
 }
 
-/** Changes "no recovery" to inconclusive if the continued run has a healthy period before it ends in another outage. */
+/**
+ * Changes "no recovery" to inconclusive if the outage is intermittent. That is the case if a copy of the run, continued
+ * past its end, becomes healthy for a while and then degrades again.
+ */
 function withoutLaterRespite(
   initial: RecoveryEvidence,
   recovery: Recovery,
@@ -634,7 +668,10 @@ function withControlSymptom(recovery: Recovery, symptom: string | undefined): Re
     : recovery;
 }
 
-/** Makes a verdict inconclusive because a run that had to confirm it did not finish. */
+/**
+ * Makes a verdict inconclusive because an extra simulation that was needed to confirm it, such as a rerun without the
+ * faults, did not finish.
+ */
 function withdrawUnchecked(
   evidence: RecoveryEvidence,
   recovery: Recovery,
@@ -648,8 +685,8 @@ function withdrawUnchecked(
 }
 
 /**
- * Makes a verdict inconclusive because a reaction that can reverse it, such as a failover, is still pending at the end
- * of the lookahead.
+ * Makes a verdict inconclusive because an automatic action that could reverse it, such as a failover, is still pending
+ * even after the run was continued past its end.
  */
 function withdrawForCountdown(
   evidence: RecoveryEvidence,
@@ -662,9 +699,10 @@ function withdrawForCountdown(
 }
 
 /**
- * Returns an inconclusive verdict for a degradation that also occurs in the control run.
+ * Returns an inconclusive verdict for a degradation that also occurs in the same run without the faults.
  *
- * @param context - A prefix for the finding if it comes from the lookahead.
+ * @param context - Text to put before the explanation, such as "if the run continues to 60s, ". Used if the degradation
+ *   was found by continuing the run past its end.
  */
 function notCausedByFault(
   evidence: RecoveryEvidence,
@@ -673,7 +711,8 @@ function notCausedByFault(
   context = "",
 ): Recovery {
   const { symptom, overload, isAlwaysOverloaded = false, isOverloadedFromStart = false } = control;
-  // A growing backlog explains the client-visible symptoms, so report it instead.
+  // If a backlog is growing, report it instead of `reason`, because it is the cause of the latency and failures that
+  // clients see.
   const finding =
     overload === undefined
       ? `${reason}, but much the same happens without the fault${symptom === undefined ? "" : `: ${symptom}`}`
@@ -692,9 +731,12 @@ function notCausedByFault(
   };
 }
 
-/** A backlog of this length at the end of a run may be the start of a slow overload. */
+/** A backlog of at least this many requests or messages at the end of a run may be the start of a slow overload. */
 const SUSPICIOUS_BACKLOG = 20;
-/** A system that failed more than this fraction of its requests before the fault may do so again. */
+/**
+ * The highest failure rate that counts as healthy. If the rate was higher before the fault, the failures may come back,
+ * so an apparent recovery is checked by continuing the run past its end.
+ */
 const MAX_HEALTHY_FAILURES = 0.02;
 
 /**
@@ -735,23 +777,25 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
 }
 
 /**
- * Returns whether a time is in or after the last quarter of the observation. A peak that late can be mistaken for a
- * random peak.
+ * Returns whether `timeUs` is more than three quarters of the way from the end of the last fault to the end of the run.
+ * A latency spike that the fault causes so late can be mistaken for random variation.
  */
 function isLate(timeUs: number, { faultEndUs, endUs }: RecoveryEvidence): boolean {
   return timeUs > endUs - (endUs - faultEndUs) / 4;
 }
 
 /**
- * Describes calls that have held capacity for the entire second half of the observation, such as those lost in a crash.
+ * Describes a call that still occupies a resource, such as a concurrency slot, and started before the midpoint between
+ * the last fault and the end of the run. An example is a call whose request was lost in a crash.
  */
 function stuckCalls(cluster: Cluster, { names, faultEndUs, endUs }: RecoveryEvidence): string | undefined {
   return hangingCalls(cluster, -Infinity, (faultEndUs + endUs) / 2, names);
 }
 
 /**
- * Returns whether a call has been in flight for a quarter of the observation. The retries of such a call may still be
- * adding load left over from the fault, even after its client has timed out. That load disappears when the retries end.
+ * Returns whether a client request, or a call between services, has been in flight for at least a quarter of the time
+ * since the last fault ended. A service can keep retrying such a call even after the original client has timed out.
+ * Those retries are load left over from the fault, which disappears when they end.
  */
 function hasLongCalls(cluster: Cluster, { names, groups, faultEndUs, endUs }: RecoveryEvidence): boolean {
   const beforeUs = endUs - (endUs - faultEndUs) / 4;
@@ -769,7 +813,12 @@ function hasLongCalls(cluster: Cluster, { names, groups, faultEndUs, endUs }: Re
  */
 const MIN_GROWTH_DEVIATIONS = 10;
 
-/** Returns whether most recent requests have failed while a backlog keeps growing far faster than chance explains. */
+/**
+ * Returns whether both of these hold in the second half of the time after the last fault:
+ *
+ * - More than half of the completed requests failed.
+ * - A backlog keeps growing far faster than chance explains.
+ */
 function isCollapsing(evidence: RecoveryEvidence): boolean {
   const { groups, systems, pendingEvents, sampleTimesUs, faultEndUs, endUs } = evidence;
   const fromUs = (faultEndUs + endUs) / 2;
@@ -789,11 +838,12 @@ function isCollapsing(evidence: RecoveryEvidence): boolean {
 }
 
 /**
- * Returns whether the backlog from the faults may have drained in the continued run (`latest`). All of these must hold:
+ * Returns whether the backlog that the faults caused may be gone in `latest`, a copy of the run that continued past its
+ * end. The remaining queue would then be ordinary queueing under high load. All of these must hold:
  *
  * - No fault is permanent.
- * - The continued run ends with a busy but stable queue.
- * - It ends with few failures, or significantly fewer than the original run had.
+ * - The copy ends with a busy but stable queue.
+ * - The copy ends with few failures, or significantly fewer than the original run (`initial`) had.
  */
 function mayHaveDrained(initial: RecoveryEvidence, latest: RecoveryEvidence): boolean {
   const lateFailures = (one: RecoveryEvidence): number =>
@@ -816,8 +866,8 @@ function failureRate({ groups }: RecoveryEvidence, fromUs: number, toUs: number)
 }
 
 /**
- * Returns whether a client group has finished its load and most of its requests in the last second of that load did not
- * succeed.
+ * Returns whether a client group has stopped sending requests and, for some operation type, most of the requests from
+ * its last second of sending did not succeed.
  */
 function endsInFailure({ isSending, operations }: ClientGroupEvidence): boolean {
   return (
@@ -829,20 +879,26 @@ function endsInFailure({ isSending, operations }: ClientGroupEvidence): boolean 
   );
 }
 
-/** Multiples of a run's duration at which a continuation is analyzed. */
+/**
+ * To check a verdict, a copy of the run continues past its end. The copy is analyzed at these multiples of the original
+ * duration.
+ */
 const LOOKAHEAD_FACTORS = [2, 4, 10];
 /**
- * A continued run counts as a runaway once it has executed this multiple of the original run's events, and at least
- * `CHEAP_EVENTS` more than the original.
+ * Limits the cost of simulating a copy of a run past its end. If the system is still degraded, the copy stops once it
+ * has executed this multiple of the original run's events, and at least `CHEAP_EVENTS` more than the original.
  */
 const RUNAWAY_FACTOR = 20;
 /**
- * The number of events that a continuation may always execute, even if it only improves the advice of an inconclusive
- * verdict.
+ * The number of additional events that a copy of a run may always execute past the original end. If the verdict is
+ * already inconclusive, this is the whole budget, because the copy then mainly shows whether a longer run would help.
  */
 const CHEAP_EVENTS = 1_000_000;
 
-/** Two recovery times agree if the longer is at most twice the shorter plus this slack. */
+/**
+ * The recovery times measured in the original run and in a copy that continued past its end agree if the longer is at
+ * most twice the shorter plus this slack.
+ */
 const RECOVERY_TIME_SLACK_US = 1_000_000;
 
 interface Continuation {
@@ -850,20 +906,23 @@ interface Continuation {
   readonly latest: RecoveryEvidence;
   readonly later: Recovery;
   /**
-   * A description of an action, such as an ejection or a failover, that a node is still counting down to at the end of
-   * the continuation.
+   * A description of an action, such as an ejection or a failover, that a node is still counting down to when the
+   * extended copy of the run ends.
    */
   readonly countdown?: string | undefined;
-  /** Set if the continuation stopped before it could confirm or reverse the verdict. */
+  /**
+   * The reason why the extended copy of the run stopped early, if it stopped before it could confirm or reverse the
+   * verdict.
+   */
   readonly stop?: Stop;
 }
 
 /**
  * Continues a copy of a run past its end, until one of these happens:
  *
- * - The verdict is reversed.
- * - The system has not recovered and reaches the event limit (see `RUNAWAY_FACTOR`).
- * - The run reaches the last of `LOOKAHEAD_FACTORS`.
+ * - The verdict changes to a different definite one, such as from "recovered" to "not recovered".
+ * - The system has not recovered and the copy reaches its event limit (see `RUNAWAY_FACTOR`).
+ * - The copy reaches 10 times the original duration, the largest multiple in `LOOKAHEAD_FACTORS`.
  */
 function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recovery): Continuation {
   const { events, spec } = run.cluster;
@@ -888,7 +947,8 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
         recoveryEvidence(cluster, initial.names, run.fromUs, endUs)!,
         initial,
       );
-      // A fault that takes effect after the end of the run is a new incident.
+      // The copy can reach a fault that was scheduled after the end of the original run. What follows says nothing
+      // about the recovery from the original faults, so return the last result from before that fault.
       if (latest.startsUs.some((us) => us >= initial.endUs && !initial.startsUs.includes(us))) return reached;
       const later = analyzeRecovery(latest);
       const isReversed = later.kind !== recovery.kind && later.kind !== "inconclusive";
@@ -908,8 +968,11 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
 }
 
 /**
- * Returns the verdict of a continued run. If the original verdict is "recovered" but the continuation is inconclusive
- * or has a longer recovery time, recomputes it without the peaks that also occur in a control run.
+ * Returns the verdict for a copy of a run that continued past its end.
+ *
+ * A longer run has more random latency and backlog spikes. These can make a recovery look slower or inconclusive. If
+ * that may have happened, the verdict is recomputed, ignoring the spikes that also occur in the same run without the
+ * faults.
  */
 function withoutRandomPeaks(
   run: Analysis,
@@ -935,8 +998,9 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
   const { cluster, latest, countdown, stop } = continuation;
   const later = withoutRandomPeaks(run, continuation, recovery);
   if (recovery.kind === "recovered" && initial.isLasting && run.fromUs === undefined) {
-    // A fault that is undone after the end of the run is not permanent. The signals after the undo say nothing about
-    // the system while the fault was active.
+    // A fault that looked permanent may end in the copy that continued past the end of the run. The copy's health after
+    // that point says nothing about the system under the fault. So analyze the original run again, as one whose fault
+    // has not ended yet.
     const faultEndUs = faultEndIn(cluster, initial);
     if (faultEndUs > initial.endUs) return analyzeRecovery({ ...initial, faultEndUs });
     const undo = scheduledUndo(cluster, initial);
@@ -944,16 +1008,17 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
   }
   if (stop !== undefined && later.kind === recovery.kind) return withdrawUnchecked(initial, recovery, stop);
   const horizon = formatHorizon(cluster, latest.endUs);
-  // Whether the continued run ended before the longest duration in `LOOKAHEAD_FACTORS`.
+  // Whether the copy of the run stopped before it reached 10 times the original duration, the largest multiple in
+  // `LOOKAHEAD_FACTORS`.
   const stoppedEarly = latest.endUs < LOOKAHEAD_FACTORS.at(-1)! * initial.endUs;
   if (recovery.kind === "recovered" && later.kind === "recovered") {
     // The absence of successful requests is not evidence of health, unless a load change explains it.
     const unconfirmed = latest.isLoadChanged ? undefined : unconfirmedRequests(latest);
     if (unconfirmed !== undefined && (stoppedEarly || latest.hasUnusedFault || latest.hasLastingFault))
       return inconclusive(initial, `${unconfirmed}, even if the run continues to ${horizon}`);
-    // A timer that the fault triggered may fire only after the lookahead, so its effect is untested. Examples are a
-    // wave of retries in backoff, and a timeout that the fault prevents from being reset. Ignore timers set at the very
-    // start of the run, which cannot be due to the fault.
+    // A timer that the fault triggered may still be pending after the run was continued past its end, so its effect is
+    // untested. Examples are a wave of retries in backoff, and a timeout that the fault prevents from being reset.
+    // Ignore timers set at the very start of the run, which cannot be due to the fault.
     const timer = pendingTimer(
       cluster,
       initial.names,
@@ -962,8 +1027,9 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     );
     if (timer !== undefined)
       return inconclusive(initial, `all signals are normal, but ${timer} ${MAY_BE_UNRELATED}`);
-    // Stuck calls reduce capacity, and an overload of a few percent can take longer to show than any lookahead. To be
-    // safe, withdraw the verdict if there is also a standing backlog, which indicates a lack of headroom.
+    // Stuck calls reduce capacity, and an overload of a few percent can take longer to show than the run was extended.
+    // A backlog that never drains indicates a lack of headroom. If there are both stuck calls and such a backlog,
+    // change "recovered" to inconclusive to be safe.
     const stuck = stuckCalls(cluster, latest);
     const standing = stuck && findStandingBacklog(latest);
     if (standing !== undefined)
@@ -988,7 +1054,9 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
       );
     if (countdown !== undefined) return withdrawForCountdown(initial, recovery, horizon, countdown);
     const [nowUs, laterUs] = [recovery.recoveryTimeUs, later.recoveryTimeUs];
-    // Waves of retries look like random peaks until they have ended.
+    // Until they have ended, waves of retries look like random latency spikes, so the original run may have ignored
+    // them. Make the verdict inconclusive if they last until near its end or beyond, unless the longer run confirms the
+    // recovery time.
     const retriesUs = endOfRetries(latest, latest.endUs);
     const isSameTime = Math.abs(laterUs - nowUs) <= RECOVERY_TIME_SLACK_US && !isLate(retriesUs, latest);
     if (isLate(retriesUs, initial) && !isSameTime)
@@ -1003,8 +1071,10 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
         initial,
         `if the run continues to ${horizon}, a signal is outside its limits until ${formatInstant(normalUsOf(later))}`,
       );
-    // If the baseline has few requests, the continuation estimates normal latency better than the original run. In that
-    // case, tolerate a smaller difference between their recovery times.
+    // Compare the recovery times of the original run and its extended copy. Normally, they may differ by a factor of 2
+    // plus some slack. Allow only half of that slack if there were too few requests before the fault to tell whether
+    // later ones are abnormally slow. The longer run then estimates normal latency better, so even a small difference
+    // is meaningful.
     const shorterUs = Math.min(nowUs, laterUs);
     const toleratedUs = hasUnclassifiedSlowRequests(initial)
       ? RECOVERY_TIME_SLACK_US / 2
@@ -1020,15 +1090,16 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
       };
   }
   const blocked = new Set(recovery.kind === "not-recovered" ? blockedByOutage(initial) : []);
-  // If clients keep failing until their load ends, the continuation has no more failures to observe. That is not a
-  // recovery.
+  // If clients keep failing until they stop sending, the extended run shows no more failures only because it has no
+  // more requests. That is not a recovery.
   const hasEndedInFailure = latest.groups.some((group) => blocked.has(group.name) && endsInFailure(group));
   if (
     blocked.size > 0 &&
     (later.kind === "not-recovered" || (later.kind === "inconclusive" && hasEndedInFailure))
   )
     return recovery;
-  // A continuation that hit the event limit stopped early, so it may not have reached a planned rate change.
+  // If the extended copy of the run hit its event limit, it may have stopped before a planned change in the clients'
+  // request rate. That change could end the overload.
   const unreached = laterRateChange(cluster, latest);
   if (recovery.kind === "not-recovered" && later.kind === "not-recovered" && unreached !== undefined)
     return inconclusive(initial, `${recovery.reason}, but ${unreached}`);
@@ -1067,21 +1138,23 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     text.includes(", but "),
   );
   const continued = `${now}${isReversal && !hasContrast ? ", but" : ";"} if the run continues to ${horizon}`;
-  // Report only the continuation's signals, not a verdict: a real run of that length would get its own lookahead, which
-  // may change the verdict. The signals are conclusive, so advise a longer run even if the clients have finished.
+  // Report what was measured in the extended copy, but not its verdict. A real run of that length would itself be
+  // extended and checked, which may change the verdict. The copy's measurements are conclusive, so advise a longer run
+  // even if the clients have finished.
   const runLonger = { text: "Increase run.until", needsLongerRun: true };
   if (later.kind === "not-recovered")
     return inconclusive(initial, `${continued}, ${later.reason}`, runLonger);
   if (later.kind === "recovered") {
-    // Do not claim that the symptom has ended. A longer observation may just tolerate a signal level that the shorter
-    // one rejects, or contain a rare symptom less often.
+    // The extended copy counts as recovered, but do not claim that the degradation seen in the original run has ended.
+    // The analysis of a longer run may just tolerate a latency or backlog that the analysis of the original run
+    // rejects. A rare problem may also occur less often in the longer run.
     const outcome =
       normalUsOf(later) >= initial.endUs
         ? `the signals are within their limits from ${formatInstant(normalUsOf(later))} until then`
         : "the evidence of a degradation is no longer significant";
     return inconclusive(initial, `${continued}, ${outcome}`, runLonger);
   }
-  // The continuation's reason already ends with its own advice.
+  // Do not append a suggestion such as "Increase run.until" here, because `later.reason` already ends with one.
   if (later.plateau === undefined)
     return {
       kind: "inconclusive",

@@ -66,7 +66,10 @@ function whyIncomplete({ cluster, replicas }: RunView): string | undefined {
   return whyUninspected(cluster, stores);
 }
 
-/** Names the stores that `updates-undelivered` leaves out because the writes of some or all clients can bypass them. */
+/**
+ * Names the stores that `updates-undelivered` leaves out because not every write is meant to reach them. That is the
+ * case if a call on the way to the store has a `probability` or an `only` setting.
+ */
 function describeBypassedStores({ cluster, replicas }: RunView): string {
   const names = entrySystemsOf(cluster).flatMap((entrySystem) => {
     const reached = reachedByEveryWrite(entrySystem, cluster);

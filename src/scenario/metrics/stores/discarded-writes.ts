@@ -51,8 +51,8 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
 export const discardedWritesMetric = unknownIfSkipped(missingUpdates);
 
 /**
- * Returns whether any of the view's acknowledged updates can reach a store that is missing from `traces`, so that its
- * updates cannot be followed.
+ * Returns whether an acknowledged update among `operations` can reach a store that has no entry in `traces`. It is not
+ * known which updates such a store applied.
  */
 function hasUntracedUpdates({ cluster, operations }: RunView, traces: readonly StoreTrace[]): boolean {
   const traced = new Set(traces.map(({ store }) => store.spec.group));
@@ -65,8 +65,8 @@ function hasUntracedUpdates({ cluster, operations }: RunView, traces: readonly S
 }
 
 /**
- * Explains why the count may be incomplete. For example, without a log, an update that was dropped on its way to the
- * store cannot be detected.
+ * Explains why the number of discarded writes may be too low, or returns undefined. For example, if a store exposes no
+ * log of the updates that it applied, an update that was dropped on its way to that store cannot be detected.
  */
 function whyIncomplete(view: RunView): string | undefined {
   const { cluster } = view;
@@ -88,8 +88,8 @@ function keepsLatestWrite({ program, spec }: Node): boolean {
 }
 
 /**
- * Explains why a last-write-wins store may have discarded one of the view's writes. Returns undefined if there is no
- * such write.
+ * Explains why it is uncertain whether a last-write-wins store discarded one of the writes in `view.operations`.
+ * Returns undefined if no write is in doubt.
  */
 function describeDoubtfulWrite(view: RunView, replicas: readonly Node[]): string | undefined {
   if (replicas.length === 0) return undefined;
@@ -106,7 +106,7 @@ function describeDoubtfulWrite(view: RunView, replicas: readonly Node[]): string
   );
 }
 
-/** Returns the replicas that store the data of the view's clients. */
+/** Returns the replicas that store the data of the given `clients`, or of all clients if that field is undefined. */
 function storesOfClients({ cluster, clients }: RunView): readonly Node[] {
   if (clients === undefined) return calledReplicas(cluster);
   const entrySystems = new Set(Array.from(clients, (id) => cluster.nodes[id]!.spec.calls));
@@ -115,13 +115,19 @@ function storesOfClients({ cluster, clients }: RunView): readonly Node[] {
   ];
 }
 
-/** Returns the replicas of {@link storesOfClients} and of the stores that they publish to. */
+/**
+ * Returns the replicas that store the data of the selected clients, plus the replicas of downstream stores that receive
+ * their changes, for example through an outbox.
+ */
 function reachedStores(view: RunView): Node[] {
   const called = storesOfClients(view);
   return [...called, ...publishedTo(called, view.cluster).flat()];
 }
 
-/** Traces the updates to the stores that have a log or use last-write-wins. */
+/**
+ * Determines which client updates each store received. Covers only stores that expose a log of their updates or use
+ * last-write-wins.
+ */
 function traceStores({ cluster, notes, operations }: RunView): StoreTrace[] {
   return traceUpdates(cluster, notes, operations, (members, _, restarted) =>
     members.some(keepsLatestWrite)

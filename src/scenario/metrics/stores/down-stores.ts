@@ -24,8 +24,10 @@ export function describeUnloggedStore(replicas: readonly Node[]): string | undef
 }
 
 /**
- * Wraps a count metric that inspects stores. The wrapped metric is unknown instead of 0 if `whyUninspected` reports a
- * store that cannot be inspected.
+ * Wraps a metric that counts problems, such as lost updates, by examining the final contents of stores. A count of 0
+ * proves nothing if a store could not be examined, for example because it is down. The wrapped metric is then unknown.
+ *
+ * @param whyUninspected - Returns the reason why a store could not be examined, or undefined if all could.
  */
 export function unknownIfUninspected(
   whyUninspected: (view: RunView) => string | undefined,
@@ -45,7 +47,10 @@ export function unknownIfUninspected(
   };
 }
 
-/** Wraps a count of missing updates, so that it is unknown if writes can bypass the store by design. */
+/**
+ * Wraps a metric that counts the updates missing from the stores. The wrapped metric is unknown if the scenario
+ * intentionally lets some writes reach no store, through a call's `probability` or `only` setting.
+ */
 export function unknownIfSkipped(metric: Metric): Metric {
   const isUnknown = (view: RunView): boolean => hasUnstoredWrites(view.cluster, view.clients);
   return {

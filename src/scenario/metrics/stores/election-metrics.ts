@@ -138,7 +138,7 @@ export function failedTakeovers({ cluster, notes }: RunView): string[] {
   return Array.from(requestedUs.keys(), (id) => cluster.nameOf(id));
 }
 
-/** A view of the replicas of one system. */
+/** The input to a metric, restricted to the replicas of one system. */
 type SystemView = RunView & { readonly replicas: ReadonlySet<NodeId> };
 
 function systemViews(view: RunView, isIncluded: (node: Node) => boolean): SystemView[] {
@@ -175,8 +175,11 @@ function perSystemCountMetric(
 }
 
 /**
- * Defines a metric for the time from the loss of a leader until the event whose time `endUs` returns. With several
- * systems, the metric is the longest such time among the systems that needed an election.
+ * Defines a metric for the time from the loss of a leader until there is a new one. With several systems, the metric is
+ * the longest such time among the systems that needed an election.
+ *
+ * @param endUs - Returns the time at which the measurement ends for an election, such as when a majority has heard from
+ *   the winner. Returns undefined if that has not happened.
  */
 function timeToLeader(
   name: string,
@@ -249,8 +252,8 @@ function timeToLeader(
 }
 
 /**
- * Returns the last leaderless period in the view's time span that follows a fault. If none follows a fault, returns the
- * first one.
+ * Picks one of the periods in which the system waited for a leader between `view.fromUs` and `view.untilUs`. Returns
+ * the last period that follows a fault or, if none follows a fault, the earliest period.
  */
 function lastWait(view: SystemView): LeaderWait | undefined {
   const { cluster, whole = view, replicas, fromUs, untilUs } = view;
@@ -264,8 +267,9 @@ function lastWait(view: SystemView): LeaderWait | undefined {
 }
 
 /**
- * Returns the nodes that record a `leader-heard` note when the given node's system has a new leader. These are the
- * system's own replicas or, if they record no such notes, its external monitors.
+ * Returns the nodes that report (as `leader-heard`) when they learn of a new leader in the given node's system. These
+ * are the system's own replicas if they make such reports. Otherwise, they are the separate monitor nodes that watch
+ * the system.
  */
 function leaderObserversOf({ cluster }: RunView, { spec: { group } }: Node): Node[] {
   const observers = cluster.nodes.filter(
@@ -287,7 +291,7 @@ function leaderKnownUs(
   const heard = new Map<number, Set<NodeId>>();
   for (const { kind, node, value, timeUs } of view.notes) {
     if (kind !== "leader-heard" || value < term || !ids.has(node)) continue;
-    // A node that restarts records the same leader again.
+    // Count distinct nodes, because a node that restarts reports `leader-heard` for the same leader again.
     const nodes = (heard.get(value) ?? new Set<NodeId>()).add(node);
     if (nodes.size === others) return timeUs;
     heard.set(value, nodes);
@@ -296,8 +300,8 @@ function leaderKnownUs(
 }
 
 /**
- * Returns the `role` notes of a view. If the view is part of a run, the list starts with the role that each node had at
- * the start of the span.
+ * Returns the recorded role changes of the selected replicas between `fromUs` and the end of the selected time. If that
+ * is only part of the run, the list starts with the role that each node had at `fromUs`.
  */
 function roleNotes({ notes, whole, fromUs, replicas }: RunView): Note[] {
   const initialRoles = new Map<NodeId, Note>();
@@ -364,7 +368,8 @@ function termIncrease(view: SystemView): number | undefined {
 }
 
 /**
- * Returns the total time, in milliseconds, during which the number of running leaders of any system met a condition.
+ * Returns the total time, in milliseconds, during which at least one system had a number of running leaders that
+ * satisfies `isMet`.
  */
 function timeWhile(view: RunView, isMet: (leaders: number) => boolean): number | null {
   const { notes, whole, fromUs, untilUs } = view;

@@ -18,13 +18,16 @@ import { cachedLinks, isBlocking } from "../recovery/fault-periods.ts";
 
 export interface LeaderWait {
   readonly sinceUs: number;
-  /** The start of the earliest fault that impaired the leader before `sinceUs` (see `IMPAIRING`), if any. */
+  /**
+   * The start of the earliest fault that slowed the old leader or disrupted its links before it was lost (see
+   * `IMPAIRING`), if any. The system may have lacked a working leader from this earlier time on.
+   */
   readonly impairedUs?: number | undefined;
-  /** The `elected` note that ends the wait. Undefined if the wait has not ended. */
+  /** The record of the election that produced the new leader. Undefined if no new leader has been elected yet. */
   readonly election?: Note;
   /**
-   * Whether the wait follows a fault. False if the leader stepped down although no fault has started or ended since the
-   * previous election.
+   * Whether a fault may be the reason why the system needed a new leader. False if no fault started or ended, and the
+   * load did not change, between the previous election and this one.
    */
   readonly followsFault: boolean;
 }
@@ -56,15 +59,16 @@ export function requestedSuccessors({ nodes }: Cluster, { kind, value, fault: no
 }
 
 /**
- * Returns the time spans in which one system waited for a leader, in time order. A wait begins:
+ * Returns the time spans in which one system waited for a leader, in time order. Such a span begins at one of these
+ * times:
  *
- * - at the start of the run,
- * - when the latest leader crashes, is paused, steps down or loses contact with a majority, or
- * - if none of these happens, when the leader's successor becomes a candidate.
+ * - The start of the run.
+ * - When the leader with the highest term crashes, is paused, steps down or loses contact with a majority.
+ * - When the winner of an election became a candidate, if it replaced a leader that was still working.
  *
- * A wait does not count if the old leader resumes without an election.
+ * A span does not count if the old leader resumes without an election.
  *
- * @param notes - The notes from the start of the run.
+ * @param notes - The role changes, status changes, faults and other annotations recorded since the start of the run.
  * @param monitors - Nodes outside the system that elect its leader.
  */
 export function findLeaderWaits(
@@ -84,7 +88,8 @@ export function findLeaderWaits(
   };
   const isCaller = (client: NodeId): boolean =>
     reachableStores(cluster.nodes[client]!.spec.calls, cluster).some(([first]) => replicas.has(first!.id));
-  // Higher load can starve a leader of CPU. The changes are sorted latest first.
+  // The times at which the load on this system changes, latest first. A load change counts as a possible cause of an
+  // election, because higher load can starve a leader of CPU.
   const loadChangesUs = disturbancesOf(cluster, cluster.spec.untilUs)
     .filter(({ kind, nodes }) => kind === "load" && nodes.some(isCaller))
     .map(({ fromUs }) => fromUs)
@@ -104,21 +109,25 @@ export function findLeaderWaits(
   let leader: NodeId | undefined;
   let sinceUs: number | undefined = 0;
   let [isContested, followsFault, electedUs] = [false, true, 0];
-  /** The faults that may cause the next election by impairing the leader, by ID and in time order. */
+  /**
+   * The faults that have slowed the current leader or disrupted its links, and so may be the reason if it is replaced.
+   * Keyed by fault ID, and inserted in order of start time.
+   */
   const impairments = new Map<number, { timeUs: number; isOver: boolean }>();
   /**
-   * The time at which the leader was stopped or partitioned, if no election was in progress then. Faults that only
-   * impaired the leader before this time did not cause the next election.
+   * The time at which the leader crashed, was paused or was cut off from a majority, if no election was in progress
+   * then. That event is taken as the cause of the next election, so earlier faults that only slowed the leader are
+   * ignored.
    */
   let disabledUs: number | undefined;
   /**
-   * Set to the leader if an election against it was already in progress the last time that it had a majority. That is,
-   * one of the replicas that it could reach was a candidate.
+   * The leader's ID if another replica is trying to replace it, and otherwise undefined. It is updated only while the
+   * leader can reach a majority, by checking whether any reachable replica is a candidate.
    */
   let challenged: NodeId | undefined;
   /**
-   * The time at which each node was last asked to take over. If that node wins, faults that impaired the old leader
-   * before the request are not the cause of the election.
+   * The time at which each node was last asked to become the leader, by an admin command or a leadership transfer. If
+   * that node wins, the transfer is taken as the cause of the election, so earlier faults are ignored.
    */
   const takeoverRequestedUs = new Map<NodeId, number>();
   /**
@@ -148,8 +157,9 @@ export function findLeaderWaits(
     if (hadLeader && stopped.has(leader!) && challenged === undefined) disabledUs ??= timeUs;
     leader = latest < 0 || stopped.has(latest) ? undefined : latest;
     if (leader === undefined) {
-      // The old leader may have kept serving until now, even without a majority, so the wait starts now. If an election
-      // was already in progress, keep the earlier start.
+      // There is no running leader. If the leader was lost just now (`timeUs`), the leaderless period starts here,
+      // because it may have kept serving until this point, even without a majority. If an election was already in
+      // progress, keep the earlier start.
       sinceUs = hadLeader && !isContested ? timeUs : (sinceUs ?? timeUs);
       return;
     }
@@ -160,8 +170,9 @@ export function findLeaderWaits(
       if (sinceUs === undefined && challenged === undefined) disabledUs = timeUs;
       sinceUs ??= timeUs;
     } else {
-      // The leader can reach a majority again. If it was already being challenged before it was paused or partitioned,
-      // that interruption did not start the wait, so reset `sinceUs`.
+      // The leader can reach a majority again. If another replica was already a candidate before the leader was paused
+      // or partitioned, that interruption did not cause the election. So clear `sinceUs`, the start of the leaderless
+      // period.
       if (leader === challenged && disabledUs === undefined) sinceUs = undefined;
       challenged = reached.some((node) => candidates.has(node)) ? leader : undefined;
       if (challenged === undefined) {
@@ -189,8 +200,10 @@ export function findLeaderWaits(
       isChanged ||= links !== undefined;
     } else if (kind === "fault-end") {
       followsFault ||= ownFaults.has(value);
-      // An election in progress can outlast the fault that caused it, so keep the ended fault as a possible cause.
-      // Forget the fault if the leader is still working and either no node is a candidate or the fault was a partition.
+      // An election in progress can outlast the fault that caused it, so normally keep the ended fault as a possible
+      // cause of the next leader change. If the leader is still working, forget the fault in either of these cases:
+      // - No node is a candidate.
+      // - The fault was a partition.
       if (sinceUs === undefined && (cuts.has(value) || candidates.size === 0)) impairments.delete(value);
       else if (impairments.has(value)) impairments.get(value)!.isOver = true;
       isChanged = cuts.delete(value) || isChanged;
@@ -210,14 +223,16 @@ export function findLeaderWaits(
         candidacies.set(node, candidateSinceUs);
       } else if (isCandidateRole(text)) candidates.set(node, candidateSinceUs ?? timeUs);
     }
-    // The order of simultaneous notes depends on the program, so update only after the last one.
+    // Programs record simultaneous role and status changes in different orders. Recompute the leader only after the
+    // last record with this timestamp.
     if (isChanged && notes[index + 1]?.timeUs !== timeUs) {
       update(timeUs);
       isChanged = false;
     }
   }
-  // Report an unfinished wait only if there is no leader, or the leader is contested or partitioned. A leader can also
-  // lack a majority because its followers crashed or it was elected without one, but then it is not being replaced.
+  // Report that the system is still waiting for a leader only if it has none, an election against the leader is in
+  // progress, or the leader is partitioned. A leader can also lack a majority because its followers crashed or it was
+  // elected without one. In those cases, no replacement is expected.
   const isCutOff =
     sinceUs > electedUs &&
     leader !== undefined &&

@@ -55,8 +55,9 @@ export const STOPPED_REPLICA =
   "the running replicas lack acknowledged updates, but a replica that is down or paused may hold them. End the fault before the run ends";
 
 /**
- * Finds the register writes that `lost-updates` counts, among the keys that are stored only on the given replicas. A
- * write is `doubtful` if a down or paused replica may hold it.
+ * Finds the acknowledged register writes that are missing from the final state of the running replicas. Skips keys that
+ * any replica outside `replicas` also stores. A write is `doubtful` if a down or paused replica may hold it, and
+ * `certain` otherwise.
  */
 export function findMissingWrites(
   view: RunView,
@@ -79,8 +80,12 @@ export function findMissingWrites(
 }
 
 /**
- * Returns the stores whose newest data may be on a down or paused replica. That is possible if no running leader
- * supersedes the stopped replica's data, or if the logs conflict.
+ * Returns the stores whose newest data may be on a down or paused replica. Such a replica's data is known to be
+ * obsolete only if all of these hold:
+ *
+ * - The leader with the highest term is running.
+ * - At least half of the replicas are up.
+ * - The replicas' logs do not conflict.
  */
 function findStaleStores({ cluster, notes }: RunView): ReadonlySet<string | undefined> {
   const replicas = calledReplicas(cluster).filter(({ program }) => program.store?.contents !== undefined);
@@ -97,7 +102,12 @@ function findStaleStores({ cluster, notes }: RunView): ReadonlySet<string | unde
   return new Set(stale.map(([store]) => store));
 }
 
-/** Counts the acknowledged updates that all of the given copies lack. Returns null if the count is not defined. */
+/**
+ * Counts the acknowledged updates that are missing from all of the given replicas. Returns null if lost updates cannot
+ * be determined, as with transactions (see `finalKeys`).
+ *
+ * @param copies - The final contents of each replica.
+ */
 function countLostUpdates(view: RunView, copies: readonly Copy[]): number | null {
   const counts = finalKeys(view, copies)?.map(({ updates, finalValues, pendingEntry }) => {
     const [first] = updates as [Operation];
@@ -116,11 +126,19 @@ interface FinalKey {
 }
 
 /**
- * Returns each updated key that belongs to one of the copies. Returns undefined if the copies cannot show lost updates.
+ * Returns the updates and final values of each updated key that one of the given replicas is responsible for. Returns
+ * undefined if lost updates cannot be determined, because:
+ *
+ * - there are no replicas to examine,
+ * - the run has transactions, or
+ * - none of the replicas is on a path that every write of some client must take.
+ *
+ * @param copies - The final contents of each replica.
  */
 function finalKeys({ cluster, operations }: RunView, copies: readonly Copy[]): FinalKey[] | undefined {
   if (copies.length === 0 || operations.some(({ f }) => f === "txn")) return undefined;
-  // A store that receives only reads says nothing about the writes.
+  // If none of these replicas is meant to receive every write of some client, such as a store that receives only reads,
+  // a missing write is not necessarily lost.
   const written = entrySystemsOf(cluster).map((entrySystem) => reachedByEveryWrite(entrySystem, cluster));
   const isWritten = ({ id }: Copy): boolean => written.some((nodes) => nodes.has(cluster.nodes[id]!));
   if (written.length > 0 && !copies.some(isWritten)) return undefined;
@@ -128,8 +146,9 @@ function finalKeys({ cluster, operations }: RunView, copies: readonly Copy[]): F
   const pending = findPending(cluster, copies, all);
   const unapplied = findUnapplied(cluster, copies);
   const isOpen = ({ index }: Operation): boolean => pending.has(index) || unapplied.has(index);
-  // An acknowledged update that the store has not applied yet is indeterminate, like one without a response. So is a
-  // compare-and-set that a queue or stream has acknowledged, because its comparison may still fail.
+  // Treat two kinds of acknowledged updates as having an unknown outcome (`info`), so that they do not count as lost:
+  // - An update that the store has not applied yet.
+  // - A compare-and-set that a queue or stream has acknowledged, because its comparison may still fail at the store.
   const [entrySystemOf, brokered] = [entrySystemLookup(cluster), findBrokeredEntrySystems(cluster, copies)];
   const isIndeterminate = (one: Operation): boolean =>
     isOpen(one) || (one.f === "cas" && brokered.has(entrySystemOf(one)));
@@ -140,14 +159,17 @@ function finalKeys({ cluster, operations }: RunView, copies: readonly Copy[]): F
   return Array.from(groupBy(updates, ({ key = "" }) => key)).flatMap(([key, group]) => {
     const own = copiesWith(copies, key);
     const finalValues = own.map(({ contents }) => contents.get(key));
-    // If every replica of this key is down, nothing is known about it.
+    // Skip a key whose replicas are all down, because its final value is unknown.
     return own.length === 0
       ? []
       : { updates: group, copies: own, finalValues, pendingEntry: pendingUntil.get(key) ?? -1 };
   });
 }
 
-/** Returns the client-facing systems whose updates can reach one of the copies through a queue or stream. */
+/**
+ * Returns the client-facing systems whose updates can pass through a queue or stream on their way to one of the
+ * replicas in `copies`.
+ */
 function findBrokeredEntrySystems(
   cluster: Cluster,
   copies: readonly Copy[],
@@ -215,16 +237,17 @@ function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<n
 /**
  * A function that counts the lost updates of one key.
  *
- * @param finalValues - The final value at each replica.
- * @param pendingEntry - The index of the history entry that acknowledges the key's last pending update. It is -1 if no
- *   update is pending, and Infinity if that update has no response yet.
+ * @param held - The key's final value at each replica.
+ * @param pendingEntry - The index of the history entry that acknowledges the last update that the store has not applied
+ *   yet, such as one that a queue or write-behind cache still holds. It is -1 if there is no such update, and Infinity
+ *   if that update has no response yet.
  */
 type Rule = (updates: readonly Operation[], held: readonly ReplicaValue[], pendingEntry: number) => number;
 
 /** A replica's value for a key, or undefined if it has none. */
 type ReplicaValue = Value | undefined;
 
-/** The rule for each key, selected by the operation type of its first update. */
+/** The function that counts a key's lost updates, by the operation type of the key's first update. */
 const rules: Readonly<Record<string, Rule>> = {
   write: lostWrites,
   cas: lostWrites,
@@ -260,8 +283,8 @@ function findLostWrites(
   const explained = new Set(["null", ...writers.map((write) => toCanonicalJson(writtenBy(write)))]);
   if (writers.some(({ type }) => type !== "ok") || Array.from(finals).some((final) => !explained.has(final)))
     return [];
-  // Ignore writes that precede a pending write. A write-behind cache coalesces them into the pending write and never
-  // sends them.
+  // Ignore writes that started before `pendingEntry`, the acknowledgment of the last write that is still on its way to
+  // the store. A write-behind cache coalesces them into that write and never sends them.
   const sinceEntry = writers.reduce((last, { completeEntry }) => Math.max(last, completeEntry), pendingEntry);
   return writes.filter(({ type, invokeEntry }) => type === "ok" && invokeEntry > sinceEntry);
 }

@@ -32,7 +32,7 @@ function withStatus(before: RoleChange, status: string, timeUs: number): RoleCha
   return { ...before, timeUs, isUp: status === "up", role: status === "down" ? "" : before.role };
 }
 
-/** Returns each node's role at a given time. Omits nodes that have no note by then. */
+/** Returns each node's role at a given time. Omits nodes that have recorded no role or status change by then. */
 export function rolesAt(notes: readonly Note[], timeUs: number): Map<NodeId, RoleChange> {
   const roles = new Map<NodeId, RoleChange>();
   for (const change of roleChanges(notes.filter((note) => note.timeUs <= timeUs)))
@@ -75,7 +75,7 @@ export function leaderAt(notes: readonly Note[], timeUs: number): RoleChange | u
  */
 interface LatestLeader {
   readonly node: NodeId;
-  /** Whether the replica is up and still the leader at the end. */
+  /** Whether the replica is up and still the leader at the end of the run. */
   readonly isRunning: boolean;
   /**
    * Whether this replica's data supersedes that of stopped replicas. True if it is the running leader and at least half

@@ -47,8 +47,8 @@ function summary(
 }
 
 /**
- * Measures the staleness of the view's register reads. Writes outside the view, by any client at any time, are taken
- * into account.
+ * Measures the staleness of the register reads that `view` selects, such as those of some clients or in a time span.
+ * Each read is compared with all writes of the run, not only with the selected ones.
  */
 function measureWindow(view: RunView): readonly Staleness[] {
   if (whyUnmeasured(view) !== undefined) return [];
@@ -150,8 +150,8 @@ function findStale(
 }
 
 /**
- * Returns whether an operation is a register write. The value of a set or counter does not come from a single
- * operation, so its reads are not counted.
+ * Returns whether an operation is a register write. Updates of sets and counters are excluded, because a read of such
+ * an object cannot be traced to a single update to decide whether it is stale.
  */
 function isWrite({ f }: Operation): boolean {
   return f === "write" || f === "cas";

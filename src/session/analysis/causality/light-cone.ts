@@ -13,9 +13,14 @@ import type { RunData } from "../run-data.ts";
  */
 export interface LightCone {
   readonly event: number;
-  /** Each node's last record in the causal past, or −1 if there is none. */
+  /**
+   * For each node, the index of its last trace record that happens before the cone's `event`, or −1 if there is none.
+   */
   readonly past: Int32Array;
-  /** Each node's first record in the causal future, or `NEVER` if none has been found yet. */
+  /**
+   * For each node, the index of its first trace record that happens after the cone's `event`, or `NEVER` if none has
+   * been found yet.
+   */
   readonly future: Float64Array;
   /** Lowest record that the backward scan for the causal past has reached. It is 0 when the scan is complete. */
   pastScannedTo: number;
@@ -26,8 +31,9 @@ export interface LightCone {
 const NEVER = Infinity;
 
 /**
- * Creates the light cone of record `event`, scanning at most `maxRecords` records of its past. Call `extendPast` to
- * finish the past and `extendCone` to compute the future.
+ * Creates the light cone of the trace record at index `event`: the events that happen before it (its past) and after it
+ * (its future), in Lamport's sense. Scans at most `maxRecords` records of the past. Call `extendPast` to finish the
+ * past and `extendCone` to compute the future.
  */
 export function coneOf(columns: Columns, event: number, nodes: number, maxRecords = Infinity): LightCone {
   const past = new Int32Array(nodes).fill(-1);
@@ -45,15 +51,18 @@ export function coneOf(columns: Columns, event: number, nodes: number, maxRecord
   return cone;
 }
 
-/** Scans up to `maxRecords` more records for the causal past. Returns true when the past is complete. */
+/**
+ * Scans up to `maxRecords` more trace records, going backward, for events that happen before `cone.event`. Returns true
+ * when all of them have been found.
+ */
 export function extendPast(cone: LightCone, columns: Columns, maxRecords: number): boolean {
   const { past } = cone;
   const end = Math.max(0, cone.pastScannedTo - maxRecords);
   let floor = lowest(past);
   let record = cone.pastScannedTo - 1;
   for (; record >= end; record--) {
-    // Stop at the lowest bound in `past`. Causes precede their effects, so no earlier record can raise any node's
-    // bound.
+    // `past` holds each node's latest record that is known to be in the causal past, and `floor` is the lowest of
+    // these. Stop there: causes precede their effects, so an earlier record cannot raise any entry of `past`.
     if (record <= floor) return finishPast(cone);
     if (record > (past[columns.node[record]!] ?? -1) || isDrop(columns.kind[record]!)) continue;
     const cause = columns.cause[record]!;
@@ -68,10 +77,13 @@ function finishPast(cone: LightCone): true {
   return true;
 }
 
-/** Extends the causal future up to record `end`, resuming where the last call stopped. */
+/**
+ * Scans the trace for events that happen after `cone.event`, up to and including the record at index `end`. Resumes
+ * where the last call stopped.
+ */
 export function extendCone(cone: LightCone, columns: Columns, end: number): void {
   const { future } = cone;
-  // Once every node has an event in the causal future, further records cannot change the bounds.
+  // Only each node's first event in the causal future is stored, so the scan can be skipped once every node has one.
   const isEverywhere = future.every((first) => first <= cone.futureScannedTo);
   for (
     let record = isEverywhere ? end + 1 : cone.futureScannedTo + 1;
@@ -110,7 +122,10 @@ export function isFlightInCone(cone: LightCone, columns: Columns, record: number
   return cause !== NO_CAUSE && isInFuture(cone, columns, record) && isInFuture(cone, columns, cause);
 }
 
-/** Raises a node's bound to `record`. Returns false if the bound is unchanged. */
+/**
+ * Makes `record` the node's latest record in the causal past, if it is later than the one stored in `past`. Returns
+ * whether `past` changed.
+ */
 function raise(past: Int32Array, node: number, record: number): boolean {
   if (node >= past.length || past[node]! >= record) return false;
   past[node] = record;
@@ -122,8 +137,10 @@ function lowest(past: Int32Array): number {
 }
 
 /**
- * Counts the node events up to `seenEvent` that happen before, happen after, or are concurrent with `cone.event`. Does
- * not scan the trace. Dropped messages and `cone.event` itself are excluded.
+ * Counts the events on all nodes that happen before, happen after, or are concurrent with `cone.event`. Does not scan
+ * the trace. Dropped messages and `cone.event` itself are excluded.
+ *
+ * @param seenEvent - The index of the last trace record to count.
  */
 export function coneCounts(
   cone: LightCone,

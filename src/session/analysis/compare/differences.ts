@@ -24,7 +24,11 @@ export interface RowPair {
   readonly b: string | undefined;
 }
 
-/** Returns the rows that differ and the number that match. Rows are in A's order, followed by those only in B. */
+/**
+ * Compares a node's displayed state in two runs, A and B. The state is a list of labeled rows, such as the status, the
+ * role and each value on disk. Returns the rows that differ and the number that match. Rows are in A's order, followed
+ * by those only in B.
+ */
 export function differingRows(
   a: NodeFrame,
   b: NodeFrame,
@@ -87,18 +91,26 @@ function formatOutcome(operation: Operation): string {
 export interface LaneSide {
   readonly data: RunData;
   readonly tags: readonly TagInfo[];
-  /** Time before which all events are known. Infinity once the run has finished. */
+  /**
+   * The run has been simulated up to this time, so all of its earlier events are in `data`. Infinity once the run has
+   * finished.
+   */
   readonly knownUs: number;
 }
 
 interface Lane {
-  /** Last matching events in runs A and B. */
+  /**
+   * The trace indices, in runs A and B, of the last event up to which this node's events are identical in both runs.
+   */
   a: number;
   b: number;
   fromUs: number;
 }
 
-/** Maximum number of events compared per call across all lanes, which takes a few milliseconds. */
+/**
+ * The maximum number of event pairs that one call to `LaneDivergence.extend` compares, summed over all nodes. This many
+ * take a few milliseconds.
+ */
 const MAX_STEPS = 60_000;
 
 /**
@@ -138,7 +150,8 @@ function compareNext(lane: Lane, node: number, a: LaneSide, b: LaneSide): boolea
     return true;
   }
   const atUs = Math.min(timeOf(a, left), timeOf(b, right));
-  // An event in only one run counts as a difference once the other run has passed its time.
+  // If only one run has a next event on this node, the other run may not have been simulated that far. Count the event
+  // as a difference only once the other run has been simulated beyond the time of the event.
   if (atUs < Infinity && isPast(a, left, atUs) && isPast(b, right, atUs)) lane.fromUs = atUs;
   return false;
 }

@@ -5,9 +5,11 @@ import type { Note } from "../../../runtime/index.ts";
 import { copyIntoLarger } from "../trace/columns.ts";
 
 /**
- * The key events of one kind, ordered by trace record. Uses typed arrays because a run with a million events has
- * hundreds of thousands of key events. Depending on the kind, `value` is a text ID, a committed log index or an
- * operation index.
+ * The notable events of one kind, such as all elections or all faults, in trace order. Uses typed arrays because a run
+ * with a million events has hundreds of thousands of notable ones.
+ *
+ * Depending on the kind, `value` is an index into a table of description texts, a committed log index or an operation
+ * index.
  */
 class KeyEventLane {
   length = 0;
@@ -19,7 +21,8 @@ class KeyEventLane {
   add(event: number, timeUs: number, node: number, value: number): void {
     this.#reserve(this.length + 1);
     let at = this.length++;
-    // Entries normally arrive in order, but a violation may be reported slightly late.
+    // Keep the entries sorted by trace index. They are normally added in that order, but a violation may be reported
+    // after entries for slightly later events.
     for (; at > 0 && this.event[at - 1]! > event; at--) this.#move(at - 1, at);
     this.event[at] = event;
     this.timeUs[at] = timeUs;
@@ -27,7 +30,7 @@ class KeyEventLane {
     this.value[at] = value;
   }
 
-  /** Counts the key events before record `event`. */
+  /** Counts the entries whose trace index is less than `event`. */
   before(event: number): number {
     return rankOfBound(this.event, this.length, event, false);
   }
@@ -93,12 +96,14 @@ export type KeyEventKind = (typeof KEY_EVENT_KINDS)[number];
 export const NARRATED_KINDS: readonly KeyEventKind[] = ["leader", "role", "annotation", "fault", "violation"];
 
 /**
- * Kinds of key events at which playback slows down. Program announcements are excluded because they may be frequent.
+ * The kinds of notable events at which playback slows down. The kind `annotation` (events that a node's program reports
+ * itself, such as a rebalance) is excluded, because such events may be frequent.
  */
 export const MAJOR_EVENT_KINDS: readonly KeyEventKind[] = ["leader", "role", "fault", "violation"];
 
 /**
- * Indexes the key events of a run by kind. A query costs one binary search per kind. Descriptions are formatted lazily.
+ * Indexes a run's key events, which are the notable events at which playback can stop, such as elections and faults.
+ * There is one sorted list per kind, so a query costs one binary search per kind. Descriptions are formatted lazily.
  */
 export class KeyEventIndex {
   readonly #lanes: Readonly<Record<KeyEventKind, KeyEventLane>> = {
@@ -111,8 +116,8 @@ export class KeyEventIndex {
     operation: new KeyEventLane(),
   };
   /**
-   * Interned texts of notes and violations. For those kinds of key events, `KeyEventLane.value` is an index into this
-   * array.
+   * The distinct description texts of role changes, faults, annotations and violations. An event of one of these kinds
+   * stores an index into this array instead of its text.
    */
   readonly #texts: string[] = [];
   readonly #textIds = new Map<string, number>();
@@ -120,7 +125,10 @@ export class KeyEventIndex {
   readonly #operationAt: (index: number) => Operation | undefined;
   readonly #annotationKinds: readonly string[];
 
-  /** @param announcedKinds - The note kinds that the run's programs announce. */
+  /**
+   * @param announcedKinds - Programs add notes to the trace with `Context.annotate`. Notes of these kinds, such as
+   *   "rebalance", are indexed as notable events of kind `annotation`.
+   */
   constructor(
     nameOf: (node: number) => string,
     operationAt: (index: number) => Operation | undefined,
@@ -163,8 +171,8 @@ export class KeyEventIndex {
   }
 
   /**
-   * Counts the key events of the given kinds at or before record `event`. The count changes whenever the latest key
-   * event does.
+   * Counts the notable events of the given kinds whose trace index is at most `event`. A caller can compare two counts
+   * to find out whether playback has moved past such an event.
    */
   countUntil(event: number, kinds: readonly KeyEventKind[]): number {
     return kinds.reduce((sum, kind) => sum + this.#lanes[kind].before(event + 1), 0);
@@ -180,34 +188,40 @@ export class KeyEventIndex {
   }
 
   /**
-   * For the key event with the given rank, returns the log index that was committed or the index of the operation that
-   * completed.
+   * Returns the log index of a commit, or the index of a completed operation.
+   *
+   * @param rank - The zero-based position of the event among the run's events of that kind.
    */
   valueAt(kind: "commit" | "operation", rank: number): number {
     return this.#lanes[kind].value[rank]!;
   }
 
-  /** Returns the rank of the first key event of a kind at or after record `event`. */
+  /**
+   * Finds the first event of a kind whose trace index is at least `event`. Returns its zero-based position among the
+   * events of that kind.
+   */
   rankFrom(kind: KeyEventKind, event: number): number {
     return this.#lanes[kind].before(event);
   }
 
-  /** Returns the rank of the first key event of a kind after time `us`. */
+  /**
+   * Finds the first event of a kind after the time `us`. Returns its zero-based position among the events of that kind.
+   */
   rankAfter(kind: KeyEventKind, us: number): number {
     return this.#lanes[kind].until(us);
   }
 
-  /** Returns the first key event of the given kinds after record `event`. */
+  /** Returns the first notable event of the given kinds whose trace index is greater than `event`. */
   next(event: number, kinds: readonly KeyEventKind[]): KeyEvent | undefined {
     return this.#nearest(kinds, (lane) => lane.before(event + 1), 1);
   }
 
-  /** Returns the last key event of the given kinds before record `event`. */
+  /** Returns the last notable event of the given kinds whose trace index is less than `event`. */
   previous(event: number, kinds: readonly KeyEventKind[]): KeyEvent | undefined {
     return this.#nearest(kinds, (lane) => lane.before(event) - 1, -1);
   }
 
-  /** Returns the last key event of the given kinds at or before record `event`. */
+  /** Returns the last notable event of the given kinds whose trace index is at most `event`. */
   last(event: number, kinds: readonly KeyEventKind[]): KeyEvent | undefined {
     return this.previous(event + 1, kinds);
   }

@@ -4,8 +4,8 @@ import type { RunData } from "../run-data.ts";
 
 const MAX_LINES = 8;
 /**
- * Operation completions and program announcements are listed among the recent key events only if the run has at most
- * this many of that kind.
+ * The UI lists the most recent notable events during playback. Completed operations, and events that programs report
+ * themselves (such as rebalances), appear in that list only if the run has at most this many of that kind.
  */
 const MAX_NARRATED_PER_KIND = 60;
 

@@ -6,16 +6,20 @@ import { BIN_US } from "./latencies.ts";
 /** The bottleneck: the service that saturates first as the load on a system grows. */
 export interface ThroughputLimit {
   readonly service: string;
-  /** Request rate to the system at which the service saturates. */
+  /**
+   * The rate of requests into the system, per second, at which `service` saturates. It can differ from the rate that
+   * `service` itself receives, because a request to the system may call the service several times or not at all.
+   */
   readonly perSecond: number;
 }
 
-/** Interval between estimates. */
+/** The service's capacity and its calls per request are measured once per this interval of simulated time. */
 const ESTIMATE_INTERVAL_US = 1_000_000;
 
 /**
- * A service that completes less than this fraction of its requests is holding back load. Measurements behind it would
- * then underestimate the calls per request to its dependencies.
+ * A service that completes less than this fraction of its incoming requests is queueing or rejecting the rest. Its
+ * dependencies then get fewer calls than usual, so a measurement in that period would underestimate their calls per
+ * request.
  */
 const MIN_COMPLETION_RATIO = 0.9;
 
@@ -48,8 +52,9 @@ export function estimateThroughputLimit(
     const upstream = reached.filter(({ name }) => name !== service && callers.has(name));
     const measured = measurements(load, system, service, upstream, windows);
     if (measured.length === 0) return undefined;
-    // Prefer the capacity measured over the whole interval between two fault boundaries (see `periodCapacity`). The
-    // service's label in the topology view shows that value, and the two should agree.
+    // If available, use the capacity measured over the whole period in which no fault starts or ends, instead of each
+    // short window's own measurement. The service's label in the topology view shows that value, and the two should
+    // agree.
     const capacity = load.periodCapacity(service, row);
     const estimates = measured
       .map((one) => (capacity ?? one.capacity) / one.callsPerRequest)
@@ -61,8 +66,8 @@ export function estimateThroughputLimit(
 }
 
 /**
- * Returns whether the result of `estimateThroughputLimit` applies at sample `row`. It does not while the replicas of
- * the system or of a dependency are unevenly loaded.
+ * Returns whether the estimate from `estimateThroughputLimit` is valid at the metrics sample with index `row`. The
+ * estimate is invalid while the replicas of the system, or of one of its dependencies, are unevenly loaded.
  */
 export function limitApplies(load: RunLoad, system: string, row: number): boolean {
   return !reachableFrom(load, system).some(
@@ -74,8 +79,9 @@ export function limitApplies(load: RunLoad, system: string, row: number): boolea
 type Window = readonly [row: number, meanUs: number];
 
 /**
- * Returns the averaging windows that have the same faults and slot counts as sample `row`. No window spans the start or
- * end of a fault.
+ * Returns the time windows, at most one per second of the run, in which rates can be measured under the same conditions
+ * as at the sample with index `row`. In those windows, the same faults are active and every service has the same
+ * concurrency limit. No window spans the start or end of a fault.
  */
 function comparableWindows(load: RunLoad, row: number): Window[] {
   const configuration = load.configurationAt(row);
@@ -97,10 +103,12 @@ interface Measurement {
 }
 
 /**
- * For each window, measures a service's capacity and how often it is called per request to `system`.
+ * Measures two values in each of the given time windows: the service's capacity, and the number of calls that it
+ * receives per request to `system`. Two kinds of windows would distort the second value:
  *
- * - Retries inflate the calls per request, so windows with retries are used only if there are no others.
- * - An `upstream` system that queues or rejects requests deflates the calls per request, so such windows are skipped.
+ * - In a window with retries, the value is too high. Such windows are used only if there are no others.
+ * - If a service between `system` and this one (`upstream`) is queueing or rejecting requests, fewer calls get through,
+ *   so the value is too low. Such windows are skipped.
  */
 function measurements(
   load: RunLoad,
@@ -115,7 +123,8 @@ function measurements(
     const [offered, systemOffered] = [rate(service, "offered"), rate(system, "offered")];
     const capacity = load.slotCapacity(service, row, meanUs);
     if (capacity === undefined || offered === 0 || systemOffered === 0) continue;
-    // Check only upstream services. A cache does not hold back load, because it forwards every request that it cannot
+    // Skip the window if an upstream service completes far fewer requests than it receives, because fewer calls then
+    // reach the measured service. Caches need no such check, because a cache forwards every request that it cannot
     // serve itself.
     const isHeldBack = upstream.some(
       ({ name, kind }) =>

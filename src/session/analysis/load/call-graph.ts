@@ -11,9 +11,15 @@ export interface CallGroup {
   readonly kind: RunInfo["nodes"][number]["displayKind"];
   /** Node IDs in ascending order. */
   readonly nodes: readonly number[];
-  /** Names of the systems that it calls, in scenario order. A load balancer is replaced by its backend. */
+  /**
+   * The names of the systems that this group calls, in scenario order. For a call through a load balancer, the list has
+   * the system behind the load balancer.
+   */
   readonly calls: readonly string[];
-  /** The load balancers that it calls through, keyed by backend name. */
+  /**
+   * For each system that this group reaches through a load balancer, maps the system's name to the load balancer's
+   * name.
+   */
   readonly through: ReadonlyMap<string, string>;
   /** Length of the longest call path from a root of the graph. Clients are at layer 0. */
   readonly layer: number;
@@ -79,7 +85,11 @@ function resolveBackend(
   return { by: to, ...resolveBackend({ from, to: next.to }, edges, isBalancer) };
 }
 
-/** Returns the longest-path depth of each name. Depth is capped below the number of names so that cycles terminate. */
+/**
+ * Returns the layer of each named group in the call graph, which is the length of the longest chain of calls that leads
+ * to the group. Layers are capped below the number of groups, so that the computation terminates even if the graph has
+ * a cycle.
+ */
 export function layersOf(names: readonly string[], edges: readonly Edge[]): ReadonlyMap<string, number> {
   const layers = new Map(names.map((name) => [name, 0]));
   for (let round = 1, hasChanged = true; hasChanged && round < names.length; round++) {

@@ -48,7 +48,10 @@ export interface QueueLoad {
   readonly arrived: number;
   readonly acknowledged: number;
   readonly redelivered: number;
-  /** Rates of messages rejected or dropped because the queue was full or they expired. */
+  /**
+   * `rejected` is the rate of messages that the queue refused because it was full. `dropped` is the rate of messages
+   * that it discarded, either because it was full or because their TTL expired.
+   */
   readonly rejected: number;
   readonly dropped: number;
   readonly waiting: number;
@@ -63,7 +66,7 @@ export interface QueueLoad {
   readonly ageUs: number;
   /** Maximum queue length, or 0 if unbounded. */
   readonly capacity: number;
-  /** Maximum queue length of the largest replica. */
+  /** The highest limit on queue length that any single replica has. `capacity` is the sum over all replicas. */
   readonly replicaCapacity: number;
 }
 
@@ -97,7 +100,10 @@ export interface StreamLoad {
   readonly arrived: number;
   readonly processed: number;
   readonly redelivered: number;
-  /** Messages that consumer groups have abandoned so far. */
+  /**
+   * The number of messages so far that a consumer group will never process, for example because they expired or were
+   * lost in a crash. Summed over all groups.
+   */
   readonly lost: number;
   /** Messages not yet processed by the slowest consumer group. */
   readonly lag: number;

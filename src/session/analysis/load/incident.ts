@@ -5,10 +5,12 @@ import type { RunLoad } from "./run-load.ts";
 /** Faults separated by less than this are treated as one incident. */
 const INCIDENT_GAP_US = 5_000_000;
 
-/** Conditions that last fewer samples than this are treated as noise. */
+/**
+ * A symptom of overload, such as saturation or retries, is treated as noise if it lasts for fewer samples than this.
+ */
 const MIN_SUSTAINED_SAMPLES = 5;
 
-/** Minimum fraction of retries worth reporting. */
+/** Retries are reported as a symptom of overload only if they exceed this fraction of a service's incoming requests. */
 const MIN_RETRY_FRACTION = 0.05;
 
 /**
@@ -37,12 +39,14 @@ export function latestIncidentFaults(
   return started.slice(Math.max(0, first));
 }
 
-/** The sample rows at which the symptoms of overload began. A row is undefined if the symptom did not begin. */
+/**
+ * For each symptom of overload, the index of the metrics sample at which it began, or undefined if it did not begin.
+ */
 export interface OverloadOnset {
-  /** All concurrency slots are busy. */
+  /** The index of the sample from which all of the service's concurrency slots were busy. */
   readonly saturation: number | undefined;
   readonly retries: number | undefined;
-  /** A full queue rejects requests. */
+  /** The index of the sample from which the service rejected requests because its queue was full. */
   readonly rejections: number | undefined;
 }
 

@@ -14,7 +14,7 @@ export class Latencies {
    */
   readonly #updateStartsUs = new Map<number, number>();
 
-  /** Records an operation of the group. Calls must be in order of completion. */
+  /** Records the latency of one client operation. Operations must be added in the order in which they completed. */
   add(invokeUs: number, completeUs: number, completion: RecordedEntry): void {
     const { update } = completion;
     const startUs = (update && this.#updateStartsUs.get(update.id)) ?? invokeUs;

@@ -47,11 +47,13 @@ export function residenceTimeBreakdown(
   const slotRate =
     (load.rate(name, "busy-slot-time", row) ?? 0) - (load.rate(name, "health-check-time", row) ?? 0);
   const slotUs = (slotRate / 1e6) * usPerRequest;
-  // The time spent in concurrency slots is measured exactly. The rest of the time is split between queueing and
-  // non-blocking calls by means of the queue length, which is less exact because it is only sampled.
+  // The time spent in concurrency slots is measured exactly. The rest of a request's time in the service is spent
+  // either in the queue or in non-blocking calls. The share of the queue is estimated from the mean queue length, which
+  // is less exact because it is only sampled.
   const restUs = residenceUs - slotUs;
   const [sampled, waiting] = [load.meanOf(name, "in-flight", row), load.meanOf(name, "queue-length", row)];
-  // Do not split the remaining time if the sampled mean of requests in flight is far from the exact mean. That can
+  // The split between queueing and non-blocking calls relies on samples. Report the two as one component if the samples
+  // are unrepresentative, that is, if their mean number of requests in flight is far from the exact mean. That can
   // happen with a periodic workload.
   const isUnknown =
     calls.length > 0 && Math.max(sampled / inFlight, inFlight / sampled) > MAX_SAMPLING_FACTOR;
@@ -65,7 +67,12 @@ export function residenceTimeBreakdown(
   ].filter(({ us }) => us > MIN_FRACTION * residenceUs);
 }
 
-/** Components below this fraction are treated as zero, because sample means are inexact. */
+/**
+ * A component below this fraction of the mean time in the service is omitted, because it may be only sampling error.
+ */
 const MIN_FRACTION = 0.02;
-/** Samples are representative of a gauge if their mean is within this factor of the exact mean. */
+/**
+ * The periodic samples of the number of requests in flight are trusted if their mean is within this factor of the exact
+ * time average, which the service tracks separately.
+ */
 const MAX_SAMPLING_FACTOR = 1.5;

@@ -20,14 +20,16 @@ const MAX_LITTLE_ERROR = 0.05;
  */
 const MIN_COMPLETIONS_PER_SLOT = 10;
 /**
- * The counters of completed work that occupied a concurrency slot. All of this work contributes to the "busy-slot-time"
- * measure.
+ * The counters for every way in which a request can finish after occupying a concurrency slot: success, failure, and
+ * health check. Dividing the total time that slots were occupied (the "busy-slot-time" counter) by their sum gives the
+ * mean time per request.
  */
 const COMPLETIONS = ["served", "failed", "checked"];
 
 /**
- * Number of samples near the queried time that `periodCapacity` uses to validate its estimate. They must agree with the
- * estimate within three standard errors.
+ * `periodCapacity` derives a service's capacity from the mean time per request over a long period. It then checks that
+ * mean against this many samples near the queried time. The time per request in those samples must match within three
+ * standard errors.
  */
 const COMPARED_SAMPLES = 30;
 
@@ -44,7 +46,7 @@ export type ChartedGauge = "queued" | "consumer-lag" | "age" | "entries";
 export interface ServiceLoad {
   /** Requests sent to the service, including while it is paused, down, or unreachable. */
   readonly offered: number;
-  /** The retries among `offered`. */
+  /** The rate of incoming requests that are retries. They are included in `offered`. */
   readonly repeated: number;
   /** Requests rejected by a full queue, a rate limit, or load shedding. */
   readonly rejected: number;
@@ -63,13 +65,19 @@ export interface ServiceLoad {
   readonly maxInFlight: number;
   /** Mean number of requests in the system over the window. */
   readonly inFlight: number;
-  /** Mean time in the system of the requests that left during the window, or undefined if none left. */
+  /**
+   * The mean time that a request spent in the service, over the requests that finished in the last few seconds.
+   * Undefined if none finished.
+   */
   readonly residenceUs: number | undefined;
   /** Whether Little's law relates `inFlight` to `residenceUs`. It does not while a backlog grows or drains. */
   readonly isSteady: boolean;
   /**
-   * Requests per second that the running replicas can complete at their current speed. Undefined if none is running,
-   * they are unevenly loaded, or there is too little data.
+   * The requests per second that the running replicas can complete at their current speed. Undefined in these cases:
+   *
+   * - No replica is running.
+   * - One replica gets significantly more work than the others, so it would saturate first.
+   * - There is too little data.
    */
   readonly capacity: number | undefined;
 }
@@ -79,13 +87,16 @@ export interface ClientLoad {
   readonly started: number;
   readonly ok: number;
   readonly failed: number;
-  /** Successful responses that arrived after their request had ended. */
+  /** Successful responses that arrived when the client was no longer waiting for them, for example after a timeout. */
   readonly late: number;
   /** The part of `sent` that is not a first attempt: retries, hedged requests and followed redirects. */
   readonly repeated: number;
   /** Attempts that left the clients, excluding those rejected by a circuit breaker or a client-side limit. */
   readonly sent: number;
-  /** Attempts made by the requests that completed. */
+  /**
+   * Attempts per second, counting only the attempts of requests that completed in the averaging window. Dividing it by
+   * the rate of completed requests gives the attempts per request.
+   */
   readonly completedAttempts: number;
   /** Target arrival rate in operations per second, or 0 for closed-loop clients. */
   readonly load: number;
@@ -110,13 +121,19 @@ export class RunLoad {
   readonly #latenciesByNode = new Map<number, Latencies>();
   /** Running maximum of the queue length at each row, for each service, queue, and stream. */
   readonly #maxQueueLengths = new Map<string, number[]>();
-  /** Highest request rate to or from any group in the run so far, per second. */
+  /**
+   * The highest rate, in requests per second, that any client group, service, queue or stream has sent or received so
+   * far.
+   */
   peak = 0;
   readonly #maxLoads = new Map<string, number>();
   #rows = 0;
   #operations = 0;
   #requestRate: { readonly system: string; readonly row: number; readonly perSecond: number } | undefined;
-  /** Total number of samples, history entries, and faults at the last call to `extend`. Used to detect new data. */
+  /**
+   * The sum of the numbers of samples, history entries and faults at the last call to `extend`. The sum has no meaning
+   * of its own: a different value shows that there is new data.
+   */
   #processed = -1;
 
   constructor(info: RunInfo, data: RunData) {
@@ -159,7 +176,7 @@ export class RunLoad {
   extend(): void {
     const { samples, history, faults } = this.#data;
     if (samples === undefined) return;
-    // Every render calls this method, usually without new data.
+    // Return early if there is no new data. That is the common case, because every render calls this method.
     const available = samples.length + history.length + faults.spans.length;
     if (available === this.#processed) return;
     this.#processed = available;
@@ -184,8 +201,8 @@ export class RunLoad {
   }
 
   /**
-   * Returns the length of the averaging window at a row. It exceeds `RATE_WINDOW_US` late in a long run, where samples are
-   * further apart.
+   * Returns the length of the window over which rates are averaged at the sample with index `row`. It exceeds
+   * `RATE_WINDOW_US` late in a long run, where samples are further apart.
    */
   windowUs(row: number): number {
     return Math.max(
@@ -245,8 +262,8 @@ export class RunLoad {
   }
 
   /**
-   * Returns whether all clients in a group have a timeout. Without one, any response counts, so the label "in time"
-   * does not apply.
+   * Returns whether all clients in a group have a timeout. The UI labels successful requests as "in time" only if they
+   * do. Without a timeout, a response counts as a success however late it is.
    */
   hasTimeout({ nodes }: CallGroup): boolean {
     return nodes.every((node) => this.#info.nodes[node]!.hasNoTimeout !== true);
@@ -262,8 +279,8 @@ export class RunLoad {
   }
 
   /**
-   * Returns a function that computes any group's per-second rates, averaged over a window of `meanUs` microseconds that
-   * ends at a row. A counter that the group lacks has rate 0.
+   * Returns a function that computes any group's per-second rates, averaged over the `meanUs` microseconds up to the
+   * sample with index `row`. A counter that the group lacks has rate 0.
    */
   #ratesAt(
     row: number,
@@ -290,8 +307,8 @@ export class RunLoad {
 
   service(group: string, row: number, meanUs = RATE_WINDOW_US): ServiceLoad {
     const rate = (measure: string): number => this.rate(group, measure, row, meanUs) ?? 0;
-    // Slot counts and queue limits also apply before the first sample (row -1), so they are read from row 0 in that
-    // case.
+    // `row` is -1 before the first sample is taken. The concurrency and queue limits are already in effect then, so
+    // they are read from the first sample in that case.
     const level = (measure: string, at = row): number => this.#series.get(group)?.at(measure, at) ?? 0;
     const [served, failed, slots] = [rate("served"), rate("failed"), level("concurrency", Math.max(0, row))];
     const expired = rate("expired");
@@ -320,8 +337,9 @@ export class RunLoad {
   }
 
   /**
-   * Like `ServiceLoad.capacity`, but also gives an estimate for an unsaturated service that calls other systems. It
-   * assumes that their latency does not change with load.
+   * Estimates how many requests per second a service can complete with all of its concurrency slots busy. Unlike
+   * `ServiceLoad.capacity`, it also gives an estimate for an unsaturated service that calls other systems, by assuming
+   * that their latency does not change with load.
    */
   slotCapacity(group: string, row: number, meanUs: number): number | undefined {
     return this.#capacity(group, row, meanUs, true);
@@ -342,7 +360,8 @@ export class RunLoad {
       repeated: rate("resent"),
       sent: rate("attempts"),
       completedAttempts: rate("completed-attempts"),
-      // The target load also applies before the first sample (row -1), so read it from row 0 in that case.
+      // `row` is -1 before the first sample is taken. The clients' configured arrival rate is already in effect then,
+      // so read it from the first sample in that case.
       load: series?.at("load", Math.max(0, row)) ?? 0,
     };
   }
@@ -356,19 +375,19 @@ export class RunLoad {
   }
 
   /**
-   * Returns a gauge's maximum at any single node over a window of `spanUs` microseconds that ends at a row. Includes
-   * peaks between samples.
+   * Returns a gauge's maximum at any single node during the `spanUs` microseconds up to the sample with index `row`.
+   * Includes peaks between samples.
    */
   peakOf(measure: ChartedGauge, nodes: readonly number[], row: number, spanUs: number): number {
-    // The peak that the engine tracks for an interval excludes events at the very end of that interval. The sample
-    // itself includes them, so start from its value.
+    // The engine records the gauge's maximum between each two consecutive samples, but that maximum omits events at the
+    // exact time of the later sample. The sampled value includes those events, so start from it.
     let peak = Math.max(0, ...this.levels(measure, nodes, row));
     for (let at = this.rowAt(this.timeAt(row) - spanUs) + 1; at <= row; at++)
       peak = Math.max(peak, ...this.levels(`peak ${measure}`, nodes, at));
     return peak;
   }
 
-  /** Returns the maximum queue length up to a row. */
+  /** Returns a group's longest sampled queue length from the start of the run up to the sample with index `row`. */
   maxQueueLength(group: string, row: number): number {
     return this.#maxQueueLengths.get(group)?.[row] ?? 0;
   }
@@ -378,7 +397,7 @@ export class RunLoad {
     return this.#maxLoads.get(group) ?? 0;
   }
 
-  /** Returns each node's value of a measure at a row, in the order of `nodes`. */
+  /** Returns each node's value of a measure in the sample with index `row`, in the order of `nodes`. */
   levels(measure: string, nodes: readonly number[], row: number): readonly number[] {
     const { values } = this.#data.samples ?? NO_SAMPLES;
     const columns = this.#columns.get(measure);
@@ -406,13 +425,13 @@ export class RunLoad {
    * so, that sample's gauges are out of date.
    */
   isStale(nodes: readonly number[], timeUs: number): boolean {
-    // For a time before the first sample, compare with the first sample, because its slot counts and queue limits are
-    // the ones shown.
+    // If no sample has been taken by `timeUs`, compare the nodes' statuses with their statuses at the first sample.
+    // Until then, the UI shows the concurrency and queue limits of that sample.
     const sampleUs = this.timeAt(Math.max(0, this.rowAt(timeUs)));
     return nodes.some((node) => this.statusOf(node, sampleUs) !== this.statusOf(node, timeUs));
   }
 
-  /** Returns whether a load balancer has taken a node out of rotation at a row. */
+  /** Returns whether a load balancer has a node out of rotation at the time of the sample with index `row`. */
   isEjected(node: number, row: number): boolean {
     return this.#data.backendHealth.isOut(this.#info.nodes[node]!.name, this.timeAt(row));
   }
@@ -431,8 +450,8 @@ export class RunLoad {
     const [fromUs, toUs] = this.periodAt(timeUs);
     const [from, to] = [this.rowAt(fromUs), this.rowAt(toUs)];
     const running = nodes.filter((node) => this.statusOf(node, timeUs) === "up");
-    // Traffic that keeps going to stopped replicas also counts as uneven, because the running replicas do not receive
-    // it.
+    // The load is uneven if one running replica gets more work than the others. It also counts as uneven if a
+    // significant share of the requests still goes to stopped replicas instead of the running ones.
     const offered = sum(this.#growth("offered", running, from, to));
     return (
       offered < (1 - MAX_IMBALANCE) * this.series(group).between("offered", from, to) ||
@@ -441,7 +460,10 @@ export class RunLoad {
     );
   }
 
-  /** Returns the period around a time in which no fault starts or ends. */
+  /**
+   * Returns the period that contains `timeUs` and is bounded by the nearest start or end of a fault on each side. The
+   * same faults are active throughout that period.
+   */
   periodAt(timeUs: number): readonly [fromUs: number, toUs: number] {
     let [fromUs, toUs] = [0, Infinity];
     for (const { startUs, endUs = Infinity } of this.#data.faults.spans)
@@ -452,8 +474,9 @@ export class RunLoad {
   }
 
   /**
-   * Returns a key for the configuration at sample `row`. Two rows have the same key if the same faults and
-   * reconfigurations are in effect and all services have the same number of slots.
+   * Returns a string that identifies the conditions at the sample with index `row`. Two samples get the same string if
+   * the same faults and reconfigurations are in effect and each service can serve the same number of requests
+   * concurrently.
    */
   configurationAt(row: number): string {
     const timeUs = this.timeAt(row);
@@ -467,15 +490,16 @@ export class RunLoad {
     return `${faults.map(({ id }) => id).join()} ${slots.join()}`;
   }
 
-  /** Returns the increase in each node's counter between two rows. */
+  /** Returns how much a counter increased on each node between the samples with indices `from` and `to`. */
   #growth(measure: string, nodes: readonly number[], from: number, to: number): number[] {
     const before = this.levels(measure, nodes, from);
     return this.levels(measure, nodes, to).map((value, index) => value - before[index]!);
   }
 
   /**
-   * Returns whether any replica's demand between two rows is significantly above the mean. Demand is requests offered ×
-   * mean time in a slot ÷ number of slots.
+   * Returns whether any replica had significantly more demand than the mean of all replicas, between the samples with
+   * indices `from` and `to`. A replica's demand is its incoming requests × its mean time per request ÷ its number of
+   * concurrency slots.
    */
   #isUneven(nodes: readonly number[], from: number, to: number): boolean {
     const growth = (measure: string): number[] => this.#growth(measure, nodes, from, to);
@@ -485,26 +509,27 @@ export class RunLoad {
     const demands = this.levels("concurrency", nodes, Math.floor((from + to) / 2)).flatMap((slots, index) =>
       slots === 0 ? [] : (offered[index]! * slotUs[index]!) / Math.max(1, done[index]!) / slots,
     );
-    // The standard error of a replica's demand relative to the mean, for a random split and exponential service times.
+    // Estimate how far one replica's load deviates from the mean by chance, as a relative standard error. This assumes
+    // that requests are spread over the replicas at random and that service times are exponential.
     const error = Math.sqrt((2 * (demands.length - 1)) / Math.max(1, sum(done)));
     const limit = mean(demands) * (1 + Math.max(MAX_IMBALANCE, 3 * error));
     return demands.some((demand) => demand > limit);
   }
 
   /**
-   * Estimates a service's capacity in requests per second: its number of concurrency slots times the completions per
-   * second that one busy slot achieves.
+   * Estimates a service's capacity in requests per second, at the sample with index `row`. The capacity is the number
+   * of concurrency slots times the completions per second of one busy slot.
    *
-   * The estimate from `periodCapacity` is preferred. Without one, the estimate is measured in a window that ends at
-   * `row`:
+   * If possible, the estimate is measured over the whole period in which no fault starts or ends (`periodCapacity`).
+   * Otherwise, it is measured in a window of time that ends at the sample:
    *
    * - The window starts out `meanUs` microseconds long. Requests in progress at its edges distort the rate, so it
    *   doubles until they are negligible.
    * - If the resulting rate is inconsistent with the completions in the initial window, there is no estimate.
-   * - Replicas that are paused at `row` are excluded, as is any time that the others spent paused.
+   * - Replicas that are paused at the time of the sample are excluded, as is any time that the others spent paused.
    *
-   * If `extrapolates` is false or the service has a bottleneck other than its slots, there is an estimate only while
-   * the slots are saturated.
+   * @param extrapolates - Whether to give an estimate even if the slots are not saturated. Treated as false if the
+   *   service has a bottleneck other than its slots.
    */
   #capacity(group: string, row: number, meanUs: number, extrapolates: boolean): number | undefined {
     if (!this.#series.has(group)) return undefined;
@@ -583,7 +608,7 @@ export class RunLoad {
       : undefined;
   }
 
-  /** Returns a function that sums a measure over the nodes of a group other than `excluded`. */
+  /** Returns a function that sums a measure over a group's nodes, leaving out the nodes in `excluded`. */
   #totalsWithout(group: string, excluded: readonly number[]): (measure: string, row: number) => number {
     const series = this.series(group);
     return (measure, row) =>
@@ -591,8 +616,9 @@ export class RunLoad {
   }
 
   /**
-   * Returns the total time between two rows for which requests occupied concurrency slots on paused nodes. If no sample
-   * falls within a pause, the number of busy slots is taken from the preceding sample.
+   * Returns how long concurrency slots were occupied while their node was paused, summed over all slots of `nodes`.
+   * Covers the time between the samples with indices `from` and `to`. If no sample falls within a pause, the number of
+   * busy slots is taken from the preceding sample.
    */
   #pausedSlotUs(nodes: readonly number[], from: number, to: number): number {
     const [fromUs, toUs] = [this.timeAt(from), this.timeAt(to)];

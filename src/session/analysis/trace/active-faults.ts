@@ -2,7 +2,10 @@ import type { FaultSpan } from "../../api.ts";
 
 /** The faults of a run so far. */
 export interface FaultSpans {
-  /** One span per fault. Their descriptions omit the planned duration, because a repair can end a fault early. */
+  /**
+   * The time span of each fault. The descriptions omit the planned duration, because a later action, such as healing a
+   * partition, can end a fault early.
+   */
   spans: readonly FaultSpan[];
   /** Fault descriptions, keyed by event. */
   readonly texts: Map<number, string>;
@@ -13,12 +16,15 @@ export function isInstant({ startUs, endUs }: FaultSpan): boolean {
   return endUs === startUs;
 }
 
-/** Returns the sides of every partition in effect just after record `event`, in order of creation. */
+/**
+ * Returns the network partitions that are in effect just after the event at trace index `event`, oldest first. Each
+ * partition is a list of sides, and each side is a list of node IDs.
+ */
 export function partitionsAt(faults: FaultSpans, event: number): (readonly (readonly number[])[])[] {
   return faultsAt(faults, event).flatMap((span) => (span.groups === undefined ? [] : [span.groups]));
 }
 
-/** Returns the faults in effect just after record `event`. */
+/** Returns the faults that are in effect just after the event at trace index `event`. */
 export function faultsAt(faults: FaultSpans, event: number): FaultSpan[] {
   return faults.spans.filter((span) => span.event <= event && (span.endEvent ?? Infinity) > event);
 }

@@ -8,29 +8,40 @@ export interface EventClass {
   readonly node: number;
   readonly peer: number;
   readonly tag: number;
-  /** The first record in the class. It represents the class for predicates that take a record. */
+  /**
+   * The index of the first trace record with this kind, node, peer and tag. A predicate on those fields can test this
+   * one record instead of every record that shares them.
+   */
   readonly first: number;
 }
 
 /**
- * Minimum number of records between two stored rows of cumulative counts. The records between two rows are called a
- * block. A block also has at least `RECORDS_PER_COUNT` records for every class, which keeps the index small relative to
- * the trace.
+ * The index periodically stores a snapshot of how many trace records it has seen of each class (each combination of
+ * kind, node, peer and tag). The records between two snapshots are called a block.
+ *
+ * A block has at least `MIN_BLOCK_LENGTH` records, and at least `RECORDS_PER_COUNT` records per class. This keeps the
+ * snapshots small relative to the trace.
  */
 const MIN_BLOCK_LENGTH = 256;
 const RECORDS_PER_COUNT = 2;
 const CACHE_SIZE = 4_096;
 
 /**
- * Exact prefix counts of records by class. A row of cumulative counts is stored every few hundred records, and a query
- * scans forward from the nearest row. Any sum over classes, such as a node's activity, the traffic on a link, or the
- * matches of a search, takes two queries for any time range.
+ * Counts trace records by class, exactly, for any prefix of the trace. A class is a combination of event kind, node,
+ * peer and tag (message or timer name), such as "n1 receives RequestVote from n2".
+ *
+ * A snapshot of the cumulative counts, called a row, is stored every few hundred records, and a query scans forward
+ * from the nearest one. Any sum over classes, such as a node's activity, the traffic on a link or the matches of a
+ * search, takes two queries for any time range.
  */
 export class EventClasses {
   /** In order of first appearance. */
   readonly list: EventClass[] = [];
   readonly #ids = new Map<number, number>();
-  /** Direct-mapped cache of class lookups. A run has a few hundred classes, and most records belong to a known one. */
+  /**
+   * A direct-mapped cache in front of `#ids`, which maps a record's combination of kind, node, peer and tag to its
+   * index in `list`. A run has only a few hundred combinations, so most lookups are for a known one.
+   */
   readonly #recentKeys = new Float64Array(CACHE_SIZE).fill(-1);
   readonly #recentIds = new Uint32Array(CACHE_SIZE);
   readonly #nodes: number;
@@ -40,8 +51,9 @@ export class EventClasses {
   #counts = new Uint32Array(64);
   #rows = new Uint32Array(1024);
   /**
-   * Row i holds the counts of all records before record `#rowRecord[i]`. It is stored in `#rows` from offset
-   * `#rowStart[i]` up to `#rowStart[i + 1]`.
+   * Locates the stored snapshots of the counts. Snapshot i holds, for each entry of `list`, the number of matching
+   * records among the first `#rowRecord[i]` records of the trace. It is stored in `#rows` from offset `#rowStart[i]` up
+   * to `#rowStart[i + 1]`.
    */
   readonly #rowRecord: number[] = [0];
   readonly #rowStart: number[] = [0, 0];
@@ -78,20 +90,30 @@ export class EventClasses {
     this.#walk(counts, this.#rowRecord[row]!, end);
   }
 
-  /** Updates `counts` from the counts before record `from` to the counts before record `end`. Requires `from ≤ end`. */
+  /**
+   * Advances a result of `countsBefore` in place. On entry, `counts` must hold the counts for the first `from` trace
+   * records. On return, it holds those for the first `end` records. Requires `from ≤ end`.
+   */
   moveCounts(counts: Uint32Array, from: number, end: number): void {
     if (this.#rowRecord[this.#rowBefore(end)]! <= from) this.#walk(counts, from, end);
     else this.countsBefore(end, counts);
   }
 
-  /** Counts the records before `end` whose class is selected in `isWanted`. */
+  /**
+   * Counts the matching records among the first `end` trace records. `isWanted[i]` is 1 if records with the kind, node,
+   * peer and tag of `list[i]` match.
+   */
   countWanted(isWanted: Uint8Array, end: number): number {
     const counts = new Uint32Array(this.list.length);
     this.countsBefore(Math.min(end, this.#length), counts);
     return counts.reduce((sum, count, id) => sum + (isWanted[id] === 1 ? count : 0), 0);
   }
 
-  /** Returns the first record in [from, end) with a selected class, or −1. Skips blocks that have none. */
+  /**
+   * Returns the index of the first matching trace record in [from, end), or −1. `isWanted[i]` is 1 if records with the
+   * kind, node, peer and tag of `list[i]` match. Uses the stored counts to skip stretches of the trace that have no
+   * match.
+   */
   nextWanted(isWanted: Uint8Array, from: number, end: number): number {
     const limit = Math.min(end, this.#length);
     for (let record = Math.max(0, from); record < limit;) {
@@ -105,7 +127,10 @@ export class EventClasses {
     return -1;
   }
 
-  /** Returns the last record before `end` with a selected class, or −1. */
+  /**
+   * Returns the index of the last matching trace record below the index `end`, or −1. `isWanted[i]` is 1 if records
+   * with the kind, node, peer and tag of `list[i]` match.
+   */
   previousWanted(isWanted: Uint8Array, end: number): number {
     for (let limit = Math.min(end, this.#length); limit > 0;) {
       const row = this.#rowBefore(limit - 1);
@@ -120,8 +145,9 @@ export class EventClasses {
   }
 
   /**
-   * Returns whether the block that starts at `row` may contain a selected class. Always true for the last block, which
-   * has no end counts yet.
+   * Returns whether there may be a matching record between two consecutive snapshots of the counts, numbered `row` and
+   * `row + 1`. There is one if a count that `isWanted` selects has increased. Always true for the last snapshot,
+   * because there is no later one to compare it with.
    */
   #hasWanted(row: number, isWanted: Uint8Array): boolean {
     if (row + 1 >= this.#rowRecord.length) return true;
@@ -138,7 +164,7 @@ export class EventClasses {
     return false;
   }
 
-  /** Returns the last row at or before a record. */
+  /** Returns the number of the last snapshot of the counts that was taken at or before the trace index `record`. */
   #rowBefore(record: number): number {
     return Math.max(0, countLeading(this.#rowRecord.length, (row) => this.#rowRecord[row]! <= record) - 1);
   }
@@ -187,7 +213,10 @@ export class EventClasses {
     return id;
   }
 
-  /** Packs a class into a number. All out-of-range node IDs map to the same value. */
+  /**
+   * Packs a record's kind, node, peer and tag into one number, for use as a map key. All out-of-range node IDs map to
+   * the same value.
+   */
   #keyOf(kind: number, node: number, peer: number, tag: number): number {
     const nodes = this.#nodes;
     const linkIndex = Math.min(node, nodes - 1) * nodes + Math.min(peer, nodes - 1);

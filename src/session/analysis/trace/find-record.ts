@@ -57,13 +57,14 @@ export interface LogEntry {
 export type EntryState = "held" | "committed";
 
 /**
- * Finds the trace record at which a log entry reached `state`, searching backward from record `event`.
+ * Finds the event at which a node stored a log entry (if `state` is "held") or learned that the entry is committed (if
+ * `state` is "committed"). Searches the trace up to the index `event`.
  *
  * Programs do not report log appends, so this does a binary search over frames (snapshots of node state). That takes
  * about 20 queries even for a long run. If the entry was removed and appended again, any one of the transitions may be
  * returned.
  *
- * @returns -1 if the entry is not in that state after `event`.
+ * @returns The trace index of the transition, or -1 if the entry is not in that state at the end of the searched range.
  */
 export async function findEntryTransition(
   data: RunData,
@@ -78,7 +79,8 @@ export async function findEntryTransition(
   let firstWith = event;
   while (firstWith - lastWithout > 1) {
     const middle = (lastWithout + firstWith) >>> 1;
-    // A node's state changes only at its own records.
+    // Move the midpoint back to the latest event that happened on this node, because events on other nodes cannot
+    // change its log. If that event is already known to precede the transition, no query is needed.
     const at = data.lanes.previous(entry.node, middle + 1);
     if (at <= lastWithout) {
       lastWithout = middle;
@@ -105,8 +107,8 @@ function hasEntryState(
   const log = frame?.nodes[node]?.log ?? [];
   const cell = log.find((one) => one.index === index);
   if (cell !== undefined) return cell.term === term && (state === "held" || cell.committed);
-  // A frame contains only the newest log entries. If they all come after the requested index, the node also has the
-  // requested entry.
+  // The snapshot of a node's state includes only the end of its log. If even the oldest included entry comes after the
+  // requested index, assume that the node has the requested entry too, because a log has no gaps.
   const first = log[0];
   return first !== undefined && first.index > index && (state === "held" || first.committed);
 }

@@ -14,7 +14,11 @@ const BLOCK_BITS = 10;
  * messages in flight, not on the length of the run.
  */
 export class FlightIndex {
-  /** Delivery and drop records in ascending order, indexed by level − 1 and then by group. */
+  /**
+   * The interval tree. `#levels[k - 1][g]` is a tree node that spans the g-th range of 2^k blocks of trace records. It
+   * lists the messages whose whole flight fits in that range but not in either half. A message is stored as the index
+   * of its delivery or drop record, in ascending order.
+   */
   readonly #levels: number[][][] = [];
   #indexed = 0;
 
@@ -30,7 +34,10 @@ export class FlightIndex {
     this.#indexed = columns.length;
   }
 
-  /** Returns the delivery or drop records of the messages in flight just after `event`, in no particular order. */
+  /**
+   * Returns the messages that are in flight just after the event at trace index `event`, in no particular order. Each
+   * message is identified by the index of the later record at which it is delivered or dropped.
+   */
   at(columns: Columns, event: number): number[] {
     if (event < 0) return [];
     const found: number[] = [];

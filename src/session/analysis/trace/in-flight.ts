@@ -32,9 +32,9 @@ export interface Flights {
 }
 
 /**
- * Returns the messages in flight just after record `event` that satisfy `isWanted`, listing at most `limit` of them.
- * The result is exact and needs no engine query: it is derived from the trace and from the messages still pending at
- * the end of the run.
+ * Returns the messages that are in flight just after the event at trace index `event`. Includes only those that satisfy
+ * `isWanted`, and lists at most `limit` of them. The result is exact and needs no engine query: it is derived from the
+ * trace and from the messages still pending at the end of the run.
  */
 export function flightsAt(
   { columns, flights, pending }: RunData,

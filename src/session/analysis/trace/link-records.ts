@@ -27,7 +27,10 @@ export class LinkRecords {
     this.#to = to;
   }
 
-  /** Indexes the records appended since the last call. Most records cost at most two comparisons. */
+  /**
+   * Scans the trace records appended since the last call, and collects the deliveries and drops on this link. This is
+   * cheap, because a record for another link is rejected after at most two comparisons.
+   */
   extend(columns: Columns): void {
     const { node, peer, kind, length } = columns;
     for (let record = this.#indexed; record < length; record++) {
@@ -45,8 +48,8 @@ export class LinkRecords {
   }
 
   /**
-   * Returns the network delays of the newest messages delivered at or before record `event`, in microseconds, sorted in
-   * ascending order.
+   * Returns the network delays of the last `SAMPLE_SIZE` messages that this link delivered, up to and including the
+   * trace index `event`. The delays are in microseconds, in ascending order.
    */
   delaysUntil(event: number, columns: Columns): number[] {
     const delays: number[] = [];

@@ -5,8 +5,8 @@ import type { RunData } from "../run-data.ts";
 export type NodeStatus = "up" | "down" | "paused";
 
 /**
- * A node's role, term, and status from a given event until its next change. Derived from the run's trace annotations
- * (notes).
+ * A period during which a node's role, term and status stay the same. It starts at the trace index `event` and lasts
+ * until one of the three changes. Derived from the role and status annotations in the run's trace.
  */
 export interface NodePhase {
   readonly event: number;
@@ -40,7 +40,7 @@ export class NodeHistory {
     else phases.push({ ...at, status: note.text as NodeStatus });
   }
 
-  /** Returns the node's phase just after record `event`. */
+  /** Returns a node's role, term and status just after the event at trace index `event`. */
   at(node: number, event: number): NodePhase {
     const phases = this.#phases[node];
     if (phases === undefined) return UNKNOWN;
@@ -51,7 +51,10 @@ export class NodeHistory {
     return this.#phases[node] ?? [];
   }
 
-  /** Returns the index of the phase in effect after record `event`, or −1 before the first phase. */
+  /**
+   * Returns the position, in the node's list of role and status changes (`phases`), of the last change at or before the
+   * trace index `event`. Returns −1 if there is none.
+   */
   indexAt(node: number, event: number): number {
     const phases = this.#phases[node] ?? [];
     return countLeading(phases.length, (index) => phases[index]!.event <= event) - 1;
@@ -62,7 +65,10 @@ function firstWord(text: string): string {
   return text.split(/[\s,;:]/, 1)[0] ?? "";
 }
 
-/** Returns a node's phase at a time, including changes at exactly that time, or undefined before its first phase. */
+/**
+ * Returns a node's role, term and status at a time, including changes at exactly that time. Returns undefined if the
+ * node has not reported a role or status by then.
+ */
 export function phaseAt({ nodes }: RunData, node: number, timeUs: number): NodePhase | undefined {
   const phases = nodes.phases(node);
   return phases[countLeading(phases.length, (index) => phases[index]!.timeUs <= timeUs) - 1];

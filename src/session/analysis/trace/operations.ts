@@ -10,7 +10,10 @@ type FinalOutcome = "ok" | "fail" | "info";
 class OutcomeCounts {
   readonly #events: Readonly<Record<FinalOutcome, number[]>> = { ok: [], fail: [], info: [] };
 
-  /** Records a completion. Events must be added in ascending order. */
+  /**
+   * Records that an operation completed with `outcome` at the trace index `event`. Calls must be in ascending order of
+   * `event`.
+   */
   add(outcome: FinalOutcome, event: number): void {
     this.#events[outcome].push(event);
   }
@@ -86,7 +89,9 @@ export class Operations {
     return this.#byEntry[entry];
   }
 
-  /** Counts the operations invoked at or before record `event`. `list` must be in invocation order. */
+  /**
+   * Counts the operations that were invoked at or before the trace index `event`. `list` must be in invocation order.
+   */
   static countUntil(list: readonly Operation[], event: number): number {
     return countLeading(list.length, (index) => list[index]!.invokeEvent <= event);
   }
@@ -137,7 +142,10 @@ export class Operations {
   }
 }
 
-/** Returns an operation's outcome as of record `event`, which is `open` if it completes later. */
+/**
+ * Returns an operation's outcome as known at the trace index `event`. Returns `open` if the operation has not completed
+ * by then.
+ */
 export function outcomeAt(operation: Operation, event: number): Outcome {
   return operation.completeEvent <= event ? operation.outcome : "open";
 }
@@ -166,7 +174,10 @@ function formatInput(f: string, input: unknown): string {
     : formatValue(input);
 }
 
-/** Formats the result of a read or the characters that a delete removed. Other operations return no new information. */
+/**
+ * Formats the result of an operation: the value that a read returned, or the characters that a `delete` removed from a
+ * text document. Other operations return no new information.
+ */
 function formatResult(f: string, output: unknown): string {
   if (f === "read") return ` = ${formatReadValue(output) || "null"}`;
   return f === "delete" ? ` = "${formatValue(output)}"` : "";

@@ -101,7 +101,7 @@ type Command =
   /** Opens a Lightcone URL, given its fragment. */
   | { readonly type: "open"; readonly hash: string };
 
-/** A message to the host page. */
+/** A message from the embedded Lightcone frame to the page that hosts it. */
 type Report =
   /** A run is open and accepts commands. */
   | {

@@ -72,7 +72,8 @@ interface QuestionProps {
 }
 
 function Question({ query, showsAnswerKey, onReady }: QuestionProps): ReactNode {
-  // No time limit: a sheet must have the same questions on every machine.
+  // Search for the question's example history without a time limit. With a limit, the same exam could have different
+  // questions on a slower machine.
   const search = useSearch(query, Infinity);
   const isOver = search.phase === "done" || search.phase === "failed";
   useEffect(() => {

@@ -43,7 +43,11 @@ export const inlineModelTitle = (family: Family, name: string): string => {
   return title === title.toUpperCase() ? title : title.toLowerCase();
 };
 
-/** Formats the exam question. The stronger model always comes first, so the order does not reveal the answer. */
+/**
+ * Formats an exam question that asks whether a history satisfies each of two consistency models. The history satisfies
+ * the model `holds` and violates the model `broken`. The question names them in a fixed order, strongest first, so that
+ * the order does not reveal which is which.
+ */
 export function formatExamQuestion(family: Family, holds: string, broken: string): string {
   const [first, second] = levelsOf(family)
     .map(({ name }) => name)

@@ -4,7 +4,9 @@ import { ENGINE, type Change, type SavedRun, type ScenarioSource } from "../../.
 /** One side of a comparison: a gallery scenario with optional overrides. */
 export interface Side {
   readonly scenario: string;
-  /** Branch name, which describes the behavior of this side. */
+  /**
+   * The name that labels this run in the comparison, such as "with fencing". It becomes the name of the run's branch.
+   */
   readonly name: string;
   readonly set?: readonly (readonly [path: string, value: string])[];
 }
@@ -14,7 +16,7 @@ export interface Pair {
   readonly title: string;
   readonly description: string;
   readonly sides: readonly [Side, Side];
-  /** Time at which the difference is visible. */
+  /** The simulated time at which the difference between the two runs is visible, in microseconds. */
   readonly atUs: number;
 }
 
@@ -86,7 +88,10 @@ export function findPairs(search: string): readonly Pair[] {
   );
 }
 
-/** Branch IDs of the two sides in the run returned by `pairRun`. */
+/**
+ * The branch IDs that `pairRun` gives to the two runs of a comparison: the one that is shown, and the one that it is
+ * compared with.
+ */
 export const PAIR = { shown: 1, compared: 2 } as const;
 
 /**

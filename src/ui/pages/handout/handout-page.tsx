@@ -80,8 +80,8 @@ function sheetsOf(of: string): readonly { readonly name: string; readonly entry?
 }
 
 /**
- * Computes the main result of each handout sheet's run, if the handout includes answers. Returns undefined until all
- * results are available.
+ * If the handout includes answers, simulates the scenario of each lesson and returns its most important finding, such
+ * as a violated check. Returns undefined until the findings for all lessons are available.
  */
 function useSummaries(
   sheets: ReturnType<typeof sheetsOf>,

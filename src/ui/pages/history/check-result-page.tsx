@@ -151,7 +151,6 @@ function CheckProgress({ request, cancel }: Pick<Props, "request" | "cancel">): 
   );
 }
 
-// Vite resolves this import to the URL of the built worker.
 
 interface HistoryCheckState {
   /** Report from the last completed check. It remains available while the next check runs. */

@@ -245,14 +245,17 @@ function cellHash({
   );
 }
 
-/** Short labels for the results in a cell. */
+/** Short labels for one cell of the matrix, which shows the results of running one store under one fault. */
 export interface CellLabels {
   /**
    * The strongest consistency model that the run satisfied. If there are several and none implies another, the label
    * names the first and counts the rest, as in "PRAM + 1".
    */
   readonly strongest: string;
-  /** Shading intensity, from 0 (no model satisfied) to 1 (linearizable). The labels convey the same information. */
+  /**
+   * The intensity of the cell's background color, from 0 (no consistency model satisfied) to 1 (linearizable). The text
+   * of the cell conveys the same information.
+   */
   readonly strength: number;
   readonly availability: string;
   readonly p99: string;

@@ -53,7 +53,8 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
     return false;
   }
   const { lesson } = found.value;
-  // A run with its own lesson is not treated as a gallery run.
+  // If the opened file comes with its own lesson text, ignore any gallery scenario of the same name, so that the
+  // gallery's lesson is not used instead.
   const request = lesson === undefined ? found.value : { ...found.value, entry: undefined };
   const { run, entry } = request;
   const view = {
@@ -63,15 +64,17 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
   };
   const hide = request.position?.view.hide ?? view.hide;
   const hidesLesson = hide?.includes("lesson") === true;
-  // Load the lesson's question before the run. Otherwise, the run could reveal the answer before the question appears.
+  // Load the lesson's question, which asks the user to predict the outcome, before opening the run. Otherwise, playback
+  // could show the outcome before the question appears.
   const isMainUnmodified = entry !== undefined && !isEmbedded && hasOriginalSettings(run, entry);
   const isUnmodified = isMainUnmodified && !("saved" in run && run.saved.branches.length > 0);
   const predict = isUnmodified ? await readPrediction(entry).catch(() => undefined) : undefined;
   if (isCanceled()) return false;
   const isFirst = runNow().info === undefined;
   if (isFirst) setView({ hide });
-  // Show the lesson early, because the engine takes seconds to start on a slow machine. An edited run may define its
-  // own question, which is not known until the engine has opened the run.
+  // Show the lesson before the engine has opened the run, because the engine takes seconds to start on a slow machine.
+  // Do not do so for an edited run from a link or file. Its edits may define a different question, which is not known
+  // until the engine has opened the run.
   const showsLessonEarly =
     isFirst && entry !== undefined && !isEmbedded && !hidesLesson && (isUnmodified || route.page === "run");
   if (showsLessonEarly) {
@@ -89,7 +92,9 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
   if (isEmbedded) beginLesson(undefined, undefined, undefined);
   else if (info?.hasOwnQuestion === true)
     openLesson(info.isLessonDetached === true ? { ...request, entry: undefined } : request, info.predict);
-  // A link that a teacher prepared for a class shows the gallery scenario's question even if the run was modified.
+  // Normally, a gallery lesson's question is dropped if the user has edited the run. The exception is a link that a
+  // teacher prepared for a class (`hide` is set), which keeps the question as long as the original run still has the
+  // lesson's settings.
   else if (!showsLessonEarly)
     openLesson(
       request,
@@ -101,7 +106,8 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
   select(defaultSelection());
   showNotices(request);
   const startPosition = overrideTime(resolvePosition(request), atUs, view);
-  // A hidden question cannot be answered, so it must not stop the run.
+  // Playback normally pauses until the user answers the lesson's question. If the lesson is hidden, the user cannot
+  // answer, so mark the question as skipped.
   if (hidesLesson) commitPrediction("skipped", "");
   const needsPosition = startPosition !== undefined || "saved" in run;
   const positionModule = needsPosition
@@ -136,16 +142,17 @@ function hasStartPosition({ position, urlParams }: OpenRequest): boolean {
 }
 
 /**
- * Returns the default start position. With reduced motion, the builder opens mid-run so that the system is shown under
- * load.
+ * Returns where playback starts if the scenario's own settings do not apply. Undefined means the beginning of the run.
+ * If the user prefers reduced motion, playback does not start automatically, so the scenario builder opens at 5 s,
+ * where the system is already under load.
  */
 function defaultStart({ page }: RunRoute): GalleryHead["view"] {
   return page === "build" && prefersReducedMotion() ? { from: "5s" } : undefined;
 }
 
 /**
- * Returns whether the main branch has the settings that the lesson was written for. A different seed or value may
- * change the answer.
+ * Returns whether the run was opened with the scenario's own seed and no overridden settings, ignoring later edits. The
+ * lesson's question was written for those settings, and different ones may change its correct answer.
  */
 function hasOriginalSettings(run: OpenRequest["run"], { seed }: GalleryHead): boolean {
   const { set = [], ...source } = "saved" in run ? run.saved : run.source;

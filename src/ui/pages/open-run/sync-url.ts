@@ -102,7 +102,8 @@ export function syncUrl(): () => void {
     useRun.subscribe((now, before) => now.info !== before.info && onEdit()),
     useCompared.subscribe(onRun),
   ];
-  // The URL of an opened file does not survive a reload, so replace it without waiting for playback to stop.
+  // The URL of a run opened from a local file does not contain the file, so a reload would lose the run. Replace it
+  // with a URL that encodes the run. Do so immediately, whereas a normal update waits until playback stops.
   if (parseRoute(visit.hash, "").page === "file") writeNext(true);
   schedule();
   return () => {

@@ -133,7 +133,10 @@ function SweepButton(): ReactNode {
   );
 }
 
-/** Shows the run's main result, with a link to the inspector if it is visible. */
+/**
+ * Shows the run's most important finding, such as a violated check. It links to the inspector panel, except in
+ * projector mode and in narrow windows, where that panel is not shown beside the run.
+ */
 function Result(): ReactNode {
   const hasReport = useRun((state) => state.report !== undefined);
   const isCompared = useCompared((state) => state.info !== undefined);

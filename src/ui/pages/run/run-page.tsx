@@ -68,8 +68,9 @@ export function RunPage({ route, visit }: Props): ReactNode {
   const isDiagramOpen = useIsDiagramOpen();
   const isLesson = useLesson(hasLesson);
   const isAwaitingPrediction = useQuestion();
-  // In projector mode, keep an unanswered question visible after playback has passed the time at which it is asked.
-  // That mode has no button to reopen the lesson.
+  // `gateUs` is the simulated time at which the lesson asks its question. In projector mode, if the playback position
+  // is beyond that time and the question is still unanswered, keep the lesson visible. That mode has no button to
+  // reopen the lesson.
   const isOverdue = usePlayhead((state) => state.timeUs > state.gateUs) && isProjector;
   const showsIntro = useLesson((state) => state.intro !== undefined) && !failedToOpen;
   const hasSpace = hasRun && !isNarrow && !isProjector && !isAwaitingPrediction;
@@ -186,7 +187,10 @@ function LazyDialogs(): ReactNode {
   );
 }
 
-/** Returns whether playback is waiting for the user's prediction, and shows the question if so. */
+/**
+ * Returns whether playback has stopped at the lesson's question, which asks the user to predict what happens next in
+ * the run. If so, shows the question.
+ */
 function useQuestion(): boolean {
   const isProjector = useTheme((state) => state.isProjector);
   // In projector mode, the lesson panel is hidden until its question is due. A question at time zero must therefore

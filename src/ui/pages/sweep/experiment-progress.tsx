@@ -33,7 +33,7 @@ export function ExperimentProgress({ experiment }: Props): ReactNode {
 interface ExperimentState<Found> {
   readonly phase: "running" | "done" | "canceled" | "failed";
   readonly results: Found;
-  /** Wall-clock time from the start of the experiment to the last update of `found`. */
+  /** The wall-clock time from the start of the experiment to the last update of `results`. */
   readonly elapsedMs: number;
   /** Set if `phase` is `failed`. */
   readonly error?: string;

@@ -47,8 +47,9 @@ export function isPartial(summary: CellSummary, measure: Measure): boolean {
 }
 
 /**
- * Returns a sort key for finding the worst combination. Combinations are compared first by the fraction of runs without
- * a value, which ranks worst (see `worstFirst`), and then by their mean.
+ * Returns a sort key for finding the worst combination of parameter values, where higher is worse. The first element is
+ * the fraction of runs that produced no value, because a missing value counts as worse than any value (see
+ * `worstFirst`). The second element breaks ties by the mean.
  */
 function badnessOf(summary: CellSummary, measure: Measure): readonly [without: number, mean: number] {
   const { value, runs = 0, tooFew } = getCellEstimate(summary, measure);
@@ -91,7 +92,7 @@ export function worstFirst(rows: readonly SweepRow[], measure: Measure): SweepRo
   return rows.toSorted((a, b) => compare(badness(a), badness(b)) || a.index - b.index);
 }
 
-/** Minimum number of runs needed to estimate the worst decile. */
+/** The minimum number of runs needed to estimate the value of a metric beyond which the worst 10% of runs lie. */
 const MIN_RUNS_FOR_DECILE = 10;
 
 /**

@@ -26,7 +26,10 @@ import type { SweepScenario } from "./use-sweep-scenario.ts";
 
 interface Props extends SweepRunContext {
   readonly runs: SweepRuns;
-  /** The available measures. The first few checks get their own columns. */
+  /**
+   * Everything that the sweep reports for each run: metrics, claims and correctness checks. Besides the column for the
+   * selected `measure`, the table has a column for each of the first few checks in this list.
+   */
   readonly results: readonly Measure[];
   readonly measure: Measure;
   readonly units: PreparedSweep["units"];
@@ -200,7 +203,7 @@ interface SweepRunContext {
 }
 
 interface RunOpener {
-  /** Keyed by run index. */
+  /** The position in simulated time at which to open each run, by run index. */
   readonly openingTimes: ReadonlyMap<number, RunPosition>;
   readonly open: (row: SweepRow) => void;
 }
@@ -209,7 +212,9 @@ interface RunOpener {
 const DEBOUNCE_MS = 200;
 
 /**
- * Finds the most relevant time in each of the given runs, and returns a function that opens a run at that time.
+ * Finds the best time at which to open each of the given runs, and returns a function that opens a run at that time. It
+ * is the time of the first violation if there is one. Otherwise it depends on the measure: for a latency metric, for
+ * example, it is the completion of the slowest operation.
  *
  * @param measureName - Name of the displayed measure.
  */

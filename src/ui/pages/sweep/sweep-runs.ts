@@ -54,7 +54,10 @@ export class SweepRuns {
     return this.points.length * this.seeds;
   }
 
-  /** Returns the jobs that have no result yet, grouped by round (see `ROUNDS`). Completed rounds are omitted. */
+  /**
+   * Returns the jobs that have no result yet, in batches to run one after another. The first batch has seeds 1 and 2 of
+   * every combination, the next has seeds 3 to 16, and so on (see `ROUNDS`). Empty batches are omitted.
+   */
   remainingJobs(): SweepJob[][] {
     return ROUNDS.map((end, round) =>
       this.points.flatMap((set, cell) => {

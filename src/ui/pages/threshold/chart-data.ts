@@ -36,7 +36,9 @@ export function runColumns(runs: readonly ThresholdRun[]): RunColumn[] {
 const UNANIMOUS_COLUMNS = 3;
 
 /**
- * Returns at most `maxColumns` columns around the threshold, or the first columns if the threshold is not yet known.
+ * Selects the columns of the chart to draw, where each column holds the runs at one load. Returns at most `maxColumns`
+ * of them: those nearest to the threshold load `point`, or those with the lowest loads if the threshold is not yet
+ * known.
  */
 export function columnsNear(
   columns: readonly RunColumn[],
@@ -92,8 +94,9 @@ export interface LoadZone {
 }
 
 /**
- * Divides the loads from 0 to `top` into zones, in ascending order. To classify loads that were not tested, it assumes
- * only that a higher load never makes recovery more likely.
+ * Divides the loads from 0 to `top` into ranges with the same outcome, such as "recovers" or "over capacity", in
+ * ascending order. To classify loads that were not tested, it assumes only that a higher load never makes recovery more
+ * likely.
  */
 export function loadZones(
   { vary: [, range] }: Pick<LoadSearchPlan, "vary">,
@@ -102,8 +105,11 @@ export function loadZones(
 ): readonly LoadZone[] {
   const end = Math.min(top, capacity.high);
   /**
-   * Splits the loads at which the system does not recover into three zones. The dividers are the lower and upper bounds
-   * of the measured capacity.
+   * Splits the request rates from `from` upward, at which the system does not recover, into three ranges:
+   *
+   * - `fragile`: below the lower bound of the measured capacity
+   * - `nearCapacity`: between the lower and upper bounds
+   * - `overCapacity`: above the upper bound
    */
   const failing = (from: number): readonly LoadZone[] => {
     const sustained = Math.max(from, Math.min(end, capacity.low));
@@ -114,7 +120,11 @@ export function loadZones(
     ];
   };
   const safe = result?.safe?.value;
-  /** Splits the loads at which the system recovers into two zones, divided at the load that is confirmed to be safe. */
+  /**
+   * Splits the request rates at which most runs recover into two ranges. In the `safe` range, additional runs have
+   * confirmed that the system recovers with high probability. In the `risky` range, closer to the threshold, they have
+   * not. If no rate has been confirmed, the whole range is `unconfirmed`.
+   */
   const recovering = (from: number, to: number): readonly LoadZone[] => {
     if (safe === undefined) return [{ id: "unconfirmed", from, to }];
     const isRising = result?.holds === "from";

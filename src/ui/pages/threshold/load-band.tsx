@@ -14,7 +14,10 @@ const ZONE_GAP = 8;
 const CHAR_WIDTH = 6;
 const PROJECTOR_CHAR_WIDTH = 10;
 
-/** Candidate labels for each zone, longest first. The first one that fits is shown. */
+/**
+ * The labels for each range of request rates on the load axis, by outcome, longest first. The first label that fits is
+ * shown.
+ */
 const ZONE_LABELS = {
   unknown: [],
   safe: ["recovers on its own", "recovers"],
@@ -32,7 +35,7 @@ interface Props {
   readonly top: number;
 }
 
-/** Returns the highest load shown on the band. */
+/** Returns the request rate at the right end of the chart's load axis. */
 export function topOfBand(
   { vary: [, range], load }: LoadSearchPlan,
   { capacity: { high } = UNKNOWN_CAPACITY }: ThresholdSearchState,
@@ -71,7 +74,10 @@ interface MarksProps extends Pick<Props, "plan" | "scale" | "top"> {
   readonly capacity: Capacity;
 }
 
-/** Minimum distance between axis labels, in pixels. It leaves space for a short suffix such as ", this run". */
+/**
+ * The minimum distance between labels on the load axis, in pixels. It allows for a label that has text after its
+ * number, such as "500, this run".
+ */
 const NUMBER_WIDTH = 64;
 
 function Marks({ plan: { load }, point, scale, top, capacity }: MarksProps): ReactNode {
@@ -117,7 +123,10 @@ function Marks({ plan: { load }, point, scale, top, capacity }: MarksProps): Rea
   );
 }
 
-/** Renders the legend for the band, for when the zone labels do not fit. */
+/**
+ * Renders the legend for the ranges on the load axis. The legend is needed because a narrow range has no room for its
+ * own label.
+ */
 export function BandLegend({ load }: Pick<LoadSearchPlan, "load">): ReactNode {
   return (
     <ul className="band-legend">

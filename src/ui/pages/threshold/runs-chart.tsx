@@ -14,7 +14,10 @@ const CELL = 9;
 const MARK = 6;
 /** Y coordinate of the top of the columns. */
 const TOP = 124;
-/** The preferred maximum height of a column, in rows. A column exceeds it only if there is no space to widen it. */
+/**
+ * The chart draws the runs at each load as a column of markers, several markers wide. This is the preferred maximum
+ * height of a column, in markers. A column exceeds it only if there is no space to widen it.
+ */
 const MAX_ROWS = 10;
 const MIN_CELLS_PER_ROW = 4;
 /** Width of the threshold's label below the load axis. */

@@ -37,8 +37,8 @@ export interface ThresholdSearchState {
   readonly runs: readonly ThresholdRun[];
   readonly expected: number;
   /**
-   * The estimate from all of `runs`. Undefined until the first batch of runs, which spans the whole load range, has
-   * finished.
+   * The estimate of the highest load at which the scenario recovers, computed from all of `runs`. Undefined until the
+   * first batch of runs, which spans the whole load range, has finished.
    */
   readonly result?: ThresholdResult;
   /** Whether the search has finished. */
@@ -47,8 +47,9 @@ export interface ThresholdSearchState {
   readonly warnings?: readonly string[];
   readonly skippedFaultRuns?: SkippedFaultRuns | undefined;
   /**
-   * The system's capacity without faults. It is measured after the search, and only if the system does not recover at
-   * high loads.
+   * The load that the system sustains without faults, in requests per second. It is measured after the search. The
+   * measurement is skipped unless the search found that the system fails to recover above some load, or at every load
+   * in the range.
    */
   readonly capacity?: Capacity;
 }
@@ -136,8 +137,8 @@ function cachingExecutor(
   return {
     concurrency: executor.concurrency,
     async run(jobs) {
-      // Handle only the longest prefix of jobs that are all cached or all uncached. The experiment runner resubmits the
-      // remaining jobs.
+      // One call either reads results from the cache or runs simulations, never both. Handle only the leading jobs that
+      // are like the first job in this respect. The experiment runner resubmits the remaining jobs.
       const isCached = cache.has(keyOf(jobs[0]!));
       const end = jobs.findIndex((job) => cache.has(keyOf(job)) !== isCached);
       const leading = end < 0 ? jobs : jobs.slice(0, end);

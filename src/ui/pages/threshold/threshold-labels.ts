@@ -34,7 +34,10 @@ export function formatRateBound(value: number, round: (value: number) => number)
   return formatRequestRate(round(Number((value / step).toPrecision(12))) * step);
 }
 
-/** Formats a tested load with enough digits to distinguish it from the others. */
+/**
+ * Formats a load that the threshold search tested: as an integer from 100 up, and otherwise with three significant
+ * digits. The search tests loads that are close together, and fewer digits would make them look equal.
+ */
 export function formatTestedLoad(load: number): string {
   return load >= 100 ? formatInteger(load) : String(Number(load.toPrecision(3)));
 }
@@ -69,7 +72,10 @@ function formatUndecided({ undecided, undecidedReason, trials }: ThresholdResult
   return `${loads} requests per second, ${pluralize(undecided, "run")} counted as neither recovered nor failed.${example}`;
 }
 
-/** Describes the bounds of the capacity in a sentence. */
+/**
+ * Returns a sentence that states the lower and upper bounds on the request rate that the system sustains without
+ * faults.
+ */
 export function formatCapacity({ low, high }: Capacity): string {
   if (low === 0 && high === Infinity) return "The capacity without faults is unknown.";
   const bounds =
@@ -127,8 +133,9 @@ function describeThreshold(
       };
     case "not-monotone": {
       const { lower, higher } = result.reversal!;
-      // End the suggested range at the lower loads. A search that included the higher loads would find the same
-      // non-monotonic result again.
+      // The search found two groups of loads, `lower` and `higher`, whose recovery rates are not monotonic in the load.
+      // Suggest a new search that ends at the last load in `lower`. A search that also covered `higher` would find the
+      // same non-monotonic result again.
       const end = lower.at(-1)!.at;
       return {
         sentence: "Recovery is not monotonic in the load.",

@@ -12,7 +12,10 @@ export interface ThresholdPageState {
   readonly from?: RunSource;
   readonly plan?: LoadSearchPlan;
   readonly searchState?: ThresholdSearchState;
-  /** Absent if no lesson describes a mitigation. */
+  /**
+   * Results of rerunning the scenario with each change of settings that a lesson suggests to help the system recover.
+   * Absent if no lesson suggests such a change.
+   */
   readonly mitigationResults?: MitigationResults;
   /** Set if `phase` is `failed`. */
   readonly error?: string;
@@ -28,7 +31,10 @@ function emptyCache(of: string): { of: string; rows: RowCache; runs: MitigationC
   return { of, rows: new Map(), runs: new Map(), elapsedMs: 0 };
 }
 
-/** Searches in workers for the recovery threshold of the scenario identified by the URL. */
+/**
+ * Searches for the highest load at which the scenario named in the URL recovers from its faults without intervention.
+ * The simulations run in Web Workers.
+ */
 export function useThresholdSearch(
   urlParams: ThresholdUrl,
 ): ThresholdPageState & { readonly cancel: () => void; readonly resume: () => void } {
@@ -78,13 +84,16 @@ export function useThresholdSearch(
       (error: unknown) => end.current("failed", error instanceof Error ? error.message : String(error)),
     );
     return () => end.current("canceled");
-    // The page is remounted whenever the URL changes.
+    // `urlParams` is left out of the dependency list. A change of the URL remounts the page, which reruns this effect.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [round]);
   return { ...pageState, cancel: () => end.current("canceled"), resume: () => setRound((one) => one + 1) };
 }
 
-/** Results of the mitigation runs, which all use the same seed. */
+/**
+ * Results of running the scenario once per mitigation. A mitigation is a change of settings that a lesson suggests to
+ * help the system recover. All of the runs use the same seed.
+ */
 export interface MitigationResults {
   readonly mitigations: MitigationSet;
   readonly seed: string;
@@ -95,11 +104,16 @@ export interface MitigationResults {
 
 export const NO_MITIGATION = "";
 
-/** Cached mitigation runs, keyed by settings and seed. */
+/**
+ * Cached results of running the scenario with a mitigation (a change of settings meant to help it recover), keyed by
+ * settings and seed.
+ */
 type MitigationCache = Map<string, MitigationRun>;
 
 /**
- * Runs each mitigation that is described in the scenario's lesson or in the next lesson, and a baseline without one.
+ * Runs the scenario once with each mitigation, and once with no mitigation as a baseline. A mitigation is a change of
+ * settings meant to help the system recover. The mitigations come from the lesson (the teaching text) of this scenario,
+ * or from the next lesson.
  */
 async function runMitigations(
   pool: WorkerPool,

@@ -8,7 +8,10 @@ let engine: Engine | undefined;
 let hasFailed = false;
 let onFailure: (message: string) => void = () => {};
 let generation = 0;
-/** Settles when the UI has handled the last request to open a scenario. Undefined if no such request is pending. */
+/**
+ * Settles when the most recent request to open a scenario has finished and the UI has applied the response. Undefined
+ * if no such request is pending.
+ */
 let opening: Promise<unknown> | undefined;
 
 type EngineRequest<T> = (api: SessionApi) => Promise<T>;

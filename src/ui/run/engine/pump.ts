@@ -70,7 +70,7 @@ async function updateFrame(
 ): Promise<boolean> {
   const { info } = store.getState();
   const event = eventOf();
-  // Do not start an engine just to fetch a frame. Without an engine there is no run.
+  // Without an engine there is no run, so do not start an engine just to fetch a snapshot of the cluster's state.
   if (info === undefined || event === undefined || !hasEngine()) return false;
   const requestedMs = performance.now();
   const frame = await queryEngine((api) => api.frame({ event, branch: info.branch }));
@@ -100,7 +100,10 @@ const ADVANCE_MS = 30;
 /** Shorter time slice, used while the playhead is ahead of the engine and the user is waiting. */
 const SHORT_ADVANCE_MS = 5;
 
-/** The `currentGeneration()` token of the scenario that `pump` is simulating, or −1 if `pump` is idle. */
+/**
+ * Identifies the scenario that the simulation loop is advancing, or is −1 while the loop is idle. The value comes from
+ * `currentGeneration()`, a counter that increases whenever a scenario is opened or closed.
+ */
 let activeGeneration = -1;
 /**
  * Number of in-flight requests that open or edit a scenario. Simulation pauses while there are any, because an engine

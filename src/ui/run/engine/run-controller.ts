@@ -235,7 +235,10 @@ export async function attemptsOf(of: AttemptsQuery): Promise<readonly AttemptInf
   return (await queryEngine((api) => api.attempts(of))) ?? [];
 }
 
-/** Traces an update, or all requests for a key, across nodes. Returns undefined if the engine did not respond. */
+/**
+ * Follows requests from node to node: either those of one update, or all requests for one key. Returns undefined if the
+ * engine did not respond.
+ */
 export function traceRequests(of: FollowQuery): Promise<FollowResult | undefined> {
   return queryEngine((api) => api.follow(of));
 }
@@ -287,7 +290,10 @@ async function switchToBranch(info: RunInfo, atUs: number): Promise<void> {
   requestFrame();
 }
 
-/** Returns the number of leading records that the next run is guaranteed to have in common with the displayed one. */
+/**
+ * Compares the displayed branch with the branch `info` that the UI is switching to. Returns how many records at the
+ * start of their traces are guaranteed to be identical.
+ */
 function sharedRecords(info: RunInfo, cached: BranchRun | undefined): number {
   const before = runNow().data?.columns;
   if (cached === undefined || before === undefined) return info.keepRecords;
@@ -320,7 +326,8 @@ function dropLostSelection({ nodes }: RunInfo, keepRecords: number): void {
 }
 
 /**
- * Offers to double the run's duration and then inject the fault, since a fault at the very end would have no effect.
+ * Handles an attempt to inject `fault` at the very end of the run, where it would have no effect. Shows a notice with a
+ * button that doubles the run's duration and then injects `fault`.
  */
 function offerMoreTime(untilUs: number, fault: Change): void {
   const longerUs = 2 * untilUs;

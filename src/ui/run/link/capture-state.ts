@@ -31,8 +31,11 @@ export async function captureLinkState(): Promise<LinkState | undefined> {
 }
 
 /**
- * Like `captureLinkState`, but for use right after an edit. If the event at the playhead is not known yet, the position
- * contains only the time. The position never includes a state hash.
+ * Captures the open run and the user's position right after an edit, while the run may still be simulating again. It
+ * differs from `captureLinkState` in two ways:
+ *
+ * - If the simulation has not reached the playhead yet, the position has a time but no event index.
+ * - The position omits the hash of the node states, which a link uses to verify that it reproduces the same run.
  */
 export async function captureEditedState(): Promise<LinkState | undefined> {
   const { entry, lesson } = currentRunOrigin();
@@ -128,7 +131,7 @@ function formatSelection(selection: Selection, nodes: readonly string[]): string
   }
 }
 
-/** Returns the same state with its position and view reset to the start. */
+/** Returns a copy of a link's state that opens the run at time 0, with the default selection and view settings. */
 export function resetLinkPosition(state: LinkState): LinkState {
   return {
     ...state,

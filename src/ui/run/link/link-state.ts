@@ -28,7 +28,7 @@ export interface RunPosition {
   readonly filter?: DiagramFilter;
   /** The user's bookmarks. */
   readonly marks?: readonly Bookmark[];
-  /** Index of the compared branch, with the same numbering as `SavedRun.shown`. */
+  /** The branch that the displayed branch is compared with: 0 for the main branch, or i for `run.branches[i - 1]`. */
   readonly compared?: number;
   /**
    * Hash of all node states after `event`, as 16 hexadecimal digits. It is recomputed and compared when the link is

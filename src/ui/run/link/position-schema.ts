@@ -1,7 +1,8 @@
 import * as z from "zod";
 import { DEFAULT_SAVED_VIEW } from "./link-state.ts";
 
-// JSON schema of a position in a run. No field is required to open a run, so omitted fields get defaults.
+// JSON schema of a position in a run. A run can be opened without any of these fields, so each one is optional or has a
+// default.
 
 const name = z.string().max(1_000);
 const names = z.array(name).max(1_000);

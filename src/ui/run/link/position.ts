@@ -15,7 +15,8 @@ export function capturePosition(): RunPosition {
   const { event, timeUs, seenUs } = playheadNow();
   const { tab, isLessonOpen, isFollowing, fromUs, spanUs, models, isBuilding, course, hide, group } =
     useView.getState();
-  // While the diagram follows the playhead, its start time is derived and need not be saved.
+  // While the diagram scrolls with the playhead, the diagram's left edge (`fromUs`) is computed from the playhead's
+  // time and need not be saved.
   const view: SavedViewState = {
     tab,
     isLessonOpen,
@@ -67,7 +68,10 @@ export async function restorePosition(position: RunPosition, isCanceled: () => b
   if (position.stateHash !== undefined) await compareState(position.stateHash, isCanceled);
 }
 
-/** Seeks to the most relevant event once the run has been checked, unless the user has moved the playhead. */
+/**
+ * Waits until the run has been checked, and then seeks to the first violation, or else to the last role change or
+ * fault. Does nothing if the user has already moved the playhead.
+ */
 export function seekToMostRelevantEvent(isCanceled: () => boolean): Promise<void> {
   return new Promise((resolve) => {
     const trySeek = (): void => {
@@ -155,7 +159,10 @@ function isDefaultFilter(filter: DiagramFilter): boolean {
   return JSON.stringify(filter) === JSON.stringify(noFilter);
 }
 
-/** Returns the index of the compared branch, as numbered in a saved run. */
+/**
+ * During a side-by-side comparison of two branches, returns the second branch's index in the list of branches. Saved
+ * runs refer to a branch by this index instead of by its ID. Returns undefined if there is no comparison.
+ */
 function comparedBranchIndex(): number | undefined {
   const compared = useCompared.getState().info?.branch;
   const index = runNow().info?.branches.findIndex(({ id }) => id === compared) ?? -1;

@@ -30,7 +30,11 @@ export async function readLink(packed: string, findText: FindText): Promise<Resu
   return readState(json, "This link", findText);
 }
 
-/** Migrates and validates a link payload. `subject` starts each error message, as in `This link`. */
+/**
+ * Converts a link's JSON payload to the current format and validates it.
+ *
+ * @param subject - The first words of each error message, such as `This link`.
+ */
 export async function readState(
   json: unknown,
   subject: string,

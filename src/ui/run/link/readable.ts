@@ -11,12 +11,17 @@ import { DEFAULT_SAVED_VIEW, type SavedViewState, type RunPosition } from "./lin
 /** Gallery metadata for the scenario, and the names of its nodes. */
 export interface ReadableUrlContext {
   readonly name: string;
-  /** The scenario's own seed. */
+  /**
+   * The seed that the gallery scenario uses if the URL specifies none. Undefined if the run is not from the gallery.
+   */
   readonly seed: string | undefined;
   /** The initial selection. */
   readonly selection: Selection;
   readonly nodes: readonly string[];
-  /** Whether the run opens at its start when the URL has no position. */
+  /**
+   * Whether a URL without a time opens the run at time 0. False if the scenario sets a start time for playback
+   * (`view.from`).
+   */
   readonly beginsAtStart?: boolean;
 }
 
@@ -27,12 +32,15 @@ export function classOptionsOf(
   return { course: urlParams.course, hide: urlParams.hide, group: urlParams.class };
 }
 
-/** Returns whether the URL specifies a position or view in addition to the run. */
+/** Returns whether the URL specifies a playhead position, a selection, or a view, in addition to which run to open. */
 export function specifiesPosition({ at, event, seen, select, tab, models }: RunUrlParams): boolean {
   return [at, event, seen, select, tab, models].some((value) => value !== undefined);
 }
 
-/** Parses the position in a human-readable URL. `selection` is the default if the URL has none. */
+/**
+ * Parses the playhead position, selection, and view from a human-readable URL. If the URL has no `select` parameter,
+ * the result uses the `selection` argument.
+ */
 export function fromReadable(
   { at, event, seen, select, tab = DEFAULT_SAVED_VIEW.tab, models, ...rest }: RunUrlParams,
   { selection, nodes }: Pick<ReadableUrlContext, "selection" | "nodes">,

@@ -11,8 +11,8 @@ export interface OpenRequest {
   /** The initial position in the run. */
   readonly position?: RunPosition;
   /**
-   * The URL's parameters. They refer to nodes by name, so they are converted to a position only after the run has
-   * opened.
+   * The URL's parameters, which may specify a playhead position and a selection. They refer to nodes by name, so they
+   * can be converted to a `RunPosition` only after the run has opened.
    */
   readonly urlParams?: RunUrlParams;
   readonly entry: GalleryHead | undefined;
@@ -22,7 +22,7 @@ export interface OpenRequest {
   readonly savedId?: string;
 }
 
-/** The origin of the open run. */
+/** Where the open run came from: its gallery entry, the lesson text opened with it, and its ID in browser storage. */
 type RunOrigin = Pick<OpenRequest, "entry" | "lesson" | "savedId">;
 
 let runOrigin: RunOrigin = { entry: undefined, lesson: undefined };

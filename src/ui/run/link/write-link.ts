@@ -25,7 +25,12 @@ export interface LinkJson {
 /** Increment this when the format changes, and add a migration to `migrations.ts`. */
 export const LINK_VERSION = 2;
 
-/** Builds a link payload. `galleryText` is the text of the gallery scenario with the run's file name, if any. */
+/**
+ * Builds a link's JSON payload. If the run's scenario is unchanged from the gallery, the payload contains only a hash
+ * of the scenario text, which keeps the link short.
+ *
+ * @param galleryText - The gallery's copy of the run's scenario file, or undefined if the gallery has none.
+ */
 export function toLinkJson({ run, ...rest }: LinkState, galleryText: string | undefined): LinkJson {
   const { text, ...named } = run;
   const isGalleryScenario = text === galleryText;

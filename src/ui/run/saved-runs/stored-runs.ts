@@ -7,7 +7,7 @@ import { notify } from "../../shared/notice/notice-store.ts";
 import { historyEntryState } from "../../shared/navigation/url.ts";
 import { currentRunOrigin } from "../link/run-origin.ts";
 
-/** Runs saved in this browser: all named runs and the most recent autosaves. */
+/** This module stores runs in the browser's IndexedDB. It keeps all named runs and the most recent autosaves. */
 
 /** Maximum number of autosaves. Each closed tab leaves one. */
 const MAX_AUTOSAVES = 3;

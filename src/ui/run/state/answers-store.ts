@@ -6,9 +6,15 @@ export type Question = Pick<Prediction, "question" | "choices" | "answer">;
 
 /** A prediction that the user submitted in a lesson. */
 export interface GivenAnswer {
-  /** The name of a gallery lesson, or the title of the scenario if `question` is present. */
+  /**
+   * Identifies the lesson. For a lesson in the built-in gallery, this is its name. Any other lesson has no gallery
+   * name, so this is the scenario's title, and `question` is set.
+   */
   readonly lesson: string;
-  /** A question from outside the gallery. It is included because the teacher's page cannot look it up. */
+  /**
+   * The question that was answered. Set only if it is not from the built-in gallery, because the teacher's page cannot
+   * look up such a question by lesson name.
+   */
   readonly question?: Question;
   /** Index of the choice, starting at 1. */
   readonly choice: number;
@@ -20,7 +26,7 @@ export interface Answers {
   /** Random ID, generated once, so that a resubmission replaces the previous one. */
   readonly id: string;
   readonly student: string;
-  /** The class code. */
+  /** The code that identifies the student's class to the teacher. */
   readonly group: string;
   readonly given: readonly GivenAnswer[];
 }

@@ -9,7 +9,7 @@ export interface Difference {
   readonly divergence: Divergence | undefined;
   /** Whether both runs are complete and identical. */
   readonly isSame: boolean;
-  /** Time from which each node's events differ, or Infinity if they do not. */
+  /** For each node, the time of its first event that differs between the two runs, or Infinity if none differs. */
   readonly lanesFromUs: readonly number[];
   /** Nodes whose state differs at the playhead. */
   readonly nodes: readonly number[];

@@ -59,14 +59,17 @@ function setDetached(isDetached: boolean): void {
 }
 
 /**
- * Opens the lesson editor. If the lesson was detached (see `isDetached`), its text becomes editable again, but its
- * question is dropped.
+ * Opens the lesson editor and removes the lesson's question. If the lesson was hidden because an edit replaced its
+ * scenario with a different one, the lesson text is shown again for editing.
  */
 export function startWriting(): void {
   useLesson.setState({ status: "ready", isEditing: true, isDetached: false, predict: undefined });
 }
 
-/** Returns whether results must be hidden because they would reveal the answer. */
+/**
+ * Returns whether the run's results must be hidden because the user has not yet answered the lesson's question, which
+ * asks them to predict the outcome.
+ */
 export function isWithheld({ predict, answer, isDetached }: LessonState): boolean {
   return !isDetached && predict !== undefined && answer === undefined;
 }
@@ -101,8 +104,8 @@ export function beginLesson(
 ): void {
   useLesson.setState({ ...none, predict });
   requestedLesson = "";
-  // If a lesson text or a question was supplied with the run, it was written for that run. Keep it visible even if the
-  // scenario was replaced.
+  // Hide the lesson if an edit has replaced the scenario that it was written for. The exception is a `text` or
+  // `predict` passed by the caller. Those were written for the run as it is now, so they stay visible.
   setDetached(text === undefined && predict === undefined && runNow().info?.isLessonDetached === true);
   if (text !== undefined) useLesson.setState({ status: "ready", text });
   else if (entry !== undefined) void fetchLesson(entry);

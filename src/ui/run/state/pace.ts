@@ -1,40 +1,53 @@
 import { MAJOR_EVENT_KINDS, type KeyEventIndex } from "../../../session/index.ts";
 
 /**
- * Wall-clock time that a typical message takes to arrive during playback near a key event.
+ * Wall-clock seconds that a typical message takes to arrive when playback is slowed down.
  *
- * Automatic pacing works as follows:
+ * Automatic pacing slows playback near key events: leader and role changes, faults, and violations. It works as
+ * follows:
  *
- * - Playback slows down near key events.
  * - An idle period passes in a few seconds, regardless of its length.
  * - The distance to a key event is measured in median message latencies, so each scenario has its own time scale.
  * - The more key events a run has, the less playback time each one gets.
  */
 const FLIGHT_SECONDS = 0.33;
-/** Length of the slow zones before and after a key event, in median message latencies. */
+/**
+ * How long playback stays slow before (`LEAD`) and after (`TRAIL`) a notable event such as a fault, in multiples of the
+ * median message latency.
+ */
 const LEAD = 6;
 const TRAIL = 12;
 /**
- * Wall-clock playback time between two consecutive key events. `IDLE_SECONDS` is the time for the idle part, and
+ * Wall-clock playback time between two consecutive notable events, such as faults or leader changes. Playback is slow
+ * near both events and fast-forwards in between. `IDLE_SECONDS` is the time spent fast-forwarding, and
  * `MAX_INTERVAL_SECONDS` is the maximum for the whole interval.
  */
 const IDLE_SECONDS = 3;
 const MAX_INTERVAL_SECONDS = 15;
-/** Time constant of the exponential speed ramp before and after a key event, in wall-clock seconds. */
+/**
+ * Playback slows down exponentially before a notable event, such as a fault, and speeds up again afterward. This is the
+ * time constant of that change, in wall-clock seconds.
+ */
 const RAMP_SECONDS = 0.4;
 const MIN_IDLE_SPEEDUP = 16;
 
-/** Times of the previous and next key events at which playback slows down, or ±Infinity if there is none. */
+/**
+ * Times of the previous and next events at which playback slows down, such as faults or leader changes. A time is
+ * ±Infinity if there is no such event.
+ */
 export interface AdjacentSlowdowns {
   readonly lastUs: number;
   readonly nextUs: number;
 }
 
-/** The part of the run being played: from its start to the lesson's question or to its end. */
+/**
+ * The part of the run being played. It begins at time 0 and ends where playback pauses for the lesson's question, or
+ * else at the end of the run.
+ */
 interface Segment {
   readonly toUs: number;
   readonly keyEvents: number;
-  /** Target wall-clock duration of the segment. */
+  /** How long it should take to play from time 0 to `toUs`, in wall-clock seconds. */
   readonly seconds: number;
 }
 
@@ -50,7 +63,7 @@ export function paceAt(
     ? 1
     : Math.min(1, segment.seconds / MAX_INTERVAL_SECONDS / (segment.keyEvents + 1));
   const untilNext = nextUs - timeUs - LEAD * timeFraction * medianLatencyUs;
-  // Do not slow down for the initial state.
+  // Events at time 0 only set up the initial state, so they do not slow playback down.
   const sinceLast = lastUs > 0 ? timeUs - lastUs - TRAIL * timeFraction * medianLatencyUs : Infinity;
   const distanceUs = Math.max(0, Math.min(untilNext, sinceLast));
   const intervalUs = Math.min(nextUs, segment.toUs) - Math.max(0, lastUs);
@@ -61,9 +74,15 @@ export function paceAt(
   );
 }
 
-/** Maximum number of slowdown points that a viewer can follow in a minute of playback. */
+/**
+ * Maximum number of times that playback slows down for a notable event. A viewer cannot follow more than this in a
+ * minute of playback.
+ */
 const MAX_POINTS = 12;
-/** Key events closer than this many median message latencies are merged into one point. */
+/**
+ * Minimum time between two playback slowdowns, in multiples of the median message latency. Events that are closer
+ * together share one slowdown.
+ */
 const MIN_SPACING = 12;
 
 /**

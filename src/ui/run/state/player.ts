@@ -15,7 +15,10 @@ const MAX_TICK_MS = 100;
 let frameRequest = 0;
 let lastTickMs = 0;
 
-/** Plays forward or backward from the playhead. Playing forward from the end restarts the run. */
+/**
+ * Plays forward or backward from the playhead. If the playhead is at the end of the run, playing forward first rewinds
+ * it to time 0.
+ */
 export function play(direction: Direction = 1): void {
   if (runNow().info === undefined) return;
   if (isPlayingTo(direction)) return;
@@ -139,7 +142,10 @@ export function unsettle(keepRecords: number, targetUs: number): void {
   });
 }
 
-/** Moves a provisional playhead to the last event at or before its time. Call it after the simulation advances. */
+/**
+ * If the playhead was placed at a time that had not been simulated yet, updates its event to the last one at or before
+ * that time. Call it after the simulation advances.
+ */
 export function settle(): void {
   const { data, computedUs, done } = runNow();
   const { isProvisional, timeUs } = playheadNow();
@@ -193,8 +199,11 @@ function paceOf({ keyEvents, samples, medianFlightUs }: RunData, timeUs: number)
 }
 
 /**
- * Returns where playback will stop next and how long it should take to play up to there: 15 seconds if it stops at the
- * lesson's question, or 60 seconds for the whole run.
+ * Returns the time at which playback will next stop, and the wall-clock time that playing from time 0 to there should
+ * take:
+ *
+ * - If a lesson will pause the run to ask the user a question: the time of the question, and 15 seconds.
+ * - Otherwise: the end of the run, and 60 seconds.
  */
 function currentSegment(): { readonly toUs: number; readonly seconds: number } {
   const { timeUs, gateUs } = playheadNow();
@@ -205,7 +214,10 @@ function currentSegment(): { readonly toUs: number; readonly seconds: number } {
   };
 }
 
-/** Returns how far playback may advance: to the end of the simulated part or to an unanswered question. */
+/**
+ * Returns the time up to which playback may advance. This is the end of the part simulated so far, or earlier if a
+ * lesson pauses the run to ask the user a question.
+ */
 function limitUs(): number {
   const { computedUs } = runNow();
   const { timeUs, gateUs } = playheadNow();
@@ -213,8 +225,9 @@ function limitUs(): number {
 }
 
 /**
- * Returns the first key event between record `event` and time `atUs` at which playback should pause. Returns undefined
- * unless the user has enabled pausing at key events (`stopsAtKeyEvents`).
+ * Returns the first key event (such as a fault or a leader change) that playback would pass when moving from the event
+ * at index `event` to the time `atUs`. Returns undefined if there is none, or if the user has not enabled pausing at
+ * key events.
  */
 function stopBefore(event: number, atUs: number, direction: Direction): KeyEvent | undefined {
   const { stopsAtKeyEvents, keyEventKinds } = useView.getState();
@@ -234,7 +247,7 @@ function moveTo(to: Pick<Playhead, "timeUs" | "event" | "isProvisional">): void 
   });
 }
 
-/** Returns whether the playhead is at an unanswered question. */
+/** Returns whether the playhead is at the time where a lesson pauses the run until the user answers its question. */
 export function isAtGate(): boolean {
   const { timeUs, gateUs } = playheadNow();
   return timeUs === gateUs;

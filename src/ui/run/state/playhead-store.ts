@@ -26,7 +26,10 @@ export interface Playhead {
    * simulation advances.
    */
   readonly isProvisional: boolean;
-  /** Time at which playback pauses for an unanswered question, or Infinity if there is none. */
+  /**
+   * Time at which playback pauses until the user answers the lesson's question. Infinity if no question is waiting for
+   * an answer.
+   */
   readonly gateUs: number;
 }
 

@@ -26,7 +26,9 @@ export interface RunState {
   readonly budget: string | undefined;
   readonly fingerprint: string | undefined;
   readonly report: RunReport | undefined;
-  /** The latest exact state received from the engine. */
+  /**
+   * The most recent snapshot of the complete simulation state (nodes, links, and messages) received from the engine.
+   */
   readonly frame: Frame | undefined;
   /**
    * Whether `frame` lags behind the playhead and the engine is late in sending the current frame. Views then hide or

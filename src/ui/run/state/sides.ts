@@ -4,7 +4,10 @@ import { usePlayhead, type Playhead } from "./playhead-store.ts";
 import { useRun, type RunState } from "./run-store.ts";
 import { useSelection, type Selection, type SelectionState } from "./selection-store.ts";
 
-/** The stores of one run, for code that reads or subscribes to them outside of rendering. */
+/**
+ * The Zustand stores that hold one run's UI state, for code that reads or subscribes to them outside of rendering. A
+ * comparison of two runs has one set of stores per run.
+ */
 export interface Side {
   readonly run: StoreApi<RunState>;
   readonly playhead: StoreApi<Playhead>;
@@ -13,7 +16,10 @@ export interface Side {
   readonly isMain: boolean;
 }
 
-/** Returns the stores that the calling component's hooks read. */
+/**
+ * Returns the Zustand stores of the run that the calling component displays. This is the main run, unless the component
+ * renders the second run of a comparison.
+ */
 export function useSide(): Side {
   const run = useContext(useRun.Side);
   const playhead = useContext(usePlayhead.Side);
@@ -29,7 +35,10 @@ export function selectOn({ selection: store }: Side, selection: Selection): void
   store.setState({ selection });
 }
 
-/** Sets the hovered event in this side's diagram. Pass −1 to clear it. */
+/**
+ * Sets the hovered event in the diagram of the given run, which is either the main run or the compared run. Pass −1 to
+ * clear it.
+ */
 export function hoverOn({ selection: store }: Side, event: number): void {
   if (store.getState().hovered !== event) store.setState({ hovered: event });
 }

@@ -24,7 +24,10 @@ export interface ViewState {
    * - a model name: the map is open and selects that model.
    */
   readonly models?: string | undefined;
-  /** Whether the builder is open. Its component panel replaces the lesson. */
+  /**
+   * Whether the builder, a visual editor for the scenario, is open. Its panel for adding components such as services
+   * and caches takes the place of the lesson.
+   */
   readonly isBuilding?: boolean | undefined;
   /** The course that the user is following. */
   readonly course?: string | undefined;
@@ -33,7 +36,7 @@ export interface ViewState {
    * teacher prepared for students).
    */
   readonly hide?: string | undefined;
-  /** The class code for submitted answers. */
+  /** The code that identifies a teacher's class of students. It is attached to the answers that a student submits. */
   readonly group?: string | undefined;
   readonly isHelpOpen: boolean;
   readonly isPaletteOpen: boolean;

@@ -8,7 +8,7 @@ interface Props {
   readonly itemName: string;
   /** Visible label. If omitted, the button shows only an icon. */
   readonly children?: ReactNode;
-  /** CSS class of a labeled button. */
+  /** CSS class of the button. It is ignored if the button shows only an icon. */
   readonly className?: string;
 }
 

@@ -17,7 +17,7 @@ export function wrapWords(text: string, maxChars: number, maxLines: number): str
 
 /** Returns how many whole names fit in the available lines, leaving space for a "+N more" suffix. */
 export function fitNames(names: readonly string[], maxChars: number, maxLines: number): number {
-  // Each name has at least one character, so longer lists cannot fit.
+  // Each name has at least one character, so at most `maxChars * maxLines` names can fit.
   for (let shown = Math.min(names.length, Math.ceil(maxChars * maxLines)); shown > 0; shown--) {
     const rest = names.length - shown;
     const words = [...names.slice(0, shown), ...(rest === 0 ? [] : [`+${rest} more`])];

@@ -125,7 +125,10 @@ export interface FindUrlParams {
   readonly family?: string;
   readonly holds?: string;
   readonly broken?: string;
-  /** The other three fields, encoded by `questionHash` so that students cannot read the answer from the URL. */
+  /**
+   * The values of `family`, `holds`, and `broken`, encoded as base64 so that students cannot read the answer from the
+   * URL.
+   */
   readonly question?: string;
 }
 
@@ -137,8 +140,8 @@ export const questionHash = (params: Required<Omit<FindUrlParams, "question">>):
   `#/find?question=${btoa(`${params.family} ${params.holds} ${params.broken}`).replace(/=+$/, "")}`;
 
 /**
- * Decodes the models encoded by `questionHash`. Falls back to the plain fields if `question` is absent or is not
- * valid base64.
+ * Decodes an exam question's base64 `question` parameter into `family`, `holds`, and `broken`. If `question` is absent
+ * or is not valid base64, returns those three parameters as they appear in the URL.
  */
 export function decodeExamQuestion({ question, ...params }: FindUrlParams): FindUrlParams {
   if (question === undefined || !/^[A-Za-z0-9+/]+$/.test(question) || question.length % 4 === 1)

@@ -14,7 +14,10 @@ const listeners = new Set<() => void>();
 let ownHash = "";
 const entryListeners = new Set<(note: HistoryEntryState) => void>();
 
-/** Returns the current visit. URL updates made by the app itself do not count as visits. */
+/**
+ * Returns the user's most recent navigation: its URL fragment and a sequence number. URL updates that the app makes
+ * with `replaceUrl` or `pushEntry` do not count as navigations.
+ */
 export function visitNow(): Visit {
   // Attach the listeners on first use, since the user may navigate before any component subscribes.
   if (visit === undefined) {
@@ -32,23 +35,29 @@ export function useVisit(): Visit {
 
 /** State attached to the current browser history entry. It survives a reload but is never part of a link. */
 export interface HistoryEntryState {
-  /** ID of the autosave for this entry. */
+  /** ID of the autosaved run that belongs to this browser history entry. */
   readonly unsaved?: string;
   /**
    * The URL fragment that the teacher gave to the class. It is kept here because the current URL changes as the student
    * works.
    */
   readonly classHash?: string;
-  /** The user's prediction. */
+  /** The user's answer to the lesson's question: the index of the choice, or `skipped`. */
   readonly answer?: number | "skipped";
   readonly reason?: string;
   /** The playhead time if the run was playing when the user left. The position of a paused run is in the URL. */
   readonly atUs?: number;
-  /** The visit that this entry belongs to. The run stays open when navigating between entries of the same visit. */
+  /**
+   * ID of the navigation that opened the run. If two browser history entries have the same ID, moving back or forward
+   * between them keeps the run open instead of reloading it.
+   */
   readonly visit?: string;
   /** The consistency map shown instead of the run view. See `ViewState.models`. */
   readonly models?: string | undefined;
-  /** Whether the previous history entry shows the same run without the consistency map. */
+  /**
+   * Whether this browser history entry was pushed on top of one that shows the same run without the consistency map. If
+   * so, going back closes the map.
+   */
   readonly isAbove?: boolean;
 }
 
@@ -66,7 +75,8 @@ export function replaceUrl(hash: string, entryState: HistoryEntryState): void {
 }
 
 /**
- * Pushes a history entry for the open run. Navigating back from it does not reopen the run.
+ * Pushes a browser history entry for the open run. When the user navigates back from it, the run stays loaded and only
+ * the `onEntry` listeners are called.
  *
  * @param currentState - State for the entry being left, which may not have been written yet.
  * @param nextState - State for the new entry.
@@ -81,7 +91,10 @@ export function isUrlInSync(): boolean {
   return location.hash === ownHash;
 }
 
-/** Subscribes to back and forward navigation between entries of the open run. Returns a function that unsubscribes. */
+/**
+ * Calls `listener` when the user navigates back or forward between browser history entries that belong to the open run.
+ * Returns a function that unsubscribes.
+ */
 export function onEntry(listener: (note: HistoryEntryState) => void): () => void {
   entryListeners.add(listener);
   return () => entryListeners.delete(listener);
@@ -115,7 +128,7 @@ function preserveStateAcrossReload(): void {
   }
 }
 
-/** Returns an ID for the current visit that is unique across page loads. */
+/** Returns an ID for the user's most recent navigation to a URL. The ID is unique across page loads. */
 function visitId(): string {
   return `${performance.timeOrigin} ${visitNow().count}`;
 }

@@ -61,7 +61,7 @@ export function toggleProjector(): void {
   try {
     sessionStorage.setItem(PROJECTOR, String(useTheme.getState().isProjector));
   } catch {
-    // Storage is unavailable. See `stored`.
+    // Storage is unavailable, so the setting lasts only until the page unloads.
   }
 }
 

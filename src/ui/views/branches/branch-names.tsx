@@ -11,7 +11,8 @@ import type { BranchRows } from "./branch-tree.ts";
 import "./branches.css";
 
 /**
- * Labels the timeline rows. The displayed branch's label opens the list, and the other labels switch to their branch.
+ * Labels the timeline rows with their branch names. Clicking the displayed branch's label opens the list of all
+ * branches. Clicking any other label switches to that branch.
  */
 export function BranchNames({
   rows,

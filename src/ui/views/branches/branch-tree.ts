@@ -14,7 +14,7 @@ export interface TreeBranch {
 /** One timeline row for a branch. Rows are numbered from 0, below the displayed branch, which is row −1. */
 export interface BranchRow<T extends TreeBranch> {
   readonly branch: T;
-  /** Time at which the branch diverges from the row `fromRow`. */
+  /** Time at which this branch diverges from the branch that is drawn in timeline row `fromRow`. */
   readonly startUs: number;
   readonly fromRow: number;
 }
@@ -53,11 +53,12 @@ interface Line<T> {
 }
 
 /**
- * Returns a line for each branch, with its fork time and the line that it forks from. Traverses the tree starting from
- * the displayed branch.
+ * Each branch is drawn as a horizontal line that splits off from another branch's line. Returns, for each branch, the
+ * time at which its line starts and the line that it splits off from. Traverses the tree starting from the displayed
+ * branch.
  *
- * A line cannot fork from a point that is not drawn. If branch A diverges from branch B before B's line starts, A forks
- * from B's parent line instead.
+ * For example, suppose that A diverges from B at 2 s, but B's line only splits off from C at 5 s. B has no line at 2 s,
+ * so A splits off from C instead.
  */
 function linesOf<T extends TreeBranch>(
   branches: readonly T[],

@@ -82,18 +82,26 @@ interface Trial {
 
 const SECOND = 1_000_000;
 /**
- * `EARLIEST_START_US` is the earliest start of a trial pause, by which time all components are running.
- * `RECOVERY_WINDOW_US` is the time reserved at the end of the run to observe recovery.
+ * Timing limits for the pause fault that the builder injects to test whether the system recovers:
+ *
+ * - `EARLIEST_START_US` is the earliest start of the pause. All components are running by then.
+ * - `RECOVERY_WINDOW_US` is the time reserved at the end of the run to observe recovery.
  */
 const EARLIEST_START_US = 3 * SECOND;
 const RECOVERY_WINDOW_US = 20 * SECOND;
 
-/** Returns the scenario's trial pause fault, if any. */
+/**
+ * Returns the fault that the builder injects to test recovery, if the scenario has one. It is recognized as the last
+ * pause fault that lasts `TRIAL_DURATION`.
+ */
 export function trialOf({ faults }: Data): Trial | undefined {
   return Array.isArray(faults) ? faults.findLast(isTrial) : undefined;
 }
 
-/** Describes the faults that a trial's result applies to. The scenario must have a trial. */
+/**
+ * Describes the faults in a recovery test, such as `orders paused for 3 s, with 1 other fault`. The scenario must
+ * contain the pause fault that `withTrial` adds.
+ */
 export function describeTrial(data: Data): string {
   const others = (data["faults"] as readonly unknown[]).length - 1;
   const suffix = others === 0 ? "" : `, with ${others} other ${others === 1 ? "fault" : "faults"}`;
@@ -101,8 +109,9 @@ export function describeTrial(data: Data): string {
 }
 
 /**
- * Returns the scenario with a trial that pauses the given system, replacing any previous trial. The pause starts at
- * `nowUs` if that leaves enough time to observe recovery.
+ * Returns the scenario with a recovery test (a "trial"): a fault that pauses the system named `pause` for
+ * `TRIAL_DURATION`. It replaces any previous such fault. The pause starts at `nowUs` if that leaves enough time to
+ * observe recovery.
  */
 export function withTrial(data: Data, pause: string, nowUs: number, untilUs: number): Data {
   const faults: readonly unknown[] = Array.isArray(data["faults"]) ? data["faults"] : [];

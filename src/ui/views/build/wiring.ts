@@ -138,7 +138,7 @@ const SETTINGS: Readonly<Record<Kind, Data>> = {
   store: { program: "raft", nodes: 5 },
 };
 
-/** Clients added along with a queue. A queue accepts only updates, which the existing clients may not send. */
+/** Clients added along with a queue. A queue accepts only updates, and the existing clients might not send any. */
 const SENDERS: Data = { count: 5, rate: "20/s", mix: { write: 100 } };
 
 /**
@@ -181,7 +181,8 @@ export function addComponent(data: Data, kind: Kind, selected?: string): Added {
   if (kind === "load-balancer") return { name, data: withBalancer(data, all, put, { name, chosen }) };
   const caller = chosen?.kind === "service" ? chosen : lastService(all);
   if (caller !== undefined) return { name, data: connect(put({}), caller.name, name) };
-  // There is no service yet, so insert the new component between the clients and their current target.
+  // No service exists that could call the new component. Instead, make the clients call it, and make it call the system
+  // that they called before.
   const target = entryPoint(all, undefined);
   const callers = all.filter(({ calls }) => calls.includes(target));
   const added = put({ calls: target });
@@ -227,7 +228,13 @@ function cacheBackend(all: readonly Component[], chosen: Component | undefined):
   return target?.name ?? entryPoint(all, chosen);
 }
 
-/** Returns the system that clients call. */
+/**
+ * Returns the name of a system to send requests to. The first rule that applies decides:
+ *
+ * - If the selected component (`chosen`) is a system, that system.
+ * - The system that the selected client group calls, or else the one that the first client group calls.
+ * - The first system in the scenario.
+ */
 function entryPoint(all: readonly Component[], chosen: Component | undefined): string {
   if (chosen !== undefined && chosen.kind !== "clients") return chosen.name;
   const called = chosen?.calls[0] ?? all.find(({ kind }) => kind === "clients")?.calls[0];

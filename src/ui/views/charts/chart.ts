@@ -30,7 +30,10 @@ export interface Chart {
   readonly formatValue: (value: number) => string;
   /** Returns additional text about a bin. */
   readonly note?: (bin: number) => string;
-  /** Navigates to the event behind a bin's value. Returns false if there is none. */
+  /**
+   * Called when the user clicks a time bin. Seeks to a representative event in that bin, such as the completion of its
+   * slowest operation. Returns false if there is none.
+   */
   readonly goTo: (bin: number) => boolean;
 }
 
@@ -83,7 +86,8 @@ function completions(bins: RunBins): Chart {
     title: "Operations completed per second",
     series: kinds.map((kind) => ({ ...COMPLETIONS[kind], values: bins.perSecond(bins.completed[kind]) })),
     formatValue: formatRate,
-    // Prefer failures, which are more informative than successes.
+    // A click seeks to the bin's first failed operation if there is one, because failures are more informative than
+    // successes.
     goTo: (bin) => goToFirst(bin, bins.completed.fail, bins.completed.info, bins.completed.ok),
   };
 }

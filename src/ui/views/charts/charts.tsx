@@ -65,7 +65,7 @@ function RunCharts({ children }: { readonly children?: ReactNode }): ReactNode {
 
 interface BinnedRun {
   readonly bins: RunBins;
-  /** Number of fully played bins. Later bins are hidden. */
+  /** Number of time bins that playback has passed completely. Later bins are hidden. */
   readonly shown: number;
   /** Fraction of the available run data that has been processed, in [0, 1]. */
   readonly progress: number;

@@ -24,7 +24,7 @@ export interface Tick {
 export interface Axis {
   readonly kind: "time" | "order";
   readonly positionOf: (moment: HistoryPoint) => number;
-  /** Range of all drawn operations. */
+  /** Range of axis positions that covers all drawn operations. */
   readonly whole: AxisRange;
   /** Range of the witness plus a margin, or the whole range if there is no witness. */
   readonly witness: AxisRange;
@@ -32,7 +32,10 @@ export interface Axis {
   readonly ticks: (shown: AxisRange, count: number) => Tick[];
 }
 
-/** Width of a non-witness entry on an order axis, as a fraction of the width of a witness entry. */
+/**
+ * An `order` axis places invocations and completions by their order in the history instead of by time. Each takes one
+ * unit of width if its operation is part of the proof of a violation (the witness), and this much otherwise.
+ */
 const NEIGHBOR_WIDTH = 0.3;
 /**
  * Axis margins as fractions of the range. `MARGIN` applies if the chart shows a witness, and `OUTER_MARGIN` otherwise.
@@ -157,7 +160,10 @@ function firstFailingIndex<T>(all: readonly T[], predicate: (one: T) => boolean)
   return count === all.length ? -1 : count;
 }
 
-/** Labels ticks with line numbers of the history file, since an order axis has no unit. */
+/**
+ * Returns the tick generator for an axis that shows the order of history entries instead of time. Such an axis has no
+ * unit, so the ticks are labeled with line numbers of the history file.
+ */
 function ticksOfLines(order: readonly OrderedEntry[]): Axis["ticks"] {
   return ({ from, to }, count) => {
     const step = (to - from) / count;

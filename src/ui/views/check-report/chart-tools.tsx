@@ -3,7 +3,10 @@ import type { Axis } from "./axis.ts";
 
 interface Props {
   readonly kind: Axis["kind"];
-  /** Undefined if the history has no timestamps. */
+  /**
+   * Called when the user switches the axis between time and entry order. Undefined if the history has no timestamps, in
+   * which case only entry order is available.
+   */
   readonly onKind: ((kind: Axis["kind"]) => void) | undefined;
   readonly hidesNeighbors?: boolean;
   readonly onHideNeighbors?: ((isAlone: boolean) => void) | undefined;

@@ -14,7 +14,10 @@ interface Props {
   readonly optionsForm?: ReactNode;
 }
 
-/** Shows the report of a checked history under its file name, opened at the level that decided the verdict. */
+/**
+ * Shows the report of a checked history under its file name. The consistency level that determined the overall verdict
+ * is selected initially.
+ */
 export function CheckedHistory({ report, children, optionsForm }: Props): ReactNode {
   const [level, setLevel] = useState(() => firstLevel(report));
   const shown = level in report.levels ? level : firstLevel(report);

@@ -19,9 +19,10 @@ export interface DrawnOperation {
   readonly operation: ReportedOperation | WitnessOperation;
   readonly isWitness: boolean;
   /**
-   * Whether to highlight the operation as incorrect. This is true for reads that returned an unexpected value. If the
-   * witness has no such read, it is true for the operation that `culpritOf` returns, unless that operation is a
-   * transaction.
+   * Whether to highlight the operation as incorrect. This is true for each read that returned an unexpected value.
+   *
+   * If the witness has no such read, its last successful operation is highlighted instead, or its last operation if
+   * none succeeded. This fallback never highlights a transaction.
    */
   readonly isWrong: boolean;
   /** Name of a witness transaction, such as `T1`, as used in the verdict's explanation. */

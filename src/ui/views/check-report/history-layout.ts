@@ -21,7 +21,9 @@ interface PlacedOperation {
   readonly to: number;
 }
 
-/** A lane of consecutive operations positioned on an axis. */
+/**
+ * One row of the history chart: its label and its operations in invocation order, with their positions on the x-axis.
+ */
 export interface PlacedLane {
   readonly name: string;
   readonly placed: readonly PlacedOperation[];

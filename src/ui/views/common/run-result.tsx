@@ -6,15 +6,15 @@ import { setView } from "../../run/state/view-store.ts";
 import "./run-result.css";
 
 interface Props {
-  /** Identifies the run when two runs are compared. */
+  /** Letter shown before the result while two runs are compared. The main run is A, and the compared run is B. */
   readonly side?: "A" | undefined;
   /** Whether to render a button that navigates to the verdicts in the inspector. */
   readonly isLink?: boolean;
 }
 
 /**
- * Shows the run's main result and the number of additional problems. Hidden until the user has made the lesson's
- * prediction.
+ * Shows the headline conclusion of the run's report, and how many other problems were found. If the lesson asks the
+ * user to predict the outcome, nothing is shown until the user has answered.
  */
 export function RunResult({ side, isLink = false }: Props): ReactNode {
   const report = useRun((state) => state.report);

@@ -10,7 +10,10 @@ export interface YamlLocation {
   readonly to: number;
   /** Whether the location is inside a YAML flow collection (`{ }` or `[ ]`). */
   readonly isFlow: boolean;
-  /** The scenario as plain data, excluding the word being edited. */
+  /**
+   * The scenario parsed into plain objects and arrays. During completion, the unfinished key or value at the cursor is
+   * left out.
+   */
   readonly data: unknown;
 }
 
@@ -84,7 +87,8 @@ function findPlaceholder(
   const { scalar, where } = found;
   const data = toPlain(document);
   if (scalar.value === PLACEHOLDER && scalar.type === "PLAIN") return { ...where, ...word, data };
-  // The placeholder is part of a longer or quoted value, so replace from the start of that value.
+  // The marker inserted at the cursor (`PLACEHOLDER`) ended up inside a longer or quoted value. Extend the range that a
+  // completion replaces back to the start of that value.
   const start = scalar.range![0] + (scalar.type === "PLAIN" ? 0 : 1);
   const isOneLine = !text.slice(start, scalar.range![1]).includes("\n");
   return where.part === "value" && isOneLine && start <= word.from
@@ -129,7 +133,10 @@ function firstOf<T, R>(items: readonly T[], find: (item: T, index: number) => R 
   return undefined;
 }
 
-/** Converts the parsable part of the YAML document to plain data, omitting the placeholder. */
+/**
+ * Converts the parsable part of the YAML document to plain data. Omits the marker that stands in for the word at the
+ * cursor (`PLACEHOLDER`).
+ */
 function toPlain({ contents }: Document): unknown {
   return plainOf(contents, 0);
 }

@@ -67,7 +67,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
         <input type="radio" name="with" checked={kind === which} onChange={() => setKind(which)} />
         {words}
       </label>
-      {/* Focusing a field selects its option. */}
+      {/* Focusing an input also checks the radio button next to it. */}
       <div onFocus={() => setKind(which)}>{field}</div>
     </div>
   );
@@ -154,7 +154,8 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
 }
 
 /**
- * Creates the branch if needed and compares the current run with it. Returns an error message, or an empty string on
+ * Compares the current run with another branch. If `change` is set, the other branch is created by applying that
+ * change. Otherwise, it is the existing branch with the ID `branch`. Returns an error message, or an empty string on
  * success.
  */
 async function startComparison(

@@ -109,8 +109,8 @@ function DivergenceSummary(): ReactNode {
     seekEvent(divergence.event);
     announce(`The runs diverge at ${time} seconds. A: ${divergence.a}. B: ${divergence.b}`);
   };
-  // If the runs diverge at time 0, as two different scenarios may, it is more informative to report the first
-  // difference that a client observes.
+  // Two different scenarios may diverge at time 0, and reporting that time tells the user little. In that case, lead
+  // with the first operation whose outcome differs between the runs.
   const isFromStart = divergence.timeUs === 0 && seeds === undefined && outcome !== undefined;
   const divergenceText = `${seeds === undefined ? "They diverge" : `Seeds ${seeds} give different random values from the start; the runs diverge`} at ${time} s`;
   return (
@@ -174,8 +174,9 @@ function useSeeds(): string | undefined {
 }
 
 /**
- * Keeps the two compared runs distinct. If the user switches to run B, the previous run A becomes B, provided it still
- * exists. Returns an unsubscribe function.
+ * Prevents a run from being compared with itself. If the user switches the main view (A) to the branch that is shown as
+ * B, the two branches swap places. If the former A no longer exists, the comparison ends. Returns an unsubscribe
+ * function.
  */
 function keepRunsDistinct(): () => void {
   let shown = runNow().info?.branch;
@@ -213,7 +214,7 @@ function RunName({ side }: { readonly side: "A" | "B" }): ReactNode {
   );
 }
 
-/** Interval between comparisons of new records. */
+/** While the two runs are still being simulated, their traces are compared with each other at this interval. */
 const COMPARE_INTERVAL_MS = 120;
 
 let pair = "";

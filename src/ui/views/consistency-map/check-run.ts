@@ -13,7 +13,8 @@ import workerUrl from "../../../../workers/consistency.worker.ts?worker&url";
 import { startRemote, type Remote } from "../../run/engine/remote.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 
-// Vite resolves this import to the URL of the built worker.
+// Because of the `?worker&url` suffix, Vite builds the file as a Web Worker and sets `workerUrl` to the URL of the
+// result.
 
 /**
  * Starts the checker's worker and returns its proxy.
@@ -42,7 +43,8 @@ export async function checkRunConsistency(isUserRequested = false): Promise<void
   if (data === undefined || info?.historyModel === undefined || data.history.length === 0) return;
   const before = resultCache.get(data);
   const isInProgress = before?.phase === "checking" && useLevelsStore.getState().data === data;
-  // Let an interim check finish while the run grows. The final check starts when the run ends.
+  // The simulation is still running, and a check of the history so far is in progress. Let that check finish instead of
+  // restarting it. The complete history is checked when the simulation ends.
   if (isInProgress && !done && budget === undefined) return;
   if (before !== undefined && !isUserRequested && canReuse(before, data.history.length)) {
     if (isInProgress) return;
@@ -145,8 +147,11 @@ function updateLevels(data: RunData, change: Partial<RunLevels>): void {
 const RECHECK_INTERVAL_MS = 2_000;
 
 /**
- * Returns the current run's consistency verdicts, and checks it again as it grows or is replaced. Returns undefined
- * before the first check and until the user has made the lesson's prediction.
+ * Returns the current run's consistency verdicts. Checks the run's history again as the simulation advances, and when
+ * another run is displayed.
+ *
+ * Returns undefined before the first check. Also returns undefined while the lesson is waiting for the user to predict
+ * the outcome, since the verdicts would reveal it.
  */
 export function useLevels(): RunLevels | undefined {
   const withheld = useLesson(isWithheld);

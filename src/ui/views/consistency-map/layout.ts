@@ -27,7 +27,10 @@ export interface PlacedEdge {
 export interface MapLayout {
   readonly width: number;
   readonly height: number;
-  /** Left edge of the single-operation side. */
+  /**
+   * The x coordinate at which the map's right part begins. That part holds the models for single operations, and the
+   * left part holds the models for transactions.
+   */
   readonly objectsFrom: number;
   readonly models: readonly PlacedModel[];
   readonly edges: readonly PlacedEdge[];
@@ -159,8 +162,8 @@ function find(models: readonly PlacedModel[], id: string): PlacedModel {
 const LATE_BENDING_EDGE = "causal-convergence monotonic-reads";
 
 /**
- * Returns the x coordinate of the vertical track along which each row-skipping edge bypasses other models. Keyed by the
- * IDs of the edge's two models.
+ * An edge between models in nonadjacent rows has to go around the models in between, so it runs along a vertical track.
+ * Returns the x coordinate of each such edge's track, keyed by the IDs of the edge's two models.
  */
 function lanesOf(
   models: readonly PlacedModel[],
@@ -186,7 +189,8 @@ function curvesOf(from: PlacedModel, to: PlacedModel, pitch: number, lane: numbe
   const end: Point = [to.left + to.width / 2, to.top];
   if (lane === undefined) return [verticalCurve(start, end)];
   const gap = pitch - from.height;
-  // This edge has an empty row below its start, so it bends one row later.
+  // An edge normally bends into its vertical track directly below its start. `LATE_BENDING_EDGE` has an empty row below
+  // its start, so it bends one row lower.
   const bendOffset = `${from.model.id} ${to.model.id}` === LATE_BENDING_EDGE ? pitch : 0;
   const into: Point = [lane, start[1] + gap + bendOffset];
   const outOf: Point = [lane, end[1] - gap];

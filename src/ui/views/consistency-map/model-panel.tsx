@@ -14,7 +14,10 @@ interface Props {
   readonly model: MapModel;
   readonly states: ModelStates;
   readonly onChoose: (id: string) => void;
-  /** Whether the panel is inside the list, which already shows the title. */
+  /**
+   * Whether the panel is nested in the list of models that replaces the map on phones. That list already shows the
+   * model's title.
+   */
   readonly isInList?: boolean;
 }
 

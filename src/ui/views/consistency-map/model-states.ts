@@ -45,8 +45,8 @@ export function computeModelStates(
 ): Readonly<Record<string, ModelState>> {
   const states: Record<string, ModelState> = {};
   for (const model of MAP_MODELS) states[model.id] = computeModelState(model, levels, convergence);
-  // Between single-operation and transactional models, only a violation propagates: a history that is not linearizable
-  // is not strict serializable either.
+  // A verdict on a single-operation model implies a verdict on a transactional model in only one case: a history that
+  // is not linearizable is not strict serializable either.
   if (states["linearizable"]?.status === "violated")
     for (const id of strongerOf("linearizable"))
       states[id] = {
@@ -124,8 +124,8 @@ export function witnessedBy(id: string, states: ModelStates): string {
 }
 
 /**
- * Returns the model to select by default: a violated model with no violated weaker model, or else the strongest model
- * that holds.
+ * Returns the model to select by default: the weakest violated model or, if none is violated, the strongest model that
+ * holds.
  */
 export function defaultModelId(states: ModelStates): string {
   const has = (id: string, status: Status): boolean => states[id]!.status === status;

@@ -30,8 +30,8 @@ export function StrongestLine(): ReactNode {
       </p>
     );
   if (!hasClients) return null;
-  // The verdict list just above this line may report the scenario's own check of a model as not applicable. Do not
-  // contradict it by saying that the model holds.
+  // A scenario can list a consistency model among its checks. The verdict list just above this line may report that
+  // check as not applicable. Do not contradict the list by saying that the model holds.
   const isUnchecked =
     levels !== undefined &&
     checks?.some(({ name, verdict }) => verdict === "inapplicable" && name in levels.results) === true;

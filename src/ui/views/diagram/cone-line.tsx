@@ -52,8 +52,8 @@ function Timestamps({ event }: { readonly event: number }): ReactNode {
 
 const FAMILIES: readonly Family[] = ["append", "vote", "client", "other"];
 /**
- * Message families, most frequent first. The legend shows one reply glyph, taken from the first family that has replies
- * in this run.
+ * Categories of messages, each drawn with its own symbol, most frequent first. The legend shows only one symbol for
+ * replies. It uses the first category in this list that has replies in this run.
  */
 const REPLY_FAMILIES: readonly Family[] = ["append", "other", "vote", "client"];
 

@@ -12,16 +12,23 @@ import type { Lane } from "./lanes.ts";
 import type { TimeColumns } from "./scene.ts";
 
 /**
- * Exact event counts per time column, derived from each event class's cumulative counts at the column edges. The cost
- * is O(columns × classes), independent of the length of the run.
+ * Exact event counts for the zoomed-out diagram, which has one horizontal lane per node and is divided into narrow time
+ * columns. Each array is indexed by `lane * columns + column`.
  *
- * Arrays are indexed by `lane * columns + column`. `events` counts a lane's events. `flows` counts the messages that
- * cross the gap below a lane, in the column where they arrive or are dropped. `lostFromAbove` and `lostFromBelow` count
- * dropped messages by destination lane.
+ * - `events` counts the events on a lane.
+ * - `flows` counts the messages that pass between a lane and the next lane down, in the column where they arrive or are
+ *   dropped.
+ * - `lostFromAbove` and `lostFromBelow` count dropped messages by destination lane.
+ *
+ * The counts are differences of running totals, which are kept per class of events (same kind, node, peer, and tag).
+ * The cost is therefore O(columns × classes), independent of the length of the run.
  */
 export interface Density {
   readonly events: Uint32Array;
-  /** Counts by message family. Messages entirely outside the light cone are counted separately, as `faded`. */
+  /**
+   * Number of messages that pass between each lane and the next lane down, per category of message (such as `append` or
+   * `vote`). Messages entirely outside the selected event's causal past and future are counted separately, as `faded`.
+   */
   readonly flows: ReadonlyMap<Family, Flow>;
   readonly lostFromAbove: Uint32Array;
   readonly lostFromBelow: Uint32Array;
@@ -44,8 +51,9 @@ export interface DensityQuery {
 }
 
 /**
- * Where the events of one `EventClass` are counted: in which lanes and under which message family. Computed once per
- * render and then read thousands of times.
+ * Specifies which counters of a `Density` to increment for one class of events (those with the same kind, node, peer,
+ * and tag). It gives their lane and, for messages, the sender's lane and the category, such as `vote`. Computed once
+ * per render and then read thousands of times.
  */
 interface ClassPlacement {
   readonly id: number;
@@ -53,7 +61,10 @@ interface ClassPlacement {
   readonly from: number;
   readonly family: Family | undefined;
   readonly isLost: boolean;
-  /** Records before `pastEnd` or from `futureStart` on are inside the light cone. */
+  /**
+   * Bounds of the selected event's causal past and future, as indexes into the trace. An event of this class is in the
+   * past if its index is below `pastEnd`, and in the future if its index is at least `futureStart`.
+   */
   readonly pastEnd: number;
   readonly futureStart: number;
 }
@@ -130,8 +141,9 @@ function placementsOf({ classes, info, lanes, cone, isHidden }: DensityQuery): C
 }
 
 /**
- * Returns the bounds of the light cone for one event class. A message is inside the cone if it arrives in the selected
- * event's causal past or is sent in its causal future.
+ * Returns the trace indexes at which the selected event's causal past ends and its causal future begins. The bounds
+ * apply to one class of events: those with the same kind, node, peer, and tag. A message is within the bounds if it
+ * arrives in the causal past or is sent in the causal future.
  */
 function coneBoundsOf(
   eventClass: EventClass,
@@ -146,7 +158,7 @@ function coneBoundsOf(
   };
 }
 
-/** Cached counts from a run's last render. */
+/** The event counts per lane and time column from the last time that a run's diagram was drawn. */
 interface CachedDensity {
   /** Cache key, built from every input that affects the counts except the time range. */
   readonly key: string;

@@ -12,7 +12,10 @@ export interface Lane {
   readonly y: number;
   /** Height in pixels. */
   readonly height: number;
-  /** Whether this is a client below the replicas, whose labels go below its bars. */
+  /**
+   * Whether this is a client's lane that lies below the replicas' lanes. On such a lane, each operation's label is
+   * drawn below the operation's bar instead of above it.
+   */
   readonly isUnder: boolean;
   /** Labels for the lane and its system. Set only if the run has several systems. */
   readonly label?: GroupLabel;
@@ -77,8 +80,11 @@ export function layoutLanes(
 const NO_GROUP = -1;
 
 /**
- * Splits clients into those drawn above and below the replicas. Clients on the first side of the network partition go
- * above, and those on its other sides go below. The remaining clients even out the two counts.
+ * Splits clients into those drawn above and below the replicas:
+ *
+ * - Clients in the network partition's first group of nodes go above.
+ * - Clients in any of its other groups go below.
+ * - Clients that the partition does not list are distributed so that the two counts are as even as possible.
  */
 function clientsAround(
   clients: readonly number[],
@@ -134,14 +140,15 @@ function groupedOrder(
   const cells = systems.map((system) => {
     const clients = (callers.get(system.name) ?? []).flatMap(({ nodes }) => nodes);
     const homeSide = majoritySide(system.nodes, sideOf);
-    // Clients that the partition does not name can reach all sides, so they stay with their system.
+    // A client that the partition does not name can reach all sides. Draw its lane on the side that has most of the
+    // replicas of the system that it calls.
     const members = [
       ...clients.map((id) => ({ id, side: sideOf(id) < 0 ? homeSide : sideOf(id) })),
       ...system.nodes.map((id) => ({ id, side: sideOf(id) })),
     ];
     return members.filter(({ id }) => shown.has(id));
   });
-  // The sort is stable, so systems keep their order within a side.
+  // The sort is stable, so lanes on the same side of the network partition stay grouped by system.
   return cells
     .flat()
     .sort((a, b) => a.side - b.side)

@@ -7,7 +7,7 @@ const PADDING = 12;
 /** Maximum fraction of the diagram's width used for names. Longer names are shortened. */
 const MAX_FRACTION = 0.16;
 const MAX_FRACTION_ON_PHONE = 0.22;
-/** Maximum fraction on a phone when both the group and node names are shown. */
+/** Maximum fraction of the diagram's width used for names on a phone, when both the group and node names are shown. */
 const MAX_GROUPED_FRACTION_ON_PHONE = 0.28;
 
 /** Returns the width of the lane name column, in pixels. */

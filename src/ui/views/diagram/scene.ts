@@ -58,7 +58,9 @@ export interface Hit {
   readonly event: number;
 }
 
-/** Returns the number of played records in the window. */
+/**
+ * Returns the number of trace records in the visible time window, excluding those that playback has not reached yet.
+ */
 export function countInWindow({ data, fromUs, toUs, seenEvent }: Scene): number {
   return Math.max(0, Math.min(seenEvent, data.columns.lastAt(toUs)) - data.columns.lastAt(fromUs - 1));
 }
@@ -66,13 +68,19 @@ export function countInWindow({ data, fromUs, toUs, seenEvent }: Scene): number 
 /** Maximum number of cells (lanes × columns) that can be drawn within one frame. */
 const MAX_CELLS = 12_000;
 
-/** Returns the minimum duration of a density column: one pixel's worth, or more if there are many lanes. */
+/**
+ * The zoomed-out view counts events in narrow time columns. Returns the minimum duration of a column: the time that one
+ * pixel covers, or more if there are many lanes.
+ */
 export function columnUs({ fromUs, toUs, plot, lanes }: Scene): number {
   const widthPx = plot.right - plot.left;
   return ((toUs - fromUs) / widthPx) * Math.max(1, (lanes.length * widthPx) / MAX_CELLS);
 }
 
-/** Returns the x coordinate where drawing ends: the furthest point played, or the end of the window. */
+/**
+ * Returns the x coordinate where drawing ends: the latest time that playback has reached so far, or the right edge of
+ * the plot if that comes first.
+ */
 export function seenX(scene: Scene): number {
   return Math.min(scene.plot.right, scene.x(scene.seenUs));
 }
@@ -131,12 +139,19 @@ export interface TimeColumns {
   readonly count: number;
   /** Start of each column, followed by the end of the last one. */
   readonly edgesUs: Float64Array;
-  /** Number of records before each edge. Column i holds the records in [`bounds[i]`, `bounds[i + 1]`). */
+  /**
+   * For each time in `edgesUs`, the number of trace records before that time. Column i holds the records with indexes
+   * in [`bounds[i]`, `bounds[i + 1]`).
+   */
   readonly bounds: Uint32Array;
 }
 
 /**
- * Returns columns that cover the played part of a window. Each is at least `minWidthUs` wide and less than twice that.
+ * Divides the visible time window into buckets of equal duration, up to the latest time that playback has reached. Each
+ * bucket is at least `minWidthUs` wide and less than twice that.
+ *
+ * @param columns - The run's trace records in columnar storage. These columns are unrelated to the returned time
+ *   buckets.
  */
 export function timeColumns(
   columns: Columns,
@@ -156,7 +171,7 @@ export function timeColumns(
   const bounds = Uint32Array.from(
     edgesUs,
     (us) =>
-      // A record exactly on an edge belongs to the column that begins there.
+      // An event exactly on the boundary between two time buckets belongs to the later bucket.
       Math.min(window.seenEvent, columns.lastAt(us - 1)) + 1,
   );
   return { widthUs, count, edgesUs, bounds };

@@ -21,7 +21,10 @@ export function currentTimeWindow(isPhone: boolean): TimeWindow {
   return spanUs > 0 ? window : withLastEvent(window);
 }
 
-/** Extends the window back to the last event if a finished run ends with a long idle period. */
+/**
+ * If a finished run ends with a long idle period, a time window at its end would be empty. In that case, moves the
+ * window's start earlier so that it includes the run's last event.
+ */
 function withLastEvent(window: TimeWindow): TimeWindow {
   const { done, computedUs, data } = runNow();
   const lastUs = data?.columns.timeUs[data.columns.length - 1];

@@ -19,13 +19,13 @@ import { setView } from "../../run/state/view-store.ts";
  */
 export interface Draft {
   readonly text: string;
-  /** The run's text that this draft is based on. */
+  /** The open run's scenario YAML, as it was before the edits in this draft. */
   readonly base: string;
   /** Validation errors found in `checked`, the most recently validated text. */
   readonly errors: readonly InputError[];
   /** Most recently validated text. Differs from `text` during typing. */
   readonly checked: string | undefined;
-  /** The run's new text, if it changed while the draft had unsaved edits. */
+  /** The open run's new scenario YAML, if it was changed outside the editor while the draft had unsaved edits. */
   readonly theirs: string | undefined;
 }
 
@@ -73,13 +73,16 @@ export function write(text: string): void {
   applyTimer = setTimeout(() => void apply(), APPLY_AFTER_MS);
 }
 
-/** Replaces unsaved text with the run's text. */
+/** Discards the unsaved edits and loads the open run's current scenario YAML into the editor. */
 export function takeTheirs(): void {
   const { theirs, base } = currentDraft();
   adopt(theirs ?? base);
 }
 
-/** Keeps the draft's text and applies it to the run if it is valid. */
+/**
+ * Resolves a conflict in favor of the editor's text, overriding the change that was made to the scenario outside the
+ * editor. The text is applied to the run if it is valid.
+ */
 export function keepMine(): void {
   const { theirs, base } = currentDraft();
   useDraft.setState({ base: theirs ?? base, theirs: undefined });

@@ -104,7 +104,10 @@ function groupNames(data: unknown): Name[] {
   return [...systemNames(data).map(({ name }) => ({ name, description: "all of its replicas" })), ...clients];
 }
 
-/** Roles that must be qualified with a system name if there are several systems. */
+/**
+ * Node selectors that refer to a replica by its role. If the scenario has several systems, a fault must prefix them
+ * with the system's name, as in `store.leader`.
+ */
 const ROLES = ["leader", "follower", "followers"];
 
 function rolesOf(data: unknown): Name[] {

@@ -94,7 +94,9 @@ function DraftStatus({
   );
 }
 
-/** Asks which version to keep if the run's text changed while the editor had unsaved edits. */
+/**
+ * Asks which version to keep if the scenario YAML was changed outside the editor while the editor had unsaved edits.
+ */
 function Conflict(): ReactNode {
   const theirs = useDraft((state) => state.theirs);
   if (theirs === undefined) return null;

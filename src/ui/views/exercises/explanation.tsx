@@ -52,7 +52,10 @@ export function Explanation({ exercise: { question, bug }, chosen }: Explanation
   );
 }
 
-/** Shows pseudocode and highlights the lines that the other version lacks. */
+/**
+ * Shows the correct or the buggy pseudocode of a protocol rule (`text`). Highlights the lines that do not appear in its
+ * counterpart (`other`).
+ */
 function Rule({ text, other }: { readonly text: string; readonly other: string }): ReactNode {
   const others = other.split("\n");
   const uniqueKey = createUniqueKeys();

@@ -25,15 +25,15 @@ export interface SweepUrl extends ScenarioRef {
   /** Metrics to measure in addition to those in the scenario. */
   readonly metrics?: readonly string[];
   /**
-   * Number of runs per combination. Opening a URL that has this field starts the runs, so it is absent until the user
-   * starts the sweep.
+   * Number of runs, each with a different seed, for each combination of the values in `vary`. Opening a URL that has
+   * this field starts the runs, so it is absent until the user starts the sweep.
    */
   readonly seeds?: number;
   /** Column name of the displayed metric, check or claim. */
   readonly show?: string;
   /** Second metric, plotted against `show` in a trade-off chart. */
   readonly against?: string;
-  /** Zero-based index of the selected combination. */
+  /** Zero-based index of the selected result, among all combinations of the values in `vary`. */
   readonly cell?: number;
   /** Constraint and cost for finding the cheapest combination instead of running a sweep. */
   readonly constraint?: string;

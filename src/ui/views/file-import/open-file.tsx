@@ -14,7 +14,10 @@ export function OpenFile({ className = "" }: { readonly className?: string }): R
   );
 }
 
-/** Returns the parts of {@link OpenFile}. The input must stay mounted until the user has chosen a file. */
+/**
+ * Returns an "Open a file" button and the hidden file input that it triggers, so that the caller can render them in
+ * different places. The input must stay mounted until the user has chosen a file.
+ */
 export function useOpenFile(className: string): { readonly button: ReactNode; readonly input: ReactNode } {
   const input = useRef<HTMLInputElement>(null);
   return {

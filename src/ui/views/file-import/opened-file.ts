@@ -44,8 +44,8 @@ export function openCorrected(file: string, text: string): void {
 /** Opens a scenario or saved run from its text. */
 export function openFile(file: OpenedFile): void {
   opened = file;
-  // A file opens when the URL changes, so each file gets the next number. A reload resets the counter, so skip that
-  // number if the URL already has it.
+  // The app opens a file only when the URL changes, so put an increasing counter in the URL: `#/file?1`, `#/file?2`,
+  // and so on. A reload resets the counter but keeps the URL, so skip a value that would leave the URL unchanged.
   if (location.hash === `#/file?${++count}`) count++;
   location.hash = `#/file?${count}`;
 }

@@ -104,7 +104,10 @@ function token(name: string): string {
   return getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();
 }
 
-/** Returns the runs to export at the playhead's time: the current run and, during a comparison, run B. */
+/**
+ * Returns the runs to include in the image: the current run and, during a comparison, the run that it is compared with.
+ * Both are positioned at the current playback time.
+ */
 function sidesToExport(page: Side): readonly Side[] {
   if (useCompared.getState().info === undefined) return [page];
   const now = playheadNow();

@@ -111,8 +111,9 @@ function pairsOf(replicas: readonly number[]): Extract<FaultTarget, { kind: "lin
 }
 
 /**
- * Number of recent in-flight messages to examine. This is more than are listed, because some arrive too soon to be
- * dropped or delayed.
+ * Number of recent in-flight messages to examine when listing the messages that the user can drop or delay. It exceeds
+ * the list's length (`MAX_LISTED_TARGETS`), because messages that arrive before a fault could take effect are filtered
+ * out.
  */
 const MAX_SCANNED_MESSAGES = 200;
 

@@ -110,7 +110,10 @@ export function systemFaults(
   return [hasRoles ? leader : [], whole, partitions].filter((group) => group.length > 0);
 }
 
-/** Returns the admin commands for a leader. */
+/**
+ * Returns the extra menu items for the leader `name`: one per node in `others`, which transfers leadership to that
+ * node.
+ */
 export function leaderCommands(name: string, others: readonly string[]): FaultChoice[] {
   return others.map((other) => ({
     label: `Transfer leadership to ${other}`,
@@ -146,8 +149,12 @@ const HEAL_ENTRIES: readonly {
 ];
 
 /**
- * Returns the menu items that heal any of the network conditions in `local`. Healing applies to the whole network, so
- * each label lists every condition in `active` that the item heals.
+ * Returns the menu items that heal network faults, such as cuts or slow links.
+ *
+ * @param local - The kinds of network faults that affect the menu's target. An item is offered only if it heals one of
+ *   them.
+ * @param active - The kinds of network faults anywhere in the network. Healing applies to the whole network, so an
+ *   item's label lists each of these that it heals.
  */
 function healChoices(local: ReadonlySet<Condition>, active: ReadonlySet<Condition>): FaultChoice[] {
   return HEAL_ENTRIES.filter(({ labels }) => labels.some(([kind]) => local.has(kind))).map(

@@ -28,7 +28,10 @@ export interface FaultForm {
   toChanges(values: Values): Result<readonly Change[], string>;
 }
 
-/** Creates a form that adds one entry to `faults:` at `atUs`. */
+/**
+ * Creates a form that, when submitted, adds one fault to the scenario's `faults` list. The fault is scheduled at the
+ * time `atUs`.
+ */
 function createInjectionForm(
   title: string,
   atUs: number,
@@ -232,7 +235,10 @@ interface WorkloadOperations {
   /** Operation selected by default. */
   readonly defaultOperation: string;
   readonly choices: readonly (readonly [f: string, words: string])[];
-  /** Fields other than the key, in the order of the operations' arguments. */
+  /**
+   * Form fields for the operations' arguments, such as the value to write, in argument order. The first argument, the
+   * key to operate on, is not included, because `operationForm` adds that field.
+   */
   readonly fields: readonly FormField[];
   /** Whether the operations take no key argument. */
   readonly isKeyless?: boolean;

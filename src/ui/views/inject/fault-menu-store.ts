@@ -13,7 +13,10 @@ export type FaultTarget =
       readonly tag: number;
       readonly sentUs: number;
     }
-  /** `near` lists other entries whose markers are also close to the pointer. */
+  /**
+   * `fault` is an index into the scenario's `faults` list. `near` holds the indexes of other faults whose timeline
+   * markers are also close to the pointer.
+   */
   | { readonly kind: "fault"; readonly fault: number; readonly near?: readonly number[] };
 
 interface FaultMenu {

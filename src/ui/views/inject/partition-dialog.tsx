@@ -33,7 +33,9 @@ const MAX_LISTED = 60;
 
 interface GroupProps {
   readonly group: NodeGroup;
-  /** Nodes on the first side. */
+  /**
+   * IDs of the checked nodes, which form one side of the network partition. The unchecked replicas form the other side.
+   */
   readonly first: ReadonlySet<number>;
   readonly setSide: (nodes: readonly number[], isFirst: boolean) => void;
   readonly renderNode: (node: number) => ReactNode;

@@ -10,7 +10,10 @@ import { runNow } from "../../run/state/run-store.ts";
 interface Trail {
   readonly entry: LogEntry;
   readonly state: EntryState;
-  /** The event at which the entry reached `state`. The inspector describes the entry while this event is selected. */
+  /**
+   * Index of the event at which the node appended the log entry (if `state` is `held`) or learned of its commit (if
+   * `state` is `committed`). The inspector describes the log entry while this event is selected.
+   */
   readonly event: number;
   /**
    * The event at which the user picked the log entry. Searches for the entry's append and commit are relative to this

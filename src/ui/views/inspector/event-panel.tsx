@@ -183,7 +183,7 @@ function useEventDetail(event: number): EventDetail | undefined {
   const [detail, setDetail] = useState<EventDetail>();
   const text = useRun((state) => state.info?.text);
   useEffect(() => {
-    // Depending on `text` refetches the detail after an edit.
+    // The scenario text is in the dependency list so that the event's details are fetched again after an edit.
     if (text === undefined) return;
     let isStale = false;
     void eventDetail(event).then((result) => {
@@ -197,8 +197,8 @@ function useEventDetail(event: number): EventDetail | undefined {
 }
 
 /**
- * If the user reached this event by following a log entry, says what happens to the entry here. Links from the entry's
- * append to its commit, and back.
+ * Shown if the user navigated to this event from an entry in a node's replicated log. Says whether the node appends the
+ * entry here or learns of its commit, and offers a button that jumps to the other of those two events.
  */
 function EntryTrailNote({ event }: { readonly event: number }): ReactNode {
   const trail = useEntryTrail((state) => state.trail);

@@ -145,7 +145,10 @@ function formatSyncStatus({ pendingWrites, pendingSyncs }: NodeFrame["disk"]): s
   return pendingSyncs === 0 ? writes : `${writes}, sync in progress`;
 }
 
-/** Number of cells per row, for short and long labels respectively. */
+/**
+ * Number of log entries shown for a node, each as a cell in one row. `LONG_CELLS` applies if an entry's index or label
+ * is too long for a narrow cell.
+ */
 const SHORT_CELLS = 9;
 const LONG_CELLS = 6;
 /** Number of characters that fit in a narrow cell. */

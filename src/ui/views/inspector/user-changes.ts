@@ -28,8 +28,10 @@ export function describeUserChanges(
 }
 
 /**
- * Returns whether the run has changes other than the settings in `wanted`: a seed that is not `originalSeed`, or an
- * override of a setting that `wanted` does not include.
+ * Returns whether the run differs from the original scenario in ways that the caller did not ask for. That is the case
+ * if its seed is not `originalSeed`, or if it overrides a setting that is not in `wanted`.
+ *
+ * @param wanted - The overrides that the caller is about to apply. Only their paths are compared, not their values.
  */
 export function hasOtherChanges(
   { set, seed }: Pick<RunInfo, "set" | "seed">,
@@ -40,8 +42,9 @@ export function hasOtherChanges(
 }
 
 /**
- * Returns the run that the current settings are compared with to find the user's changes. This is the run as it was
- * opened. If the user has since replaced the scenario with a different one, it is the current run.
+ * Returns the baseline against which the user's changes to the settings are detected. Normally, the baseline is the run
+ * as it was first opened. If the user has since replaced the whole scenario with a different one, the baseline is the
+ * current run.
  */
 export function baselineOf({ opened, info }: RunState): RunInfo | undefined {
   const isDetached = info?.isLessonDetached === true || opened?.isLessonDetached === true;

@@ -11,7 +11,10 @@ import { useIsHidden } from "../../run/state/view-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { hasOtherChanges } from "./user-changes.ts";
 
-/** Renders list items for the lesson's claims about other settings, each with a button that runs those settings. */
+/**
+ * A lesson can make claims about what happens with settings that differ from the current run's. Renders a list item for
+ * each such claim, with a button that runs the scenario with the claim's settings.
+ */
 export function VariantClaims(): ReactNode {
   const claims = useRun((state) => state.info?.claimsElsewhere) ?? [];
   const isReadOnly = useIsHidden("changes");

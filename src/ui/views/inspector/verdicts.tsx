@@ -117,7 +117,10 @@ function ReportDetails({ report }: { readonly report: RunReport }): ReactNode {
   );
 }
 
-/** The list of settings that the run never triggered starts collapsed if it is longer than this. */
+/**
+ * The report lists the settings that never came into play during the run. If the list has more entries than this, it is
+ * initially collapsed.
+ */
 const MAX_EXPANDED_SETTINGS = 5;
 
 function Untriggered({ settings }: { readonly settings: NonNullable<RunReport["untriggered"]> }): ReactNode {

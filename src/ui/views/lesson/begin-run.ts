@@ -65,8 +65,8 @@ function openingLine(view: View): string | undefined {
  */
 export function endOpening(answer: number | "skipped", selection: Selection): void {
   commitPrediction(answer, "");
-  // This dynamic import downloads nothing new. The lesson panel's bundle includes the module, and it was requested when
-  // the lesson's opening was shown.
+  // This dynamic import downloads nothing new. `save-answer.ts` is part of the lesson panel's bundle, and the `Opening`
+  // component preloaded that bundle when it showed the introductory line.
   void import("../common/save-answer.ts").then(
     ({ saveLessonAnswer }) => saveLessonAnswer(answer, ""),
     () => undefined,

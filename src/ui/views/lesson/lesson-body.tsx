@@ -83,7 +83,10 @@ export function renderValueButton(params: readonly ParamInfo[], value: string): 
   );
 }
 
-/** Lists the lesson's claims about other settings, below the lesson text. */
+/**
+ * Lists the lesson's claims about what happens with settings that differ from the current run's. The list appears below
+ * the lesson text.
+ */
 function ThingsToTry(): ReactNode {
   const hasVariantClaims = useRun((state) => (state.info?.claimsElsewhere.length ?? 0) > 0);
   if (!hasVariantClaims) return null;

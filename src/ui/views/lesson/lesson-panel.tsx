@@ -226,7 +226,10 @@ function Answer({ predict, answer }: AnswerProps): ReactNode {
   );
 }
 
-/** Lists the most recent key events up to the playhead. Shown until the question appears. */
+/**
+ * Lists the most recent notable events up to the playhead, such as faults and leader changes. Shown until playback
+ * reaches the point where the lesson asks the user to predict the outcome.
+ */
 function RecentKeyEvents(): ReactNode {
   const data = useRun((state) => state.data);
   useRun((state) => state.version);

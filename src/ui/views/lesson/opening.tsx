@@ -8,7 +8,10 @@ import { loadLesson } from "./on-demand.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "./opening.css";
 
-/** Shows an introductory line and then the question, above the topology view, while the rest of the UI is hidden. */
+/**
+ * Shows the start of a lesson above the topology view, while the rest of the UI is hidden. An introductory sentence
+ * comes first. It is then replaced by a multiple-choice question that asks the user to predict the outcome.
+ */
 export function Opening(): ReactNode {
   const line = useLesson((state) => state.intro);
   const predict = useLesson((state) => state.predict);
@@ -18,7 +21,7 @@ export function Opening(): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
     <section className="opening" aria-label="What this is" tabIndex={-1}>
-      {/* With reduced motion, the run starts at the question, so show the opening line too. */}
+      {/* If the user prefers reduced motion, playback skips straight to the lesson's question. Show the introductory sentence along with it, or the user would never see that sentence. */}
       {isQuestionPending && prefersReducedMotion() && <p className="opening-line">{line}</p>}
       <h2>{isQuestionPending ? predict.question : line}</h2>
       {isQuestionPending && (

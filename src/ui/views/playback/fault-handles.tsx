@@ -20,7 +20,10 @@ interface Props {
   readonly marks: readonly FaultMark[];
   readonly x: TimeScale;
   readonly rows: TimelineRows;
-  /** Whether to limit each handle to the fault's start, so that scrubbing by touch does not drag a long fault. */
+  /**
+   * Whether the phone layout is in use. If so, a fault can be dragged only by a small area at its start, not along its
+   * whole duration. Otherwise, a touch meant to scrub the timeline would drag a long fault.
+   */
   readonly isPhone: boolean;
 }
 

@@ -25,8 +25,8 @@ interface Props {
 const BOOKMARK_WIDTH = 10;
 
 /**
- * Marks leader changes and violations on the timeline, with the user's bookmarks on top. Events not yet played are
- * hidden to avoid spoiling the prediction.
+ * Marks leader changes and violations on the timeline, with the user's bookmarks on top. Events that playback has not
+ * reached yet are hidden, because a lesson may ask the user to predict them.
  */
 export function KeyEventMarks({ x, rows, isPhone, onPress }: Props): ReactNode {
   const keyEvents = useRun((state) => state.data?.keyEvents);

@@ -15,7 +15,10 @@ export function playOrPause(): void {
   else playOrFocusQuestion();
 }
 
-/** Starts playback. If a question is blocking the run, focuses the question instead. */
+/**
+ * Starts playback. If the run is paused until the user answers the lesson's question, moves keyboard focus to that
+ * question instead.
+ */
 export function playOrFocusQuestion(): void {
   if (!isAtGate()) {
     play();

@@ -163,7 +163,10 @@ const KeyEventOptions = onDemandWithoutSuspense(
   async () => (await import("./key-event-options.tsx")).KeyEventOptions,
 );
 
-/** Buttons for stepping between key events, and a filter for their kinds. */
+/**
+ * Buttons that jump to the previous or next notable event, such as a fault or a leader change, and a filter for which
+ * kinds of events they visit.
+ */
 function KeyEventControls(): ReactNode {
   return (
     <div className="key-event-controls">

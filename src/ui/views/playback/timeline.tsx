@@ -177,7 +177,8 @@ function SimulationProgress({
 
 function PlayheadMarker({ x, rows }: Pick<PartProps, "x" | "rows">): ReactNode {
   const at = usePlayhead((state) => Math.round(x(state.timeUs) * 2) / 2);
-  // When seeking ahead of the simulation, draw the played segment only as far as has been simulated.
+  // The line from time 0 to the playhead shows playback progress. If the user seeks ahead of the simulation, end that
+  // line at the time simulated so far.
   const computedUs = useRun((state) => state.computedUs);
   return (
     <>

@@ -21,7 +21,10 @@ import "./preview.css";
 interface Props {
   readonly entry: GalleryEntry;
   readonly isLarge?: boolean;
-  /** Whether to show the period before the lesson's question instead of the first fault. */
+  /**
+   * Whether to preview the period just before the lesson pauses the run to ask its question. By default, the preview
+   * shows the period around the first fault.
+   */
   readonly beforeQuestion?: boolean;
   /** Called when the preview is ready. If set, the preview is computed even while offscreen, as printing requires. */
   readonly onReady?: () => void;

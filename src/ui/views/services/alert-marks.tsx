@@ -16,11 +16,14 @@ interface Props {
   readonly isPhone: boolean;
   /** Pixel ranges occupied by other labels. */
   readonly taken: readonly (readonly [from: number, to: number])[];
-  /** Called when a marker is pressed, with a callback that seeks to it. */
+  /**
+   * Called on pointer down on an alert's marker. `jump` seeks to the start of the alert. The timeline decides whether
+   * to call it, because the press may also begin a scrubbing drag.
+   */
   readonly onPress: (jump: () => void) => void;
 }
 
-/** Marks alerts on the timeline, up to the furthest time played. */
+/** Marks the start of each alert on the timeline. Alerts that playback has not reached yet are hidden. */
 export function AlertMarks({ x, rows, isPhone, taken, onPress }: Props): ReactNode {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);

@@ -3,11 +3,11 @@ import { RATE_WINDOW_US, type CallGroup, type RunLoad } from "../../../session/i
 
 /** Traffic between a client group and the system that it calls, per second. */
 export interface Exchange {
-  /** New operations. */
+  /** Operations started per second, not counting retries. */
   readonly first: number;
-  /** Retries. */
+  /** Retries that the clients send per second. */
   readonly retries: number;
-  /** Attempts that leave the clients. */
+  /** Requests per second that the clients actually send, including retries. */
   readonly sent: number;
   /** Attempts that a load balancer forwards to the system. Undefined if there is no load balancer. */
   readonly forwarded: Attempts | undefined;
@@ -56,15 +56,19 @@ export function roundAttempts({
 }
 
 /**
- * Formats the rate of sent attempts, such as `120 sent, 30 held back`. If the rate differs from new requests plus
- * retries, the text accounts for the difference.
+ * Formats the rate at which the clients send requests. Normally, this equals new requests plus retries, and the text is
+ * like `120 sent`. The exceptions are:
  *
- * If a load balancer forwards a different rate, formats the forwarded rate instead. Returns undefined if only new
- * requests are sent.
+ * - The clients queued or rejected some requests locally: `120 sent, 30 held back`.
+ * - The clients sent more, such as requests that they had queued earlier: `120 sent (30 other attempts)`.
+ * - A load balancer forwards a different rate than it receives: `90 forwarded`.
+ *
+ * Returns undefined if there are no retries and nothing is held back, unless the forwarded rate differs.
  */
 export function formatSent(exchange: Exchange, isWide: boolean): string | undefined {
   const forwarded = exchange.forwarded?.sent ?? exchange.sent;
-  // Ignore small differences, which are caused by requests still in flight to the load balancer.
+  // The forwarded and sent rates can differ slightly just because some requests are still in flight to the load
+  // balancer. Show the forwarded rate only if the difference is larger than that.
   if (Math.abs(forwarded - exchange.sent) > Math.max(1, 0.05 * exchange.sent))
     return `${formatMean(forwarded)} forwarded`;
   const { retries, heldBack, sent } = roundAttempts(exchange);
@@ -83,8 +87,9 @@ export function formatSent(exchange: Exchange, isWide: boolean): string | undefi
 /**
  * Returns a client group's traffic at the metrics sample with index `row`.
  *
- * A service does not count retries or rejections by caller, so they are apportioned by each group's request rate. If
- * the target is not a service, or other systems also call it, only client-side counts are available.
+ * A service keeps only totals of retries and rejections, without a breakdown per caller. The totals are therefore
+ * divided among the client groups in proportion to their request rates. If the target is not a service, or other
+ * systems also call it, only client-side counts are available.
  */
 export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exchange {
   const target = clients.calls[0]!;

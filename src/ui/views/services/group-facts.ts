@@ -5,7 +5,10 @@ import { cacheFacts, queueFacts, streamFacts } from "./data/system-labels.ts";
 import { cacheLoad, queueLoad, streamLoad, type CallGroup, type RunLoad } from "../../../session/index.ts";
 import type { SampledFact } from "./data/load-labels.ts";
 
-/** Returns a group's metrics from the last sample at or before a time. Gauges are unknown if the sample is stale. */
+/**
+ * Returns the metrics of a system or client group, from the last sample at or before `timeUs`. If one of its nodes has
+ * crashed, paused, or come back up since that sample, gauges are shown as unknown.
+ */
 export function groupFacts(load: RunLoad, group: CallGroup, timeUs: number): readonly Fact[] {
   const row = load.rowAt(timeUs);
   const facts = ownFacts(load, group, row);
@@ -14,7 +17,10 @@ export function groupFacts(load: RunLoad, group: CallGroup, timeUs: number): rea
     : [...facts, ...waitFacts(load, group, row)];
 }
 
-/** Returns the nonzero counts of waiting requests that `ownFacts` does not show separately. */
+/**
+ * Returns counts of requests that are waiting for a specific resource, such as the CPU, a connection, or a bulkhead
+ * slot. They supplement the group's main metrics. Counts of zero are omitted.
+ */
 function waitFacts(load: RunLoad, { name, kind }: CallGroup, row: number): readonly Fact[] {
   const gauge = (measure: string): number | undefined => load.series(name).at(measure, row);
   const [queued = 0, waiting] = [gauge("queued"), gauge("queue-length")];

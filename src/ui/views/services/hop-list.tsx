@@ -11,15 +11,20 @@ interface Props {
   readonly label: string;
   readonly hops: readonly HopInfo[];
   /**
-   * Whether the hops belong to different operations. If so, each hop shows its request and response instead of its
-   * latency.
+   * Whether the listed node-to-node requests belong to different client operations. If so, each row shows the text of
+   * its request and response instead of its latency.
    */
   readonly showsRequests: boolean;
-  /** The selection to keep when a hop is clicked. */
+  /**
+   * What remains selected in the UI after the user clicks a row, which seeks to the event that sent that row's request.
+   */
   readonly selection: Selection;
 }
 
-/** Lists the requests played so far between nodes, with their responses. Clicking one seeks to its send event. */
+/**
+ * Lists requests from one node to another, up to the time that playback has reached, with their responses. Clicking a
+ * request seeks to the event that sent it.
+ */
 export function HopList({ label, hops, showsRequests, selection }: Props): ReactNode {
   const names = useRun((state) => state.info?.nodes);
   const seenUs = usePlayhead((state) => state.seenUs);

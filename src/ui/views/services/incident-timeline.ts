@@ -93,8 +93,9 @@ function overloadEvents(load: RunLoad, service: string, from: number, to: number
 }
 
 /**
- * Formats the median latency of a service's clients at sample `row` and before the first fault. Each text includes the
- * time span and the fraction of requests covered. Returns undefined if no request succeeded.
+ * Formats the median latency of a service's clients at two times: at the metrics sample with index `row`, and just
+ * before the first fault. A median includes only successful requests, so each text states what fraction of the
+ * completed requests succeeded, as well as the time span. Returns undefined if no request succeeded.
  */
 export function formatMedianLatencies(
   load: RunLoad,
@@ -103,7 +104,8 @@ export function formatMedianLatencies(
   row: number,
   { skippedFaultIds, baselineEndUs }: Pick<RunReport, "skippedFaultIds" | "baselineEndUs"> = {},
 ): { readonly now: string; readonly before: string | undefined } | undefined {
-  // Use the first fault, because the time before a later one may fall within an earlier outage.
+  // Measure the "before" latency ahead of the run's first fault. The time before a later fault may fall within an
+  // earlier outage.
   const firstUs =
     baselineEndUs ?? data.faults.spans.find(({ id }) => !skippedFaultIds?.includes(id))?.startUs ?? Infinity;
   const medianAt = (at: number): string | undefined => {

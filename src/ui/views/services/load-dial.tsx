@@ -58,7 +58,8 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
   const hasRate = runNow().info?.nodes[clients.nodes[0]!]?.hasRate === true;
   if (!hasRate || !isMain) return null;
   const peakLoad = load.maxLoad(clients.name);
-  // Base the scale on the throughput limit at the start of the run, so that the scale does not change during a drag.
+  // Base the slider's maximum on the throughput limit at the start of the run, so that the maximum does not change
+  // while the user drags the slider.
   const initial = limitAt(-1)?.perSecond ?? 0;
   const top = scaleTop(
     Math.max(2 * peakLoad, initial <= MAX_LIMIT_RATIO * peakLoad ? SCALE_HEADROOM * initial : 0),
@@ -130,7 +131,8 @@ const isLoadChangeFor = (name: string, { yaml = "" }: FaultInfo): boolean =>
   yaml.includes(`load: ${name},`) && RATE.test(yaml);
 
 /**
- * Returns the load that a fault has set since the last metrics sample, if any. The samples do not show that load yet.
+ * A `load` entry in the scenario's `faults` list changes a client group's request rate. If such an entry took effect
+ * between the last metrics sample and the playhead, returns its rate per second, which the samples do not show yet.
  */
 function unsampledLoad(name: string, sampledUs: number): number | undefined {
   const { timeUs } = playheadNow();

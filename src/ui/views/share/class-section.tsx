@@ -20,7 +20,10 @@ const PERMISSIONS = [
   ["views", "see diagram, events and history"],
 ] as const;
 
-/** Creates a link or file for a class, limited to the checked permissions. */
+/**
+ * Section of the share dialog in which a teacher creates a link or file for students. Checkboxes select what the
+ * students are allowed to see and do.
+ */
 export function ClassSection({ state }: { readonly state: LinkState }): ReactNode {
   const [hidden, setHidden] = useState<readonly string[]>(["changes"]);
   const [group, setGroup] = useState("");
@@ -110,8 +113,8 @@ function prepare(start: LinkState, hide: string, group: string): LinkState {
 }
 
 /**
- * Shows a button that copies the link for a class. Shows a download button instead if the app runs from a local file or
- * the link is so long that other programs may truncate it.
+ * Shows a button that copies the link with which students open the run that a teacher prepared. Shows a download button
+ * instead if the app runs from a local file or the link is so long that other programs may truncate it.
  */
 function ClassLinkButton({ state }: { readonly state: LinkState }): ReactNode {
   const [link, setLink] = useState("");

@@ -203,7 +203,8 @@ function SaveRunForm({ state }: { readonly state: LinkState }): ReactNode {
     void storeNamedRun(wanted, state, historyEntryState().unsaved).then((result) => {
       setOutcome(result.ok ? { saved: wanted } : { error: result.error });
       if (result.ok) setNames([...names, wanted]);
-      // Pin the name. Otherwise the field would switch to the next unused name after saving.
+      // Treat the saved name as if the user had typed it. Otherwise, the name input would switch to the next unused
+      // default name after saving.
       setTyped(wanted);
     });
   };

@@ -4,13 +4,15 @@ import { scenarioName } from "../../shared/catalog/scenarios.ts";
 type Branches = SavedRun["branches"];
 
 /**
- * Reduces a saved run's tree of branches to the branch that is displayed.
+ * Returns a copy of a saved run that keeps only what is needed to show the displayed branch.
  *
- * - A variation of a gallery lesson remains a branch of that lesson, which preserves the lesson text.
- * - Any other run becomes a standalone scenario.
+ * - If the branch is an edited version of a gallery scenario and that scenario's lesson still applies, it stays a
+ *   branch of the scenario. This preserves the lesson text.
+ * - Otherwise, the result is a standalone scenario.
  *
- * Changes made after the lesson's question was written are not merged into the run that holds the question. They stay
- * in their own branches. Otherwise, answers would be graded against a solution written for other settings.
+ * A lesson's question, and its correct answer, are written for specific settings. Edits made after the question was
+ * written stay in separate branches, so that the app can tell that the settings have changed. Otherwise, it would grade
+ * students against an answer that may no longer be correct.
  */
 export function onlyShownBranch(run: SavedRun, info: RunInfo, hasGalleryLesson: boolean): SavedRun {
   if (run.shown === 0) return { ...run, branches: [] };
@@ -25,8 +27,9 @@ export function onlyShownBranch(run: SavedRun, info: RunInfo, hasGalleryLesson: 
   // Rename the file if it has a gallery scenario's name, because opening it would load that scenario's lesson.
   const file = scenarioName(run.file) === undefined ? run.file : "scenario.yaml";
   const source = before.length === 0 ? {} : { text: base.text, seed: base.seed, set: [] };
-  // Do not squash the branches in `after`. A squashed branch could change both the title and a setting, and would then
-  // be treated as a new scenario with its own question.
+  // `after` holds the edits made since the lesson's question was written. Do not merge them into one branch. A single
+  // branch that changed both the title and a setting would be treated as a new scenario, and the question would be
+  // assumed to be written for that new scenario.
   return withPath({ ...run, file, ...source }, after);
 }
 

@@ -67,7 +67,10 @@ export interface OperationFilter {
    * The requested outcomes. They are matched separately because an operation's outcome depends on playback progress.
    */
   readonly outcomes: readonly ReturnType<typeof outcomeAt>[];
-  /** Returns whether all other search words match the operation's client or request. */
+  /**
+   * Returns whether every search word, except those that name an outcome (such as `ok` or `fail`), matches the
+   * operation's client or request.
+   */
   readonly isMatch: (operation: Operation) => boolean;
 }
 

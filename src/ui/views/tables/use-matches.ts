@@ -4,7 +4,7 @@ export interface MatchResults {
   readonly count: number;
   /** Returns the item index at a row, or -1 if there is none. */
   readonly at: (row: number) => number;
-  /** Whether the scan has finished. */
+  /** Whether all items have been tested against the search predicate. If not, `count` may still grow. */
   readonly isComplete: boolean;
 }
 

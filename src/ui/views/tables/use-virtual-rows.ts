@@ -42,7 +42,9 @@ export function visibleRowRange(
 ): VirtualRows {
   const total = Math.min(MAX_SCROLL_HEIGHT, count * rowHeight);
   const top = scrollTop / pxPerRow(count, height, rowHeight);
-  // When scrolling is compressed, fewer overscan rows fit near the ends of the list.
+  // In a list that would exceed `MAX_SCROLL_HEIGHT`, each row gets less scroll distance than its height. Near the ends
+  // of such a list, the extra rows rendered outside the viewport may not all fit in the scrollable area. Compute the
+  // range of rows that do fit.
   const highest = Math.ceil(top - scrollTop / rowHeight - ROUNDING);
   const lowest = Math.floor(top + (total - scrollTop) / rowHeight + ROUNDING);
   const first = Math.max(0, Math.min(count, Math.max(highest, Math.floor(top) - OVERSCAN)));
@@ -54,8 +56,9 @@ export function visibleRowRange(
 const ROUNDING = 1e-6;
 
 /**
- * Returns the scroll position that brings a row into view, or undefined if it is already visible. `topPx` is the height
- * obscured at the top edge.
+ * Returns the scroll position that brings a row into view, or undefined if it is already visible.
+ *
+ * @param topPx - Height at the top of the viewport that is covered by the table's header.
  */
 export function scrollTopFor(
   row: number,

@@ -11,8 +11,11 @@ export interface KeyEventGroup {
 const MIN_SPACING_PX = 9;
 
 /**
- * Groups nearby key events of one kind with ranks in [`firstRank`, `count`). Each group costs one binary search,
- * regardless of its size.
+ * Groups notable events of one kind, such as leader changes, whose timeline markers would be within `MIN_SPACING_PX` of
+ * each other. Each group costs one binary search, regardless of its size.
+ *
+ * The events of this kind are numbered in time order, starting at 0. Only those numbered from `firstRank` up to but
+ * excluding `count` are included.
  */
 export function groupKeyEvents(
   keyEvents: KeyEventIndex,

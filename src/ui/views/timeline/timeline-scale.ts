@@ -15,7 +15,10 @@ export interface TimelineRows {
   readonly bars: number;
   readonly line: number;
   readonly labels: number;
-  /** Center of the first branch row, and the spacing between branch rows. */
+  /**
+   * The y coordinate of the first row that shows another branch, and the vertical distance between such rows, in
+   * pixels.
+   */
   readonly branches: number;
   readonly pitch: number;
   readonly axis: number;

@@ -19,21 +19,24 @@ import { nameSizeIn, type Point } from "./layout/topology-layout.ts";
 interface Props {
   readonly clients: readonly number[];
   readonly names: readonly string[];
-  /** Names shown in the squares, without the group prefix. */
+  /** The text inside each client's square icon, by node ID: the client's name without its group prefix. */
   readonly marks: readonly string[];
   readonly points: readonly Point[];
   readonly selected: number;
   readonly isPhone: boolean;
-  /** Whether there are several systems. If so, each client gets two full-width label lines, even on a phone. */
+  /**
+   * Whether the run has several systems. If so, the label that shows each client's latest operation always has two
+   * lines, and it is not narrowed on a phone.
+   */
   readonly isGrouped: boolean;
   /** Width of the topology view, in pixels. Labels that would overflow are aligned to its edges. */
   readonly width: number;
   /** Height available to the clients. */
   readonly height: number;
-  /** Side length of a square, in pixels. */
+  /** Side length of the square icon that represents a client, in pixels. */
   readonly side: number;
   readonly textSize: number;
-  /** If undefined, the squares are not interactive. */
+  /** Called when the user activates a client's icon. If undefined, the icons are not interactive. */
   readonly onOpen: ((node: number, target: Element) => void) | undefined;
 }
 
@@ -66,7 +69,8 @@ export function Clients(props: Props): ReactNode {
   return clients.map((client, index) => {
     const point = points[client];
     if (point === undefined) return null;
-    // With several systems, a client's square usually shows only a number, so each name gets its own font size.
+    // With one system, all client icons use the font size that fits the longest name. With several systems, most icons
+    // show only a number, so size each name separately. Otherwise, one long name would shrink all of the numbers.
     const nameSize = marks === names ? common : sizeFor(marks[client]!.length);
     const edge = point.x < width / 2 ? 4 - point.x : width - 4 - point.x;
     return (
@@ -179,7 +183,10 @@ interface ClientLabelProps {
   readonly textSize: number;
   /** Offset of the view's nearest edge from the center of the square. */
   readonly edge: number;
-  /** Whether to align labels to the edge regardless of their length. */
+  /**
+   * Whether the phone layout is in use. If so, the label is always aligned to the nearer side of the topology view
+   * instead of being centered under the client.
+   */
   readonly isPhone: boolean;
   /** Maximum characters per line. */
   readonly maxChars: number;

@@ -15,7 +15,7 @@ interface Props {
   readonly phases: readonly NodePhase[];
   /** Each node's state snapshot, by node ID, or undefined until the engine responds. */
   readonly frames: readonly Pick<NodeFrame, "brief">[] | undefined;
-  /** Displayed names, by node ID. */
+  /** Each node's name without its group prefix, by node ID. */
   readonly marks: readonly string[];
   readonly nodes: readonly NodeInfo[];
   /**

@@ -11,9 +11,15 @@ export interface GroupPart {
   readonly nodes: readonly number[];
 }
 
-/** A system, or its part on one side of a partition, with its adjacent clients. */
+/**
+ * One cell of the layout grid: a system and the clients that call it, which are drawn next to it. During a network
+ * partition, a cell contains only the nodes on one side.
+ */
 export interface Cell {
-  /** Undefined if a partition separates these clients from their entire system. */
+  /**
+   * The system's nodes in this cell. Undefined if the cell has only clients, because a partition separates them from
+   * all of the system's nodes.
+   */
   readonly system: GroupPart | undefined;
   readonly clients: readonly GroupPart[];
 }
@@ -38,7 +44,10 @@ export interface Sides {
 
 /** Gap between the zones of two partition sides, in pixels. The wall that marks the partition is drawn in this gap. */
 const WALL_GAP_PX = 32;
-/** Added to each side's node count when dividing the width, so that a small side still has space for its names. */
+/**
+ * The view's width is divided among the sides of a network partition in proportion to their node counts. This is added
+ * to each count, so that a small side still has space for its names.
+ */
 const BASE_WEIGHT = 8;
 /**
  * Minimum fraction of the height for the nodes that can reach more than one side of a partition. They are drawn below
@@ -47,10 +56,11 @@ const BASE_WEIGHT = 8;
 const MIN_BRIDGE_FRACTION = 0.4;
 
 /**
- * Returns a zone (a rectangle of the view) for each side of the network partition, from left to right. Widths are
- * weighted by node count.
+ * Divides the view into rectangles, called zones:
  *
- * Nodes that can reach more than one side get an extra full-width zone, `under`, below the others.
+ * - `sides` has one zone for each side of the network partition, from left to right. Widths are weighted by node count.
+ * - `under` is a full-width zone below those, for the nodes that can reach more than one side. It is undefined if there
+ *   are no such nodes.
  */
 export function zonesOf(
   groups: readonly NodeGroup[],
@@ -86,7 +96,8 @@ export function zonesOf(
 function withClients(groups: readonly NodeGroup[], { sides, bridges }: Sides): Sides {
   const all = sides.map((side) => [...side]);
   const under: number[] = [];
-  // `groups` lists systems before clients, so a system's nodes are already in their zones when its clients are placed.
+  // `groups` lists systems before clients. By the time a client group is placed, the nodes of the system that it calls
+  // have already been assigned to their areas of the view.
   for (const group of groups) {
     const system = groups.find(({ name }) => name === group.calls);
     const near = (nodes: readonly number[]): number =>

@@ -10,11 +10,15 @@ interface Props {
   readonly points: readonly Point[];
   readonly radius: number;
   readonly conditions: readonly LinkFrame[];
-  /** Messages in flight. Needed only when not all links are drawn. */
+  /**
+   * Messages in flight. With more than `MAX_FULL_MESH_REPLICAS` replicas, only links that have a fault or carry one of
+   * these messages are drawn. With fewer replicas, all links are drawn and this is unused.
+   */
   readonly messages: readonly Endpoints[] | undefined;
   /**
-   * Returns the index of a node's side in the network partition, or -1 if it is on no side. If a node is on no side,
-   * each of its cut links gets its own marker.
+   * Returns the index of the side of the network partition that a node is on, or -1 if it belongs to no single side. A
+   * link between two different sides is simply dashed. If an endpoint is at -1, the link is instead marked with a cross
+   * in each direction that is blocked.
    */
   readonly sideOf: (node: number) => number;
   readonly selected: string;
@@ -64,7 +68,10 @@ export const Links = memo(function Links(props: Props): ReactNode {
   );
 });
 
-/** Returns the distinct replica pairs in `wanted`, in order, with the lower ID first. */
+/**
+ * Returns the distinct pairs of replicas that the links in `wanted` connect, in order of first appearance. Each pair
+ * has the lower node ID first. Returns at most `MAX_BUSY_LINKS` pairs.
+ */
 export function busyPairs(
   replicas: readonly number[],
   wanted: readonly Endpoints[],
@@ -112,7 +119,8 @@ interface FaultProps {
 }
 
 /**
- * Marks a fault in one direction of a link. A cut ends in a cross before the receiver, and other faults get a label.
+ * Marks a fault in one direction of a link, with a line from the sender that stops short of the receiver. If the fault
+ * blocks all messages (a cut or a partition), the line ends in a cross. Otherwise, it ends in the name of the fault.
  */
 export function LinkFault({ kind, from, to, fraction = 0.62 }: FaultProps): ReactNode {
   const isCut = kind === "cut" || kind === "partition";

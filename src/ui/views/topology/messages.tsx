@@ -60,7 +60,8 @@ export function Messages(props: Props): ReactNode {
         const size = isPhone ? 4.5 : Math.max(5, layout.radius * 0.22);
         const { x, y } = position.head;
         return (
-          // Keyboard users have "Inject a fault" for the same actions, and the events table for details.
+          // A message can be clicked but cannot receive keyboard focus. Keyboard users can drop or delay it through
+          // "Inject a fault", and can see its details in the events table.
           <g
             key={flight.record}
             className={`message ${tag.family} ${position.isDropped ? "dead" : ""}`}

@@ -116,7 +116,10 @@ export function NameAbove({ point, mark, phase, radius, isSelected }: NameProps)
 }
 
 interface BodyProps extends Pick<NodeMarkProps, "phase" | "radius"> {
-  /** Gap between a leader's disc and the edge of the node, in pixels. */
+  /**
+   * A leader is drawn as a filled circle inside a ring. This is the gap between the filled circle and the edge of the
+   * node, in pixels.
+   */
   readonly rim: number;
 }
 
@@ -171,8 +174,11 @@ const BRIEF_CHARS = 16;
 const BRIEF_LINES = 3;
 
 /**
- * Draws a node's label: its name if long, its role and term, and a square for each recent log entry. Uncommitted
- * entries are dashed.
+ * Draws the label next to a node. It has these parts:
+ *
+ * - The node's name, if the name does not fit inside the node.
+ * - The node's role and term.
+ * - A square for each recent log entry. Uncommitted entries are dashed.
  */
 export const NodeLabel = memo(function NodeLabel(props: NodeLabelProps): ReactNode {
   const { name, phase, brief, log, side, radius, isShort, textSize } = props;
@@ -183,8 +189,9 @@ export const NodeLabel = memo(function NodeLabel(props: NodeLabelProps): ReactNo
   const phaseText = formatPhase(phase, isShort);
   const lines = phaseText === "" ? wrapWords(brief ?? "", BRIEF_CHARS, BRIEF_LINES) : [phaseText];
   const step = textSize * 1.2;
-  // Position of the first line. A multiline label has no row of log entries below it, so its second line uses that
-  // space. Above a node, only lines beyond the second shift the label up.
+  // The baseline of the label's first line of text. A label with several lines has no row of log entries, so its second
+  // line fits in that row's space. If the label is above the node, move it up by one line for each further line, so
+  // that it does not overlap the node.
   const first = text - (side === "above" ? Math.max(0, lines.length - 2) : 0) * step;
   const stripX = anchor === "mid" ? -width / 2 : anchor === "end" ? x - width : x;
   return (
@@ -220,7 +227,10 @@ interface LabelPosition {
   readonly x: number;
   /** CSS class for the text anchor. An empty string means that the text starts at `x`. */
   readonly anchor: "mid" | "end" | "";
-  /** Baseline of the text, and top edge of the log strip. */
+  /**
+   * Vertical offsets from the center of the node: `text` for the baseline of the label's text, and `strip` for the top
+   * edge of the row of squares that shows log entries.
+   */
   readonly text: number;
   readonly strip: number;
 }

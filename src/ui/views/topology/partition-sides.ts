@@ -5,7 +5,10 @@ import type { TopologyInput } from "./layout/topology-layout.ts";
 type Partition = readonly (readonly number[])[];
 
 export interface PartitionSides {
-  /** Sets of replicas that reach each other but no other side. Without a partition, one set holds all replicas. */
+  /**
+   * The sides of the network partition. Each side is a list of replicas that can all reach each other. Replicas on
+   * different sides cannot reach each other. Without a partition, there is one side with all replicas.
+   */
   readonly sides: readonly (readonly number[])[];
   /** Bridges: replicas that can reach several sides and belong to none of them. */
   readonly bridges: readonly number[];
@@ -83,11 +86,17 @@ export function clientSides(
  */
 export interface SideCaption {
   readonly count: string;
-  /** Empty if the protocol does not need a majority. */
+  /**
+   * Either `a majority` or `no majority`, depending on how many of the cluster's replicas this side of the partition
+   * can reach. Empty if the protocol does not need a majority.
+   */
   readonly verdict: string;
 }
 
-/** The replicas available to one side. Down and paused replicas are unavailable. */
+/**
+ * Counts of the replicas that are available to one side of a network partition. Down and paused replicas are
+ * unavailable.
+ */
 export interface SideCount {
   /** Number of replicas on the side, and how many of them are up. */
   readonly own: number;
@@ -114,8 +123,9 @@ export function formatSideCaption({ own, ownUp, bridges, total, needsMajority }:
 }
 
 /**
- * Fits a caption into one line, or two if `maxLines` allows. If it does not fit, returns only the replica count, or
- * nothing if even that is too wide.
+ * Splits the caption under one side of a network partition, such as `2 of 5, no majority`, into lines that fit in
+ * `width`. Uses two lines only if `maxLines` allows. If the whole caption does not fit, returns only its first part
+ * (`2 of 5`), or nothing if even that is too wide.
  */
 export function fitCaptionLines(
   { count, verdict }: SideCaption,

@@ -10,10 +10,16 @@ interface Props {
   readonly textSize: number;
 }
 
-/** Minimum queue length shown for a running node, so that the label does not flicker under normal load. */
+/**
+ * A node that is not paused shows its number of queued messages only if there are at least this many, so that the label
+ * does not flicker under normal load. A paused node shows any nonzero number.
+ */
 const MIN_BUSY_QUEUE = 10;
 
-/** Shows the number of messages queued at each paused or overloaded node, on the side without its label. */
+/**
+ * Shows the number of messages queued at each paused or overloaded node. The number goes below the node, or above it if
+ * the node's own label is below.
+ */
 export function QueuedMessages({ frames, layout, points, textSize }: Props): ReactNode {
   const { radius, labelSides } = layout;
   return Array.from(frames?.entries() ?? [], ([node, { status, queuedFrom = {} }]) => {

@@ -24,7 +24,8 @@ export function TopologyHeader({ children }: { readonly children?: ReactNode }):
   const isPhone = useIsPhone();
   const hasRun = useRun((state) => state.info !== undefined);
   const isEditing = useTopologyEdit((state) => state.isEditing) && isMain;
-  // Compared runs cannot be edited. On phones, the button appears in the settings.
+  // Whether to show the button for editing the cluster. Runs cannot be edited during a comparison. On phones, that
+  // button is in the settings instead.
   const hasEdit = hasRun && isMain && children === undefined && !isPhone && !isEmbedded;
   return (
     <div className="topology-header">
@@ -87,8 +88,8 @@ function LatestKeyEvent(): ReactNode {
       <span className="quiet">{formatSeconds(keyEvent.timeUs)}</span> {withoutLongList(keyEvent.text)}
     </>
   );
-  // In a comparison, only the main run's key event is a link. The playhead uses that run's event numbers, so it cannot
-  // seek to an event of the other run.
+  // During a comparison, this component is rendered for both runs. Clicking the text seeks to the event, but only for
+  // the main run. The playhead uses the main run's event numbers, so it cannot seek to an event of the other run.
   const isPage = run.getState === useRun.getState;
   return (
     <p className={`last-key-event ${keyEvent.kind === "violation" ? "broken" : ""}`}>

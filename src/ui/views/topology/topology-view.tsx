@@ -152,7 +152,8 @@ export function ClusterDrawing({
   const points = useAnimatedPoints(layout.points, `${info.file} ${groupKey}`);
   const phases = useMemo(
     () => (phaseKey === "" ? [] : info.nodes.map((_, id) => data.nodes.at(id, event))),
-    // `phaseKey` captures the relevant changes to `event`.
+    // `event` is left out of the dependencies, because most events change no node's role, term, or status. `phaseKey`
+    // changes only when one of those does.
     // oxlint-disable-next-line react/exhaustive-deps
     [phaseKey, info, data],
   );

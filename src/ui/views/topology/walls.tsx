@@ -5,14 +5,20 @@ import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 interface Props {
   readonly layout: TopologyLayout;
-  /** Captions for the sides, from left to right. Empty if the space is unavailable. */
+  /**
+   * The caption under each side of the network partition, from left to right. Empty if captions are not shown: on a
+   * phone, with several systems, or while the user is drawing a partition.
+   */
   readonly captions: readonly SideCaption[];
   readonly width: number;
   readonly height: number;
   readonly textSize: number;
 }
 
-/** Gap between a caption and a wall or the edge of the view. */
+/**
+ * Minimum gap, in pixels, between a caption and either the edge of the view or the vertical band that marks the
+ * partition.
+ */
 const CLEARANCE = 12;
 
 /**

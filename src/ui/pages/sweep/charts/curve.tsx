@@ -199,7 +199,9 @@ function Band({ estimate, xs, toY }: BandProps): ReactNode {
   });
 }
 
-/** Draws separate error bars for values that are not numeric. */
+/**
+ * Draws an error bar at each point. Used instead of a continuous confidence band if the x-axis values are not numeric.
+ */
 function Intervals({ estimate, xs, toY }: BandProps): ReactNode {
   const d = estimate.flatMap(({ low, high }, index) => {
     if (low === undefined || high === undefined) return [];

@@ -3,7 +3,7 @@ export interface HeatScale {
   /** Step boundaries in ascending order. There is one more boundary than there are steps. */
   readonly bounds: readonly number[];
   readonly isLogarithmic: boolean;
-  /** Returns the step of a value, from 0 to {@link HEAT_STEPS} − 1. */
+  /** Returns the index of the color for a value, from 0 to {@link HEAT_STEPS} − 1. */
   stepOf(value: number): number;
 }
 

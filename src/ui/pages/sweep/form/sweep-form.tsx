@@ -224,7 +224,7 @@ function Forecast({ document, draft, plan, preview, isValid }: ForecastProps): R
   const lengths =
     points === undefined
       ? parseVariedValues(vary).map((values) => (values.ok ? values.value.length : 0))
-      : // A sample may contain duplicate points.
+      : // Random sampling can draw the same combination of settings twice. Count the combinations in the plan once it is available, because there may be fewer than the requested number of points.
         [plan === undefined ? points : countCombinations(plan)];
   const runs = lengths.reduce((product, length) => product * length, seeds);
   if (runs > MAX_SWEEP_RUNS) {
@@ -283,7 +283,7 @@ interface Preview {
   readonly prepared?: Result<PreparedSweep, InvalidSweep>;
   /** Wall-clock time per run. */
   readonly runMs?: number;
-  /** Set if the trial runs failed. */
+  /** The error message if validating the sweep, or timing a few of its runs for the estimate, threw an exception. */
   readonly error?: string;
 }
 
@@ -325,7 +325,10 @@ function usePreview(
   return of === key ? preview : undefined;
 }
 
-/** Limits on the wall-clock time and the number of runs in one timing trial of `timeRuns`. */
+/**
+ * To estimate how long a sweep will take, `timeRuns` times small batches of its runs. A batch ends after this much
+ * wall-clock time or this many runs, whichever comes first.
+ */
 const TRIAL_DURATION_MS = 250;
 const MAX_TRIAL_RUNS = 50;
 
@@ -350,7 +353,8 @@ async function timeRuns(pool: WorkerPool, source: SweepSource, vary: Variations)
       if (!rows.ok) throw new InvalidInputError(rows.error);
       return (performance.now() - startMs) / rows.value.length;
     };
-    // The first trial includes parsing the scenario and JIT warm-up.
+    // The first batch of runs is slower, because it includes parsing the scenario and JIT warm-up. Time a second batch
+    // and use that instead, unless the runs are so slow that repeating them would take too long.
     const firstMs = await time();
     totalMs += firstMs > 4 * TRIAL_DURATION_MS ? firstMs : await time();
   }

@@ -136,7 +136,10 @@ function formatFieldError(error: string, form: ValuesForm): string {
 
 const MAX_LISTED_VALUES = 6;
 
-/** Summarizes the values: a count for a list, or the values of a series, abbreviated if there are many. */
+/**
+ * Summarizes a parameter's values. If the user typed them as a list, returns only their count. If they were generated
+ * from a range in linear or logarithmic steps, returns the values, abbreviated if there are many.
+ */
 function formatValuesSummary(values: readonly string[], kind: ValuesForm["kind"]): string {
   if (kind === "list") return values.length === 1 ? "1 value" : `${formatInteger(values.length)} values`;
   const short = values.length <= MAX_LISTED_VALUES ? values : values.slice(0, 3);

@@ -2,7 +2,10 @@ import { useState, type ReactNode } from "react";
 import type { SweepUrl } from "../../../views/experiments/experiment-urls.ts";
 
 interface Props extends Pick<SweepUrl, "constraint" | "cost"> {
-  /** Name of a varied parameter, shown as an example of a cost. */
+  /**
+   * The name of a varied parameter. It appears in the placeholder of the "Minimize" field, as an example of what to
+   * enter.
+   */
   readonly example: string;
   readonly isReady: boolean;
   readonly onSubmit: (question: { readonly constraint: string; readonly cost: string }) => void;

@@ -30,7 +30,7 @@ interface Props {
   readonly document: SweepScenario;
   readonly urlParams: SweepUrl;
   readonly vary: Variations;
-  /** Returns to the form. */
+  /** Returns to the sweep form, where the user edits the varied parameters, the constraint and the cost. */
   readonly onChange: () => void;
 }
 

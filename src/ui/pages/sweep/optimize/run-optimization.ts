@@ -18,7 +18,7 @@ export interface OptimizationProblem {
   readonly vary: Variations;
   /** The constraint: a claim expression or a boolean metric. */
   readonly constraint: string;
-  /** A formula over the varied parameters, or a metric. */
+  /** The quantity to minimize. It is either the name of a metric or a formula in terms of the varied parameters. */
   readonly cost: string;
 }
 
@@ -27,7 +27,10 @@ export interface OptimizationState {
   readonly expected: number;
   readonly warnings: readonly string[];
   readonly result?: OptimizeResult;
-  /** Seed of a run that violated the constraint, for each combination that has one. */
+  /**
+   * Maps a combination of parameter values, as JSON, to the seed of a run that violated the constraint with those
+   * values. Combinations without such a run have no entry.
+   */
   readonly failed: ReadonlyMap<string, string>;
 }
 

@@ -53,7 +53,10 @@ export function SensitivityView(props: SensitivityViewProps): ReactNode {
 }
 
 interface AnalysisProps extends SensitivityViewProps {
-  /** Multiplier for the number of runs. */
+  /**
+   * The factor by which to multiply the default numbers of Morris trajectories and Sobol samples, and with them the
+   * number of runs. It starts at 1 and quadruples each time the user asks for more runs.
+   */
   readonly effort: number;
   readonly shown: string | undefined;
   readonly onShow: (metric: string) => void;

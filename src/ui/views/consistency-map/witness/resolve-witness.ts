@@ -33,8 +33,8 @@ export function resolveWitness(witness: LevelWitness, data: RunData): ResolvedWi
 }
 
 /**
- * Returns the operation to blame: the successful operation with the most incoming relations. Ties, as in a cycle, go to
- * the operation that completed last.
+ * Returns the operation to blame. The witness is a graph of ordering edges, such as "reads from", and the result is the
+ * successful operation that the most edges point to. Ties, as in a cycle, go to the operation that completed last.
  */
 function culpritOf(
   operations: readonly Operation[],

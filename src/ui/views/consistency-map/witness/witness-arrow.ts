@@ -51,7 +51,8 @@ export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Viewp
   // Put the arrow's label directly below the upper row, because the space above the lower row holds that row's bar
   // labels.
   const middle = Math.min(from.y, to.y) + BAR_HEIGHT / 2 + textSize + 1;
-  // Labels are above the bars, so a downward arrow enters at a bar's left end and an upward arrow leaves from there.
+  // Each bar's label is above the bar, so arrows avoid the top of the lower bar. A downward arrow enters the lower bar
+  // at its left end, and an upward arrow leaves the lower bar at its left end.
   const outX = Math.max(from.x + 4, Math.min(from.x + from.width - 5, to.x - ARROWHEAD_LENGTH));
   if (edge > 0 && outX + 8 < to.x)
     return {
@@ -100,8 +101,8 @@ export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Viewp
 }
 
 /**
- * Returns an arc down to a bar that starts no later than `from`. The arc joins the bars' left ends to avoid the lower
- * bar's label.
+ * Returns an arc from the upper bar `from` down to the lower bar `to`, for the case where `to` starts no later than
+ * `from`. The arc joins the bars' left ends to avoid the lower bar's label.
  */
 function arcToTheLeft(from: PlacedBar, to: PlacedBar, base: number): Arrow {
   const bend = Math.min(from.x, to.x) - ARROWHEAD_LENGTH;
@@ -114,7 +115,10 @@ function arcToTheLeft(from: PlacedBar, to: PlacedBar, base: number): Arrow {
   };
 }
 
-/** Returns an upward arc to an overlapping bar. It joins the right ends to avoid the labels in between. */
+/**
+ * Returns an arc from the lower bar `from` up to the bar `to`, for two bars that overlap in time. The arc joins the
+ * bars' right ends to avoid the labels between the two rows.
+ */
 function arcToTheRight(from: PlacedBar, to: PlacedBar, bend: number, middle: number): Arrow {
   const [fromEnd, toEnd] = [from.x + from.width, to.x + to.width];
   return {

@@ -10,7 +10,7 @@ export interface WitnessBar {
   readonly caller: string;
   readonly label: string;
   readonly fromUs: number;
-  /** Infinity if the end is unknown. */
+  /** Time at which the operation completed, or Infinity if that is unknown. */
   readonly endUs: number;
 }
 
@@ -38,7 +38,10 @@ export interface PlacedBar {
 
 export interface PlacedJoin {
   readonly path: string;
-  /** Path of the vertical lines that connect a bracket to its bars. */
+  /**
+   * Set only for a real-time edge, which is drawn as a horizontal bracket below all of the bars. This is the SVG path
+   * of the two vertical lines that connect the bracket's ends to the bars.
+   */
   readonly hangers?: string;
   readonly label: string;
   /** Center and baseline of the label. */

@@ -81,8 +81,8 @@ function drawFlows(scene: Scene, { density, edges, widthPx, fraction }: Columns,
 }
 
 /**
- * Returns the opacity of the shading for a family's message traffic. Patterned fills are mostly transparent already, so
- * they get a higher opacity.
+ * Returns the opacity of the shading for one category of messages, such as `append` or `vote`. Some categories are
+ * filled with a pattern that is mostly transparent already, so they get a higher opacity.
  */
 function weightOf(family: Family, step: number): number {
   const isSolid = family === "append" || family === "other";

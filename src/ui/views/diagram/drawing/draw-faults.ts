@@ -33,7 +33,7 @@ export function drawFaults(scene: Scene): void {
   }
 }
 
-/** Returns the played faults that overlap the visible window. */
+/** Returns the faults that overlap the visible time window, except those that playback has not reached yet. */
 export function visibleFaults(scene: Scene): FaultSpan[] {
   return scene.data.faults.spans.filter(
     (span) =>

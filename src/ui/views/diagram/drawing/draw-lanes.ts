@@ -125,7 +125,10 @@ function drawNotch({ context, palette }: Scene, x: number, top: number): void {
   context.fillRect(Math.round(x), top, 1, HEIGHT + 2);
 }
 
-/** Draws a term's number if it fits within the term. Returns the x coordinate of its right end. */
+/**
+ * Draws a term's number if it fits in the term's strip, which spans `x0` to `x1`. Returns the x coordinate at which the
+ * text ends, or `x0` if nothing was drawn.
+ */
 function drawTermNumber(scene: Scene, term: number, x0: number, x1: number, top: number): number {
   const { context, palette, textSize } = scene;
   context.font = font(scene);
@@ -160,8 +163,9 @@ export interface VisiblePhase {
 }
 
 /**
- * Returns the played phases of a node that overlap the window. If several phases fall within one pixel, only the first
- * is returned, so the drawing cost does not grow with the run.
+ * Returns a node's phases (periods with the same role, term, and status) that overlap the visible window and that
+ * playback has reached. If several phases fall within one pixel, only the first is returned, so the drawing cost does
+ * not grow with the run.
  */
 export function visiblePhases(scene: Scene, node: number): VisiblePhase[] {
   const { nodes } = scene.data;
@@ -189,8 +193,9 @@ function phaseIndexAt(phases: readonly NodePhase[], us: number): number {
 }
 
 /**
- * Splits a lane's interval where it leaves and reenters the selected event's light cone. Returns
- * `[startUs, endUs, isFaded]` tuples.
+ * Splits the time range from `fromUs` to `toUs` on a node's lane into `[startUs, endUs, isFaded]` parts. If an event is
+ * selected, the parts are its causal past, the time concurrent with it, and its causal future. Only the concurrent part
+ * is faded.
  */
 function coneParts(scene: Scene, node: number, fromUs: number, toUs: number): [number, number, boolean][] {
   const { cone, data } = scene;

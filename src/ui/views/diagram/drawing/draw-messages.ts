@@ -59,8 +59,8 @@ function flightsBeyond(scene: Scene, last: number): Flight[] {
 }
 
 /**
- * Adds a message to its batch. `drawn` tracks the lines added so far, so that duplicates on the same pixels are
- * skipped.
+ * Adds a message's line and end symbol to the canvas paths in `batches`, which has one entry per drawing style. `drawn`
+ * tracks the lines added so far, so that duplicates on the same pixels are skipped.
  */
 function addFlight(scene: Scene, batches: Map<string, Batch>, flight: Flight, drawn: Set<string>): void {
   const from = scene.laneOf[flight.from];

@@ -15,8 +15,9 @@ const RING = 3;
 /** With more visible operations than this, a lane shows counts per time column. */
 const MAX_OPERATIONS = 160;
 /**
- * How many operations the backward search checks beyond the earliest visible one found so far. A client can have
- * several operations in flight, so an older one may still overlap the window even if later ones do not.
+ * To find a client's first visible operation, `firstVisibleIndex` scans backward in time. It stops after this many
+ * consecutive operations that end before the window. It cannot stop at the first one, because a client can have several
+ * operations in flight, and an older one may still overlap the window.
  */
 const LOOK_BACK = 32;
 

@@ -82,7 +82,7 @@ function drawUnplayed(scene: Scene): void {
   drawNotPlayed(scene);
 }
 
-/** Labels the part that has not been played. */
+/** Writes "not played yet" in the empty area to the right of the furthest time that playback has reached. */
 function drawNotPlayed(scene: Scene): void {
   const { context, palette, plot } = scene;
   const x = Math.max(plot.left, scene.x(scene.seenUs)) + 12;
@@ -150,7 +150,10 @@ function drawMatches(scene: Scene): void {
   }
 }
 
-/** Offset of the double line below a lane, and the gap between its two lines, in pixels. */
+/**
+ * During a comparison, a double line below a node's lane marks where the node's events differ between the two runs.
+ * These are its offset from the lane and the gap between its two lines, in pixels.
+ */
 const LINE_OFFSET = 7;
 const LINE_GAP = 3;
 

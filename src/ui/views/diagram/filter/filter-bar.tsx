@@ -113,8 +113,8 @@ const COMPUTED: Choices = [
 ];
 
 /**
- * Choices for a run whose nodes record their own timestamps. Computed Lamport and vector timestamps are not offered,
- * because they could contradict the recorded values.
+ * Options in the timestamp dropdown for a run whose nodes record their own timestamps. Computed Lamport and vector
+ * timestamps are not offered, because they could contradict the recorded values.
  */
 const OWN: Choices = [
   ["own", "node timestamps"],

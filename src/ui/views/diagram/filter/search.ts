@@ -24,13 +24,16 @@ export class Search {
   readonly #data: RunData;
   readonly #info: RunInfo;
   readonly #words: readonly string[];
-  /** Filters for event classes and for individual events. */
+  /**
+   * Predicates that test an event against the query. `#classFilter` looks only at names, so one result applies to all
+   * events with the same kind, node, peer, and tag. `#filter` also looks at the text of faults.
+   */
   readonly #classFilter: EventFilter | undefined;
   readonly #filter: EventFilter | undefined;
   #classMatches = new Uint8Array(0);
   /**
-   * Sorted event indexes of the faults and operations whose text matches. Events whose `EventClass` already matches are
-   * left out, so that none is counted twice.
+   * Sorted event indexes of the faults and operations whose text matches the query. An event that also matches by the
+   * name of its node, message, timer, or kind is left out, because it is already counted through `#classMatches`.
    */
   readonly #faults: number[] = [];
   readonly #operations: number[] = [];
@@ -59,7 +62,7 @@ export class Search {
     return this.#seenOperations === all.length;
   }
 
-  /** Returns the number of matches before record `end`. */
+  /** Returns the number of events that match the query and have an index below `end`. */
   count(end: number): number {
     const { classes } = this.#data;
     const others = rank(this.#faults, end) + rank(this.#operations, end);
@@ -92,7 +95,8 @@ export class Search {
   #extendClasses(): void {
     const { list } = this.#data.classes;
     if (this.#classMatches.length === list.length || this.#classFilter === undefined) return;
-    // All records of a class have the same searchable text, so testing the first is enough.
+    // Records in one class have the same kind, node, peer, and tag, and therefore the same searchable text. Testing the
+    // first record of each class is enough.
     this.#classMatches = Uint8Array.from(list, ({ first }) =>
       this.#classFilter!(this.#data.columns, first) ? 1 : 0,
     );
@@ -133,8 +137,8 @@ const BUDGET_MS = 4;
 const searches = new WeakMap<RunData, { readonly text: string; readonly search: Search }>();
 
 /**
- * Advances the current search and returns it, with whether it has covered the whole run. Returns undefined if the query
- * is empty.
+ * Continues the current search for one frame's time budget and returns the search. `isComplete` is true once the whole
+ * run has been searched. Returns undefined if the query is empty.
  */
 export function currentSearch(
   info: RunInfo,

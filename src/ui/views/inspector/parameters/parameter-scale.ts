@@ -1,7 +1,7 @@
 import type { ParamInfo } from "../../../../session/index.ts";
 import { clamp } from "../../../../base/index.ts";
 
-/** Maps slider steps to and from parameter text, such as `0` to `0.3` or `10ms` to `200ms`. */
+/** Converts between a slider's position (a step number) and the text of a parameter value, such as `0.3` or `200ms`. */
 export interface ParameterSlider {
   readonly steps: number;
   toStep(text: string): number;

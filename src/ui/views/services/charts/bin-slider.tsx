@@ -10,9 +10,12 @@ interface Props {
   readonly label: string;
   readonly bins: TimeBins;
   readonly untilUs: number;
-  /** Number of bins played so far. */
+  /** Number of time bins that playback has passed so far. Later bins are hidden. */
   readonly shown: number;
-  /** Describes a bin for screen readers. */
+  /**
+   * Returns screen reader text for the chart's values in one time bin. `isPointed` is true if the user picked the bin
+   * with the pointer or the arrow keys, and false if it is the bin at the playhead.
+   */
   readonly describe: (bin: number, isPointed: boolean) => string;
   /**
    * Called after seeking to a bin. `height` ranges from 0 at the bottom of the plot to 1 at the top, and is undefined
@@ -43,7 +46,8 @@ export function BinSlider({ label, bins, untilUs, shown, describe, onChoose, chi
   };
   const at = formatSeconds(Math.min(untilUs, (bin + 1) * bins.widthUs), 1);
   return (
-    // A native input cannot display curves. Arrow keys move along them.
+    // This is a `div` with the slider role, because a native range input cannot contain a chart. The arrow keys move
+    // between the chart's time bins.
     <div
       className="load-plot"
       // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
@@ -70,7 +74,12 @@ export function BinSlider({ label, bins, untilUs, shown, describe, onChoose, chi
 }
 
 /**
- * Returns the time up to which bins are complete, and the number of bins played. The caller rerenders once per new bin.
+ * Returns how much of a chart's time axis can be shown:
+ *
+ * - `computedUs` is the end of the last time bin that has been fully simulated and sampled.
+ * - `seen` is the number of time bins that playback has passed.
+ *
+ * The calling component rerenders once per new bin.
  */
 export function useKnownBins(
   load: RunLoad,

@@ -31,11 +31,12 @@ export interface Chart {
   extend(computedUs: number): void;
   rows(): readonly LoadRow[];
   /**
-   * Returns the values of each chart row at one metrics sample, keyed by the chart row's ID. The parameter `row` is the
-   * index of the sample, not of a chart row.
+   * Returns the formatted value of each charted quantity at one metrics sample, keyed by `LoadRow.id`. Rates and peaks
+   * cover `RATE_WINDOW_US`, like rates elsewhere in the UI.
    *
-   * Rates and peaks cover `RATE_WINDOW_US`, like rates elsewhere in the UI. If the sample is stale, gauges are shown as
-   * unknown.
+   * @param row - Index of the metrics sample.
+   * @param isStale - Whether a node has crashed, paused, or come back up since the sample was taken. If so, gauges are
+   *   shown as unknown.
    */
   valuesAt(row: number, isStale?: boolean): RowValues;
 }
@@ -98,8 +99,8 @@ function createBinnedChart<T>(
       }
     },
     rows: () => rowsOf(all, { byBin: peaks, isReplicated }),
-    // The set of chart rows depends on all the data so far. To get the same rows as the chart, treat the sample as one
-    // more bin after the existing ones.
+    // Which quantities are charted depends on all the data so far, so `rowsOf` needs the whole series. Append the
+    // requested metrics sample to the series as a temporary last point, and then format that point.
     valuesAt: (row, isStale = false) => {
       const rows = rowsOf([...all, at(row, RATE_WINDOW_US)], {
         byBin: [...peaks, peaksAt(row, RATE_WINDOW_US)],
@@ -226,7 +227,8 @@ function queueRowsOf(all: readonly QueueLoad[], peaks: Peaks): readonly LoadRow[
       shapes: [...length.shapes, { variant: "limit", values: bound, label: "limit" }],
       format(bin) {
         const [current, peak] = length.format(bin);
-        // The per-replica peak label is longer and leaves no space for the in-flight count.
+        // With several replicas, the text reads "replica peak" instead of "peak", which leaves no space for the
+        // in-flight count.
         return [current, peaks.isReplicated ? peak : `${peak}, ${formatInteger(all[bin]?.out ?? 0)} out`];
       },
     },

@@ -59,6 +59,10 @@ export class LatencyGrid {
 /** Returns the plot height in rows. From the bottom: the latency rows, a half-row gap, and a row for failures. */
 export const heightInRows = (low: number, high: number): number => high - low + 2.5;
 
-/** Returns the row at a height between 0 (bottom) and 1 (top). A result above `high` means the failure row. */
+/**
+ * Returns the row of the latency heat map at a vertical position, where `height` runs from 0 (bottom) to 1 (top). `low`
+ * and `high` are the lowest and highest latency rows shown. A result greater than `high` refers to the extra row at the
+ * top, which counts failed requests.
+ */
 export const rowAt = (height: number, low: number, high: number): number =>
   low + Math.floor(height * heightInRows(low, high));

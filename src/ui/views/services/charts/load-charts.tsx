@@ -96,7 +96,8 @@ function Rows({ load, group }: RowsProps): ReactNode {
   const known = useKnownBins(load, bins, untilUs);
   chart.extend(known.computedUs);
   const shown = Math.min(known.seen, chart.length);
-  // The chart is mutated in place, and `shown` signals the change.
+  // `chart` is mutated in place, so its identity does not change when it grows. `shown`, the number of visible bins, is
+  // a dependency only so that the rows are recomputed when it changes.
   // oxlint-disable-next-line react/exhaustive-deps
   const rows = useMemo(() => chart.rows(), [chart, shown]);
   const { row = -1, timeUs = 0 } = useLoad() ?? {};

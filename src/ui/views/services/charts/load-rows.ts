@@ -37,7 +37,7 @@ export interface LoadRow {
    * requests covered. If so, narrow screens show that text instead of the title.
    */
   readonly needsSecondaryText?: boolean;
-  /** Whether the primary value is a gauge reading rather than a rate. */
+  /** Whether this row shows a gauge reading, such as a queue length, rather than a rate. */
   readonly isGauge?: boolean;
   /** Formats the value at a bin as primary and secondary text. */
   readonly format: (bin: number) => readonly [strong: string, more: string];
@@ -165,8 +165,11 @@ export function loadRowsOf(
       title: "attempts",
       detail: "per request",
       shapes: [{ variant: "line", values: attempts }],
-      // Show two measures of retry amplification. Attempts per completed request reacts late to a stall, because
-      // stalled requests have not completed yet. The ratio of all attempts to first attempts reacts immediately.
+      // Show two measures of retry amplification:
+      //
+      // - The number of attempts per completed request. It rises late in a stall, because stalled requests have not
+      //   completed yet.
+      // - The ratio of all attempts to first attempts. It rises immediately.
       format: (bin) => [
         attempts[bin] === undefined ? "none completed" : `${attempts[bin].toFixed(1)} if completed`,
         first[bin]! > 0 ? `${(offered[bin]! / first[bin]!).toFixed(1)} sent per new` : "",
@@ -187,7 +190,10 @@ export function loadRowsOf(
   ];
 }
 
-/** Burn rates use a logarithmic scale from 0.1 to 1,000. The allowed rate of 1 is one decade above the axis. */
+/**
+ * Burn rates are plotted on a logarithmic scale from 0.1 to 1,000, which spans `DECADES` powers of ten. `ALLOWED` is
+ * the plotted height of the allowed burn rate of 1, which is one power of ten above the bottom of the scale.
+ */
 const DECADES = 4;
 const ALLOWED = 1;
 

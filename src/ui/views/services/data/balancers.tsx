@@ -20,7 +20,10 @@ const BALANCER_POSITION = 0.52;
 /** The load balancer's name is shown only if the request path is wider than this many characters. */
 const MIN_PATH_CHARS = 52;
 
-/** Returns the position of the load balancer between clients and the system that they call. */
+/**
+ * Returns the x coordinate at which to draw a load balancer, given the area that lies between the clients and the
+ * system that they call.
+ */
 export function balancerX({ x0, x1 }: Box): number {
   return x0 + (x1 - x0) * BALANCER_POSITION;
 }

@@ -5,7 +5,10 @@ export interface LoadBins extends TimeBins {
   readonly endUs: number;
 }
 
-/** Returns bins that cover a run up to the last multiple of `BIN_US`. No bin is narrower than the interval between samples. */
+/**
+ * Returns the time bins for a run's load charts. They end at the run's end time (`untilUs`), rounded down to a multiple
+ * of the metrics sampling interval (`BIN_US`). No bin is narrower than that interval.
+ */
 export function loadBins(untilUs: number): LoadBins {
   const endUs = Math.max(1, Math.floor(untilUs / BIN_US)) * BIN_US;
   const widthUs = Math.max(BIN_US, timeBins(endUs).widthUs);

@@ -2,12 +2,18 @@ import { formatRecovery } from "../../../../metrics/index.ts";
 import type { RunReport } from "../../../../session/index.ts";
 
 /**
- * How long after the fault ends the "not recovered" or "unknown" verdict appears. If the run ends sooner, the verdict
- * appears at its end.
+ * During playback, the UI shows a "not recovered" or "unknown" verdict only once this much virtual time has passed
+ * since the end of the fault. If the run ends sooner, the verdict is shown at the end of the run.
  */
 const REVEAL_DELAY_US = 5_000_000;
 
-/** Returns the recovery verdict once the playhead has reached the time at which it becomes visible. */
+/**
+ * Returns the recovery verdict to display when the playhead is at `timeUs`, or undefined if it is too early to reveal
+ * it:
+ *
+ * - If the system recovered, the verdict is shown from the time of the recovery.
+ * - Otherwise, it is shown from `REVEAL_DELAY_US` after the fault ends, or at the end of the run if that is sooner.
+ */
 export function outcomeAt(
   { recovery, summary }: Pick<RunReport, "recovery" | "summary">,
   timeUs: number,

@@ -1,6 +1,6 @@
 import type { CallGroup } from "../../../../session/index.ts";
 
-/** Maximum number of groups in the topology view or in a list. */
+/** Maximum number of systems and client groups, in total, that the topology view or a list shows. */
 export const MAX_SHOWN_GROUPS = 60;
 
 /**

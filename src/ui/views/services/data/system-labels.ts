@@ -79,8 +79,11 @@ export function cacheFacts(now: CacheLoad): readonly SampledFact[] {
 const MAX_CAPACITY_RATIO = 100;
 
 /**
- * Returns the queue length that fills the drawing. This is the queue's capacity, unless the queue is unbounded or its
- * capacity dwarfs `longest`. In those cases, it is `longest` rounded up.
+ * Returns the scale for drawing a queue as a bar: `full` is the queue length at which the bar reaches its full size.
+ * This is normally the queue's capacity. If the queue is unbounded, or its capacity is far greater than `longest`, it
+ * is `longest` rounded up.
+ *
+ * @param longest - The greatest length that the queue has reached.
  */
 export function queueFullScale(
   { capacity }: Pick<QueueLoad, "capacity">,

@@ -1,7 +1,10 @@
 import { isLeadingRole } from "../../../../base/index.ts";
 import { phaseAt, isActiveLeader, type NodePhase, type RunData } from "../../../../session/index.ts";
 
-/** The state of a store (a system that reports no load metrics) at a given time. */
+/**
+ * The state at a given time of a system such as a Raft cluster, which reports no load metrics. It consists of the
+ * status and role of each node.
+ */
 interface SystemState {
   readonly phases: readonly (NodePhase | undefined)[];
   /** ID of the leader, if any. */

@@ -15,8 +15,9 @@ export interface LoadNow {
 }
 
 /**
- * Returns the load at the playhead, or undefined if no run is open. During a comparison, this is for the run (A or B)
- * that the calling component shows.
+ * Returns the run's load metrics (request rates, queue lengths, and so on) and the index of the sample at the playhead.
+ * Returns undefined if no run is open. During a comparison, the result is for the run (A or B) that the calling
+ * component shows.
  */
 export function useLoad(): LoadNow | undefined {
   const info = useRun((state) => state.info);
@@ -25,7 +26,8 @@ export function useLoad(): LoadNow | undefined {
   const load = info === undefined || data === undefined ? undefined : loadOf(info, data);
   const changedUs = (): number => load?.lastChangeUs(playhead.getState().timeUs) ?? 0;
   usePlayhead(changedUs);
-  // Also update when the simulation catches up with the playhead.
+  // The subscription above rerenders the caller when the playhead moves to another sample. This one rerenders it when
+  // the playhead is ahead of the simulation and new samples arrive.
   useRun(changedUs);
   // Also update when the run finishes, because capacity estimates use the samples after the playhead too.
   useRun((state) => state.done);

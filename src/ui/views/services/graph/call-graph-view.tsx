@@ -76,7 +76,10 @@ function CallDrawing({ load, row, timeUs }: LoadNow): ReactNode {
   );
 }
 
-/** Shows the sample time when playback is paused between samples, because the inspector's exact counts may differ. */
+/**
+ * Shows the time of the metrics sample that the drawing is based on, if playback is paused between two samples. This
+ * explains why the drawing's counts may differ from those in the inspector, which are exact at the playhead.
+ */
 function SampleTime({ sampleUs, dx }: { readonly sampleUs: number; readonly dx: number }): ReactNode {
   const differs = usePlayhead(({ isPlaying, timeUs }) => !isPlaying && Math.round(timeUs) !== sampleUs);
   return differs ? (
@@ -126,7 +129,11 @@ function CallCards({ load, row, timeUs, layout: { cards, lines, textSize } }: Pr
   );
 }
 
-/** Returns whether a service or queue is stalled, completing no downstream calls. */
+/**
+ * Returns whether a system made no progress during the rate-averaging window that ends at the metrics sample with index
+ * `row`. A service is stalled if it finished no requests. A queue is stalled if it has messages waiting and none were
+ * acknowledged.
+ */
 function isStalled(load: RunLoad, name: string, row: number): boolean {
   const group = load.group(name);
   if (group?.kind === "queue") {

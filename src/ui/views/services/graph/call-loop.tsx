@@ -25,8 +25,9 @@ interface CallLoopProps extends LoadNow, GraphViewport {
 /** Draws a client group and the system that it calls, with flow widths proportional to their rates. */
 export function CallLoop({ load, row, timeUs, layout, width, height, textSize }: CallLoopProps): ReactNode {
   const { loop, systems, listed } = layout;
-  // Pixels of flow width per request per second. The scale is rounded to coarse steps so that it rarely changes, and a
-  // flow that widens normally means a rising rate.
+  // Traffic is drawn as bands whose width is the request rate times `scale`. The peak rate is rounded to coarse steps
+  // so that `scale` rarely changes. As a result, when a band gets wider, the cause is normally a higher rate and not a
+  // new scale.
   const scale = layout.maxFlowWidth / scaleTop(load.peak);
   const target = systems.get(loop.target)!;
   const { sent } = load.service(loop.target, row);
@@ -179,7 +180,10 @@ interface StoreMarkProps {
   readonly group: CallGroup;
   readonly box: Box;
   readonly textSize: number;
-  /** Whether to draw inline, with the labels next to the ring. */
+  /**
+   * Whether to use the compact, one-line form: a small ring of the system's nodes, with its name and status to the
+   * right. Otherwise, the name and status go below a full-size ring.
+   */
   readonly isInLine: boolean;
 }
 
@@ -273,7 +277,7 @@ function Ring({ phases, x, y, radius, mark }: RingProps): ReactNode {
         const phase = phases[index];
         const isDown = phase?.status === "down";
         return (
-          // Node order is stable.
+          // The index is a safe key, because the order of the nodes never changes.
           // oxlint-disable-next-line react/no-array-index-key
           <g key={index} transform={`translate(${point.x} ${point.y})`}>
             <circle className={`store-node ${isDown ? "down" : ""}`} r={mark} />

@@ -90,12 +90,18 @@ function edgesOf(groups: readonly CallGroup[]): readonly Edge[] {
 interface Grid {
   readonly columns: readonly (readonly CallGroup[])[];
   readonly bands: number;
-  /** Number of columns per band. */
+  /**
+   * Number of columns of cards that are placed side by side. Further columns wrap into another horizontal band below,
+   * like lines of text.
+   */
   readonly columnsPerBand: number;
   readonly textSize: number;
 }
 
-/** Returns the grid that fits all cards, preferring the largest text and then the fewest bands. */
+/**
+ * Returns a grid that fits all cards. Columns that exceed the width wrap into further horizontal bands, like lines of
+ * text. Prefers the largest font size, and then the fewest bands.
+ */
 function gridOf(layers: readonly (readonly CallGroup[])[], { width, height, textSize }: GraphViewport): Grid {
   let grid: Grid | undefined;
   for (const size of SIZES.map((part) => part * textSize)) {
@@ -113,7 +119,10 @@ function gridOf(layers: readonly (readonly CallGroup[])[], { width, height, text
 
 const marginOf = (width: number): number => (width < 440 ? 8 : 24);
 
-/** Splits a layer into chunks of roughly equal length. */
+/**
+ * Splits the groups at one depth of the call graph into columns of roughly equal length, each with at most
+ * `maxPerColumn` groups.
+ */
 function chunksOf(layer: readonly CallGroup[], maxPerColumn: number): CallGroup[][] {
   const each = Math.ceil(layer.length / Math.ceil(layer.length / maxPerColumn));
   return Array.from({ length: Math.ceil(layer.length / each) }, (_, index) =>
@@ -127,7 +136,8 @@ function cardsOf(
 ): Card[] {
   const margin = marginOf(width);
   const gap = CARD_GAP * size;
-  // Edges that wrap to the start of a band need space on its left.
+  // If the columns of cards wrap onto several rows, leave space on the left for the edges that lead to the first column
+  // of a row.
   const left = margin + (bands > 1 ? gap : 0);
   const pitch = (width - margin - left + gap) / columnsPerBand;
   const band = height / bands;
@@ -185,7 +195,10 @@ function linesOf(
   });
 }
 
-/** Assigns each callee a lane from -1 to 1. Callees with the same set of callers share a lane, so their edges merge. */
+/**
+ * Assigns each callee an offset of -1, 0, or 1, which shifts its incoming edges sideways so that they do not overlap
+ * other edges. Callees with the same set of callers get the same offset, so their edges merge.
+ */
 function lanesOf(edges: readonly Edge[]): ReadonlyMap<string, number> {
   const callers = new Map<string, string[]>();
   for (const { from, to } of edges) addToGroup(callers, to, from);

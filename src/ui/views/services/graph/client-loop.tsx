@@ -11,7 +11,10 @@ interface Props {
   readonly target: Box;
   /** Request rates, per second. */
   readonly flows: Exchange;
-  /** Flow width in pixels per request per second. */
+  /**
+   * Factor that converts a rate, in requests per second, to the width in pixels of the band that represents that
+   * traffic.
+   */
   readonly scale: number;
   readonly textSize: number;
 }
@@ -33,7 +36,7 @@ export function ClientLoop({ layout, target, flows, scale, textSize }: Props): R
         <Solid flow={paths.retries[1]} variant="flow retry" />
         <Hollow flow={paths.late} variant="late" />
         <Solid flow={paths.inTime} variant="flow good" />
-        {/* A narrow flow is drawn as crosses only. */}
+        {/* Rejections and errors are drawn as an outlined band with × marks along it. If the band is too narrow, omit the outline and draw only the marks. */}
         {paths.rejected.width >= NARROW && <Hollow flow={paths.rejected} variant="" />}
         {paths.errors.width >= NARROW && <Hollow flow={paths.errors} variant="" />}
         <path className="crosses" d={paths.crosses.map(({ x, y }) => cross(x, y)).join("")} />
@@ -191,18 +194,21 @@ function Clients({ layout, flows, paths, textSize: size }: Omit<FlowLabelsProps,
 
 /** Widths of the flows between clients and the system that they call, in pixels. */
 interface LoopWidths {
-  /** New requests and retries. */
+  /** Widths of the bands for new requests (`first`) and for retries, in pixels. */
   readonly first: number;
   readonly retries: number;
-  /** First attempts that leave the clients. */
+  /** Width of the band for the requests that the clients actually send, excluding retries, in pixels. */
   readonly sent: number;
   /** Traffic forwarded by a load balancer at `x`. */
   readonly forwarded: { readonly x: number; readonly first: number; readonly retries: number } | undefined;
   readonly rejected: number;
-  /** Late and timely responses. */
+  /**
+   * Widths of the bands for successful responses, in pixels. `late` is for responses that arrived after their request
+   * had ended, and `inTime` is for the others.
+   */
   readonly late: number;
   readonly inTime: number;
-  /** Operations that end without a successful response. */
+  /** Width of the band for operations that end without a successful response, in pixels. */
   readonly errors: number;
 }
 
@@ -217,14 +223,17 @@ interface Point {
 }
 
 interface LoopPaths {
-  /** One flow per section: into the clients, out of the clients, and out of the load balancer. */
+  /**
+   * The band for first attempts (as opposed to retries), in three consecutive pieces: into the clients, out of the
+   * clients, and out of the load balancer.
+   */
   readonly first: readonly [Flow, Flow, Flow];
   readonly retries: readonly [Flow, Flow];
   readonly rejected: Flow;
   readonly late: Flow;
   readonly inTime: Flow;
   readonly errors: Flow;
-  /** Positions of the crosses along the rejection and error flows. */
+  /** Positions of the × marks that label the bands for rejections and errors as failed traffic. */
   readonly crosses: readonly Point[];
   /** Position of the clients, where responses arrive and retries leave. */
   readonly clients: Point;
@@ -232,7 +241,10 @@ interface LoopPaths {
   readonly interior: Box;
   /** A point just right of where rejected requests turn back. */
   readonly turnsAt: Point;
-  /** A point on the left edge of the response flow as it descends from the system. */
+  /**
+   * Responses are drawn as a band that leaves the system downward and then turns left toward the clients. This is a
+   * point on the left edge of the vertical part, next to which the label for late responses is placed.
+   */
   readonly fallsAt: Point;
 }
 
@@ -250,7 +262,8 @@ const CROSS_SPACING = 13;
 function loopPaths({ x0, y0, x1, y1 }: Box, widths: LoopWidths, exitX: number, exitY: number): LoopPaths {
   const { retries, sent, forwarded, rejected, late, inTime, errors } = widths;
   const first = Math.max(widths.first, sent);
-  // Bottom flows, from outermost to innermost.
+  // Traffic returns to the clients along the bottom of the loop, as a stack of horizontal bands. These are the y
+  // coordinates of the bands' center lines, starting with the lowest.
   const inTimeY = y1 - inTime / 2;
   const lateY = y1 - inTime - late / 2;
   const rejectedY = y1 - inTime - late - rejected / 2;
@@ -274,7 +287,8 @@ function loopPaths({ x0, y0, x1, y1 }: Box, widths: LoopWidths, exitX: number, e
 
   const inTimeX = exitX - inTime / 2;
   const lateX = exitX - inTime - late / 2;
-  // The flows turn the corner on concentric arcs.
+  // The bands for timely and late responses run down from the system and then turn left. Their arcs are concentric, so
+  // that the two bands stay adjacent through the turn.
   const fall = (y: number, x: number): string => {
     const radius = CORNER + x - lateX;
     return `M${x} ${exitY}V${y - radius}A${radius} ${radius} 0 0 1 ${x - radius} ${y}`;
@@ -315,7 +329,10 @@ function loopPaths({ x0, y0, x1, y1 }: Box, widths: LoopWidths, exitX: number, e
   };
 }
 
-/** Returns crosses along the semicircle that starts at a point, and then along the line back to `toX`. */
+/**
+ * Returns the positions of the × marks that label rejected requests. They follow the semicircular U-turn that starts at
+ * the given point, and then the horizontal line back to `toX`.
+ */
 function crossesOn({ x, y }: Point, radius: number, toX: number): Point[] {
   const round = Math.PI * radius;
   const crosses: Point[] = [];

@@ -12,8 +12,8 @@ export interface ClientLoopLayout {
   readonly clients: CallGroup;
   readonly target: string;
   /**
-   * The area for the flows. It extends from the left edge of the drawing to the system's entrance, and lies between the
-   * upper and lower labels.
+   * The area in which requests and responses are drawn as bands. It extends from the left edge of the drawing to the
+   * left edge of the called system, and lies between the upper and lower labels.
    */
   readonly box: Box;
 }
@@ -25,7 +25,10 @@ export interface CallLoopLayout {
   readonly systems: ReadonlyMap<string, Box>;
   /** A system that does not fit in the drawing and is shown as a line of text instead. */
   readonly listed: CallGroup | undefined;
-  /** Width of the widest flow, in pixels. */
+  /**
+   * Traffic is drawn as bands whose width is proportional to the request rate. This is the width of the band for the
+   * highest rate, in pixels.
+   */
   readonly maxFlowWidth: number;
 }
 

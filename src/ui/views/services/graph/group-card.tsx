@@ -198,14 +198,20 @@ function ClientBars({ flows, peak, box: { x0, x1, y0, y1 } }: ClientBarsProps): 
 interface NodeRowProps {
   readonly marks: readonly string[];
   readonly box: Box;
-  /** Whether the nodes call another system. */
+  /**
+   * Whether the system that is drawn calls another system. If so, the start of the outgoing edge is drawn to the right
+   * of its nodes.
+   */
   readonly isCalling?: boolean;
 }
 
 /** Maximum radius of a node's circle, in pixels. */
 const MAX_RADIUS = 6;
 
-/** Draws a system's nodes in a row. A `leader` is filled, and an `out` node is crossed out. */
+/**
+ * Draws a system's nodes as a row of circles, one per entry in `marks`. A `leader` is filled. A node marked `out`,
+ * which means down or ejected by a load balancer, is crossed out.
+ */
 function NodeRow({ marks, box: { x0, x1, y0, y1 }, isCalling = false }: NodeRowProps): ReactNode {
   const pitch = Math.min(MAX_RADIUS * 3, (x1 - x0) / marks.length);
   const radius = Math.min(MAX_RADIUS, pitch * 0.4, (y1 - y0) / 2);
@@ -214,7 +220,7 @@ function NodeRow({ marks, box: { x0, x1, y0, y1 }, isCalling = false }: NodeRowP
     <>
       {isCalling && <CallStart x0={x0 + marks.length * pitch} x1={x1} y={middle} />}
       {marks.map((mark, index) => (
-        // Node order is stable.
+        // The index is a safe key, because the order of the nodes never changes.
         // oxlint-disable-next-line react/no-array-index-key
         <g key={index} transform={`translate(${x0 + radius + 1 + index * pitch} ${middle})`}>
           <circle className={`store-node ${mark === "out" ? "down" : ""}`} r={radius} />

@@ -83,9 +83,9 @@ function CacheRing({ ratio = 0, box: { x0, x1, y0, y1 } }: CacheRingProps): Reac
 interface QueueRailsProps {
   /** Backlog of each lane. A queue has one lane, and a stream has one per partition. */
   readonly lanes: readonly number[];
-  /** Number of messages that fills a lane. */
+  /** The backlog, in messages, at which a bar spans the full width of the drawing. */
   readonly full: number;
-  /** Whether `full` is the queue's capacity. */
+  /** Whether the full width of the drawing represents the queue's capacity. If so, the left end is drawn closed. */
   readonly isBound: boolean;
   readonly box: Box;
 }

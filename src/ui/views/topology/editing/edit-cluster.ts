@@ -81,8 +81,8 @@ const COUNTED: Readonly<Record<string, readonly [one: string, many: string]>> = 
 const NUMBERS = ["no", "a", "two", "three", "four", "five", "six"];
 
 /**
- * Describes the distinct scenario elements that the errors point to, such as `initialLeader`, `c1's target`, or
- * `two claims`.
+ * Each validation error has a line and column in the scenario's YAML `text`. Returns a phrase that names what is at
+ * those positions, without duplicates, such as `initialLeader, c1's target and two claims`.
  */
 export function describeReferences(
   text: string,
@@ -121,7 +121,10 @@ function describePath(path: Path, data: unknown): string {
   return at >= 0 && keys.length > at + 2 ? `${keys[at + 1]}'s ${last}` : last;
 }
 
-/** Returns the key that identifies a fault entry's kind. */
+/**
+ * Returns the kind of the fault at `path` in the scenario's `faults` list. The kind is one of the entry's YAML keys,
+ * such as `crash` in `{ at: 1s, crash: n1 }`.
+ */
 function kindOf(path: Path, data: unknown): string | undefined {
   const key = path[2];
   const { faults = [] } = data as { readonly faults?: readonly object[] };

@@ -11,7 +11,7 @@ interface TopologyEditState {
   readonly moved: { readonly name: string; readonly at: RelativePosition } | undefined;
   /** Why the last edit was rejected. */
   readonly error: string;
-  /** The scenario lines that caused the rejection. */
+  /** The lines of the scenario's YAML that caused the last edit to be rejected. */
   readonly errorLines: readonly string[];
 }
 

@@ -1,7 +1,10 @@
 import { evenAngles } from "./ring-layout.ts";
 import type { Column, Point } from "./topology-layout.ts";
 
-/** Number of ellipse samples. It is low because the rings are small and many candidates are tried. */
+/**
+ * Number of points used to approximate an ellipse when spacing nodes evenly on it. It is low because the rings are
+ * small, and the layout search computes many of them with different node sizes.
+ */
 const FEW_SAMPLES = 120;
 /** Maximum width-to-height ratio of an unlabeled ring. */
 const MAX_ASPECT_RATIO = 2.4;

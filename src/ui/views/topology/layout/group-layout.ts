@@ -53,7 +53,7 @@ interface LayoutCandidate {
   readonly radius: number;
   /** Maximum number of rows of systems. */
   readonly rows: number;
-  /** Label width as a multiple of the font size, or 0 for no labels. */
+  /** Width of the label next to each node, as a multiple of the font size, or 0 if nodes have no labels. */
   readonly label: number;
 }
 
@@ -107,8 +107,8 @@ function findBestLayout(zones: readonly Zone[], input: GroupInput): Placed {
     ...candidatesByRadius(max, MIN_RADIUS + 1, { label: 0, rows: Infinity }),
   ];
   for (const candidate of candidates) {
-    // Labels in this layout have no space for node names, so skip a candidate whose nodes are too small to contain
-    // their names.
+    // With several systems, the label next to a node has no space for the node's name. Skip a layout that has labels if
+    // its nodes are too small to show their names inside.
     if (candidate.label > 0 && nameSizeOf(candidate.radius, input.maxNameLength) === undefined) continue;
     const placed = placeZones(zones, candidate, input, false);
     if (placed !== undefined) return placed;
@@ -140,7 +140,8 @@ function placeZones(
   const fit = zones.every((zone) => {
     const max = zone.cells.length;
     for (let rows = 1; rows <= Math.min(max, candidate.rows); rows++) {
-      // If nothing fits, force the grid that is closest to square.
+      // `force` is set when no layout fits in the view. In that case, accept the first arrangement of the systems that
+      // has at least as many rows as columns, even if nodes overlap.
       const found = placeRows(zone, rows, candidate, input, force && rows >= Math.sqrt(max));
       if (found === undefined) continue;
       found.forEach((cell) => add(cell, placed));

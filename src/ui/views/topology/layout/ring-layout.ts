@@ -24,7 +24,9 @@ interface Edges {
 }
 
 /**
- * Lays out a ring with labels on the outer left and right, away from the links, so the ring can use the full height.
+ * Lays out nodes in a ring, with each node's label to its left or right on the outside of the ring. The links between
+ * nodes run inside the ring, so the labels do not cover them. No labels go above or below, so the ring can use the full
+ * height.
  */
 export function layoutWithSideLabels(
   column: Column,

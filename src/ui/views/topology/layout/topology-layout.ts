@@ -36,7 +36,9 @@ export interface TopologyLayout {
   /** Positions by node ID. */
   readonly points: readonly Point[];
   readonly radius: number;
-  /** Label side by node ID, chosen to avoid the node's links. */
+  /**
+   * For each node ID, the side of the node on which its label is drawn. The side is chosen to avoid the node's links.
+   */
   readonly labelSides: readonly LabelSide[];
   readonly walls: readonly Wall[];
   /**
@@ -48,7 +50,10 @@ export interface TopologyLayout {
   /** Whether node labels, including their rows of log entries, fit. `isShort` is set if only abbreviated labels fit. */
   readonly hasLabels: boolean;
   readonly isShort: boolean;
-  /** Font size of names inside replica nodes, or undefined if names are shown in the labels. */
+  /**
+   * Font size of the name inside each replica's circle. Undefined if the names do not fit there and are shown in the
+   * text next to each circle instead.
+   */
   readonly nameSize: number | undefined;
   /** Maximum name length in a label. */
   readonly labelLetters: number;
@@ -67,8 +72,12 @@ export interface TopologyInput {
    */
   readonly bridges: readonly number[];
   /**
-   * Clients that the network partition assigns to its first side (drawn on the left) or to any other side (drawn on the
-   * right). All other clients alternate between left and right.
+   * The clients that the network partition lists:
+   *
+   * - `first` holds those that are grouped with the replicas in `sides[0]`. They are drawn on the left.
+   * - `others` holds those in any other group. They are drawn on the right.
+   *
+   * Clients that the partition does not list alternate between left and right.
    */
   readonly clientsOf: { readonly first: ReadonlySet<number>; readonly others: ReadonlySet<number> };
   readonly width: number;
@@ -182,7 +191,11 @@ function put({ nodes }: Column, found: Placement, placement: Placement): void {
  * a ring.
  */
 const MAX_BRIDGES_IN_ROW = 3;
-/** Fraction of the height taken by the partition's wall when a ring of bridge nodes is drawn below it. */
+/**
+ * A network partition is drawn as a vertical band between its sides. Nodes that can reach more than one side are drawn
+ * below that band. If those nodes form a ring, the top of the view is reserved for the band, and this is the reserved
+ * fraction of the height.
+ */
 const WALL_FRACTION = 0.3;
 
 /**
