@@ -64,10 +64,10 @@ export interface ExperimentWorker {
   runBatch(batch: JobBatch, budgetMs: number): BatchResult<unknown>;
   /**
    * Returns the position at which the UI should open a run. This is the first violation, if there is one. Otherwise it
-   * depends on the metric, check or claim that `about` names. For a latency metric, for example, it is the completion
+   * depends on the metric, check or claim that `resultName` names. For a latency metric, for example, it is the completion
    * of the slowest operation.
    */
-  findKeyEvent(source: SweepSource, job: SweepJob, about: string): RunPosition;
+  findKeyEvent(source: SweepSource, job: SweepJob, resultName: string): RunPosition;
   /** Returns the fuzz target of a scenario, with its title and the engine version. */
   readFuzzTarget(source: SweepSource): Result<FuzzedScenario, readonly InputError[]>;
   /**

@@ -170,10 +170,11 @@ interface MatrixFault {
   readonly title: string;
   readonly description: string;
   /**
-   * Returns the entries of the scenario's `faults`, each as one line of YAML. `lead` is the node that single-node
+   * Returns the entries of the scenario's `faults`, each as one line of YAML. `leader` is the node that single-node
    * faults target.
    */
-  faults(lead: string): readonly string[];
+  faults(leader: string): readonly string[];
+  /** The value of the scenario's `cluster.clocks`, as YAML. */
   readonly clocks?: string;
 }
 

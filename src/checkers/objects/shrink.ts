@@ -166,7 +166,7 @@ export function removeWithDependents(
 
 /**
  * An index of the operations that must be removed together with a write, such as the reads of its value. Each group of
- * operations is looked up by the written text and returned only once.
+ * operations is looked up by the written text.
  */
 class WriteDependents {
   readonly #texts: TextAccess;

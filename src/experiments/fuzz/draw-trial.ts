@@ -149,8 +149,13 @@ interface Traffic {
   readonly gapUs: number;
 }
 
-/** Generates the action of a scripted operation. `fresh` is a number that no other operation in the script uses. */
-type DrawOperation = (workload: FuzzWorkload, key: string, fresh: number, random: FuzzRandom) => RawScenario;
+/** Generates the action of a scripted operation. `uniqueValue` is a number that no other operation in the script uses. */
+type DrawOperation = (
+  workload: FuzzWorkload,
+  key: string,
+  uniqueValue: number,
+  random: FuzzRandom,
+) => RawScenario;
 
 const register: DrawOperation = ({ mix = { read: 50, write: 40, cas: 10 } }, key, uniqueValue, rng) => {
   const weights: Record<string, number> = {

@@ -13,7 +13,7 @@ const READ = 0;
  * - `prefix`: the value is a prefix of the longest list read from the key, and the cell holds its length.
  * - `other`: the cell holds an index into a side table.
  */
-const ENCODING = { nothing: 0, integer: 1, beginning: 2, other: 3 } as const;
+const ENCODING = { null: 0, integer: 1, prefix: 2, other: 3 } as const;
 
 const PAGE_SIZE = 1 << 16;
 /** Maximum number of 32-bit integers (cells) that encode one transaction. Each step takes two. */
@@ -69,7 +69,7 @@ export class StepColumns {
   }
 
   put(name: number, key: number, value: Value): void {
-    if (value === null) this.#write(name, key, ENCODING.nothing, 0);
+    if (value === null) this.#write(name, key, ENCODING.null, 0);
     else if (isSmallInteger(value)) this.#write(name, key, ENCODING.integer, value);
     else if (
       name === READ &&
@@ -85,7 +85,7 @@ export class StepColumns {
    * this key so far. That longest list is already stored, so only `length` is recorded.
    */
   putPrefix(key: number, length: number): void {
-    this.#write(READ, key, ENCODING.beginning, length);
+    this.#write(READ, key, ENCODING.prefix, length);
   }
 
   /**
@@ -134,7 +134,7 @@ export class StepColumns {
       const encoding = head & 3;
       const cell = page[at + 1]!;
       const value = this.#valueOf(key, encoding, cell);
-      const length = encoding === ENCODING.beginning ? cell : Array.isArray(value) ? value.length : 0;
+      const length = encoding === ENCODING.prefix ? cell : Array.isArray(value) ? value.length : 0;
       visit(STEP_NAMES[(head >> 2) & 3]!, this.#keys[key]!, value, length);
     }
   }
@@ -145,7 +145,7 @@ export class StepColumns {
   }
 
   #valueOf(key: number, encoding: number, cell: number): Value {
-    if (encoding === ENCODING.nothing) return null;
+    if (encoding === ENCODING.null) return null;
     if (encoding === ENCODING.integer) return cell;
     return encoding === ENCODING.other ? this.#others[cell]! : this.#longestLists[key]!;
   }

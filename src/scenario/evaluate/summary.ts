@@ -59,7 +59,7 @@ interface RunFacts {
   readonly splitSessions?: readonly string[];
   readonly recovery?: Recovery | undefined;
   /**
-   * The number of requests still in flight at the end that have waited longer than any completed request of the same
+   * The number of requests still in flight at the end that have waited much longer than any completed request of the same
    * client group and operation. Undefined if not counted.
    */
   readonly overdue?: number | undefined;
@@ -552,7 +552,7 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
   // This fraction determines whether the finding is `ok`, `degraded` or `failed`. If unusually many requests are still
   // in flight, they count as unsuccessful here. The availability shown to the user always excludes requests in flight.
   const fraction = succeeded / (hasBacklog ? started : completed);
-  // Do not report `ok` if any request is overdue, meaning that it has waited longer than any similar completed request.
+  // Do not report `ok` if any request is overdue, meaning that it has waited much longer than any similar completed request.
   // Such a request may never complete. The availability would not show this, because a blocked client sends no further
   // requests that could fail.
   const mayBeStuck = fraction >= MIN_OK_AVAILABILITY && overdue > 0;

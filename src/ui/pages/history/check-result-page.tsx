@@ -151,7 +151,6 @@ function CheckProgress({ request, cancel }: Pick<Props, "request" | "cancel">): 
   );
 }
 
-
 interface HistoryCheckState {
   /** Report from the last completed check. It remains available while the next check runs. */
   readonly report: CheckReport | undefined;
