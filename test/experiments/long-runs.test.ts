@@ -108,7 +108,7 @@ describe("threshold", () => {
     const slots = {
       parameter: "services.s.concurrency",
       range: { low: 1, high: 2, unit: "" },
-      isWhole: true,
+      isInteger: true,
     };
     expect(
       boundary(scenario("s: { serviceTime: 20.2ms }"), "metric(latency max) < 100ms", slots),

@@ -162,7 +162,7 @@ describe("a new policy", () => {
       );
       const history = valuesOf(cluster.history);
       expect(history.filter(({ type }) => type === "invoke").length * 2, after).toBe(history.length);
-      expect(cluster.nodes[2]!.state, after).toMatchObject({ layers: { inside: 0, waiting: 0 } });
+      expect(cluster.nodes[2]!.state, after).toMatchObject({ layers: { inFlight: 0, waiting: 0 } });
     }
   });
 });

@@ -88,7 +88,7 @@ describe("invariants detect", () => {
 
   it("state-machine-safety: different entries applied at one index", () => {
     const applied = (...log: readonly number[]): RaftState => stateWith(log, { lastApplied: 2 });
-    expect(watch("state-machine-safety", [0, applied(1, 2)], [1, applied(1, 3)])).toContain("at 2");
+    expect(watch("state-machine-safety", [0, applied(1, 2)], [1, applied(1, 3)])).toContain("at index 2");
   });
 
   it("vote-durability: a second vote, a forgotten vote or a forgotten term", () => {

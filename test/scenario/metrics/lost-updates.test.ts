@@ -30,7 +30,7 @@ function lost(
       entries.push({ type, process: first + index, f, key: "x", value: output }),
     );
   }
-  const program = { name: "store", contents: (state: unknown) => state };
+  const program = { name: "store", store: { contents: (state: unknown) => state } };
   const nodes = held.map((value, id) => ({
     id,
     isReplica: true,

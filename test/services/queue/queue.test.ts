@@ -129,11 +129,11 @@ it("treats a store with a leader as one consumer that receives each message once
     "s: { program: queue, consumer: store, maxDeliveries: 2 }\nstore: { nodes: 3, program: raft }",
     messages(9),
   );
-  const { counts, dead } = run.cluster.nodes[0]!.state as {
+  const { counts, deadLetterQueue } = run.cluster.nodes[0]!.state as {
     counts: { acknowledged: number };
-    dead: unknown[];
+    deadLetterQueue: unknown[];
   };
-  expect([counts.acknowledged, dead.length]).toEqual([9, 0]);
+  expect([counts.acknowledged, deadLetterQueue.length]).toEqual([9, 0]);
 });
 
 it("accepts or rejects a late acknowledgment according to lateAck", () => {

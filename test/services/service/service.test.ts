@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { collectResponses, runOf } from "../harness.ts";
+import { type ServiceState } from "../../../src/services/index.ts";
 
 /** Returns a client that reads the keys a, b, … at 1 s, 1.01 s, …, all before the first response. */
 function burst(keys: string, settings = "timeout: 50s, deadline: 50s"): string {
@@ -43,12 +44,9 @@ describe("a service with concurrency 1 and a constant service time", () => {
       "s: { serviceTime: 10ms, queueDiscipline: lifo, queueTimeout: 50ms }",
       "people: { calls: s, rate: 300/s, timeout: 10s, deadline: 20s }",
     );
-    const { jobs, queue } = run.cluster.nodes[0]!.state as {
-      jobs: { at: unknown[] };
-      queue: { length: number };
-    };
+    const { jobs, queue } = run.cluster.nodes[0]!.state as ServiceState;
     expect(queue.length).toBeLessThan(60);
-    expect(jobs.at.length).toBeLessThan(300);
+    expect(jobs.items.length).toBeLessThan(300);
   });
 
   it("serves tenants round-robin or by priority", () => {
@@ -181,7 +179,7 @@ it("satisfies Little's law and detects a violation of it", () => {
     expect.objectContaining({ name: "service/littles-law", verdict: "valid" }),
   );
   const { program, state, id } = run.cluster.nodes[0]!;
-  (state as { arrivalsInsideUs: number }).arrivalsInsideUs -= 1_000;
+  (state as ServiceState).arrivalTimeSumUs -= 1_000;
   const [law] = program.safety!.invariants;
   expect(law!.check(null, state, id, String)).toMatch(/requests spent/);
 });

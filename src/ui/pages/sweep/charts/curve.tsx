@@ -2,19 +2,7 @@ import { scaleLinear, type ScaleLinear } from "d3";
 import { useRef, type ReactNode } from "react";
 import type { PreparedSweep, Variations } from "../../../../experiments/index.ts";
 import { useSize } from "../../../shared/browser/use-size.ts";
-import {
-  axisPositions,
-  bottomMargin,
-  cellAt,
-  isNumericAxis,
-  LABEL_GAP,
-  labelOffset,
-  labelWidth,
-  leftMargin,
-  needsLogScale,
-  useTextSize,
-  valueIndicesOf,
-} from "./layout.ts";
+import { axisPositions, cellAt, isNumericAxis, needsLogScale, valueIndicesOf } from "./layout.ts";
 import {
   axisTitle,
   formatCellEstimate,
@@ -31,6 +19,7 @@ import {
   type Measure,
 } from "../measure.ts";
 import type { SweepRuns } from "../sweep-runs.ts";
+import { LABEL_GAP, useTextSize, labelWidth, leftMargin, bottomMargin, labelOffset } from "./margins.ts";
 
 interface Props {
   readonly vary: Variations;

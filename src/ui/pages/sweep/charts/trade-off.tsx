@@ -2,7 +2,6 @@ import { scaleLinear, type ScaleLinear } from "d3";
 import { useRef, type ReactNode } from "react";
 import { paretoFront, type PreparedSweep, type TradeOffPoint } from "../../../../experiments/index.ts";
 import { useSize } from "../../../shared/browser/use-size.ts";
-import { bottomMargin, LABEL_GAP, labelOffset, labelWidth, leftMargin, useTextSize } from "./layout.ts";
 import {
   formatCombination,
   formatMeasureNumber,
@@ -12,6 +11,7 @@ import {
   type Measure,
 } from "../measure.ts";
 import type { SweepRuns } from "../sweep-runs.ts";
+import { LABEL_GAP, useTextSize, labelWidth, leftMargin, bottomMargin, labelOffset } from "./margins.ts";
 
 interface Props {
   readonly runs: SweepRuns;

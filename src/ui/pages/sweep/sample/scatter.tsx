@@ -2,15 +2,7 @@ import { useRef, type ReactNode } from "react";
 import type { PreparedSweep, Variations } from "../../../../experiments/index.ts";
 import { useSize } from "../../../shared/browser/use-size.ts";
 import { AxisValues, estimateScale } from "../charts/curve.tsx";
-import {
-  axisPositions,
-  bottomMargin,
-  LABEL_GAP,
-  labelOffset,
-  leftMargin,
-  sortedUniqueValues,
-  useTextSize,
-} from "../charts/layout.ts";
+import { axisPositions, sortedUniqueValues } from "../charts/layout.ts";
 import {
   axisTitle,
   formatCellEstimate,
@@ -23,6 +15,7 @@ import {
   type Measure,
 } from "../measure.ts";
 import type { SweepRuns } from "../sweep-runs.ts";
+import { LABEL_GAP, useTextSize, leftMargin, bottomMargin, labelOffset } from "../charts/margins.ts";
 
 interface Props {
   readonly vary: Variations;
