@@ -6,7 +6,7 @@
  * those still in it.
  */
 export interface Occupancy {
-  inSystem: number;
+  count: number;
   /** The integral of the number of requests in the system over time, from `startUs` to `sinceUs`. */
   areaUs: number;
   sinceUs: number;
@@ -14,16 +14,16 @@ export interface Occupancy {
 }
 
 export function createOccupancy(nowUs: number): Occupancy {
-  return { inSystem: 0, areaUs: 0, sinceUs: nowUs, startUs: nowUs };
+  return { count: 0, areaUs: 0, sinceUs: nowUs, startUs: nowUs };
 }
 
 export function changeOccupancy(occupancy: Occupancy, by: number, nowUs: number): void {
-  occupancy.areaUs += occupancy.inSystem * (nowUs - occupancy.sinceUs);
+  occupancy.areaUs += occupancy.count * (nowUs - occupancy.sinceUs);
   occupancy.sinceUs = nowUs;
-  occupancy.inSystem += by;
+  occupancy.count += by;
 }
 
 /** Returns the integral of the number of requests in the system over time, up to `nowUs`. */
-export function areaUntil({ areaUs, inSystem, sinceUs }: Occupancy, nowUs: number): number {
-  return areaUs + inSystem * (nowUs - sinceUs);
+export function areaUntil({ areaUs, count, sinceUs }: Occupancy, nowUs: number): number {
+  return areaUs + count * (nowUs - sinceUs);
 }

@@ -1,5 +1,5 @@
 import { Suspense, type ReactElement, type ReactNode } from "react";
-import { isEmbedded, useVisit, type Visit } from "./shared/navigation/url.ts";
+import { useVisit, type Visit } from "./shared/navigation/url.ts";
 import { onDemand } from "./shared/components/on-demand.tsx";
 import { Announcer } from "./shared/components/announcer.tsx";
 import { useDeniedCopy } from "./shared/browser/copy-text.ts";
@@ -9,6 +9,7 @@ import { RunPage } from "./pages/run/run-page.tsx";
 import { Notices } from "./shared/notice/notices.tsx";
 import { useRouteError } from "./shared/navigation/route-error-store.ts";
 import { parseRoute, type Route } from "./shared/navigation/route.ts";
+import { isEmbedded } from "./shared/navigation/is-embedded.ts";
 
 // These pages load on demand so that they do not delay opening a run.
 const GalleryPage = onDemand(async () => (await import("./pages/gallery/gallery-page.tsx")).GalleryPage);

@@ -989,7 +989,7 @@ function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Fin
   // "before" period can itself lie after the stall, between it and a later fault.
   const beforeUs = longestWithinUs(byStart, baselineStartUs, faultStartUs);
   const afterUs = maximum(longestUs.filter((_, row) => timesUs[row]! >= untilUs));
-  // A permanent fault, reconfiguration or load change can make requests take longer for good, so the duration after the
+  // A permanent fault, reconfiguration or load change can make requests take longer permanently, so the duration after the
   // stall also counts as normal then.
   const typicalUs = isLasting || beforeUs === 0 ? Math.max(beforeUs, afterUs) : beforeUs;
   const limitUs = MIN_OVERDUE_US + MAX_LATENCY_FACTOR * typicalUs;

@@ -59,7 +59,7 @@ export const serviceMeasures = {
   "in-flight": {
     ...gauge(
       "requests in the service: queued, running, or waiting for a call",
-      ({ occupancy }) => occupancy.inSystem,
+      ({ occupancy }) => occupancy.count,
     ),
     role: "in-flight",
     whilePaused: "requests",
@@ -67,7 +67,7 @@ export const serviceMeasures = {
   "run-queue-length": {
     ...gauge("running requests beyond the number of cores", ({ processorSharing, options, checks }) => {
       const running = (processorSharing?.weightClasses ?? []).reduce((sum, { count }) => sum + count, 0);
-      return Math.max(0, running - Math.max(options.cores ?? Infinity, checks.inUse.inSystem));
+      return Math.max(0, running - Math.max(options.cores ?? Infinity, checks.inUse.count));
     }),
     role: "backlog",
   },
@@ -88,8 +88,8 @@ export const serviceMeasures = {
     ),
     role: "burst",
   },
-  active: gauge("slots in use", ({ inUse }) => inUse.inSystem),
-  concurrency: gauge("requests that can run concurrently", ({ capacity }) => capacity.inSystem),
+  active: gauge("slots in use", ({ inUse }) => inUse.count),
+  concurrency: gauge("requests that can run concurrently", ({ capacity }) => capacity.count),
   limit: gauge("limit on requests in flight, or 0 if unbounded", (state) => inFlightLimit(state) ?? 0),
   "in-flight-time": {
     ...counter("total time that requests have spent in the service, µs", ({ occupancy }, nowUs) =>

@@ -76,7 +76,7 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
     results: undefined,
     lane: 0,
   };
-  const hasSlot = state.inUse.inSystem < options.concurrency;
+  const hasSlot = state.inUse.count < options.concurrency;
   if (!hasSlot || waitOf(job, nowUs) > 0) limitWait(state, job, nowUs, ctx);
   const reason = hasSlot ? dropReasonAtSlot(state, job, nowUs) : overdueReason(job, nowUs);
   if (reason !== undefined) {
@@ -158,7 +158,7 @@ function drop(state: ServiceState, { client, request }: Job, reason: DropReason,
 
 function isFull(state: ServiceState): boolean {
   const { concurrency, queueSize = Infinity } = state.options;
-  const isQueueFull = state.inUse.inSystem >= concurrency && state.queue.length >= queueSize;
+  const isQueueFull = state.inUse.count >= concurrency && state.queue.length >= queueSize;
   return isQueueFull || inFlightCount(state) >= (inFlightLimit(state) ?? Infinity);
 }
 
@@ -246,7 +246,7 @@ export function onCallEnded(
 function startService(state: ServiceState, handle: number, job: Job, nowUs: number, ctx: Context): void {
   const waitedUs = nowUs - job.arrivedUs;
   changeOccupancy(state.inUse, 1, nowUs);
-  if (state.inUse.inSystem >= state.options.concurrency) state.hadAllSlotsInUse = true;
+  if (state.inUse.count >= state.options.concurrency) state.hadAllSlotsInUse = true;
   if (isProbe(job.request)) changeOccupancy(state.checks.inUse, 1, nowUs);
   else recordValue(state.wait, waitedUs);
   job.latency = createLatencyBreakdown(waitedUs);
@@ -259,7 +259,7 @@ function changeRunning(state: ServiceState, by: 1 | -1, nowUs: number): void {
   state.running += by;
   changeOccupancy(
     busyCores,
-    Math.min(state.running, options.cores ?? state.running) - busyCores.inSystem,
+    Math.min(state.running, options.cores ?? state.running) - busyCores.count,
     nowUs,
   );
 }
@@ -374,13 +374,13 @@ function finish(
 /** Releases a slot and starts the next queued request that is neither expired nor shed. */
 function freeSlot(state: ServiceState, nowUs: number, ctx: Context): void {
   changeOccupancy(state.inUse, -1, nowUs);
-  if (state.capacity.inSystem > state.options.concurrency) changeOccupancy(state.capacity, -1, nowUs);
-  if (state.inUse.inSystem < state.options.concurrency) startNext(state, nowUs, ctx);
+  if (state.capacity.count > state.options.concurrency) changeOccupancy(state.capacity, -1, nowUs);
+  if (state.inUse.count < state.options.concurrency) startNext(state, nowUs, ctx);
 }
 
 /** Fills all free slots from the queue, for example after `concurrency` increases. */
 export function fillFreeSlots(state: ServiceState, ctx: Context): void {
-  while (state.queue.length > 0 && state.inUse.inSystem < state.options.concurrency)
+  while (state.queue.length > 0 && state.inUse.count < state.options.concurrency)
     startNext(state, ctx.monotonicTime(), ctx);
 }
 

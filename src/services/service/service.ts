@@ -69,7 +69,7 @@ function reconfigureService(state: ServiceState, to: Partial<ServiceOptions>, ct
   const nowUs = ctx.monotonicTime();
   const options = { ...before, ...to };
   state.options = options;
-  changeOccupancy(capacity, Math.max(options.concurrency, inUse.inSystem) - capacity.inSystem, nowUs);
+  changeOccupancy(capacity, Math.max(options.concurrency, inUse.count) - capacity.count, nowUs);
   if (needsProcessorSharing(options)) enableProcessorSharing(state, ctx);
   if (options.queueDiscipline !== before.queueDiscipline)
     state.queue = reorderQueue(state.queue, options.queueDiscipline, jobs);
@@ -100,16 +100,16 @@ const littlesLaw: Invariant<ServiceState> = {
   isSelfCheck: true,
   ghost: () => null,
   check(_ghost, { occupancy, sojourn, pausedUs, arrived, arrivalTimeSumUs }) {
-    const { areaUs, inSystem, sinceUs } = occupancy;
+    const { areaUs, count, sinceUs } = occupancy;
     // Compute the total time that requests have spent in the system, minus the integral of the number of requests. This
     // uses 32-bit arithmetic, because the sum of arrival times is stored modulo 2^32.
     const errorUs =
-      (((sojourn.sum - pausedUs - areaUs) | 0) + Math.imul(inSystem, sinceUs) - arrivalTimeSumUs) | 0;
+      (((sojourn.sum - pausedUs - areaUs) | 0) + Math.imul(count, sinceUs) - arrivalTimeSumUs) | 0;
     // Allow for floating-point error once the totals exceed 2^53 µs, where additions are no longer exact.
     const roundingUs = Number.isSafeInteger(areaUs + pausedUs)
       ? 0
       : 2 * arrived * (areaUs + pausedUs) * Number.EPSILON;
-    if (Math.abs(errorUs) <= roundingUs && inSystem >= 0) return undefined;
+    if (Math.abs(errorUs) <= roundingUs && count >= 0) return undefined;
     return `requests spent ${(areaUs + errorUs) / 1e6} s in the system, but the in-flight count integrates to ${areaUs / 1e6} s`;
   },
 };
@@ -318,7 +318,7 @@ function pendingCalls({ jobs, downstream, options: { calls } }: ServiceState): P
 
 function describeService(state: ServiceState): NodeDescription {
   const { options, queue, sojourn, arrived, repeated, refused, throttled, shed, expired, failed } = state;
-  const busy = state.inUse.inSystem;
+  const busy = state.inUse.count;
   const waiting = queue.length - queue.checks;
   return {
     brief: waiting > 0 ? `${busy} busy, ${waiting} queued` : `${busy} of ${options.concurrency} busy`,
@@ -348,6 +348,6 @@ function formatMs(us: number): string {
 
 function formatInFlight({ occupancy, adaptiveLimit }: ServiceState): string {
   return adaptiveLimit === undefined
-    ? String(occupancy.inSystem)
-    : `${occupancy.inSystem} of ${Math.floor(adaptiveLimit.size)}`;
+    ? String(occupancy.count)
+    : `${occupancy.count} of ${Math.floor(adaptiveLimit.size)}`;
 }

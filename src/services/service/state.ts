@@ -150,7 +150,7 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     lastRequestBySession: new Map(),
     queue: createQueue(options.tenantWeights),
     inUse: createOccupancy(ctx.monotonicTime()),
-    capacity: { ...createOccupancy(ctx.monotonicTime()), inSystem: options.concurrency },
+    capacity: { ...createOccupancy(ctx.monotonicTime()), count: options.concurrency },
     running: 0,
     busyCores: createOccupancy(ctx.monotonicTime()),
     processorSharing: needsProcessorSharing(options) ? createProcessorSharing(options, ctx) : undefined,
@@ -196,7 +196,7 @@ export function countsOf(state: ServiceState, request: ClientRequest): Counts {
 
 /** Returns the number of requests that count toward `maxInFlight`, including health checks. */
 export function inFlightCount({ occupancy, checks }: ServiceState): number {
-  return occupancy.inSystem + checks.inSystem;
+  return occupancy.count + checks.inSystem;
 }
 
 /** Returns the current limit on requests in flight, or undefined if there is none. */

@@ -318,9 +318,9 @@ function reachedIn({
   run.advance({ untilUs: reachedUs });
   const { queue, inUse } = run.cluster.nodes[0]!.state as {
     queue: { length: number };
-    inUse: { inSystem: number };
+    inUse: { count: number };
   };
-  return queue.length + inUse.inSystem;
+  return queue.length + inUse.count;
 }
 
 it("sums each observed gauge over all nodes that have it", () => {

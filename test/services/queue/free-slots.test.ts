@@ -12,7 +12,7 @@ import type { QueueState } from "../../../src/services/queue/state.ts";
 function stateOf(count: number, prefetch: number): QueueState {
   const consumers = Array.from({ length: count }, () => ({ isSuspended: false, withheld: 0 }));
   return {
-    free: createFreeSlots(),
+    freeSlots: createFreeSlots(),
     consumers,
     options: { prefetch },
     triggered: {},

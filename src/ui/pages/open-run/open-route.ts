@@ -1,5 +1,5 @@
 import { useEffect } from "react";
-import { historyEntryState, isEmbedded } from "../../shared/navigation/url.ts";
+import { historyEntryState } from "../../shared/navigation/url.ts";
 import { sendToEngine } from "../../run/engine/connection.ts";
 import { closeRun, openRun, openSaved, showErrors } from "../../run/engine/run-controller.ts";
 import {
@@ -28,6 +28,7 @@ import { err, ok, type InputError, type Result } from "../../../base/index.ts";
 import { openedFile } from "../../views/file-import/opened-file.ts";
 import type { DecodedLink } from "../../run/link/read-link.ts";
 import { pause } from "../../run/state/player.ts";
+import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
 
 /**
  * Opens the run that a route names.

@@ -147,11 +147,5 @@ function onHashChange(): void {
   for (const listener of listeners) listener();
 }
 
-/**
- * Whether the app is embedded in another page (`?embed=1`) and shows only the run. The value never changes, because
- * navigation within the app changes only the URL fragment and not the query string.
- */
-export const isEmbedded = new URLSearchParams(location.search).get("embed") === "1";
-
 /** Returns whether the app was loaded from a local file, in which case its links do not work on other devices. */
 export const isFile = (): boolean => location.protocol === "file:";

@@ -1,4 +1,4 @@
-import { isEmbedded } from "../navigation/url.ts";
+import { isEmbedded } from "../navigation/is-embedded.ts";
 
 /**
  * Returns whether the app can be cached for offline use. It cannot when loaded from a file, embedded in a frame, or

@@ -8,7 +8,6 @@ import {
   type RunReport,
   type Operation,
 } from "../../../session/index.ts";
-import { isEmbedded } from "../../shared/navigation/url.ts";
 import { formatWordList } from "../../shared/format/list.ts";
 import { formatMetricWithUnit } from "../../shared/format/metric.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
@@ -23,6 +22,7 @@ import { setView, useView } from "../../run/state/view-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { currentRunOrigin } from "../../run/link/run-origin.ts";
 import { describeUserChanges } from "./user-changes.ts";
+import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
 
 const ViolationStory = onDemand(async () => (await import("./violation-story.tsx")).ViolationStory);
 const Claims = onDemand(async () => (await import("./claims.tsx")).Claims);

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
-import { isEmbedded } from "../../shared/navigation/url.ts";
 import { openExperiment } from "../experiments/open-experiment.ts";
+import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
 
 /**
  * Opens the search for the highest load at which the system recovers. Hidden when embedded, where there are no other

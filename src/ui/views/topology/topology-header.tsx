@@ -7,7 +7,6 @@ import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useSide } from "../../run/state/sides.ts";
-import { isEmbedded } from "../../shared/navigation/url.ts";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { EditButton, EditTools } from "./editing/edit-on-demand.tsx";
 import { useTopologyEdit } from "./editing/edit-store.ts";
@@ -17,6 +16,7 @@ import { fitNames } from "../../shared/components/fit-text.ts";
 import { Popover } from "../../shared/components/popover.tsx";
 import { useSize } from "../../shared/browser/use-size.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
+import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
 
 /** Header of the topology view, with the clock, the latest key event, active faults, and fault injection tools. */
 export function TopologyHeader({ children }: { readonly children?: ReactNode }): ReactNode {

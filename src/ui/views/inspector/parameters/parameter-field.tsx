@@ -1,12 +1,12 @@
 import { useId, useState, type ReactNode } from "react";
 import type { InputError } from "../../../../base/index.ts";
-import { isEmbedded } from "../../../shared/navigation/url.ts";
 import { edit } from "../../../run/engine/run-controller.ts";
 import { openSweep } from "../../experiments/open-experiment.ts";
 import { announce } from "../../../shared/components/announcer.tsx";
 import { useIsHidden } from "../../../run/state/view-store.ts";
 import { listChoices } from "./parameter-choices.ts";
 import { sliderOf, type ParameterSlider } from "./parameter-scale.ts";
+import { isEmbedded } from "../../../shared/navigation/is-embedded.ts";
 
 /** An adjustable value: a declared parameter or any other scenario setting. */
 export interface Setting {
