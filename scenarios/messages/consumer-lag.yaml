@@ -18,7 +18,7 @@ params:
   maxPollRecords: { path: services.orders.consumerGroups.billing.maxPollRecords, choices: [10, 50], label: max poll records }
 metrics: [consumer-lag max, rebalances, messages-processed, messages-redelivered]
 predict:
-  question: "The database resumes at 30 s, with a lag of 1,000 orders. 90 arrive per second, and the workers can process 135. When do they catch up?"
+  question: "The database resumes at 30 s, with a lag of about 900 orders. 90 arrive per second, and the workers can process 135. When do they catch up?"
   at: 30s
   choices: [After about twenty seconds, After about a minute, Never]
   answer: 3
@@ -27,7 +27,7 @@ predict:
 claims:
   - description: Before the database pauses, the consumer lag is below 20 orders.
     expect: metric(consumer-lag max, to=20s) < 20
-  - description: When the database resumes, the lag is about 1,000 orders.
+  - description: In the second after the database resumes, the lag reaches about 1,000 orders.
     expect: metric(consumer-lag max, from=30s, to=31s) > 900 and metric(consumer-lag max, from=30s, to=31s) < 1100
   - description: Ninety seconds later, the lag is about 6,000 orders.
     expect: metric(consumer-lag max, from=118s, to=120s) > 5500 and metric(consumer-lag max, from=118s, to=120s) < 6500

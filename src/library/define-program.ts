@@ -247,7 +247,7 @@ function toInvariant<S>(invariant: InvariantDefinition<S>): Invariant<S, Record<
       const violation: unknown = invariant.check(state, ghost, nameOf(node));
       if (violation === undefined || typeof violation === "string") return violation;
       throw new TypeError(
-        `the invariant "${invariant.name}" must return a string or undefined, not a ${typeof violation}`,
+        `the invariant "${invariant.name}" must return a string or undefined, not a value of type ${typeof violation}`,
       );
     },
   };

@@ -24,3 +24,10 @@ export {
 export * from "./documents.ts";
 export { NO_CAUSE } from "../kernel/index.ts";
 export { EventKind, isDrop, isMessage } from "../runtime/index.ts";
+export {
+  decimalPlacesFor,
+  displayUnitOf,
+  formatEstimateValue,
+  formatMetric,
+  formatWallTime,
+} from "./format-metric.ts";

@@ -223,7 +223,7 @@ it.each([
   [
     "register",
     "{:process 0 :type :invoke :f :write :value nil}\n{:process 0 :type :ok :f :write :value 7}",
-    /h:2:1: this write was invoked without a value, so it must complete with null, not 7/,
+    /h:2:1: this write has no value in its invocation, .* must then be null, not 7/,
   ],
   [
     "list-append",

@@ -4,7 +4,7 @@ import {
   formatIntervalBounds,
   formatProportionCells,
 } from "../../src/cli/output/format-interval.ts";
-import { formatEstimateValue } from "../../src/cli/output/format-number.ts";
+import { formatEstimateValue } from "../../src/session/index.ts";
 
 it.each([
   [0, "0"],

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { formatMetric } from "../../src/cli/output/format-number.ts";
 import { createCliSandbox } from "./command.ts";
+import { formatMetric } from "../../src/session/index.ts";
 
 const { run, write } = createCliSandbox();
 

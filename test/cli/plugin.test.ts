@@ -77,6 +77,10 @@ test.each([
     /^plugin.js:2:16: cannot load the plugin: messages: expected array/,
     `${IMPORT}\nexport default defineProgram({ name: "a" });`,
   ],
+  [
+    /^plugin.js:2:38: cannot load the plugin: a program named "raft" already exists/,
+    `${IMPORT}\nexport default defineProgram({ name: "raft", messages: [], init() {}, onMessage() {} });`,
+  ],
   [/^plugin.js: cannot load the plugin: the file exports no program/, "export default {};"],
 ])("reports %s", (message, source) => {
   write("package.json", '{ "type": "module" }');

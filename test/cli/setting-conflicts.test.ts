@@ -59,6 +59,13 @@ it.each(["repeat", "fuzz", "sweep", "sensitivity", "optimize", "threshold", "rar
   (command) => expectInputError(command, ["--set", "seed=42"], "--set seed: this would have no effect"),
 );
 
+it("rejects the old and the new name of one setting", async () => {
+  const vary = ["--vary", "services.s.concurrency=1,8"];
+  await expectInputError("sweep", ["--vary", "services.s.slots=1,8", ...vary], "varied twice");
+  await expectInputError("sweep", ["--set", "services.s.slots=2", ...vary], "given twice");
+  await expectInputError("run", ["--set", "work=1ms", "--set", "services.s.work=2ms"], "given twice");
+});
+
 it.each(["sweep", "sensitivity", "optimize"])("%s rejects overlapping varied settings", async (command) => {
   const [part, whole] = ["work=1ms,20ms", "services.s={ serviceTime: 3ms },{ serviceTime: 4ms }"];
   await expectInputError(

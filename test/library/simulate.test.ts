@@ -57,7 +57,7 @@ test("a simulation advances in steps and ends with the result of simulate", asyn
   const expected = await simulate(NAME);
   expect(simulation.nowUs / 1000).toBe(expected.metrics["time-to-leader"]);
   // Mutating the returned state must not affect the simulation.
-  for (const { state } of simulation.nodes()) Object.assign(state as object, { role: "leader", term: 99 });
+  for (const { state } of simulation.nodes()) Object.assign(state as object, { currentTerm: 99 });
   expect(() => simulation.runUntil(5 as never)).toThrow(
     'time: expected a duration with a unit, such as "2s"',
   );

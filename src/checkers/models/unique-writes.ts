@@ -182,7 +182,7 @@ export function findMisplacedValue(
   if (type === "ok" && kind.isWrite && input === null && output !== null)
     return {
       part: "output",
-      problem: `this ${f} was invoked without a value, so it must complete with null`,
+      problem: `this ${f} has no value in its invocation, which is where the written value belongs; the value in its completion must then be null`,
       accepted: ["the written value in the invocation", "null"],
     };
   if (f !== "cas" || (Array.isArray(input) && input.length === 2)) return undefined;

@@ -1,11 +1,12 @@
 import { readFileSync } from "node:fs";
 import type { Command } from "commander";
-import { err, type InputError, type Result } from "../../base/index.ts";
+import { err, groupDigits, pluralize, type InputError, type Result } from "../../base/index.ts";
 import { migrateSource } from "../../scenario/index.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import { fileProblem } from "../io-error.ts";
 import { AtomicFile } from "../output/atomic-file.ts";
 import { printInputErrors, printLine } from "../output/print.ts";
+import { pollSignals, STOP_REASON_TEXT, withCancellation, type Cancellation } from "../cancellation.ts";
 
 export function defineMigrate(command: Command, exit: (code: ExitCode) => void): void {
   command
@@ -13,11 +14,26 @@ export function defineMigrate(command: Command, exit: (code: ExitCode) => void):
       "Rewrite version 1 scenario files in place as version 2, preserving comments and layout. A file with errors is left unchanged.",
     )
     .argument("<files...>", "Scenario files")
-    .action((files: string[]) => {
-      const errors = files.flatMap(migrateFile);
-      printInputErrors(errors, false);
-      exit(errors.length === 0 ? EXIT.valid : EXIT.input);
-    });
+    .action(async (files: string[]) =>
+      exit(await withCancellation((cancellation) => migrateFiles(files, cancellation))),
+    );
+}
+
+async function migrateFiles(files: readonly string[], cancellation: Cancellation): Promise<ExitCode> {
+  const errors: InputError[] = [];
+  let done = 0;
+  for (; done < files.length; done++) {
+    await pollSignals();
+    if (cancellation.why !== undefined) break;
+    errors.push(...migrateFile(files[done]!));
+  }
+  printInputErrors(errors, false);
+  if (done < files.length)
+    printLine(
+      `Stopped ${STOP_REASON_TEXT.interrupted} after ${groupDigits(done)} of ${pluralize(files.length, "file")}. The rest are unchanged.`,
+      true,
+    );
+  return errors.length > 0 ? EXIT.input : done < files.length ? EXIT.unknown : EXIT.valid;
 }
 
 function migrateFile(file: string): readonly InputError[] {

@@ -29,7 +29,7 @@ import { readSource } from "../input/open-scenario.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../options/common.ts";
 import type { Invoked } from "../results/result-record.ts";
 import { formatTable, formatField } from "../output/format-table.ts";
-import { formatWallTime } from "../output/format-number.ts";
+import { formatWallTime } from "../../session/index.ts";
 
 interface OptimizeFlags extends OptimizationQuestion, Invoked, ExecutorFlags {
   readonly timeLimit?: string;

@@ -23,7 +23,7 @@ import { AtomicFile } from "../output/atomic-file.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../options/common.ts";
 import { withEngineComment, type Invoked } from "../results/result-record.ts";
 import { formatField } from "../output/format-table.ts";
-import { formatWallTime } from "../output/format-number.ts";
+import { formatWallTime } from "../../session/index.ts";
 
 interface RareEventFlags extends RareEventQuery, Invoked, ExecutorFlags {
   readonly set: Settings;

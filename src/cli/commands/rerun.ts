@@ -119,6 +119,8 @@ function readRecord(name: string): Result<Recorded | undefined, readonly InputEr
   const sidecar = sidecarOf(name);
   const file = sidecar ?? name;
   const fail = (problem: string): Result<never, InputError[]> => err([{ file, line: 0, column: 0, problem }]);
+  if (sidecar !== undefined && !existsSync(sidecar) && !existsSync(name))
+    return err([{ file: name, line: 0, column: 0, problem: "there is no such file" }]);
   if (sidecar !== undefined && !existsSync(sidecar))
     return fail(
       `there is no such file; rerun requires this metadata file, which --out writes next to ${name}. CSV from standard output or from the web app cannot be rerun`,

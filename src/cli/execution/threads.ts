@@ -34,18 +34,42 @@ export function startThreadExecutor<Job, Output>(
   // a garbage collection, and copying them takes 10% of the CPU time.
   setFlagsFromString("--min-semi-space-size=4");
   const pool = new Tinypool({ filename: worker.href, minThreads: threads, maxThreads: threads });
+  const exited = whenThreadExits(pool);
   return {
     concurrency: threads,
     run(jobs) {
       const task: ThreadTask = { type, jobs, budgetMs: BATCH_TIME_LIMIT_MS, stopFlag };
-      return pool.run(task) as Promise<BatchResult<Output>>;
+      return Promise.race([pool.run(task) as Promise<BatchResult<Output>>, exited]);
     },
     close: () => closePool(pool),
   };
 }
 
+/**
+ * Returns a promise that rejects if one of the pool's threads ends without an error. The pool reports only errors, so
+ * the task of such a thread would never settle.
+ */
+export function whenThreadExits(pool: Pick<Tinypool, "threads">): Promise<never> {
+  const exited = new Promise<never>((_, reject) => {
+    for (const thread of pool.threads) {
+      let hasFailed = false;
+      thread.once("error", () => (hasFailed = true));
+      thread.once("exit", (code: number) => {
+        if (!hasFailed && !closedPools.has(pool))
+          reject(new Error(`a worker thread exited with code ${code}`));
+      });
+    }
+  });
+  // A thread can end while no task is waiting.
+  exited.catch(() => undefined);
+  return exited;
+}
+
+const closedPools = new WeakSet<object>();
+
 /** Cancels the tasks of a pool and stops its threads. Unlike `pool.destroy()`, it does not throw if a thread fails meanwhile. */
 export async function closePool(pool: Tinypool): Promise<void> {
+  closedPools.add(pool);
   pool.cancelPendingTasks();
   await Promise.all(pool.threads.map((thread) => thread.terminate()));
 }

@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
+import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { basename, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -62,18 +63,29 @@ async function load(file: string): Promise<string[]> {
       { ...fileLocation, problem: "cannot load the plugin: there is no such file" },
     ]);
   const url = pathToFileURL(resolve(file)).href;
+  const done = new AbortController();
+  // Node emits `beforeExit` if nothing is left to wait for, in which case the import can never finish.
+  const stalled = once(process, "beforeExit", done).then(() => {
+    throw new Error("a top-level await never finished");
+  });
   try {
-    return await loadPlugin(url);
+    return await Promise.race([loadPlugin(url), stalled]);
   } catch (error) {
     const location = error instanceof Error ? locate(error, url) : undefined;
     const problem = `cannot load the plugin: ${error instanceof Error ? error.message : String(error)}`;
     throw new InvalidInputError([{ ...(location ?? fileLocation), problem }]);
+  } finally {
+    done.abort();
   }
 }
 
 function locate(error: Error, url: string): Location | undefined {
   const stack = error.stack ?? "";
-  const location = locateExcerpt(stack) ?? locateFrame(stack) ?? locateImport(error.message);
+  const location =
+    locateExcerpt(stack) ??
+    locateFrame(stack) ??
+    locateImport(error.message) ??
+    locateName(error.message, url);
   if (location !== undefined || error.name !== "SyntaxError") return location;
   // Node prints the position of a module's syntax error only if the error is uncaught.
   const args = ["--input-type=module", "--eval", `import ${JSON.stringify(url)}`];
@@ -102,6 +114,16 @@ function locateImport(message: string): Location | undefined {
   const lines = readFileSync(importer, "utf8").split("\n");
   const index = lines.findIndex((text) => /\b(?:from|import)\s*\(?["']/.test(text) && text.includes(name));
   return toLocation(importer, index + 1, 1);
+}
+
+/** Finds where a plugin writes the name of the program that an error is about. Such an error has no stack frame in the plugin. */
+function locateName(message: string, url: string): Location | undefined {
+  const [, name] = /\bprogram (?:named )?"([a-z\d-]+)"/.exec(message) ?? [];
+  if (name === undefined) return undefined;
+  const pattern = new RegExp(`["'\`]${name}["'\`]`);
+  const lines = readFileSync(new URL(url), "utf8").split("\n");
+  const index = lines.findIndex((text) => pattern.test(text));
+  return index < 0 ? undefined : toLocation(url, index + 1, lines[index]!.search(pattern) + 1);
 }
 
 function toLocation(pathOrUrl: string, line: number, column: number): Location {

@@ -3,7 +3,7 @@ import type { Estimate, MeanOfRuns, ReplicationResult, ProportionOfRuns } from "
 import { formatCensoring, formatCoverage, formatTooFew, isBooleanMetric } from "../../scenario/index.ts";
 import { formatThousands } from "./print.ts";
 import { formatField } from "./format-table.ts";
-import { formatEstimateValue, formatMetric, displayUnitOf, decimalPlacesFor } from "./format-number.ts";
+import { formatEstimateValue, formatMetric, displayUnitOf, decimalPlacesFor } from "../../session/index.ts";
 
 /** Formats the bounds of an interval, rounded outward, with the same number of decimals as its estimate. */
 export function formatIntervalBounds(

@@ -3,7 +3,7 @@ import { MessageChannel, receiveMessageOnPort } from "node:worker_threads";
 import { Tinypool } from "tinypool";
 import { withCancellation, type Cancellation } from "../cancellation.ts";
 import { pipedInputs } from "../files.ts";
-import { closePool } from "../execution/threads.ts";
+import { closePool, whenThreadExits } from "../execution/threads.ts";
 import type { TaskJob, Tasks } from "./entry.ts";
 
 /**
@@ -26,6 +26,7 @@ export function withTaskThread<T>(work: (runTask: RunTask, ending: Cancellation)
   return withCancellation(async (cancellation) => {
     const filename = new URL("./tasks.js", import.meta.url).href;
     const pool = new Tinypool({ filename, minThreads: 1, maxThreads: 1 });
+    const exited = whenThreadExits(pool);
     const runTask: RunTask = async (name, input, onUpdate, graceMs = 0) => {
       if (cancellation.why !== undefined) return undefined;
       const { port1: updates, port2: port } = new MessageChannel();
@@ -36,6 +37,7 @@ export function withTaskThread<T>(work: (runTask: RunTask, ending: Cancellation)
         const result = pool.run(job, { transferList: [port] }) as Promise<never>;
         return await Promise.race([
           result,
+          exited,
           cancellation.whenCanceled.then(() => setTimeout(graceMs, undefined, { ref: false })),
         ]);
       } finally {

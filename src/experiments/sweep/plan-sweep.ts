@@ -144,7 +144,8 @@ function checkQuestion({ vary, seeds, baseline, metric }: SweepQuestion): InputE
   if (metric.length > 0 && vary.some(([path]) => path === "metrics"))
     errors.push({
       ...optionLocation("--metric"),
-      problem: "--vary metrics overrides --metric; add the metric to each varied list instead",
+      problem:
+        "--metric has no effect, because --vary replaces the scenario's `metrics` list; add the metric to each value of that --vary instead",
     });
   for (const [path, values, together] of vary) {
     if (together !== undefined) continue;

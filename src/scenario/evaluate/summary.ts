@@ -440,7 +440,7 @@ function concludeUndelivered({ undelivered = 0 }: RunFacts): Conclusion | undefi
   if (undelivered === 0) return undefined;
   const detail =
     "still queued, in flight, dead-lettered or on the disk of a crashed node at the end of the run";
-  return { status: "degraded", title: `${pluralize(undelivered, "update")} undelivered`, detail };
+  return { status: "degraded", title: `${pluralize(undelivered, "update")} not yet delivered`, detail };
 }
 
 /**

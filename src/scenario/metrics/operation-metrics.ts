@@ -84,7 +84,7 @@ export const operationMetrics: readonly Metric[] = [
   outcomeFraction(
     "error-rate",
     "failed",
-    "The fraction of completed requests that failed or timed out: 1 minus `availability`. A request that succeeds on a retry is not an error.",
+    "The fraction of completed requests that failed or timed out: 1 minus `availability`. A request that succeeds on a retry is not an error. A time span selects requests by when they started.",
   ),
   {
     name: "operations-in-flight",

@@ -99,11 +99,16 @@ export function explainOldNames(errors: readonly InputError[], { text, file }: Y
   const parsed = parseYaml(text, file);
   if (!parsed.ok) return [...errors];
   const yaml = parsed.value;
-  const explained = visitScenario(yaml).renames.map(({ offset, old, replacement }): InputError => {
-    const { line, col } = yaml.lines.linePos(offset);
-    const problem = `"${old}" was renamed in format version 2`;
-    return { file: yaml.file, line, column: col, problem, found: old, nearest: replacement };
-  });
+  const explained = visitScenario(yaml).renames.flatMap(
+    ({ offset, old, replacement: converted }): InputError[] => {
+      const replacement = keepThroughput(old, converted);
+      if (replacement === old) return [];
+      const { line, col } = yaml.lines.linePos(offset);
+      const alternative = old === "slow" ? '; to slow down a node instead of a link, use "slow-node"' : "";
+      const problem = `"${old}" was renamed in format version 2${alternative}`;
+      return [{ file: yaml.file, line, column: col, problem, found: old, nearest: replacement }];
+    },
+  );
   const byLine = new Map<number, InputError[]>();
   for (const error of explained) byLine.set(error.line, [...(byLine.get(error.line) ?? []), error]);
   const replaced = errors.map((error) => {
@@ -113,6 +118,12 @@ export function explainOldNames(errors: readonly InputError[], { text, file }: Y
     return onLine.find(isAt) ?? error;
   });
   return Array.from(new Set(replaced));
+}
+
+/** Undoes the conversion of `throughput` to `goodput`, because `throughput` is a valid metric in a version 2 scenario. */
+function keepThroughput(old: string, converted: string): string {
+  const written = old.match(/\b(?:throughput|goodput)\b/g) ?? [];
+  return converted.replaceAll(/\bgoodput\b/g, (name) => written.shift() ?? name);
 }
 
 function visitScenario(yaml: YamlText): Pass {

@@ -1,4 +1,5 @@
 import { isRecord } from "../../base/index.ts";
+import { migrateScenarioName } from "./v1-scenarios.ts";
 
 /** Maps the old first segments of the web app's routes to their current names. */
 const ROUTES: ReadonlyMap<string, string> = new Map([
@@ -20,6 +21,7 @@ const PARAMETERS: ReadonlyMap<string, string> = new Map([
 export function migrateRoute(route: string): string {
   return route
     .replace(/^[^/?]+/, (name) => ROUTES.get(name) ?? name)
+    .replace(/(?<=^\w+\/)[^?]+/, migrateScenarioName)
     .replace(
       /([?&])(\w+)(?=[=&]|$)/g,
       (_, mark: string, name: string) => mark + (PARAMETERS.get(name) ?? name),
@@ -37,14 +39,30 @@ export function isCourseFile(text: string): boolean {
   return /lightcone-(?:course|path)/.test(text);
 }
 
-/** Replaces the old top-level keys of a parsed course. */
+/** Replaces the old keys of a parsed course, and the old names of its lessons. */
 export function migrateCourse(data: unknown): unknown {
   if (!isRecord(data)) return data;
-  return Object.fromEntries(Object.entries(data).map(([key, value]) => [COURSE_KEYS.get(key) ?? key, value]));
+  return Object.fromEntries(
+    Object.entries(data).map(([key, value]) => [
+      COURSE_KEYS.get(key) ?? key,
+      key === "steps" && Array.isArray(value) ? value.map(migrateStep) : value,
+    ]),
+  );
 }
 
-/** Converts the content of browser storage, in which older versions listed the courses under `paths`. */
+function migrateStep(step: unknown): unknown {
+  if (!isRecord(step) || typeof step["lesson"] !== "string") return step;
+  return { ...step, lesson: migrateScenarioName(step["lesson"]) };
+}
+
+/** Converts the courses in browser storage, which older versions listed under `paths`. */
 export function migrateSavedCourses(stored: unknown): unknown {
-  const courses = isRecord(stored) ? stored["paths"] : undefined;
+  const courses = isRecord(stored) ? (stored["courses"] ?? stored["paths"]) : undefined;
   return Array.isArray(courses) ? { courses: courses.map(migrateCourse) } : stored;
+}
+
+/** Converts the names of the completed lessons in browser storage. */
+export function migrateCompletedLessons(stored: unknown): unknown {
+  const names = isRecord(stored) ? stored["names"] : undefined;
+  return Array.isArray(names) ? { names: names.map((name) => migrateScenarioName(String(name))) } : stored;
 }

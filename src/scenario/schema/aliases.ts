@@ -6,7 +6,13 @@
 export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   // Terms for retries, timeouts and other call policy settings.
   retries: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts", "requests-retried"],
-  maxretries: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts"],
+  maxretries: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts", "most"],
+  numretries: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts", "most"],
+  retrypolicy: ["retry", "retries", "policy.retry"],
+  slidingwindowsize: ["window"],
+  waitdurationinopenstate: ["openDuration"],
+  minimumnumberofcalls: ["minCalls"],
+  permittednumberofcallsinhalfopenstate: ["halfOpenCalls"],
   attempts: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts"],
   maxattempts: ["retry.maxAttempts", "policy.retry.maxAttempts"],
   backoff: ["initialBackoff", "retry.initialBackoff", "policy.retry.initialBackoff"],
@@ -68,6 +74,7 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   upstream: ["calls", "consumer"],
   // Caches and queues
   coalesce: ["singleFlight"],
+  requestcoalescing: ["singleFlight"],
   maxentries: ["capacity"],
   maxitems: ["capacity", "maxInFlight", "maxLength"],
   maxsize: ["capacity"],

@@ -4,6 +4,8 @@ import { parseSettingValue } from "./setting-value.ts";
 import { paramPaths, type SettingText } from "./settings.ts";
 import { readYaml } from "../parse/yaml-text.ts";
 import { findParam } from "../migrate/v1-params.ts";
+import { migrateSetting } from "../migrate/migrate.ts";
+import { dataOf } from "../edit/edit-data.ts";
 
 /**
  * The scenario values that a CLI command sets itself for each run, such as the values of a sweep. They are applied
@@ -44,12 +46,14 @@ export function findSettingConflicts(
   { varied = [], reserved = {} }: LaterSettings = {},
 ): InputError[] {
   if (set.length + varied.length === 0) return [];
-  const params = paramsOf(text, file);
-  if (params === undefined) return [];
+  const yaml = readYaml(text, file);
+  if (!yaml.ok) return [];
+  const { data } = yaml.value;
+  const params = paramsOf(data);
   const all = [
     ...set.map(([name, value]) => ({ flag: "--set", name, value })),
     ...varied.map((name) => ({ flag: "--vary", name, value: undefined })),
-  ].map((setting) => ({ ...setting, path: resolve(setting.name, params) }));
+  ].map((setting) => ({ ...setting, path: resolve(setting.name, params, data, setting.value) }));
   return all.flatMap(({ flag, name, value, path }, index): InputError[] => {
     const location = { file: `${flag} ${name}`, line: 0, column: 0 };
     const isOverriddenBy = (other: Path): boolean =>
@@ -71,10 +75,10 @@ export function findSettingConflicts(
  * `LaterSettings.reserved`). This is not an error, because the user may have had to include the key. For example,
  * `--set workload={…}` needs a `rate` to pass validation, even if the command then replaces that rate.
  */
-export function findIgnoredParts({ text, file, set }: Source, { reserved = {} }: LaterSettings): string[] {
-  const params = set.length === 0 ? [] : (paramsOf(text, file) ?? []);
+export function findIgnoredParts({ text, set }: Source, { reserved = {} }: LaterSettings): string[] {
+  const data = set.length === 0 ? undefined : dataOf(text);
   return set.flatMap(([name, value]) => {
-    const path = resolve(name, params);
+    const path = resolve(name, paramsOf(data), data, value);
     return Object.entries(reserved)
       .filter(([other]) => contains(path, value, resolve(other, [])))
       .map(([other, reason]) => `${other} in --set ${name} has no effect: ${reason}.`);
@@ -96,14 +100,14 @@ export function withoutOverridden(
   );
 }
 
-/** Returns the scenario's parameters, or undefined for invalid YAML. */
-function paramsOf(text: string, file: string): NamedPath[] | undefined {
-  const yaml = readYaml(text, file);
-  return yaml.ok ? Array.from(paramPaths(yaml.value.data), ([name, path]) => ({ name, path })) : undefined;
+function paramsOf(data: unknown): NamedPath[] {
+  return Array.from(paramPaths(data), ([name, path]) => ({ name, path }));
 }
 
-function resolve(name: string, params: readonly NamedPath[]): Path {
-  return parsePath(findParam(params, name)?.path ?? name) ?? [name];
+/** Returns the version 2 path that a parameter name or a path of either version refers to in the scenario `data`. */
+function resolve(name: string, params: readonly NamedPath[], data?: unknown, value = ""): Path {
+  const [path] = migrateSetting([findParam(params, name)?.path ?? name, value], data);
+  return parsePath(path) ?? [name];
 }
 
 /** Returns whether one path is a prefix of the other. */

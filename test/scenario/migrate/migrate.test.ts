@@ -249,6 +249,27 @@ describe("errors", () => {
       { found: "nonsense" },
     ]);
   });
+
+  it.each([
+    "metrics: [NAME from 9h]",
+    "metrics: [NAME of api]",
+    'claims: [{ description: D, expect: "metric(NAME) > 100" }]',
+  ])("report the same error for throughput as for goodput in %s", (rest) => {
+    const problems = (name: string): string[] =>
+      errorsOf(scenario(2, "{}", rest.replace("NAME", name))).map(({ problem }) =>
+        problem.replaceAll(name, "NAME"),
+      );
+    expect(problems("goodput")).toHaveLength(1);
+    expect(problems("throughput")).toEqual(problems("goodput"));
+  });
+
+  it("keep throughput in the suggestion for a claim that also has an old name", () => {
+    const claim =
+      'claims: [{ description: D, expect: "metric(answered) > 0.9 and metric(throughput) > 1/s" }]';
+    expect(errorsOf(scenario(2, "{}", claim))).toMatchObject([
+      { nearest: "metric(availability) > 0.9 and metric(throughput) > 1/s" },
+    ]);
+  });
 });
 
 describe("settings and faults from links and command lines", () => {

@@ -9,7 +9,7 @@ import {
 import { STOP_REASON_TEXT, type StopReason } from "../../cancellation.ts";
 import { formatThousands } from "../../output/print.ts";
 import { formatField } from "../../output/format-table.ts";
-import { formatWallTime } from "../../output/format-number.ts";
+import { formatWallTime } from "../../../session/index.ts";
 
 interface FuzzContext {
   readonly title: string;

@@ -36,7 +36,7 @@ import { readSource } from "../../input/open-scenario.ts";
 import { explainExitCode } from "../sweep/format-sweep.ts";
 import type { Invoked } from "../../results/result-record.ts";
 import { formatTable, formatField } from "../../output/format-table.ts";
-import { formatWallTime } from "../../output/format-number.ts";
+import { formatWallTime } from "../../../session/index.ts";
 
 export interface RepeatOptions extends Invoked, ExecutorFlags {
   readonly seeds?: number;

@@ -56,7 +56,7 @@ import { warnOnFingerprintMismatch } from "../../input/saved-fingerprint.ts";
 import { checkTraceFile, writeTrace } from "./trace-file.ts";
 import { addExecutorOptions, type ExecutorFlags } from "../../options/experiment-options.ts";
 import { formatTable, formatField } from "../../output/format-table.ts";
-import { formatMetric, formatWallTime } from "../../output/format-number.ts";
+import { formatMetric, formatWallTime } from "../../../session/index.ts";
 
 interface RunOptions extends RunFlags, ExecutorFlags {
   readonly metric: readonly string[];

@@ -35,7 +35,7 @@ import { readSource } from "../../input/open-scenario.ts";
 import type { Invoked } from "../../results/result-record.ts";
 import { durationLines, formatEstimateCells } from "../../output/format-interval.ts";
 import { formatField, formatTable } from "../../output/format-table.ts";
-import { formatMetric, formatWallTime } from "../../output/format-number.ts";
+import { formatMetric, formatWallTime } from "../../../session/index.ts";
 
 interface SensitivityOptions extends Invoked, ExecutorFlags {
   readonly vary: readonly Factor[];

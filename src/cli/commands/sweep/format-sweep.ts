@@ -26,13 +26,8 @@ import {
 } from "../../output/format-interval.ts";
 import { formatThousands, printJson, printLine } from "../../output/print.ts";
 import { formatField, formatTable } from "../../output/format-table.ts";
-import {
-  displayUnitOf,
-  formatEstimateValue,
-  formatMetric,
-  formatWallTime,
-} from "../../output/format-number.ts";
 import { EXIT, worstExitCode, type ExitCode } from "../../exit-code.ts";
+import { displayUnitOf, formatEstimateValue, formatMetric, formatWallTime } from "../../../session/index.ts";
 
 /** The outcome of a sweep. `wallMs` is absent when the result was merged from shards. */
 type SweepOutcome = Pick<ExperimentOutcome, "code" | "ended" | "skippedFaultRuns"> &

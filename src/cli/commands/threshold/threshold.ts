@@ -49,7 +49,7 @@ import { jsonOption, scenarioArgument, timeLimitOption } from "../../options/com
 import { writeSidecar, type Invoked } from "../../results/result-record.ts";
 import type { Scenario } from "../../../scenario/index.ts";
 import { formatField, formatTable } from "../../output/format-table.ts";
-import { formatWallTime } from "../../output/format-number.ts";
+import { formatWallTime } from "../../../session/index.ts";
 
 interface ThresholdFlags extends ThresholdArguments, Invoked, ExecutorFlags {
   readonly timeLimit?: string;

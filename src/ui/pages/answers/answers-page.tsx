@@ -2,7 +2,7 @@ import { CheckIcon, XIcon } from "lucide-react";
 import { useEffect, useState, type ReactNode } from "react";
 import { renderSVG } from "uqr";
 import { pluralize } from "../../../base/index.ts";
-import { PageHead } from "../../views/header/page-head.tsx";
+import { PageHead } from "../../shared/components/page-head.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { isFile } from "../../shared/navigation/url.ts";
 import { encodeAnswers } from "./submission-code.ts";

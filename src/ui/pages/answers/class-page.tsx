@@ -1,7 +1,7 @@
 import { CheckIcon } from "lucide-react";
 import { useEffect, useState, type FormEvent, type ReactNode } from "react";
 import { pluralize } from "../../../base/index.ts";
-import { PageHead } from "../../views/header/page-head.tsx";
+import { PageHead } from "../../shared/components/page-head.tsx";
 import { questionKey } from "../../run/state/answers-store.ts";
 import {
   clearSubmissions,

@@ -1,7 +1,7 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { ScenarioOptions } from "../../views/scenario-list/scenario-options.tsx";
 import { shownScenarios } from "../../shared/catalog/scenarios.ts";
-import { PageHead } from "../../views/header/page-head.tsx";
+import { PageHead } from "../../shared/components/page-head.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { isFile } from "../../shared/navigation/url.ts";

@@ -1,6 +1,6 @@
 import { useEffect, useState, type ReactNode } from "react";
 import type { HistoryQuery } from "../../../experiments/index.ts";
-import { PageHead } from "../../views/header/page-head.tsx";
+import { PageHead } from "../../shared/components/page-head.tsx";
 import { WitnessDrawing } from "../../views/consistency-map/witness/witness-drawing.tsx";
 import { EXAM_PAIRS, examSheet } from "./exam-pairs.ts";
 import { callerOf, formatExamQuestion, HistoryExplanation, toPageWitness } from "./history-explanation.tsx";

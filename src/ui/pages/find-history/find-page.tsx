@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { levelsOf, type Family } from "../../../checkers/index.ts";
 import type { HistorySearchResult } from "../../../experiments/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
-import { PageHead } from "../../views/header/page-head.tsx";
+import { PageHead } from "../../shared/components/page-head.tsx";
 import { WitnessDrawing } from "../../views/consistency-map/witness/witness-drawing.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import {

@@ -11,7 +11,7 @@ import {
   type FuzzTarget,
 } from "../../../experiments/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
-import { PageHead } from "../../views/header/page-head.tsx";
+import { PageHead } from "../../shared/components/page-head.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { goTo } from "../../shared/navigation/url.ts";
 import { parseFuzzUrl } from "../../views/experiments/experiment-urls.ts";

@@ -1,6 +1,6 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { DropFile, OpenFile } from "../../views/file-import/open-file.tsx";
-import { PageHead } from "../../views/header/page-head.tsx";
+import { PageHead } from "../../shared/components/page-head.tsx";
 import { readHistoryLink, type LinkedHistory } from "./history-link.ts";
 import { CheckResultPage } from "./check-result-page.tsx";
 import { openedHistory, openHistory } from "../../views/file-import/opened-history.ts";

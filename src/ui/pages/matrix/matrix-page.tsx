@@ -1,7 +1,7 @@
 import { useState, type ReactNode } from "react";
 import { classifyCap, MATRIX_FAULTS, MATRIX_STORES, type MatrixCell } from "../../../experiments/index.ts";
 import { formatPercent, validateSeed } from "../../../base/index.ts";
-import { PageHead } from "../../views/header/page-head.tsx";
+import { PageHead } from "../../shared/components/page-head.tsx";
 import { CELL_COUNT, cellId, useMatrix, type Matrix } from "./use-matrix.ts";
 import { DEFAULT_SAVED_VIEW } from "../../run/link/link-state.ts";
 import { linkHash } from "../../run/link/write-link.ts";

@@ -8,7 +8,7 @@ import {
   type ReactNode,
   type SetStateAction,
 } from "react";
-import { PageHead } from "../../views/header/page-head.tsx";
+import { PageHead } from "../../shared/components/page-head.tsx";
 import { goTo, historyEntryState, replaceUrl } from "../../shared/navigation/url.ts";
 import { OptimizeView } from "./optimize/optimize-view.tsx";
 import { SensitivityView } from "./sensitivity/sensitivity-view.tsx";

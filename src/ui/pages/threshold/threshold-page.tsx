@@ -7,7 +7,7 @@ import {
   type LoadSearchPlan,
 } from "../../../experiments/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
-import { PageHead } from "../../views/header/page-head.tsx";
+import { PageHead } from "../../shared/components/page-head.tsx";
 import { goTo } from "../../shared/navigation/url.ts";
 import {
   parseThresholdUrl,

@@ -1,4 +1,3 @@
-import { migrateScenarioName } from "../../../scenario/migrate/v1-scenarios.ts";
 import { migrateRoute } from "../../../scenario/migrate/v1-web-app.ts";
 
 /** A route, parsed from the URL fragment. */
@@ -82,8 +81,7 @@ const QUERY_KEYS = [
 export function parseRoute(hash: string, defaultScenario: string): Route {
   const text = migrateRoute(hash.replace(/^#\/?/, ""));
   const queryStart = text.indexOf("?");
-  const rawPath = queryStart < 0 ? text : text.slice(0, queryStart);
-  const path = rawPath.replace(/(?<=^\w+\/).+/, migrateScenarioName);
+  const path = queryStart < 0 ? text : text.slice(0, queryStart);
   const query = queryStart < 0 ? "" : text.slice(queryStart + 1);
   if (path === "") return { page: "run", isFirst: true, ...parseRunUrlParams(defaultScenario, query) };
   if (path === "gallery") return { page: "gallery" };

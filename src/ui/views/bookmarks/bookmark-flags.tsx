@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import type { TimelineRows, TimeScale } from "../timeline/timeline-scale.ts";
+import type { TimelineRows, TimeScale } from "../common/timeline-scale.ts";
 import { goToBookmark } from "./bookmark-actions.ts";
 import { useBookmarks } from "../../run/state/bookmarks-store.ts";
 

@@ -3,8 +3,8 @@ import type { BranchInfo } from "../../../session/index.ts";
 import { runOf } from "../../run/engine/branch-runs.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useCompared } from "../../run/state/run-store.ts";
-import { groupKeyEvents } from "../timeline/key-event-groups.ts";
-import type { TimelineRows, TimeScale } from "../timeline/timeline-scale.ts";
+import { groupKeyEvents } from "../common/key-event-groups.ts";
+import type { TimelineRows, TimeScale } from "../common/timeline-scale.ts";
 import type { BranchRow } from "./branch-tree.ts";
 
 interface Props {

@@ -4,7 +4,7 @@ import { showBranch } from "../../run/engine/run-controller.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { useRun } from "../../run/state/run-store.ts";
-import type { TimelineRows } from "../timeline/timeline-scale.ts";
+import type { TimelineRows } from "../common/timeline-scale.ts";
 import { setBranchList, useBranchList } from "./branch-list-store.ts";
 import { BranchList } from "./on-demand.ts";
 import type { BranchRows } from "./branch-tree.ts";

@@ -1,11 +1,12 @@
 import type { Course } from "virtual:gallery-details";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
-import { migrateSavedCourses } from "../../../scenario/migrate/v1-web-app.ts";
+import { migrateCompletedLessons, migrateSavedCourses } from "../../../scenario/migrate/v1-web-app.ts";
 
 /** Names of the lessons that the user has completed. */
 export const useCompletedLessons = createPersistedStore<{ readonly names: readonly string[] }>(
   "lightcone-read",
   { names: [] },
+  migrateCompletedLessons,
 );
 
 export function markLessonCompleted(name: string): void {

@@ -4,17 +4,23 @@ import { toggleFilterBar, useFilter, useFilterBar } from "../../run/state/filter
 import { useRun } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
 import { fit, follow, currentTimeWindow, zoomBy } from "./view.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
 
 /** Shows the window length and the zoom buttons. */
 export function ZoomTools({ isPhone = false }: { readonly isPhone?: boolean }): ReactNode {
   const isFollowing = useView((state) => state.isFollowing);
   useView((state) => state.spanUs);
   useRun((state) => state.data?.medianFlightUs);
-  const { fromUs, toUs } = currentTimeWindow(isPhone);
+  useRun((state) => state.done);
+  // The window's length also depends on the playhead, because the window widens at the end of an idle run.
+  const lengthUs = usePlayhead(() => {
+    const { fromUs, toUs } = currentTimeWindow(isPhone);
+    return Math.round(toUs - fromUs);
+  });
   return (
     <div className="view-tools">
       <span>
-        {formatTime(toUs - fromUs)} <span className="shown">shown</span>
+        {formatTime(lengthUs)} <span className="shown">shown</span>
       </span>
       <button type="button" className="small" aria-label="Zoom out" onClick={() => zoomBy(1 / 1.6, isPhone)}>
         −

@@ -116,7 +116,7 @@ export const terms: readonly Term[] = [
   {
     names: ["lease", "leases"],
     description:
-      "A grant of authority that expires after a fixed duration. Its holder may act without coordination, provided that clock drift is bounded.",
+      "A temporary permission: a leader with a lease may act without coordination until it expires, provided that clock drift is bounded. A cache's lease lets one request store a value, unless a write revokes the lease first.",
     lesson: "consensus/lease-read",
   },
   {
@@ -262,6 +262,24 @@ export const terms: readonly Term[] = [
     description:
       "A limit on retries, typically as a fraction of all requests. It bounds the extra load when most requests fail.",
     lesson: "overload/retry-storm-mitigations",
+  },
+  {
+    names: ["throughput"],
+    description:
+      "The rate at which requests complete, whether they succeed or fail. The rate of successes alone is the goodput.",
+    lesson: "overload/load-shedding",
+  },
+  {
+    names: ["hit ratio"],
+    description:
+      "The fraction of reads that a cache serves without fetching the value from the system behind it.",
+    lesson: "caches/scan-resistance",
+  },
+  {
+    names: ["single flight", "request coalescing"],
+    description:
+      "Letting concurrent cache misses for one key share a single fetch, instead of each starting its own.",
+    lesson: "caches/stampede",
   },
   {
     names: ["goodput"],

@@ -3,13 +3,13 @@ import { pluralize } from "../../../base/index.ts";
 import { formatCoverage } from "../../../metrics/index.ts";
 import {
   formatClientOperation,
+  formatMetric,
   type CheckView,
   type Conclusion,
-  type RunReport,
   type Operation,
+  type RunReport,
 } from "../../../session/index.ts";
 import { formatWordList } from "../../shared/format/list.ts";
-import { formatMetricWithUnit } from "../../shared/format/metric.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { openFuzzer } from "../experiments/open-experiment.ts";
 import { commitPrediction, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
@@ -251,11 +251,11 @@ function Metrics({ metrics, coverage, whyUnknown, metricNotes }: RunReport): Rea
         <span>Metrics</span>
       </h3>
       <dl className="facts">
-        {metrics.map(([name, value, unit]) => (
+        {metrics.map(([name, value]) => (
           <div key={uniqueKey(name)} className="long">
             <dt>{name}</dt>
             <dd>
-              {formatMetricWithUnit(value, unit)}
+              {value === null ? "none" : formatMetric(name, value)}
               {notes[name] !== undefined && <div className="xs second">{notes[name]}</div>}
               {coverage[name] !== undefined && (
                 <div className="xs second">{formatCoverage(coverage[name])}</div>

@@ -12,7 +12,7 @@ import { edit } from "../../run/engine/run-controller.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { openFaultMenu } from "../inject/fault-menu-store.ts";
 import type { FaultMark } from "./fault-mark-list.ts";
-import { roundedTimeAt, type TimelineRows, type TimeScale } from "../timeline/timeline-scale.ts";
+import { roundedTimeAt, type TimelineRows, type TimeScale } from "../common/timeline-scale.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import "./fault-handles.css";
 

@@ -1,5 +1,5 @@
 import type { FaultMark } from "./fault-mark-list.ts";
-import { textWidth } from "../timeline/timeline-scale.ts";
+import { textWidth } from "../common/timeline-scale.ts";
 
 /** A fault's label and position. Row 0 is directly above the bar, and row 1 is above row 0. */
 export interface FaultLabel {

@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import type { FaultLabels } from "./fault-labels.ts";
 import { stackBars, type FaultMark } from "./fault-mark-list.ts";
-import type { TimelineRows, TimeScale } from "../timeline/timeline-scale.ts";
+import type { TimelineRows, TimeScale } from "../common/timeline-scale.ts";
 
 interface Props {
   readonly marks: readonly FaultMark[];

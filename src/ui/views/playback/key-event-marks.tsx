@@ -6,8 +6,8 @@ import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
-import { groupKeyEvents, type KeyEventGroup } from "../timeline/key-event-groups.ts";
-import { placeLabels, textWidth, type TimelineRows, type TimeScale } from "../timeline/timeline-scale.ts";
+import { groupKeyEvents, type KeyEventGroup } from "../common/key-event-groups.ts";
+import { placeLabels, textWidth, type TimelineRows, type TimeScale } from "../common/timeline-scale.ts";
 
 const AlertMarks = onDemandWithoutSuspense(
   async () => (await import("../services/alert-marks.tsx")).AlertMarks,

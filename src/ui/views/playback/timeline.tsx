@@ -21,7 +21,7 @@ import {
   timelineRows,
   type TimelineRows,
   type TimeScale,
-} from "../timeline/timeline-scale.ts";
+} from "../common/timeline-scale.ts";
 import { pause, seek } from "../../run/state/player.ts";
 import { Scrub } from "./scrub.ts";
 

@@ -5,7 +5,7 @@ import { pause, seek } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
-import { placeLabels, textWidth, type TimelineRows, type TimeScale } from "../timeline/timeline-scale.ts";
+import { placeLabels, textWidth, type TimelineRows, type TimeScale } from "../common/timeline-scale.ts";
 import { formatAlertLabel } from "./data/load-labels.ts";
 import { loadOf } from "../../../session/index.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";

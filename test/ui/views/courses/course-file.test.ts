@@ -8,7 +8,11 @@ import {
   serializeCourse,
 } from "../../../../src/ui/views/courses/course-file.ts";
 import { findCourse, findNextLesson, coursePositionOfUrl } from "../../../../src/ui/views/courses/courses.ts";
-import { isCourseFile, migrateSavedCourses } from "../../../../src/scenario/migrate/v1-web-app.ts";
+import {
+  isCourseFile,
+  migrateCompletedLessons,
+  migrateSavedCourses,
+} from "../../../../src/scenario/migrate/v1-web-app.ts";
 
 beforeEach(() => {
   for (const { name } of savedCourses()) deleteCourse(name);
@@ -39,6 +43,17 @@ test("reads the old keys of a course file and of stored courses", () => {
   const stored = { courses: [{ name: "own-1", description: "About", steps }] };
   expect(migrateSavedCourses({ paths: [{ name: "own-1", says: "About", steps }] })).toEqual(stored);
   expect(migrateSavedCourses(stored)).toEqual(stored);
+});
+
+test("converts the old names of lessons in a course and in browser storage", () => {
+  const [old, current] = ["caches/flushed-cache", "caches/cold-cache"];
+  const steps = [{ lesson: current, because: "Why" }];
+  const file = `lightcone-path: 1\ntitle: Mine\nsteps: [{ lesson: ${old}, because: Why }]`;
+  expect(parseCourseFile(file)).toMatchObject({ value: { steps } });
+  expect(migrateSavedCourses({ paths: [{ steps: [{ lesson: old, because: "Why" }] }] })).toEqual({
+    courses: [{ steps }],
+  });
+  expect(migrateCompletedLessons({ names: [old, "a/b"] })).toEqual({ names: [current, "a/b"] });
 });
 
 test("links a custom lesson to the next step of its course", () => {

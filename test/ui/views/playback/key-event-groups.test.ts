@@ -1,7 +1,7 @@
 import { scaleLinear } from "d3";
 import { expect, test } from "vitest";
 import { KeyEventIndex } from "../../../../src/session/analysis/key-events/key-events.ts";
-import { groupKeyEvents } from "../../../../src/ui/views/timeline/key-event-groups.ts";
+import { groupKeyEvents } from "../../../../src/ui/views/common/key-event-groups.ts";
 
 const x = scaleLinear([0, 1_000_000], [0, 1_000]);
 

@@ -1,10 +1,6 @@
 import { scaleLinear } from "d3";
 import { expect, test } from "vitest";
-import {
-  placeLabels,
-  roundedTimeAt,
-  timelineRows,
-} from "../../../../src/ui/views/timeline/timeline-scale.ts";
+import { placeLabels, roundedTimeAt, timelineRows } from "../../../../src/ui/views/common/timeline-scale.ts";
 
 test("hides overlapping labels without moving them", () => {
   const placed = placeLabels(

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
-import { ThemeToggles } from "../../shared/components/theme-toggles.tsx";
-import { Logo } from "../../shared/components/logo.tsx";
+import { ThemeToggles } from "./theme-toggles.tsx";
+import { Logo } from "./logo.tsx";
 import "./page-head.css";
 
 const PAGES = [
