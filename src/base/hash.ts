@@ -25,8 +25,11 @@ export function mix(digest: Digest, word: number): void {
 }
 
 /**
- * Mixes four 32-bit integers in two rounds instead of four, because it runs for every event. Multiplication does not
- * propagate changes in the high bits, so the rotations prevent such changes from canceling out.
+ * Mixes four 32-bit integers into the digest. This runs for every event, so for speed it combines them into two
+ * integers and calls `mix` only twice.
+ *
+ * Flipping the top bit of an input flips only the top bit of its product, so two such flips could cancel out. Rotating
+ * the products of `b` and `d` moves their top bits elsewhere.
  */
 export function mixFour(digest: Digest, a: number, b: number, c: number, d: number): void {
   mix(digest, a ^ rotate(Math.imul(b, 0x9e3779b1)));
@@ -66,7 +69,10 @@ export function hashText(text: string): number {
   return finish(digest.high ^ finish(digest.low));
 }
 
-/** Mixes a string's length and code units. `mix` is inlined so that both lanes stay in local variables. */
+/**
+ * Mixes a string's length and UTF-16 code units into the digest. For speed, the loop inlines `mix` and keeps the
+ * digest's two 32-bit halves in local variables.
+ */
 export function mixString(digest: Digest, text: string): void {
   mix(digest, 0x20 + text.length);
   let { high, low } = digest;
@@ -133,9 +139,11 @@ function mixRecord(digest: Digest, record: Readonly<Record<string, unknown>>): v
 }
 
 /**
- * Fast path of `mixRecord` for objects whose keys are already encoded as integers in `words`. Most state values are
- * small integers or booleans. These are written into the gap after each key, so that one loop hashes both keys and
- * values.
+ * Hashes an object whose keys are already encoded as integers in the array `words`. This is the fast path of
+ * `mixRecord`.
+ *
+ * The array has two spare elements after each key: [key count, key 1, _, _, key 2, _, _]. Most values are small
+ * integers or booleans and are written into the spare elements, so that one loop hashes both keys and values.
  */
 function mixShape(
   digest: Digest,
@@ -203,7 +211,7 @@ function mixSequence(digest: Digest, tag: number, values: ArrayLike<unknown>): v
 
 /**
  * Adds a list to the digest by hashing each chunk of 256 values separately. The hash of a chunk that can no longer
- * change is cached, so later calls process only its two 32-bit halves.
+ * change is cached, so later calls do not read that chunk's values again.
  */
 function mixList(digest: Digest, list: AppendList<unknown>): void {
   mix(digest, 0x41);
@@ -226,8 +234,8 @@ function digestOfFinal(block: Block): Digest {
 }
 
 /**
- * Caches the hash of a list chunk whose values are about to be discarded. `placeholder` is the empty array that
- * replaces the chunk, and it will have the same hash.
+ * Saves the hash of one chunk of an `AppendList` before the chunk's values are discarded, so that the hash of the whole
+ * list does not change. `placeholder` is the empty array that will replace the chunk, and it serves as the cache key.
  */
 export function cacheBlockDigest(block: Block, placeholder: object): void {
   finalDigests.set(placeholder, block.isFinal ? digestOfFinal(block) : digestOf(block));

@@ -26,7 +26,7 @@ export function timeUntilCount(curve: RateCurve, fromUs: number, count: number):
   for (let next = pointsUntil(curve, fromUs); next < curve.length; next++) {
     const [untilUs, until] = curve[next]!;
     const spanUs = untilUs - sinceUs;
-    // The rate is constant before the first point.
+    // The rate at the end of this segment. Before the curve's first point (`next` is 0), the rate is constant.
     const end = next === 0 ? rate : until;
     const segmentCount = ((rate + end) / 2) * spanUs;
     if (segmentCount >= remaining && segmentCount > 0)

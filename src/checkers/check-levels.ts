@@ -14,14 +14,13 @@ import { checkTransactions, styleOf } from "./transactions/index.ts";
 import { findModel } from "./models/index.ts";
 
 /**
- * Returns which group of consistency levels applies to a history: the isolation levels (`transactions`) or the
- * single-object levels (`objects`). The result is `transactions` in two cases:
+ * Returns whether to check a history against the isolation levels (`transactions`) or the single-object consistency
+ * levels (`objects`). The first matching rule applies:
  *
- * - The model supports only transactions.
- * - The history contains a transaction, and the model does not list transactions among its own operations. A model that
- *   does, such as `multi-register`, applies a whole transaction as one atomic operation on one object.
- *
- * Otherwise, the result is `objects`.
+ * 1. The model supports only transactions: `transactions`.
+ * 2. The model treats a whole transaction as one atomic operation on one object, as `multi-register` does: `objects`.
+ * 3. The history contains a transaction: `transactions`.
+ * 4. Otherwise: `objects`.
  */
 export function familyOf(operations: readonly Operation[], model: AnyModel): Family {
   const modelHandlesTransactions = model.operations.includes(TRANSACTION);

@@ -18,7 +18,10 @@ export interface MapEdge {
   readonly weaker: string;
 }
 
-/** Returns a level's ID on the map. The name alone is ambiguous because both families have a model named `causal`. */
+/**
+ * Returns a unique ID for a consistency level, such as `linearizable` or `transactions.causal`. The prefix is needed
+ * because `causal` names both a single-object level and a transactional level.
+ */
 export function idOf({ family, name }: Pick<ConsistencyLevel, "family" | "name">): string {
   return family === "objects" ? name : `transactions.${name}`;
 }
@@ -67,7 +70,10 @@ function removeOmittedLevels(all: readonly ConsistencyLevel[]): readonly Consist
 
 const allLevels: readonly ConsistencyLevel[] = [...mapLevelsOf("transactions"), ...mapLevelsOf("objects")];
 
-/** All models on the map, grouped by family, strongest first. */
+/**
+ * All models in the UI's diagram of consistency models: the transactional levels, then the single-object levels (each
+ * group strongest first), then convergence.
+ */
 export const MAP_MODELS: readonly MapModel[] = [
   ...allLevels.map((level) => ({ ...level, id: idOf(level) })),
   convergence,

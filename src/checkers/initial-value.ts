@@ -83,10 +83,12 @@ export function parseInitial(text: string): Result<Value, InputError> {
 }
 
 /**
- * Resolves a user-supplied initial value against a history.
+ * Determines each key's initial value from the value that the user supplied.
  *
- * - A JSON object whose property names are keys of the history, or parts of the model's object, assigns a value to each
- *   name. Unlisted keys or parts get the value of `*`, or null.
+ * - A JSON object sets values by key. For example, `{"x": 1, "*": 0}` starts key x at 1 and every other key at 0.
+ *   Without the "*" entry, the other keys start as null.
+ * - If the model keeps several named values under one key, such as the accounts of a bank, the JSON object can set
+ *   those values by name in the same way.
  * - Any other value is the initial value of every key.
  *
  * Returns an error for a name that is not in the history or a value that the model cannot hold.

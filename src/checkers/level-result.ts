@@ -44,7 +44,10 @@ export interface LevelsReport {
   readonly results: Readonly<Record<string, LevelResult>>;
   /** Adya's names for the anomalies found, sorted, such as ["G-single", "lost-update"]. Transactions only. */
   readonly anomalies?: readonly string[];
-  /** The number of occurrences of each anomaly. Transactions only. A name in `anomalies` may have no count here. */
+  /**
+   * How often each anomaly occurs. Set only for transactional histories. An anomaly that could not be traced to
+   * specific transactions is listed in `anomalies` but omitted here.
+   */
   readonly occurrences?: readonly Occurrence[];
 }
 

@@ -73,9 +73,10 @@ export interface Model<State> {
    */
   readonly texts?: TextAccess;
   /**
-   * Returns whether an operation on a grow-only set reads the whole set. All other operations are adds. Defining this
-   * method selects the dedicated set checker, which supports every single-object level because a read's result shows
-   * which adds it observed.
+   * Returns true for a read of the whole set and false for an add. Only models of grow-only sets define this method.
+   *
+   * Such models use a dedicated checker. A read's result shows exactly which adds it observed, so that checker can
+   * decide every single-object consistency level.
    */
   isSetRead?(operation: Operation): boolean;
 
@@ -93,8 +94,9 @@ export interface Model<State> {
   elementOf?(operation: Operation): string;
 
   /**
-   * Returns a model that gives the same verdict on exactly these operations with fewer states, by merging states that
-   * no operation can distinguish.
+   * Returns a simplified model that has fewer states and is therefore faster to search. For example, a register can
+   * treat all values that are never read as a single state. The simplified model is valid only for checking the given
+   * operations.
    *
    * This member and those below are optimizations. They must not change any verdict.
    */
@@ -124,8 +126,11 @@ export interface Model<State> {
    */
   canLeadTo?(state: State, observer: Operation): boolean;
   /**
-   * Accessors for an object that holds one value at a time, such as a register. They return the value in a state, the
-   * value that an operation must find, and the value that the operation writes.
+   * Accessors for an object that holds one value at a time, such as a register:
+   *
+   * - `held` returns the value that the object holds in a state.
+   * - `needs` returns the value that a read returned or a successful cas expected.
+   * - `leaves` returns the value that an operation writes.
    */
   readonly singleValue?: {
     held(state: State): string;
@@ -139,7 +144,10 @@ export interface Model<State> {
  * and indeterminate operations.
  */
 export interface TextAccess {
-  /** Returns the string that the operation observed, or undefined if it only writes. */
+  /**
+   * Returns the object's value as the operation saw it: the result of a read, or the expected value of a cas. Returns
+   * undefined if the operation only writes.
+   */
   seen(operation: Operation): string | undefined;
   /** Returns the string that the operation stores or appends, or undefined if it only reads. */
   written(operation: Operation): string | undefined;

@@ -49,9 +49,9 @@ function measureKey(operations: readonly Operation[], initial: Value): Staleness
   if (operations.some(({ f }) => f === "append")) return [];
   const writes = operations.filter((one) => one.type !== "fail" && writtenText(one) !== undefined);
   const initialTexts = initial === null ? ["null", '""'] : [toCanonicalJson(initial)];
-  // For each value, list its writes in invocation order. `since` is the latest history index at which this write or an
-  // earlier write of the same value was acknowledged. Staleness is measured from that point, which gives a read of the
-  // value the benefit of the doubt.
+  // For each value, list its writes in invocation order. If a value was written several times, assume that a read saw
+  // the write that was acknowledged last, so that staleness is never overestimated. `since` is the history index of
+  // that acknowledgment, among the value's writes so far.
   const sources = new Map(initialTexts.map((text) => [text, [{ invokeEntry: -1, since: -1 }]]));
   for (const write of writes.toSorted((a, b) => a.invokeEntry - b.invokeEntry)) {
     const text = writtenText(write)!;

@@ -91,8 +91,8 @@ export class Cancellation<Other extends string = never> {
   }
 
   /**
-   * Whether a termination signal arrived too late to interrupt any work. That is the case if no `Cancellation` has been
-   * active since the signal, other than the one that the CLI keeps for the life of the process.
+   * Whether a termination signal, such as Ctrl+C, arrived after the command's last cancelable work had ended. The
+   * signal then stopped nothing, and the output is complete.
    */
   static get isSignalLate(): boolean {
     return Cancellation.#graceEndMs < Infinity && !Cancellation.#isHandled;
@@ -126,28 +126,28 @@ export class Cancellation<Other extends string = never> {
   }
 
   /**
-   * Runs synchronous work so that SIGINT can abort it. This is needed because Node calls signal listeners only between
-   * tasks.
+   * Runs synchronous work so that Ctrl+C (SIGINT) can abort it. An ordinary signal listener cannot do that, because
+   * Node.js calls listeners only between tasks.
    *
-   * Requirements for `work`:
+   * `work` can be stopped at any statement, so it must follow these rules:
    *
-   * - It must write files only through an `AtomicFile`. While it runs, SIGTERM and SIGHUP take their default action and
-   *   terminate the process.
-   * - If aborted, it stops at an arbitrary statement and runs no `finally` block. To leave a partial result behind, it
-   *   must build the value first and then store it with a single assignment.
+   * - Write files only through an `AtomicFile`, so that a destination file is never half written. SIGTERM and SIGHUP
+   *   kill the process immediately during the work.
+   * - Do not rely on `finally` blocks, which an abort skips. To leave a partial result, build the value first and store
+   *   it with a single assignment.
    *
-   * If a termination signal has already arrived, the work is aborted `GRACE_MS` after that signal, and the signal
-   * listeners stay installed.
+   * This method can also be called after a termination signal. The work is then aborted `GRACE_MS` after that signal,
+   * and SIGTERM and SIGHUP are handled as usual.
    *
-   * Do not call this in a loop, because Node can mishandle a signal that arrives while it replaces its SIGINT handler
-   * on entry and exit. Use `withTaskThread` instead, or short steps with `pollSignals` between them.
+   * Do not call this in a loop. Node.js replaces its SIGINT handler on every entry and exit, and can mishandle a signal
+   * that arrives at that moment. Use `withTaskThread` instead, or short steps with `pollSignals` between them.
    *
    * @param deadlineMs - Value of `performance.now()` at which the work times out.
    * @returns The result of `work`, or undefined if it was aborted.
    */
   async runInterruptibly<T extends object>(work: () => T, deadlineMs = Infinity): Promise<T | undefined> {
-    // Node drops an undelivered signal when the `vm` script starts, so nothing slow may run between `pollSignals` and
-    // the script.
+    // Do slow setup, such as creating the context, before `pollSignals`. Node.js loses any signal that arrives between
+    // `pollSignals` and the `runInContext` call below, so that gap must be short.
     const context = createContext({ work });
     await pollSignals();
     const remainingMs = Math.max(

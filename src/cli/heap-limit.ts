@@ -8,8 +8,9 @@ import { runInNewContext } from "node:vm";
 /** Fraction of the old generation that live objects may fill. */
 const MAX_LIVE = 0.9;
 /**
- * Fraction of the old generation at which a garbage collection is forced, to measure how much is live. It is higher
- * than `MAX_LIVE`, so that forced collections are rare.
+ * When this fraction of V8's old generation is in use, including garbage, `checkHeap` forces a garbage collection to
+ * measure the live objects. The value is above the limit for live objects (`MAX_LIVE`), so that forced collections are
+ * rare.
  */
 const COLLECT_AT = 0.93;
 
@@ -24,7 +25,8 @@ let youngBytes = 0;
 /** @throws HeapLimitError if live objects nearly fill the heap. */
 export function checkHeap(): void {
   const usage = oldGenerationUsage();
-  // By default, V8 aborts above 80% usage if several consecutive collections free little memory.
+  // By default, V8 aborts the process if the old generation is over 80% full and several consecutive collections free
+  // little memory. Turn that off before it can happen, so that this function can throw a clean error instead.
   if (usage > 0.7) setFlagsFromString("--no-detect-ineffective-gcs-near-heap-limit");
   if (usage < COLLECT_AT) return;
   setFlagsFromString("--expose-gc");

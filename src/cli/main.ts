@@ -13,7 +13,8 @@ import { shellQuote } from "../base/index.ts";
 import { HeapLimitError } from "./heap-limit.ts";
 import { printInputErrors } from "./output/print.ts";
 
-// Listen for signals until the process exits. Load the commands afterward, because that takes most of the startup time.
+// Install the signal listeners first, because importing the commands below takes most of the startup time. The
+// listeners stay installed until the process exits.
 const cancellation = new Cancellation();
 
 // It is not an error if a reader such as `head` closes the pipe early.

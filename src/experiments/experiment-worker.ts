@@ -71,8 +71,9 @@ export interface ExperimentWorker {
   /** Returns the fuzz target of a scenario, with its title and the engine version. */
   readFuzzTarget(source: SweepSource): Result<FuzzedScenario, readonly InputError[]>;
   /**
-   * Returns the mitigations to try on a run that does not recover. They come from the claims of the scenario in
-   * `source`. If that scenario has none, they come from `next`, the scenario of the lesson that follows it.
+   * Returns the setting changes (mitigations) to try on a run that does not recover. A scenario lists them as claims of
+   * the form "with these settings, the system recovers" (or does not). If the scenario in `source` has no such claims,
+   * uses those of `next`, the scenario of the following lesson.
    */
   findMitigations(source: SweepSource, next: SweepSource | undefined): MitigationSet | undefined;
   runMitigation(source: SweepSource, mitigation: Mitigation, seed: string): MitigationRun;

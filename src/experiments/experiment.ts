@@ -8,7 +8,10 @@ import type { SweepJob, SweepRow } from "./sweep/sweep.ts";
 export interface Experiment<Job = SweepJob, Output = SweepRow> {
   /** Returns the jobs of the next round. The experiment is finished if there are none and no round is in progress. */
   next(): readonly Job[];
-  /** Accepts the results of a round in job order. If the experiment was stopped early, this may be only a prefix. */
+  /**
+   * Accepts the results of the jobs that one `next` call returned, in job order. If the experiment was stopped early,
+   * the results of the last jobs may be missing.
+   */
   take(results: readonly Output[]): void;
   /**
    * The number of runs whose results the experiment has received so far, and an estimate of the total number of runs.
@@ -27,7 +30,12 @@ export interface ExperimentProgress {
   readonly expected: number;
 }
 
-/** Returns an experiment that consists of the given rounds. Its results are available through `runExperiment`'s callbacks. */
+/**
+ * Returns an experiment that runs a fixed list of jobs. Each element of `rounds` is a group of jobs that must finish
+ * before the next group starts.
+ *
+ * The experiment discards the results. To receive them, pass `onResults` or `onProgress` to `runExperiment`.
+ */
 export function fixedExperiment<Job>(rounds: readonly (readonly Job[])[]): Experiment<Job, unknown> {
   const remaining = rounds.filter((jobs) => jobs.length > 0);
   const progress = { runs: 0, expected: rounds.reduce((sum, jobs) => sum + jobs.length, 0) };

@@ -1,10 +1,10 @@
 /**
- * The `threshold` and `optimize` searches look for parameter values (a setting) at which a user's condition holds, such
- * as a latency limit. Their conclusion covers only runs of the scenario's duration.
+ * Double-checks the results of the `threshold` and `optimize` searches with much longer runs.
  *
- * The checks in this file repeat the settings that the conclusion depends on, such as the recommended one, with much
- * longer runs. They do not look for a particular cause, so they catch any slow effect, such as a slight overload, a
- * buffer that fills slowly or a warm-up.
+ * Those searches look for parameter values at which a user's condition holds, such as a latency limit. They use runs of
+ * the scenario's duration, which can miss a slow effect: a slight overload, a buffer that fills slowly or a warm-up.
+ * Running the decisive values, such as the recommended ones, for much longer reveals any such effect, whatever its
+ * cause.
  */
 import { pluralize, formatDuration, parseDuration } from "../base/index.ts";
 import { proportionInterval } from "./statistics/confidence-intervals.ts";
@@ -14,42 +14,42 @@ import type { LongRun, SweepRow } from "./sweep/sweep.ts";
 export interface LongRunResult {
   readonly untilUs: number;
   /**
-   * Number of runs that passed. The search condition is evaluated twice, because a metric over the whole run can hide a
-   * late failure. It must hold for the run as a whole, and must not fail for the run's final time window alone.
+   * Number of long runs in which the search's condition, such as a latency limit, held over the whole run. A run does
+   * not count if the condition fails when measured over the run's final time window alone, because a whole-run metric
+   * can hide a late failure.
    */
   readonly passed: number;
   /** Total number of runs, including `undecided` ones. */
   readonly runs: number;
   readonly undecided: number;
   /**
-   * How the long runs contradict the runs of the scenario's own duration, with respect to the condition that the search
-   * tests (such as a latency limit):
+   * Set if running for much longer changes whether the search's condition, such as a latency limit, holds:
    *
-   * - `fails-later`: the condition holds in short runs but not in long ones.
-   * - `fails-early`: the condition fails in short runs but holds in long ones.
+   * - `fails-later`: it holds in runs of the scenario's duration, but fails in the longer runs.
+   * - `fails-early`: it fails in runs of the scenario's duration, but holds in the longer runs.
    */
   readonly contradiction?: "fails-later" | "fails-early";
   /**
-   * An explanation of the outcome of the first long run that did not have the outcome expected from the shorter runs.
+   * A sentence about the first long run that did not confirm the search's result. It says why the condition held,
+   * failed or was undecided in that run.
    */
   readonly evidence?: string;
 }
 
 /**
- * What a search expects of its condition (such as a latency limit) when it repeats runs with a much longer duration.
+ * The conclusion that a search drew about its condition (such as a latency limit), which much longer runs must now
+ * confirm or refute.
  *
- * - `reliable`: the condition holds in at least the fraction `probability` of the runs. The longer runs refute this if
- *   the whole confidence interval of their pass rate is below `probability`.
- * - `holds`, `fails`: most runs have this outcome. The longer runs refute this only if none of them has it.
+ * - `reliable`: the condition holds in at least the fraction `probability` of runs. Refuted if the long runs pass less
+ *   often than that, with the given `confidence`.
+ * - `holds`: the condition usually holds. Refuted if it holds in none of the long runs.
+ * - `fails`: the condition usually fails. Refuted if it holds in at least one long run and fails in none.
  */
 export type Expectation =
   | { readonly kind: "reliable"; readonly probability: number; readonly confidence: number }
   | { readonly kind: "holds" | "fails" };
 
-/**
- * When a search result is verified with longer runs, verification ends after this many runs if all have the same
- * outcome.
- */
+/** The number of long runs that is enough to confirm or refute a search's result, provided that they all agree. */
 const MIN_RUNS = 8;
 const MAX_RUNS = 32;
 /**
@@ -77,7 +77,8 @@ export class LongRunCheck {
   get nextBatchSize(): number {
     const { length } = this.#runs;
     if (!this.#isApplicable || this.#contradicts()) return 0;
-    // Start with a single run, which shows whether the search condition can be evaluated in a longer run at all.
+    // Start with a single run, because some conditions cannot be evaluated once the scenario's duration is extended.
+    // One run is enough to find that out.
     if (length === 0) return 1;
     const contrary = this.#unexpectedRuns().length;
     const isReliable = this.#expectation.kind === "reliable";
@@ -115,8 +116,8 @@ export class LongRunCheck {
 
   /** Records the result of one of the longer runs that this check requested. */
   take({ longRun, longRunSkipped, evidence }: SweepRow): void {
-    // This run gave no result for the longer duration, for example because it exceeded `run.limits`. Earlier runs of
-    // that duration did give results, so the system may have collapsed in this one. Count it as undecided.
+    // This long run was abandoned, for example because it exceeded `run.limits`. Earlier long runs did finish, so the
+    // cause may be an overload in this particular run. Count it as undecided instead of ending the check.
     if (longRunSkipped !== undefined && this.#runs.length > 0) {
       this.#runs.push({ passed: undefined, evidence: longRunSkipped });
       return;
@@ -137,8 +138,8 @@ export class LongRunCheck {
   #contradicts(): boolean {
     const expectation = this.#expectation;
     const { length } = this.#runs;
-    // The search condition failed in the short runs. To contradict that, it must hold in at least one long run. Long
-    // runs without a verdict are not enough.
+    // The search concluded that its condition fails. Overturn that only if at least one long run passed, not merely
+    // because all long runs were undecided.
     if (expectation.kind === "fails" && this.#count(true) === 0) return false;
     if (expectation.kind !== "reliable")
       return length >= MIN_RUNS && this.#unexpectedRuns().length === length;
@@ -152,15 +153,15 @@ export class LongRunCheck {
 }
 
 /**
- * Returns whether the search condition held in a long run, or undefined if that is undecided. The condition is
- * evaluated over the whole run and over its final time window.
+ * Returns whether the search's condition, such as a latency limit, held in a long run, or undefined if that is
+ * undecided.
  *
- * - Fails over the whole run: false.
- * - Holds over the whole run and does not fail in the final window: true.
- * - Holds over the whole run but fails in the final window: undecided, because the whole run can dilute a late failure.
+ * The condition is evaluated over the whole run (`whole`) and over its final time window (`last`). If it holds only
+ * over the whole run, the result depends on what the search expects:
  *
- * The last case gives false instead if the condition already failed in the short runs (the expectation is `fails`). For
- * example, "at least 1,000 requests succeed" can hold over a long run merely because the run is longer.
+ * - If the search expects a pass, the run is undecided, because a whole-run metric can hide a late failure.
+ * - If the search expects a failure, the run fails, because its length alone may explain the pass. For example, any
+ *   long enough run satisfies "at least 1,000 requests succeed".
  */
 function outcomeOf({ whole, last }: LongRun, { kind }: Expectation): boolean | undefined {
   if (whole === "invalid" || (kind === "fails" && last === "invalid")) return false;
@@ -168,8 +169,8 @@ function outcomeOf({ whole, last }: LongRun, { kind }: Expectation): boolean | u
 }
 
 /**
- * How long the runs of a `threshold` or `optimize` search were. The search's conclusion is valid only for runs of that
- * length.
+ * The simulated duration of each run in a `threshold` or `optimize` search. The search's conclusion is valid only for
+ * that duration.
  */
 export interface Scope {
   /** The scenario's duration. Absent if the duration is one of the parameters that the search varies. */
@@ -237,8 +238,8 @@ export function formatBacklogWarning(setting: string, growingBacklog: string): s
 }
 
 /**
- * Returns a message for the case in which the parameter values in `setting` pass in runs of normal length but not in
- * much longer runs, or the reverse.
+ * Returns a message that says that the search's condition, such as a latency limit, gives a different result in much
+ * longer runs. `setting` is the text of the parameter values for which that happened.
  */
 export function formatContradiction(setting: string, longRuns: LongRunResult): string {
   const { undecided, contradiction, evidence } = longRuns;

@@ -19,8 +19,8 @@ export interface Mitigation {
   readonly description: string;
   readonly set: SweepSet;
   /**
-   * The time at which the mitigation takes effect, and from which operations are counted. A mitigation that is in place
-   * for the whole run has no such time, so the start of the last fault is used instead.
+   * The time from which `MitigationRun` counts operations, errors and retries. This is when the mitigation is applied
+   * or, if it is in place from the start of the run, when the last fault begins.
    */
   readonly atUs: number;
   /** Whether the mitigation is in place from the start of the run, as opposed to being applied partway through. */
@@ -57,13 +57,11 @@ export interface MitigationRun {
 }
 
 /**
- * Returns the mitigations to try for a scenario. Each comes from a claim in the scenario that overrides some settings
- * and states whether the system then recovers.
+ * Returns the setting changes (mitigations) that might help a scenario's system recover, or undefined if there are
+ * none. They come from claims of the form "with these settings, the system recovers" (or does not).
  *
- * If the scenario has no such claims, uses those of `next`, the scenario of the following lesson, run at this
- * scenario's request rate. That requires both scenarios to have the same services and clients.
- *
- * Returns undefined if no mitigations are found.
+ * @param next - The scenario of the following lesson. If `source` has no such claims and `next` has the same services
+ *   and clients, the mitigations come from `next`. They then run at the request rate of `source`.
  */
 export function findMitigations(source: SweepSource, next?: SweepSource): MitigationSet | undefined {
   const asked = parseCombination(source, []);
@@ -120,9 +118,9 @@ export function runMitigation(source: SweepSource, { set, atUs }: Mitigation, se
 }
 
 /**
- * Returns the changes that might help the system recover. They come from the scenario's claims (assertions about a
- * run), which can specify different settings to run with. Each claim that does so and tests recovery gives one
- * mitigation. Claims that change the request rate are skipped.
+ * Returns one mitigation for each claim in the scenario of the form "with these settings, the system recovers" (or does
+ * not). The claim's settings are the mitigation. Skips claims that change the request rate, which is the parameter
+ * named by `load`.
  */
 function mitigationsOf(source: SweepSource, scenario: Scenario, load: string): Mitigation[] {
   const baseline = enabledFaults(scenario);

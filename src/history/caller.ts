@@ -28,17 +28,14 @@ export function isNemesis(name: string): boolean {
 
 /**
  * Assigns an unused number to each named client process, in order of appearance, and drops the entries of other named
- * processes.
+ * processes. Jepsen numbers its clients, but many other recorders use names such as `alice` or `worker-1`. Dropping
+ * those would leave an empty history, which trivially passes.
  *
- * A named process is a client unless one of these applies:
+ * A named process other than the nemesis is a client if it has either of these:
  *
- * - It is the nemesis.
- * - It has only `info` entries, none of which is for an operation that clients invoke. This is how Jepsen records
- *   processes that only report events. An `info` entry for a client operation must be kept, because it may be an
- *   indeterminate write.
- *
- * Dropping all named processes would work for Jepsen's own files. But many recorders name their clients `alice` or
- * `worker-1`, and the resulting empty history would trivially pass.
+ * - An `invoke`, `ok` or `fail` entry.
+ * - An `info` entry for a client operation, such as a write with an unknown outcome. Other `info` entries only report
+ *   events.
  */
 export function numberProcesses(entries: readonly LocatedEntry[]): {
   entries: LocatedEntry[];

@@ -278,8 +278,9 @@ function describeAmbiguousCas({ f, line }: LocatedEntry): string {
 }
 
 /**
- * Reports errors in the pairing of invocations and completions. If sorting by time broke the pairing because a
- * process's timestamps decrease, reports those timestamps instead.
+ * Reports invocations and completions that do not pair up. `ordered` holds the file's entries (`lines`) sorted by
+ * timestamp. If a process's timestamps go backward, that sort itself breaks the pairs, so the timestamps are reported
+ * instead.
  */
 function findOrderErrors(file: string, lines: readonly LocatedEntry[], ordered: TimeOrder): InputError[] {
   const orderErrors = checkPairing(file, ordered.entries);

@@ -243,7 +243,7 @@ export class EventQueue {
     }
   }
 
-  /** Returns the pending slots that satisfy `isWanted`, in pop order. */
+  /** Returns the pending slots that satisfy `predicate`, in pop order. */
   pendingSlots(predicate: (slot: number) => boolean = () => true): number[] {
     const slots: number[] = [];
     this.forEachPending((slot) => {
@@ -254,8 +254,8 @@ export class EventQueue {
 
   /** Copies the pending events in O(count). Payloads are immutable and are not copied. */
   snapshot(): QueueSnapshot {
-    // The events due at `nowUs` keep their order in the snapshot without being sorted here. They are all in the array
-    // `#run`, which is already sorted and which `forEachPending` visits before the other events.
+    // No sort is needed. The events due at `nowUs` are in the sorted array `#run`, so `forEachPending` already visits
+    // them first and in order.
     const slots: number[] = [];
     this.forEachPending((slot) => slots.push(slot));
     const words = new Int32Array(slots.length * WORDS);
@@ -355,14 +355,11 @@ export class EventQueue {
   }
 
   /**
-   * Shortens `#run`, the sorted array of the earliest events, when it has grown too long for fast insertion. Events
-   * later than `nowUs` move back into the radix heap's buckets. `nowUs` becomes the heap's base time, relative to which
-   * buckets are chosen.
+   * Keeps insertion into the sorted array `#run` fast by moving its future events back into the radix heap's buckets.
+   * Only the events due at `nowUs` stay. Returns whether any event was moved.
    *
-   * Does nothing and returns false in two cases:
-   * - All events in the array are due now.
-   * - The base time is already later than `nowUs`. This happens when the array was refilled with future events, for
-   *   example by `earliestUs`.
+   * Buckets can hold only events at or after the heap's base time (the floor), which this method advances to `nowUs`.
+   * Nothing is moved if the floor is already past `nowUs`, as it can be after `earliestUs` has looked ahead.
    */
   #spill(): boolean {
     const lastUs = this.time[this.#run[this.#runTail - 1]!]!;
@@ -415,9 +412,8 @@ export class EventQueue {
   #drain(first: number, size: number): void {
     if (size > this.#run.length) this.#run = new Int32Array(size * 2);
     const run = this.#run;
-    // Skip the insertion sort for a large bucket. `#refill` passes a large bucket only from level 0, where each bucket
-    // covers a single microsecond. Its events therefore all have the same time, and are sorted by sequence number after
-    // the loop.
+    // Skip the insertion sort for a large bucket, and sort by sequence number after the loop instead. That is enough
+    // because a large bucket gets here only if all of its events have the same time.
     const sortedFrom = size <= DRAIN_LIMIT ? 0 : Infinity;
     let tail = 0;
     for (let slot = first; slot !== NONE; slot = this.#next[slot]!) {
@@ -438,8 +434,9 @@ export class EventQueue {
   }
 
   /**
-   * Redistributes the linked list of a large, just-emptied bucket into lower buckets. The heap's base time (the floor)
-   * must already have been raised to that bucket.
+   * Moves the events of an oversized bucket into buckets that cover narrower time ranges. `first` is the head of their
+   * linked list. Buckets are chosen relative to a base time, so first call `#raiseFloor` to set that time to the start
+   * of the oversized bucket's range.
    */
   #split(first: number): void {
     for (let slot = first; slot !== NONE;) {
@@ -450,10 +447,11 @@ export class EventQueue {
   }
 
   /**
-   * Advances the queue to the time range covered by one bucket of the radix heap, which `level` and `digit` identify:
+   * Prepares to take the events out of the bucket that `level` and `digit` identify. For example, if the bucket covers
+   * the times 0x1200 to 0x12ff:
    *
-   * - The start of the range becomes the base time, relative to which buckets are chosen.
-   * - Its exclusive end becomes `#runEndUs`, so that new events in the range go directly into the sorted array `#run`.
+   * - The floor, the time relative to which events are assigned to buckets, becomes 0x1200.
+   * - `#runEndUs` becomes 0x1300, so that new events before that time go directly into the sorted array `#run`.
    */
   #raiseFloor(level: number, digit: number): void {
     if (level < LOW_LEVELS) {
@@ -544,9 +542,11 @@ export class EventQueue {
 }
 
 /**
- * Returns the bucket index for an event. `word` is 32 bits of the event's time, and `floor` is the same 32 bits of the
- * heap's base time. The index is `16 * level + digit`, where `level` is the highest hexadecimal position at which they
- * differ, and `digit` is the value of `word` at that position.
+ * Returns the index of an event's bucket, `16 * level + digit`. `word` is the low or high 32-bit half of the event's
+ * time, and `floor` is the same half of the heap's reference time.
+ *
+ * `level` is the highest hexadecimal position at which the two differ, and `digit` is the digit of `word` there. For
+ * example, 0x1534 with a floor of 0x1200 has level 2 and digit 5.
  */
 function bucketIn(word: number, floor: number): number {
   const level = (31 - Math.clz32((word ^ floor) | 1)) >> 2;

@@ -85,8 +85,9 @@ export class Kernel {
   record(kind: number, node: number, peer: number, tag: number, cause: number, payload: unknown): void {
     const timeUs = this.queue.nowUs;
     const highUs = timeUs < 4294967296 ? 0 : timeUs / 4294967296;
-    // Exclude the tag (the index of the message or timer name) from the digest, because it depends on declaration order
-    // and on the wording of fault descriptions.
+    // Leave the tag out of the digest, so that cosmetic edits do not change the run's fingerprint. For a message or
+    // timer, the tag depends on the order in which their names are declared. For a fault, it is a hash of the
+    // description.
     mixFour(this.digest, timeUs | 0, node | (peer << 16), highUs | (kind << 24), cause);
     if (this.trace.level !== "off") this.trace.append(timeUs, kind, node, peer, tag, cause, payload);
     this.current = this.events++;

@@ -157,8 +157,8 @@ export function defineProgram<
     throw invalid("onTimer", "a program with timers requires this handler");
   if ((handlers.roles === undefined) !== (handlers.roleOf === undefined))
     throw invalid("roles", "roles and roleOf must be defined together");
-  // The engine checks consistency only for programs that define `contents`, the function that returns the stored keys
-  // and values. A store without that function would always pass the checks.
+  // Require `contents` from a program that serves clients. Without it, the engine would not recognize the program as a
+  // store, and would silently skip the consistency checks.
   if (messages.includes("Response") && handlers.contents === undefined)
     throw invalid(
       "contents",
@@ -212,7 +212,8 @@ function withRoleNotes<S, M extends Message, O>(program: Program<S, M, O>): Prog
     return state;
   };
   const watch = (state: S, ctx: Context, handle: () => void): void => {
-    // Copy the fields first. `roleOf` may return part of the state, which the handler then modifies.
+    // Copy `role` and `term` before running the handler. `roleOf` may return an object that is part of the state, which
+    // the handler modifies in place.
     const { role, term } = roleOf(state);
     handle();
     record(state, ctx, { role, term });

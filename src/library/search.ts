@@ -33,8 +33,8 @@ export interface Counterexample {
   /** Virtual time of the violation, in microseconds. */
   readonly atUs: number;
   /**
-   * The scenario as YAML. It lists the violation as expected, so running it gives the verdict `valid` as long as the
-   * violation still occurs.
+   * The scenario as YAML. It declares that the violation is expected, so running it gives the verdict `valid` as long
+   * as the violation still occurs.
    */
   readonly scenario: string;
   /**
@@ -46,7 +46,7 @@ export interface Counterexample {
 export interface FuzzOptions extends BatchOptions {
   /** Seed of the search. Default: 1. */
   readonly seed?: string | number;
-  /** Default: 1,000. */
+  /** The maximum number of random test runs in which to look for a violation. Default: 1,000. */
   readonly maxRuns?: number;
   /** Continues after the first failure. Default: false. */
   readonly keepGoing?: boolean;

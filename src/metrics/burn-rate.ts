@@ -44,8 +44,11 @@ export interface ResponseCounts {
 }
 
 /**
- * Builds `ResponseCounts` from the periodic samples of a client group. Late in a run, samples are far apart, so a row
- * is also added for each 100 ms bin in which a request completes. Calls must be in time order.
+ * Builds a time series of a client group's cumulative successes and failures.
+ *
+ * The series has a data point for each periodic sample. The simulator samples less often as a run gets longer, so the
+ * series also has a point for each 100 ms bin in which a request completes. Call `addSample` and `addCompletions` in
+ * time order.
  */
 export class ResponseCountSeries implements ResponseCounts {
   readonly timesUs: number[] = [];
@@ -70,8 +73,8 @@ export class ResponseCountSeries implements ResponseCounts {
   }
 
   /**
-   * Appends the current cumulative counts of successful and failed requests to the series. Their timestamp is the end
-   * of the 100 ms interval in which a request last completed, or `endUs` if that is earlier.
+   * Appends a data point with the current totals of successful and failed requests. Its time is that of the latest
+   * completion, rounded up to the next 100 ms but capped at `endUs`.
    */
   flush(endUs = Infinity): void {
     if (this.#binEndUs > 0) this.#addRow(Math.min(this.#binEndUs, endUs), this.#succeeded, this.#failed);
@@ -86,9 +89,11 @@ export class ResponseCountSeries implements ResponseCounts {
 }
 
 /**
- * Estimates a client group's request rate, per µs, in the time before the simulation began. The alert windows reach
- * back into that time. The estimate uses the request counts in `answers` up to index `at`, which must not decrease from
- * one call to the next.
+ * Estimates the request rate, per µs, that a client group would have had before the run began. An alert needs this rate
+ * because its window, such as 1 hour, can be longer than the run so far.
+ *
+ * `answers` is the group's time series of request counts, and `at` is the index of the latest data point to use. `at`
+ * must not decrease from one call to the next.
  */
 export type PriorRate = (answers: ResponseCounts, at: number) => number;
 
@@ -100,15 +105,14 @@ const OUTAGE_FAILURES = 4;
 const HEALTHY_FAILURE_RATE = 0.1;
 
 /**
- * Threshold of the CUSUM test that detects a throughput drop in closed-loop clients. The clients are expected to
- * complete requests at no less than their normal rate times `MIN_THROUGHPUT`. A drop begins when they fall this many
- * requests behind.
+ * Closed-loop clients count as slowed down once they have completed `MISSING_REQUESTS` fewer requests than they would
+ * have at `MIN_THROUGHPUT` times their normal rate. This is a CUSUM test.
  */
 const MISSING_REQUESTS = 10;
 const MIN_THROUGHPUT = 2 / 3;
 /**
- * How long a client group that starts mid-run must stay healthy before its traffic counts as normal load, µs. A group
- * that starts earlier than this needs less time: one that starts at 3 s must stay healthy for only 3 s.
+ * The longest that a client group must stay healthy before its traffic counts as normal load, in microseconds. A group
+ * that joins 3 s into the run must stay healthy for 3 s, but one that joins at 60 s needs only these 10 s.
  */
 const MAX_SETTLING_US = 10_000_000;
 
@@ -119,9 +123,8 @@ const MAX_SETTLING_US = 10_000_000;
  * 2. Its configured rate after any warm-up.
  * 3. The rate measured up to its first outage, drop in throughput or load change.
  *
- * If a group starts mid-run and an outage follows soon, the group's own load may be the cause, so that load is not
- * treated as normal. The estimate is then at most the total rate of the clients that were already calling the same
- * system.
+ * A group that joins mid-run just before an outage may have caused that outage, so its load is not considered normal.
+ * Its estimate is capped at the total rate of the clients that were already calling the same system.
  *
  * The estimate does not depend on fault times or on the length of the run.
  *
@@ -166,8 +169,8 @@ export function priorRateOf(group: readonly ClientLoadPlan[], all: readonly Clie
       if (isConfigured) perUs = configured(healthyUs);
       if (healthyUs - fromUs < Math.min(fromUs, MAX_SETTLING_US)) maxPerUs = earlierPerUs() || Infinity;
     }
-    // If no request has succeeded, there is no measured normal rate. Use the mean request rate of the run so far
-    // instead.
+    // `perUs` is undefined if the group has no configured rate and no request has succeeded yet. Fall back to the
+    // group's mean request rate so far.
     return Math.min(
       maxPerUs,
       perUs ?? (timesUs[at]! > fromUs ? (good[at]! + bad[at]!) / (timesUs[at]! - fromUs) : 0),
@@ -176,18 +179,19 @@ export function priorRateOf(group: readonly ClientLoadPlan[], all: readonly Clie
 }
 
 /**
- * Returns the normal request rate of a rate curve, which is the rate at which it levels off after its warm-up.
- *
- * A ramp that has not leveled off before the first outage may have caused that outage, so the rate at `fromUs` is
- * returned instead. If that rate is zero, it cannot serve as a normal rate, and the ramp's first nonzero rate is used.
+ * Returns a client's normal request rate, given its configured rate over time. It is the first of these that applies:
+ * 1. The rate at which the curve levels off, if it does so before the first outage (`outageUs`). A rate reached later
+ *    may be the result of a ramp that caused the outage.
+ * 2. The starting rate, at `fromUs`, if it is positive.
+ * 3. The rate that the curve reaches as it ramps up from zero.
  */
 function normalRate(curve: RateCurve, fromUs: number, outageUs: number): number {
   const settledUs = settlingTimeUs(curve, fromUs);
   if (settledUs < Infinity && settledUs + MIN_BASELINE_US <= outageUs) return rateAt(curve, settledUs);
   if (rateAt(curve, fromUs) > 0) return rateAt(curve, fromUs);
   const [warmUs, perUs] = curve.find(([us, rate]) => us >= fromUs && rate > 0) ?? [0, 0];
-  // The request rate ramps up from zero. If it is still rising when the first outage begins (`outageUs`), use the rate
-  // that it has reached by then.
+  // The rate ramps up from zero to `perUs`, which is returned as the normal rate. If the first outage begins during
+  // that ramp, return the rate reached by then instead.
   return (warmUs >= outageUs && rateAt(curve, outageUs)) || perUs;
 }
 

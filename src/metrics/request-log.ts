@@ -38,7 +38,7 @@ export interface DurationBins {
 export interface RequestSeries {
   /** Binned by start time. `requests - succeeded - failed` are still in flight. */
   readonly byStart: RequestBins;
-  /** Binned by completion time. */
+  /** The totals of the completed requests, binned by completion time. */
   readonly byEnd: RequestBins;
   /** Buckets by powers of two. The key is the bit length of the duration in µs, negated for failed requests. */
   readonly byDuration: Map<number, DurationBins>;
@@ -144,8 +144,10 @@ export function latencySamples(
 }
 
 /**
- * Returns a copy of the series without the bins from `toUs` on. `byDuration` is shared, because requests that complete
- * later may have started before `toUs`.
+ * Returns a copy of the series in which `byStart` and `byEnd` have only the bins that start before `toUs`.
+ *
+ * `byDuration` is left whole, and is the same object as in the original. It is organized by completion time, so cutting
+ * it at `toUs` would lose requests that started before `toUs` but completed later.
  */
 export function truncateSeries({ byStart, byEnd, byDuration }: RequestSeries, toUs: number): RequestSeries {
   const truncate = (bins: RequestBins): RequestBins => {

@@ -38,7 +38,10 @@ interface RequestCounts {
    * µs. Empty until a request has a breakdown.
    */
   readonly spentUs: number[];
-  /** Sum of the latencies of the successful requests that have no latency breakdown, µs. */
+  /**
+   * The total latency of the successful requests that spent all their time in the data store, µs. Such requests carry
+   * no breakdown into queueing, backoff and so on, so they are not included in `spentUs`.
+   */
   storeOnlyUs: number;
   /** The number of requests that succeeded within the time span being counted, regardless of when they started. */
   completed: number;
@@ -51,7 +54,10 @@ interface RequestCounts {
 
 type Entry = Pick<RecordedEntry, "type" | "process" | "f" | "error" | "update" | "spent">;
 
-/** The operation name under which updates are logged. */
+/**
+ * The operation name for read-modify-write requests in the request log. Each one is logged as a single request,
+ * although it consists of reads and compare-and-sets.
+ */
 const UPDATE = "update";
 
 /**
@@ -74,12 +80,11 @@ interface RunMetricsCheckpoint {
 }
 
 /**
- * Computes metrics incrementally for a run that records no history. Memory use depends on the operations in flight and
- * the time bins of the request log, not on the number of operations.
- *
- * A metric can be limited to a time span and a set of clients, which together are its scope. The request log has a
- * resolution of only 100 ms, so it cannot give exact results for an arbitrary time span. The scopes of a scenario's
- * metrics are known before the run, so each gets its own exact counters, called a tally.
+ * Computes metrics while a run executes, for runs that do not record a history of their operations. Memory use does not
+ * grow with the number of completed operations. It keeps two kinds of data:
+ * - Request totals per 100 ms (`log`), which show how the run develops over time.
+ * - Exact counters (`tallies`) for each combination of time span and clients that the scenario's metrics ask for. These
+ *   are needed because such a time span can start or end in the middle of a 100 ms bin.
  */
 export class RunMetrics implements Observer {
   /** The tally of the whole run, followed by one for each scope. */

@@ -2,8 +2,8 @@
 import { countLeading, rateAt, type RateCurve } from "../base/index.ts";
 
 /**
- * The minimum time for which the load must be constant to serve as the reference for normal behavior, µs. A load change
- * within this time after a client group starts counts as part of its warm-up.
+ * The minimum time for which the load must be constant to serve as the reference for normal behavior, µs. If the load
+ * changes sooner than this after the clients start, the change is treated as part of their initial ramp-up.
  */
 export const MIN_BASELINE_US = 2_000_000;
 
@@ -18,14 +18,21 @@ export interface ClientLoadPlan {
   readonly priorRate?: number | undefined;
   readonly fromUs: number;
   readonly untilUs: number | undefined;
-  /** Undefined if the configuration does not determine the request rate, as in a closed loop. */
+  /**
+   * The client's request rate over time. Undefined if the configuration does not determine the rate, as in a closed
+   * loop.
+   */
   readonly rate: RateCurve | undefined;
 }
 
 /**
- * Treats a permanent `load` fault at `atUs` as part of the client's warm-up. Returns a copy of the client's configured
- * load (`plan`) in which the request rate ramps to `perUs` over the `overUs` that follow `atUs`. Returns `plan`
- * unchanged if the warm-up is already over at `atUs`.
+ * Merges an early, permanent `load` fault into a client's configured load (`plan`). A load change that comes before the
+ * load has been steady for `MIN_BASELINE_US` leaves no normal behavior to compare with, so it counts as part of the
+ * initial ramp-up. For a later change, returns `plan` unchanged.
+ *
+ * @param atUs - The time at which the request rate starts to change.
+ * @param overUs - The duration of the change.
+ * @param perUs - The new request rate.
  */
 export function withWarmUp(
   plan: ClientLoadPlan,
@@ -52,8 +59,8 @@ export function settlingTimeUs(curve: RateCurve, fromUs: number): number {
 }
 
 /**
- * Returns true if a rate stays constant for `MIN_BASELINE_US` after `fromUs`, which is long enough to measure the
- * system's normal behavior at that rate.
+ * Returns true if the request rate in `curve` stays constant for `MIN_BASELINE_US` after `fromUs`. That is long enough
+ * to measure the system's normal behavior at that rate.
  */
 function isSettledAt(curve: RateCurve, fromUs: number): boolean {
   const perUs = rateAt(curve, fromUs);

@@ -158,8 +158,9 @@ export function isAhead(timeUs: number, now: TrueTime): boolean {
 }
 
 /**
- * Records that a write has been assigned a timestamp. A retried write can get several timestamps, and conflict
- * resolution may discard only some of those versions.
+ * Records in the trace that a client's write was assigned a timestamp. The analysis of the run counts each such record
+ * as one execution of the write. A retried write can be executed several times, so discarding one of its versions does
+ * not mean that the write was lost.
  */
 export function noteVersion({ operationId }: WrittenValue, ctx: Context): void {
   if (operationId !== undefined) ctx.annotate("version", "assigns a timestamp to the write", operationId);

@@ -60,16 +60,18 @@ export interface Call extends Operation, Omit<CallOptions, "node"> {
    */
   sentUs: number;
   /**
-   * `pausedUs` is the total backoff time before the attempt sent at `sentUs`. `pausedSinceUs` is the start time of the
-   * current backoff. Both are in microseconds.
+   * Backoff times, in microseconds. `pausedUs` is the total time that the call had spent in backoff when its latest
+   * attempt was sent. Like `sentUs`, it refers to the answered attempt once a response arrives. `pausedSinceUs` is the
+   * time at which the current backoff began.
    */
   pausedUs: number;
   pausedSinceUs: number;
   /** The time spent queued for the bulkhead, in microseconds. */
   poolWaitUs: number;
   /**
-   * The timing of earlier attempts, oldest first, retained because they may still receive a response. If the caller has
-   * a resilience policy, only failed attempts are listed here, and unfinished attempts are in `GuardedCall.open`.
+   * The timing of earlier attempts, oldest first. A response can turn out to belong to one of them, even to one that
+   * has timed out, and the latency breakdown then needs that attempt's timing. If the caller has a resilience policy,
+   * an attempt is added here only when it fails. Until then it is in `GuardedCall.open`.
    */
   earlierAttempts: AttemptTiming[] | undefined;
   /** The timing data from the response. */

@@ -58,8 +58,9 @@ export function outstandingOf({ calls }: RpcClient): number[] {
 export function spentReserveOf({ layers, options: { policy } }: RpcClient): string | undefined {
   if (layers === undefined || policy?.retryBudget === undefined) return undefined;
   const { maxTokens, retryCost, threshold } = policy.retryBudget;
-  // In a steady state, the budget's token balance stays within a few retries of its upper or lower bound. So only a
-  // balance farther from both bounds counts as partly spent.
+  // Report the budget only if it is more than 10 retries away from both full and exhausted. Under steady conditions,
+  // successes either outweigh retries and keep the budget nearly full, or do not and keep it nearly exhausted. A
+  // balance in between suggests that it is still draining or refilling.
   const margin = 10 * retryCost;
   const { tokens } = layers.budget;
   return tokens < maxTokens - margin && tokens > threshold * maxTokens + margin ? "retry budget" : undefined;
@@ -75,17 +76,18 @@ export function callerBurst({ layers, options: { policy } }: RpcClient, nowUs: n
 }
 
 /**
- * A rate limit window is reported as likely to exhaust its quota if it has admitted about this many more requests than
- * an even spread of the quota would allow so far. For a quota below 100, the threshold is a tenth of the quota instead.
+ * How many requests a rate limit window can be ahead of its average rate before it is reported as likely to exhaust its
+ * quota. For example, with a quota of 1000 per minute, 500 requests are on pace after 30 s, and 520 are 20 ahead. For a
+ * quota below 100, a tenth of the quota is used instead.
  */
 const MAX_BORROWED_REQUESTS = 10;
 
 /**
- * Describes the temporary states in which the rate limits restrict traffic at `nowUs`, or soon may. Returns one entry
- * for each of these conditions that at least one limit meets:
- * - The limit is rejecting all requests for `blockDuration`.
- * - The limit's quota for the current window is exhausted.
- * - The limit is using the window's quota much faster than its sustained rate.
+ * Describes how the given rate limits are restricting traffic at `nowUs`, or soon may. The result has up to three
+ * entries, each present if it applies to any of the limits:
+ * - A limit is rejecting all requests for `blockDuration`.
+ * - A limit has exhausted its quota for the current window.
+ * - A limit is using up its quota much faster than its sustained rate.
  */
 export function limitCooldowns(
   limits: Iterable<RateLimitState>,

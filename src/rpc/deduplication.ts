@@ -12,7 +12,10 @@ import type { ClientRequest, Disk, Durable } from "../runtime/index.ts";
 /** The unexpired idempotency keys that a server has accepted. Plain data. */
 export interface DeduplicationWindow {
   readonly lifetimeUs: number;
-  /** Entries in arrival order. A durable window also stores this list in a file. */
+  /**
+   * The accepted idempotency keys, in arrival order. A server that keeps its keys across restarts also writes this list
+   * to a file.
+   */
   readonly entries: AppendList<Entry>;
   /** The index of the oldest entry that has not expired. */
   oldest: number;
@@ -46,7 +49,8 @@ export function findOriginal(
   const { entries, byOperation } = window;
   for (; (valueAt(entries, window.oldest)?.expiresUs ?? Infinity) <= nowUs; window.oldest++) {
     const expired = valueAt(entries, window.oldest)!;
-    // The list can contain both an expired and a current entry for the same operation.
+    // Remove the operation from the lookup map only if the map still holds this expired entry. The operation may have
+    // been accepted again since, and its newer entry must stay.
     if (byOperation.get(expired.operationId)?.expiresUs === expired.expiresUs)
       byOperation.delete(expired.operationId);
   }

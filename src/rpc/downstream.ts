@@ -26,8 +26,9 @@ export interface Downstream {
   readonly to: string;
   readonly caller: RpcClient;
   /**
-   * The handle of the upstream request that each call serves, indexed by the call's slot. Concurrent calls use
-   * different sessions, and a slot is the index of a session among the caller's sessions.
+   * For each call in flight, the number that identifies the incoming request on whose behalf the call was made. It is
+   * returned with the call's result. Each concurrent call uses its own session, and the array is indexed by that
+   * session's position (0, 1, 2 and so on).
    */
   readonly upstreamHandles: number[];
 }
@@ -214,9 +215,9 @@ class ScopedCallContext implements CallContext {
 /**
  * The maximum number of downstream systems per node.
  *
- * Services call other systems through sessions, as clients do. A service's session ids count down from -1, so that they
- * never collide with those of clients. There is one session for each combination of node, downstream system and
- * concurrent call.
+ * The limit comes from the layout of session IDs. A node calls other systems through sessions, as a client does, and
+ * each session ID encodes the node, the downstream system and the concurrent call. The layout reserves this many values
+ * for the downstream system. These IDs count down from -1, so that they never collide with those of clients.
  */
 export const MAX_DOWNSTREAM_SYSTEMS = 16;
 
@@ -252,7 +253,7 @@ export function sessionSlot(session: number, node: NodeId, index: number): numbe
   return (session - firstSession(node, index)) / SESSION_STEP;
 }
 
-/** Whether a session belongs to the calls that a node makes to other systems. */
+/** Returns whether `session` is one of the session IDs that `node` uses when it calls other systems. */
 export function isSessionOf(node: NodeId, session: number): boolean {
   return session < 0 && Math.floor(((-1 - session) % SESSION_STEP) / MAX_DOWNSTREAM_SYSTEMS) === node;
 }

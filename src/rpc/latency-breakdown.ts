@@ -15,7 +15,10 @@ export const LATENCY_COMPONENT = {
   retry: 6,
 } as const;
 
-/** The latency by component, in microseconds. */
+/**
+ * A request's latency, split by where the time went, such as queueing, network or backoff. The values are in
+ * microseconds, and `LATENCY_COMPONENT` gives the index of each part.
+ */
 export type LatencyBreakdown = number[];
 
 export function createLatencyBreakdown(queueUs = 0): LatencyBreakdown {

@@ -94,12 +94,13 @@ export interface RpcClient {
   /** Whether the client has ever waited for `backoffUs`. Used to report that the option had no effect. */
   hasBackedOff: boolean;
   /**
-   * Whether a failure has ever made `RpcClientOptions.retry` relevant. Used to report that the option had no effect.
+   * Whether an attempt has ever lost its connection, or timed out before the call's deadline. Only then does the
+   * `retry` option decide anything, so if this stays false, the option is reported as having had no effect.
    */
   hasNeededRetry: boolean;
   /**
-   * The number of sessions used. Each session appears as one Jepsen-style process in the history, and the k-th has the
-   * number `index + k * callers`.
+   * The number of sessions that this caller has used. Each session appears as one Jepsen-style process in the history.
+   * Callers take turns in the numbering: with 3 callers, caller 1 has the sessions 1, 4, 7 and so on.
    */
   processes: number;
   /**
@@ -119,8 +120,8 @@ export interface RpcClient {
    */
   configuration?: number;
   /**
-   * The index of the replica that this caller uses with target `sticky`. It moves to the next replica when the current
-   * one does not respond.
+   * The index of the replica that this caller sends its calls to if its `target` option is `sticky`. The caller moves
+   * on to the next replica when the current one does not respond.
    */
   home: number;
   /**
@@ -316,9 +317,9 @@ export function onCallTimer(
     call.hops = 0;
   }
   sendPlainAttempt(caller, slot, call, route, nowUs);
-  // Add this backoff to the call's total backoff time only after `sendPlainAttempt` has saved the old total with the
-  // previous attempt. If that attempt gets a late response, its latency breakdown must not include a backoff that came
-  // after it was sent.
+  // Update the total backoff time only after sending. `sendPlainAttempt` saves the total as part of the previous
+  // attempt's timing, in case that attempt gets a late response. The backoff that just ended came after the previous
+  // attempt, so it must not be in the saved value.
   if (name === "backoff") call.pausedUs += nowUs - call.pausedSinceUs;
   return undefined;
 }
@@ -339,7 +340,8 @@ export function onDisconnect(caller: RpcClient, node: NodeId, route: Route): rea
   forgetNode(caller, route, node);
   const ended: CallResult[] = [];
   for (const [slot, call] of caller.calls) {
-    // A call in backoff has no timeout timer and is not waiting for a response.
+    // Skip calls to other nodes, and calls that are in backoff, which are not waiting for a response. A call in backoff
+    // is recognized by having no timeout timer to cancel.
     if (call.node !== node || !route.ctx.cancelTimer("timeout", slot)) continue;
     const next = nextNode(caller, route, call);
     caller.hasNeededRetry = true;

@@ -71,11 +71,12 @@ export function attemptKey({ session, attempt = 1 }: ClientRequest | Cancel): nu
 }
 
 /**
- * Returns a request's propagated deadline in microseconds on the monotonic clock, or Infinity if it has none. The
- * request carries its remaining time budget, which is counted from its arrival at the node.
+ * Returns a request's propagated deadline in microseconds on the monotonic clock, or Infinity if it has none. Like
+ * `grpc-timeout`, the request carries a relative timeout, so the deadline is its arrival time at the node plus that
+ * timeout.
  *
- * @param readUs - The time at which the program received the request. This is later than the arrival if the node was
- *   paused or its CPU was busy.
+ * @param readUs - The time at which the request reached the program's handler. The arrival time is this time minus the
+ *   time that the request spent on the node before that, waiting for or using the CPU, or waiting for a pause to end.
  */
 export function deadlineOf(request: ClientRequest, readUs: number): number {
   const { deadlineUs, queuedUs = 0, cpuUs = 0 } = request;

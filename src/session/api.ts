@@ -303,7 +303,10 @@ export interface NodeInfo {
   readonly displayKind: DisplayKind | "clients";
   /** Whether the node responds before it forwards a request, as a queue does. */
   readonly isAsync?: true;
-  /** The node's system or client group, if the run has several. */
+  /**
+   * The name of the system or client group that the node belongs to. Set only if the run has more than one system or
+   * client group to tell apart.
+   */
   readonly group?: string;
   /** For a client, the system that it calls, if the run has several. */
   readonly calls?: string;
@@ -320,7 +323,9 @@ export interface NodeInfo {
    * one that a `reconfigure` fault applies.
    */
   readonly hasNoTimeout?: true;
-  /** Whether the node's system needs a majority on one side of a partition. */
+  /**
+   * Whether the node's system can make progress only while a majority of its replicas can reach each other, as in Raft.
+   */
   readonly needsMajority?: true;
   /**
    * Whether the node's throughput may be bounded by its CPU, a caller's limit, or another limit besides its
@@ -383,9 +388,8 @@ export interface Progress {
   readonly history: readonly RecordedEntry[];
   readonly violations: readonly ViolationInfo[];
   /**
-   * All faults so far, replacing the previous list. While the run is in progress, some calls to `advance` omit the
-   * list, and the previous one then remains in use. After the run has stopped, the list is always present if the run
-   * has faults.
+   * The complete list of the run's faults so far. If it is absent, keep using the list from an earlier result, because
+   * `advance` does not recompute it on every call. The final result of a run with faults always includes it.
    */
   readonly faults?: readonly FaultSpan[];
   /**
@@ -419,7 +423,7 @@ export interface FaultSpan {
   readonly text: string;
   /** The first word of `text`, such as `partition`, `crash` or `heal`. */
   readonly kind: string;
-  /** The affected nodes. */
+  /** The IDs of the nodes that the fault targets, such as the node that a `crash` stops. */
   readonly nodes: readonly number[];
   /** The sides of a partition. */
   readonly groups?: readonly (readonly number[])[];
@@ -468,8 +472,8 @@ export interface FollowQuery {
    */
   readonly operationId?: number;
   /**
-   * The trace index at which the search for requests starts. With `operationId`, the search runs forward from there.
-   * Otherwise, it runs backward and finds the latest requests for this query's `key`.
+   * The trace index from which to search for the requests that this query follows. The search for one write
+   * (`operationId`) runs forward from that index. The search for the latest requests on a key runs backward from it.
    */
   readonly event: number;
   /**
@@ -485,7 +489,10 @@ export interface FollowResult {
    * they were handled, for example if a receiver was stalled.
    */
   readonly hops: readonly HopInfo[];
-  /** The trace index up to which matching requests have been collected, or Infinity if the search is complete. */
+  /**
+   * The last trace index that the search has scanned, from which a follow-up query resumes. Infinity for a query
+   * without `operationId`, which needs no follow-up.
+   */
   readonly untilEvent: number;
 }
 
@@ -660,7 +667,9 @@ export interface RunReport {
   /** Warnings about the scenario and about faults that had no effect. Absent if there are none. */
   readonly warnings?: readonly string[];
   /**
-   * The start of the first fault or load change after the warm-up, in microseconds. Present with a recovery verdict.
+   * The end of the period of normal behavior that the recovery analysis compares against, in microseconds. It is the
+   * start of the first fault or load change, not counting initial setup such as a ramp up to normal load. Absent if
+   * `recovery` is absent.
    */
   readonly baselineEndUs?: number;
   /** IDs of the faults that had no effect in this run. Absent if there are none. */

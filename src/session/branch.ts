@@ -45,8 +45,8 @@ export interface Branch extends Recipe {
   /** How many trace records, annotations, history entries and violations have already been sent to the front end. */
   sent: { records: number; notes: number; history: number; violations: number };
   /**
-   * The value of a counter at the time this branch was last accessed. To save memory, the least recently used branches
-   * have their `timeline` discarded first.
+   * Orders branches by their last access: a higher number means more recently used. To save memory, the least recently
+   * used branches have their `timeline` discarded first.
    */
   usedAt: number;
 }
@@ -83,11 +83,11 @@ export function newBranch(
 }
 
 /**
- * Returns the initial `sent` counts for a branch that an edit has just created. The first argument is the branch that
- * was edited, and the second is the new branch's timeline. Their runs share a prefix, so the front end already has as
- * much of that prefix as it received for the edited branch.
+ * Returns how many trace records, annotations and history entries of a newly created branch the front end already has.
+ * The new branch's run starts the same way as the run of the branch that was edited, so that common part need not be
+ * sent again. Violations are always sent again, because a run has few of them.
  *
- * The count of violations is always 0: a run has few of them, so they are simply sent again.
+ * The first argument is the branch that was edited, and the second is the new branch's timeline.
  */
 export function sharedWith(
   { sent }: Branch,
@@ -130,8 +130,11 @@ export function toBranchInfo(branch: Branch): BranchInfo {
 }
 
 /**
- * Returns whether `after` is a different scenario rather than an edit of `before`: its title and systems both differ,
- * and it does not use the same lesson.
+ * Returns whether `after` is a different scenario rather than an edit of `before`. All of these must hold:
+ *
+ * - The titles differ.
+ * - The simulated systems differ.
+ * - The two do not link to the same tutorial file with their `lesson` key.
  */
 export function isReplacement(before: Scenario, after: Scenario): boolean {
   const systems = ({ document }: Scenario): string => JSON.stringify([document.cluster, document.services]);

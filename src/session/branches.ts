@@ -97,8 +97,8 @@ export class Branches {
       !this.#hasChildren(from.id) &&
       !keepsOwnQuestion(change, from, this.get(from.parent)!);
     const parent = amends ? this.get(from.parent)! : from;
-    // If this edit replaces the active branch, new scenario text supersedes all the edits that created that branch.
-    // Apply the text to the parent's scenario and seed, which is what restoring a saved run will do.
+    // A `text` change contains the whole scenario, so it is saved as the new branch's only change. Apply it to
+    // `parent`, as restoring the saved run will do. Other changes build on the active branch (`from`).
     const changed = applyChange(change.do === "text" ? parent : from, change);
     if (!changed.ok) return changed;
     if (!amends && this.listed(this.active).length >= MAX_BRANCHES) return err([tooManyBranches]);
@@ -223,8 +223,9 @@ export class Branches {
   }
 
   /**
-   * Returns the branch that undo activates: the one that was active when `branch` was created. That can be a sibling
-   * that `branch` replaced. If it has been deleted, returns the parent of `branch`.
+   * Returns the branch that undo activates: the one that was active when `branch` was created. For example, if the user
+   * moves a crash from 2.1s to 2.4s, it is the hidden branch with the crash at 2.1s. Falls back to the parent of
+   * `branch` if that earlier branch has been deleted.
    */
   before(branch: Branch): Branch | undefined {
     const before = branch.before === undefined ? undefined : this.get(branch.before);
@@ -236,8 +237,8 @@ export class Branches {
   }
 
   /**
-   * Handles an edit that reverts a branch to its parent's scenario and seed. The branch is hidden and remains reachable
-   * only through the undo history.
+   * Handles an edit that makes the branch `from` identical to its parent, for example by restoring a setting's old
+   * value. Activates the parent and hides `from`, which redo can still bring back.
    */
   #revertToParent(from: Branch, parent: Branch): void {
     from.isReplaced = true;
@@ -297,8 +298,10 @@ export class Branches {
   }
 
   /**
-   * Estimates the work of reapplying all edits of `branches` when a saved run is opened, in the units of `changeCost`.
-   * Leaves out the branch `replaced`, which is about to be hidden and so will not be saved.
+   * Estimates how expensive it would be to reopen a saved run with these branches, which requires reapplying all of
+   * their edits. One edit to a short scenario costs about 30.
+   *
+   * @param replaced - A branch to leave out, because the current edit supersedes it and it will not be saved.
    */
   #restoreCost(branches: readonly Branch[], replaced?: Branch): number {
     return branches

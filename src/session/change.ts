@@ -77,8 +77,10 @@ function changedText({ text, file }: Scenario, change: TextChange): Result<strin
 }
 
 /**
- * Returns a key that identifies the setting or fault that a change affects. A second change with the same key replaces
- * the branch that the first one created. A deletion has no key, because it renumbers the remaining faults.
+ * Returns a key that identifies the setting or fault that a change affects, such as `fault 2`. Consecutive edits with
+ * the same key, such as the steps of dragging a slider, produce one variant of the run (a branch) instead of one each.
+ *
+ * Deleting a fault returns undefined, because afterward the same fault number refers to a different fault.
  */
 export function subjectOf(change: Change, before: Scenario): string | undefined {
   switch (change.do) {
@@ -97,13 +99,11 @@ export function subjectOf(change: Change, before: Scenario): string | undefined 
 }
 
 /**
- * Returns whether both of these hold:
+ * Returns whether `change` edits the scenario text but keeps a quiz question (`predict`) that the user wrote in the
+ * current branch.
  *
- * - The current branch has added or changed the quiz question (`predict`), compared with its parent.
- * - `change` is a text edit that introduces no new question.
- *
- * Such an edit must create a child branch instead of replacing the current one, because the question is graded only
- * with the settings of the branch that added it.
+ * Two text edits in a row are normally merged into one branch. In this case they must stay separate, so that the
+ * current branch preserves the settings for which the question's answer is correct.
  *
  * @param recipe - The scenario and seed of the current branch.
  * @param parent - The scenario and seed of its parent.

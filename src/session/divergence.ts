@@ -27,8 +27,8 @@ export function findBranchDivergence(a: Timeline, b: Timeline, equal: CommonPref
   equal.records = at;
   const earlier = historyDivergence(a, b, equal);
   if (earlier !== undefined) return earlier;
-  // One trace can be a prefix of the other only because its run has not been simulated as far yet. That counts as a
-  // difference only if the run with the shorter trace has finished.
+  // If the two traces match up to the end of the shorter one, the shorter run may simply not have been simulated as far
+  // yet. Report a divergence in that case only if the shorter run has finished.
   const isOpen = at === end && !(left.length > at ? b.isOver : right.length > at ? a.isOver : false);
   if (isOpen) return undefined;
   const timeUs = Math.min(timeAt(a, at), timeAt(b, at));
@@ -36,8 +36,9 @@ export function findBranchDivergence(a: Timeline, b: Timeline, equal: CommonPref
 }
 
 /**
- * Finds the first event that is identical in both traces but adds different entries to the history, such as a timeout
- * after which only one run's client retries.
+ * Finds the first difference between the client histories of two runs, within the part where their traces match. The
+ * same event can have different effects: for example, a timeout fires in both runs, but one client retries while the
+ * other gives up and records a failure.
  */
 function historyDivergence(a: Timeline, b: Timeline, equal: CommonPrefix): Divergence | undefined {
   for (; ; equal.entries++) {

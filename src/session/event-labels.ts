@@ -28,7 +28,8 @@ export function eventDetail(
 }
 
 /**
- * Returns an event's causal chain. Consecutive firings of a repeating timer collapse into one line at the newest event.
+ * Returns an event's chain of causes, newest first. Consecutive firings of the same timer become one line, which shows
+ * the latest firing and the number of firings.
  */
 function causesOf(cluster: Cluster, trace: Trace, index: number): EventDetail["why"] {
   const lines: (EventDetail["why"][number] & { times: number })[] = [];

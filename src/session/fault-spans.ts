@@ -35,11 +35,12 @@ export function faultSpansOf(
   }
   for (const { note, toUs } of sparePeriodsOf(cluster)) extend(note.value, toUs);
   const starts: Note[] = [];
-  // Find the event at which each fault ends. The map has two kinds of keys:
+  // Index the events that can end a fault, so that a fault's end time can be mapped to an event. There are two kinds of
+  // keys:
   //
-  // - `<time> <fault ID>` gives the event that explicitly ended that fault.
-  // - `<time>` is the fallback for a fault that something else ended, such as a crash that a restart ends. It gives the
-  //   last start or end of a fault, or change of node status, at that time.
+  // - `<time> <fault ID>` maps to the event that explicitly ends that fault.
+  // - `<time>` is the fallback for a fault without such an event, such as a crash that ends when the node restarts. It
+  //   maps to the last event at that time that starts a fault, ends a fault or changes a node's status.
   const events = new Map<string, number>();
   for (const note of valuesOf(cluster.notes)) {
     const { kind, timeUs, value, event } = note;

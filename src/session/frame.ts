@@ -163,7 +163,8 @@ function queuedMessages(cluster: Cluster): ReadonlyMap<number, NodeFrame["queued
 function messagesInFlight(cluster: Cluster, trace: Trace): InFlight[] {
   const { queue } = cluster.kernel;
   const messages: InFlight[] = [];
-  // A message that has arrived and is waiting for the CPU has a flag in its kind, so this comparison excludes it.
+  // List only the messages that are still on the network. A message that has arrived and is waiting for the CPU has an
+  // extra bit set in `queue.kind`, so it fails this equality test.
   for (const slot of queue.pendingSlots((one) => queue.kind[one] === EventKind.deliver)) {
     const cause = queue.cause[slot]!;
     const from = queue.peer[slot]!;

@@ -42,7 +42,8 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
   const groups = clientGroupsOf(scenario.document);
   const groupOf = new Map(groups.flatMap((group) => group.clients.map((name) => [name, group] as const)));
   const [clients, ...others] = groups;
-  // A history that spans several systems does not fit a single model.
+  // The client history can be checked against a data model, such as a register, only if all clients call the same
+  // system.
   const isOneSystem = others.every(({ calls }) => calls === clients?.calls);
   const store = calledReplicas(cluster).find(({ program }) => program.store?.contents !== undefined);
   const front = clients?.calls === store?.spec.group ? undefined : clients?.calls;
@@ -120,7 +121,8 @@ function changesByNode(
     "reconfigure" in fault && !fault.disabled ? [fault] : [],
   );
   const names = new Set(nodes.flatMap(({ name, spec }) => [name, spec.group]));
-  // A selector that is not a name, such as `random`, may select any node.
+  // Keep the faults that name this node or its system. Also keep those with a selector such as `random`, because it
+  // might choose this node at run time.
   return ({ name, spec }) =>
     changes.flatMap(({ reconfigure, to }) =>
       reconfigure.some((word) => word === name || word === spec.group || !names.has(word)) ? [to] : [],
@@ -151,8 +153,9 @@ function limitedSystems(
 }
 
 function limitsCalls({ program, spec }: Cluster["nodes"][number], options: object): boolean {
-  // A service may call several systems, so its program lists the calls, each with a `policy`. A client calls only one
-  // system and has `policy` at the top level of its options, so the options serve as that one call.
+  // Collect the settings of the node's outgoing calls. A service can make several calls, which its program lists. A
+  // client calls only one system, and its options already have the shape of a call's settings, with a top-level
+  // `policy`.
   const calls: readonly Partial<SystemCall>[] =
     spec.kind === "client" ? [options] : programs[program.name]!.calls(options);
   return calls.some(({ concurrency, policy }) => {
@@ -173,9 +176,9 @@ function nodeInfo(
   const { name, spec, program, costUs } = node;
   const { kind, group, calls, options } = spec;
   const termLabel = program.replication?.termLabel;
-  // Check whether anything other than `concurrency` can limit the node's throughput, with its initial options or after
-  // `reconfigure` faults. Try those faults in pairs too, because `maxInFlight` may fall below `concurrency` only after
-  // one fault has changed each option.
+  // Check whether anything other than `concurrency` can limit the node's throughput, either initially or after
+  // `reconfigure` faults. Also try every pair of those faults. For example, one fault may lower `maxInFlight` and
+  // another may raise `concurrency` above it.
   const variants = [{}, ...changes];
   const hasOtherBottleneck =
     costUs > 0 ||

@@ -119,7 +119,8 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
     divergence: (a, b) => enqueue(() => divergence(current(), shownBranch(a), shownBranch(b))),
     check: (text) =>
       enqueueExclusive(async () => {
-        // The user is editing, so the next text may refer to any program.
+        // `check` validates scenario text while the user types. Load the code of all programs now, because the user may
+        // type the name of any of them.
         const [{ findErrors }] = await Promise.all([import("./open-saved.ts"), loadPrograms()]);
         return findErrors(text, open?.source.file ?? "scenario.yaml");
       }),

@@ -36,13 +36,14 @@ const LASTING_EFFECT = /^(clock-step|drop-message|delay-message) /;
 /**
  * Returns the events that explain a violation, in chronological order:
  *
- * - the calls that prove the violation (its witness), and the replicas that responded to them
+ * - the client calls that prove the violation (its witness), and the replicas that responded to them
  * - the relevant faults
  * - the leaders
- * - the replicas' contents at the time of the response
+ * - the value of the affected key on each replica
  *
- * If no single event exhibits the violation, the result instead ends with the final state of one key. This is the
- * witness's key or, without a witness, the first key on which replicas disagree.
+ * If the violation occurs at a specific `event`, such as a stale read, the values are from the time at which the server
+ * sent the offending response. Otherwise, as for replicas that never converge, they are from the end of the run.
+ * Without a witness, the affected key is the first one on which the replicas disagree.
  */
 export function storyOf(
   { event, witness = [] }: Pick<CheckView, "event" | "witness">,

@@ -9,8 +9,9 @@ const TICK_INTERVAL_US = 100_000;
 const MAX_TICKS = 20_000;
 
 /**
- * A substitute trace for metrics-only runs. It records a tick at regular intervals, so that a run of millions of events
- * still supports playback and seeking. Each tick stores the number of events so far.
+ * A lightweight trace for runs with `run.record: metrics`, which do not record individual events. It holds one record,
+ * called a tick, per interval of simulated time (normally 100 ms). Each tick stores the number of events so far, which
+ * is enough to play back and seek in a run of millions of events.
  */
 class TickTrace {
   readonly trace: Trace;
@@ -37,22 +38,25 @@ class TickTrace {
     this.#events.push(events);
   }
 
-  /** Returns the number of events that had been simulated by the end of the first `records` periodic records. */
+  /**
+   * Returns the number of events simulated up to tick number `records`, counting from 1. With a tick every 100 ms,
+   * `eventsAt(3)` is the number of events in the first 300 ms.
+   */
   eventsAt(records: number): number {
     return records === 0 ? 0 : this.#events[Math.min(records, this.#events.length) - 1]!;
   }
 
   /**
-   * Returns the index of the first periodic record that was added after the event with the number `event`. If there is
-   * none yet, returns the number of records.
+   * Returns the index of the tick, that is, the interval of simulated time, that contains the event with the number
+   * `event`. If that interval has not ended yet, returns the number of ticks so far.
    */
   recordOf(event: number): number {
     return countLeading(this.#events.length, (index) => this.#events[index]! <= event);
   }
 
   /**
-   * Returns a copy for an edited run that shares the first `events` events with this run and has the same end time. The
-   * copy keeps the periodic records that were added within those events.
+   * Returns a copy of this trace for a run that branches off after `events` events. The copy keeps only the ticks up to
+   * that point. Both runs must have the same end time.
    */
   fork(events: number): TickTrace {
     const count = countLeading(this.#events.length, (index) => this.#events[index]! <= events);
@@ -73,9 +77,9 @@ const MAX_CHECKPOINTS = 512;
 export interface TimelineOptions {
   readonly interval?: number | undefined;
   /**
-   * Set for a run that records only metrics. Returns the configuration that tells a cluster which metrics to collect,
-   * and is called for each cluster that is created or restored. The trace of such a run has one record per fixed
-   * interval of time instead of one per event.
+   * If set, the run collects only metrics instead of tracing every event (`run.record: metrics`). The function returns
+   * the metrics to collect. It is a factory because each simulated cluster needs its own result, including the copies
+   * that are restored from checkpoints.
    */
   readonly counting?: ((spec: ClusterSpec) => Recording) | undefined;
 }
@@ -203,9 +207,9 @@ export class Timeline {
   /** Returns the cluster's exact state after `records` records. The caller must not run or modify it. */
   at(records: number): Cluster {
     const events = this.eventsAt(records);
-    // If the latest state is requested, return the live cluster (`frontier`) instead of replaying from a checkpoint.
-    // That does not work once the run has finished, because the live cluster's clock has then advanced past the last
-    // event to the end of the run.
+    // The live cluster (`frontier`) is already at the latest event, so no replay is needed. A finished run is the
+    // exception: its clock has moved past the last event to the run's end time, so the state must be replayed from a
+    // checkpoint.
     if (events === this.frontier.events && !this.#isOver) return this.frontier;
     const start = this.#nearest(events);
     let cursor = this.#cursor;

@@ -57,7 +57,10 @@ declare module "virtual:gallery-details" {
     readonly steps: readonly CourseStep[];
   }
   export interface CourseStep {
-    /** The scenario name, or the URL fragment (`#/x/…`) of a lesson outside the gallery. */
+    /**
+     * The lesson to open at this step. It is either the name of a built-in scenario, such as `consensus/split-vote`, or
+     * the URL fragment (`#/x/…`) of a share link that encodes a user's own scenario.
+     */
     readonly lesson: string;
     /**
      * The title to display. Set only if `lesson` is a URL fragment, because a scenario in the gallery has its own

@@ -317,11 +317,13 @@ function loadShapeOf({
 }
 
 /**
- * Resolves a client's `target` setting, which selects the node that gets an operation's first attempt. Only the value
- * `leader-hint` is changed:
+ * Resolves a client's `target` setting, which selects the node that gets an operation's first attempt. The default
+ * setting, `leader-hint`, is replaced in two cases. The first that applies wins:
  *
- * - If the replicas have no leader and any of them can serve a request (`areAlike`), it becomes `random`.
- * - Otherwise, if service discovery is configured, it becomes `named`, which means the node that discovery reports.
+ * - The replicas are interchangeable and have no leader (`areAlike`): the client picks a `random` replica.
+ * - Service discovery is configured: the client uses the node that discovery reports (the `named` target).
+ *
+ * Any other setting is returned unchanged.
  */
 function targetOf(
   target: Target,

@@ -110,8 +110,11 @@ export interface ClientState extends RpcClient {
 }
 
 /**
- * The next arrival on a time-varying rate curve. It is due at `dueUs`, when the integral of the rate since `fromUs`
- * reaches `count`. Times are not rounded.
+ * When the client will start its next operation, for a request rate that varies over time.
+ *
+ * `count` is the length of the wait, measured in expected operations instead of in time. The wait starts at `fromUs`
+ * and ends at `dueUs`. For example, at a steady 100 operations per second, a `count` of 1.5 takes 15 ms. Both times
+ * keep their fractions of a microsecond, so that rounding errors do not accumulate.
  */
 interface Arrival {
   readonly fromUs: number;
@@ -180,8 +183,9 @@ export function createClient(
         ...(layers === undefined
           ? {
               timeout: neverFired("timeout"),
-              // Report that the `deadline` option had no effect only if no timeout fired and no operation ever backed
-              // off. An operation that is waiting to retry can reach its deadline without any timer firing.
+              // An operation can reach its deadline in two ways: while it waits for a response, which fires the
+              // `timeout` timer, or while it backs off before a retry, which fires no such timer. Report `deadline` as
+              // unused only if neither a timeout nor a backoff ever occurred.
               deadline: !hasBackedOff && neverFired("timeout"),
               backoff: !hasBackedOff && "no call backed off",
               retry: !hasNeededRetry && "no call could have been retried",
@@ -225,8 +229,9 @@ export function createClient(
 class Client {
   readonly #workload: Workload;
   /**
-   * Cached `ClientRoute` objects by node ID, valid for the cluster that ran last. Creating one for every event would
-   * take a fifth of a busy client's time.
+   * Cache of `ClientRoute` objects, indexed by node ID. Allocating one per event would cost about 20% of the CPU time
+   * spent simulating a busy client. Several simulations can share this object, so `route` replaces an entry that was
+   * created for another simulation's `ctx`.
    */
   readonly #routes: ClientRoute[] = [];
 
@@ -542,12 +547,14 @@ function faultCurveOf({ loads }: ClientState): RateCurve | undefined {
 }
 
 /**
- * Applies a `load` fault, which overrides the client's request rate:
+ * Updates the stack of `load` faults in `state.loads`. The fault on top determines the client's request rate.
  *
- * - For a new fault, the rate ramps from its current value, `perUs`, to the fault's target.
- * - If the fault is already in `state.loads`, a later fault had overridden it and has now ended. The earlier fault
- *   applies again, as if its ramp had never been interrupted.
- * - If `load` is undefined, the workload's own rate is restored.
+ * - A new fault is pushed. The rate ramps from its current value to the fault's target rate.
+ * - A fault that is already on the stack is resuming because later faults have ended. Those are popped, and its
+ *   original ramp applies again.
+ * - If `load` is undefined, the stack is cleared, which restores the workload's own rate.
+ *
+ * @param perUs - The current request rate, in operations per microsecond.
  */
 function setLoad(state: ClientState, load: Load | undefined, perUs: number, nowUs: number): void {
   if (load === undefined) {

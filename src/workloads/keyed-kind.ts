@@ -18,15 +18,20 @@ import type { ClientMemory, OperationGenerator, WorkloadKind } from "./workload.
 interface KeyedKind<M extends string, Fields extends z.ZodRawShape> {
   readonly name: string;
   readonly description: string;
-  /** Settings in addition to the clients, keys and script. */
+  /**
+   * Schemas of the scenario settings that are specific to this workload kind. The settings that all kinds share, such
+   * as `clients`, `keys`, and `script`, are added automatically.
+   */
   readonly fields: Fields;
   /** The schema of each operation's arguments: a key, or a tuple of the key and a value. */
   readonly forms: Readonly<Record<string, z.ZodType>>;
   /** The default operation weights. */
   readonly mix: Readonly<Record<M, number>>;
   /**
-   * Returns a function that generates an operation of the type that the mix selected. The function gets exactly one
-   * random number, so the client's random stream does not depend on earlier results.
+   * Returns a function that generates an operation of type `what`, such as `read`, on the given key.
+   *
+   * The function receives a single random number and cannot draw more. Each operation therefore consumes the same
+   * amount of randomness, so the responses to earlier operations cannot shift the client's later random choices.
    */
   createGenerator(
     options: z.output<z.ZodObject<Fields>>,

@@ -32,12 +32,12 @@ export type Arrivals =
       readonly kind: "open";
       readonly gap: Distribution;
       /**
-       * Set if the request rate varies over time or exceeds `MAX_ROUNDED_RATE`. The client then takes its rate from
-       * `LoadShape.rate`.
+       * Set if the client computes its arrival times from the rate curve in `LoadShape.rate`. That is needed if the
+       * rate varies over time, or is so high that rounding each delay to whole microseconds would distort it.
        *
-       * Normally, `gap` is the distribution of the delay between two operations. If this flag is set, `gap` has a mean
-       * of 1 s and supplies only the randomness. A sample of 1.5 s, for example, means that the next operation starts
-       * once the rate, integrated over time, amounts to 1.5 operations. This method is known as time rescaling.
+       * With this flag, a sample of `gap` is not the delay itself. It is a multiple of the mean delay, with 1 s
+       * standing for 1×. For example, at 100 operations per second, a sample of 1.5 s gives a delay of 15 ms. If the
+       * rate varies, the delay lasts until the integral of the rate reaches 1.5 (time rescaling).
        */
       readonly followsCurve?: true;
     }
@@ -220,13 +220,17 @@ export interface WorkloadContext {
   readonly nodeIds: ReadonlyMap<string, NodeId>;
   /** The discovery nodes. Omitted if clients find the replica themselves. */
   readonly discovery?: readonly NodeId[];
-  /** Whether the replicas are interchangeable and have no leader. Default: false. */
+  /**
+   * Whether the system that the clients call has no leader, so that any replica can serve a request. If so, clients
+   * pick a random replica by default instead of following leader hints. Default: false.
+   */
   readonly areAlike?: boolean;
   /** Whether the replicas accept `Cancel` messages. Default: false. */
   readonly canCancel?: boolean;
   /**
-   * The clients that belong to other workloads. `before` is the number that precede this workload's clients, and
-   * `count` is the total. Both are needed to keep sessions and written values unique across all clients.
+   * Counts of the clients that belong to the scenario's other workloads. `count` is the number of those clients, and
+   * `before` is how many of them precede this workload's clients. Both are needed to keep sessions and written values
+   * unique across all clients.
    */
   readonly others?: { readonly before: number; readonly count: number };
   /** The end of the run, in microseconds. */

@@ -24,12 +24,12 @@ export interface AppendList<T> {
 
 /** A summary that replaces the oldest values of an `AppendList`, as a Raft snapshot replaces the start of a log. */
 export interface Fold {
-  /** Number of values that `result` summarizes. */
+  /** Number of values, counted from the start of the list, that this summary replaces. */
   readonly count: number;
   readonly result: unknown;
   /**
-   * Number of leading chunks whose values were discarded. Each of these chunks is now an empty placeholder array. The
-   * hash function caches the digest of the discarded values under the placeholder, so the list's hash does not change.
+   * Number of chunks at the start of the list that were replaced by empty arrays to free memory. The list's hash does
+   * not change, because each chunk's hash was saved before its values were discarded.
    */
   readonly chunks: number;
 }

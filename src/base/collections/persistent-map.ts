@@ -10,10 +10,12 @@ import { assert } from "../assert.ts";
  * Most runs take no checkpoints and never fork. Until the first fork, the entries are therefore stored in a built-in
  * Map, which is twice as fast.
  *
- * From the first fork on, each key has a fixed position, called its slot. Values are stored by slot in a 16-way tree,
- * whose nodes are copied on the first write after a fork. All forks share one key-to-slot index, even after they
- * diverge: an index entry is valid only if this map's own key list has the same key in that slot. The index is copied
- * only when two forks assign different slots to the same key.
+ * From the first fork on, each key has a fixed position, called its slot, and the map has three parts:
+ * - A 16-way tree stores the values by slot. Its nodes are copied on the first write after a fork.
+ * - A list stores the keys by slot.
+ * - An index maps keys to slots. Forks share the index, so it may include keys that only another fork has added. A
+ *   lookup therefore confirms the slot in this map's own key list. The index is copied only when two forks assign
+ *   different slots to the same key.
  */
 export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
   /** The most recently set key, for observers that inspect each change. It is not part of the map's contents. */
@@ -172,10 +174,10 @@ export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
   }
 
   /**
-   * Inserts a key that this map does not contain at the next free position (slot).
+   * Adds a new key at the next free position (slot).
    *
-   * The key-to-slot table `#index` may already list the key, because another fork inserted it or this map deleted it.
-   * `indexedSlot` is the slot listed there, if any.
+   * @param indexedSlot The slot that the key-to-slot index already lists for the key, if any. The index keeps deleted
+   *   keys and is shared between forks, so it can list keys that this map does not contain.
    */
   #insert(key: K, value: V, indexedSlot: number | undefined): void {
     // Compact the map when deleted slots outnumber live ones.
@@ -249,7 +251,10 @@ interface Index<K> {
 const NO_INDEX: Index<unknown> = { slots: new Map(), isShared: true };
 const NO_KEYS = createAppendList<unknown>();
 
-/** An array of 16 children (values, in a leaf) followed by the owner ID. */
+/**
+ * An array of 17 elements: 16 children (values, in a leaf), then the ID of the map that may modify this node in place.
+ * Any other map must copy the node before writing to it.
+ */
 type TreeNode = unknown[];
 
 const BITS = 4;
@@ -259,7 +264,10 @@ const DELETED = Symbol("deleted");
 
 let lastOwnerId = 0;
 
-/** An unowned node that is copied on the first write, so that an empty map allocates no tree. */
+/**
+ * The initial root node of every map, shared so that an empty map allocates no tree. A map copies this node before its
+ * first write.
+ */
 const EMPTY_NODE: TreeNode = Array.from({ length: WIDTH + 1 });
 
 function createTreeNode(owner: number): TreeNode {

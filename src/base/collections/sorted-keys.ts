@@ -22,8 +22,9 @@ interface KeyOrder {
 export interface KeyHashInput {
   readonly words: Int32Array;
   /**
-   * For each key, the offset of the two elements of the `words` array that are reserved for the key's value. The hash
-   * function writes the value there if it is a boolean or a 32-bit integer.
+   * For each sorted key, the index in `words` of the two elements that follow the key. While an object is hashed, the
+   * key's value is written there if it is a boolean or a 32-bit integer, so that one loop over `words` hashes both keys
+   * and values.
    */
   readonly valueOffsets: Int32Array;
   /**
@@ -70,8 +71,8 @@ export function keyOrder(record: object): Pick<KeyOrder, "sorted" | "words"> {
 }
 
 /**
- * Returns the cache entry for a list of keys, creating it if needed. Returns undefined if a new entry would exceed the
- * cache limits.
+ * Returns the sorted order of `keys` from a cache, sorting and caching the keys on first use. Returns undefined if the
+ * list is too long to cache or the cache has no room for it.
  */
 function findOrder(keys: readonly string[]): KeyOrder | undefined {
   if (keys.length > MAX_KEYS) return undefined;

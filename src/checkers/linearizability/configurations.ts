@@ -1,8 +1,13 @@
 /**
- * A hash table of the configurations (search nodes) that a `LinearizationSearch` has visited, packed into one typed
- * array. Each configuration takes a few words. Its key is its level (the number of completions that the search has
- * passed), the model's state, and the in-flight operations that have taken effect. Configurations are numbered from 0
- * and never removed.
+ * A hash table of the partial linearizations (configurations) that a `LinearizationSearch` has already tried, so that
+ * it does not explore them again. A configuration is identified by:
+ *
+ * - Its level, or position in the history. At level 5, the first 5 operations to complete have all been linearized.
+ * - The model's state.
+ * - The operations that are still in flight at that position but have already been linearized.
+ *
+ * All configurations are packed into one typed array, a few 32-bit words each. They are numbered from 0 and never
+ * removed.
  */
 export class Configurations {
   count = 0;
@@ -57,14 +62,16 @@ export class Configurations {
   }
 
   /**
-   * Returns whether a stored search node makes the given node redundant. That is the case if both of these hold:
+   * Returns whether the search can skip the given partial linearization, because it has already visited one that leaves
+   * at least the same options. The visited one must have:
    *
-   * - The nodes have the same position in the history and the same state, and have applied the same in-flight
-   *   operations.
-   * - The given node has applied every indeterminate operation that the stored node has applied.
+   * - The same position in the history, the same state, and the same in-flight operations applied.
+   * - A subset of the given one's indeterminate operations applied. An unused indeterminate operation can still be
+   *   applied later or never, so using fewer of them only leaves more options.
    *
-   * @param level - The node's position in the history, as the number of completions that the search has passed.
-   * @param bits - The in-flight and indeterminate operations that the given node has applied, as a bit set.
+   * @param level - The position in the history. At level 5, the first 5 operations to complete have all been
+   *   linearized.
+   * @param bits - The in-flight and indeterminate operations that have been applied, as a bit set.
    */
   covers(level: number, state: number, bits: Int32Array): boolean {
     const { words, stride } = this;

@@ -108,9 +108,12 @@ const WITNESS_FACTOR = 4;
 const WITNESS_STEPS = 1_000_000;
 
 /**
- * Finds the witness for the earliest violation in the history. Each key has its own check, and the checks take turns
- * running. `bad` is the check that happened to detect a violation first. A key whose check has not finished may have a
- * violation earlier in the history, so those keys are checked too.
+ * Finds the earliest linearizability violation in the history and returns the evidence for it.
+ *
+ * Keys are checked round-robin, so the first violation detected is not always the earliest. This function therefore
+ * also looks for an earlier violation on every key whose check was still running.
+ *
+ * @param bad - The check of the key on which a violation was first detected.
  */
 function findWitness(
   bad: PartitionCheck,

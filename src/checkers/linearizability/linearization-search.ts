@@ -13,35 +13,33 @@ import { Lookahead } from "./lookahead.ts";
 import { PendingOperations, type SearchProblem } from "./search-problem.ts";
 
 /**
- * Searches for a linearization of one partition: an order that the model accepts and that places every operation
- * between its invocation and its completion.
+ * Searches for a linearization of the operations on one key: an order that the model accepts and that places every
+ * operation between its invocation and its completion.
  *
- * This is the algorithm of Wing & Gong (1993) with the memoization of Lowe (2017), in Lowe's just-in-time form:
- * operations are linearized only when a completion forces it. The search uses these terms:
+ * This is the algorithm of Wing & Gong (1993) with the memoization of Lowe (2017), in Lowe's just-in-time form: an
+ * operation is linearized only when a completion forces it. No order is missed, because any valid order can be split
+ * into one segment per completion.
  *
- * - Level L is the point just before operation L completes, with all earlier completions satisfied. Completed
- *   operations are numbered in completion order.
- * - A pending operation has been invoked at that point and completes later.
- * - An open operation is indeterminate (`info`): it may take effect at any time after its invocation, or never.
- * - A configuration is a search node: a level, a state, and the pending and open operations that have taken effect.
+ * Terms:
  *
- * The search is complete, because any valid order can be split into one segment per completion, ending with the
- * operation that completes. The memo omits operations that have already completed, so an entry takes a few words
- * regardless of the history's length. The deepest level reached shows how much of the history is linearizable.
+ * - Level: a position in the history. Completed operations are numbered in completion order. At level L, operations 0
+ *   to L - 1 are linearized and operation L is about to complete. The highest level reached shows how much of the
+ *   history is linearizable.
+ * - Pending operation: one that is in flight at that position and completes later.
+ * - Open operation: an indeterminate (`info`) one. It may take effect at any time after its invocation, or never.
+ * - Configuration: a step of the search. It consists of a level, a state, and the pending and open operations applied
+ *   so far, so it stays small even in a long history.
  *
- * Six rules reduce the number of configurations. None affects the verdict.
+ * Six rules speed up the search without affecting the verdict:
  *
- * 1. Eager observers. An observer (an operation that does not change the state) takes effect as early as possible.
- *    Moving it earlier, to any point after its invocation, changes no state.
- * 2. Symmetry. Of two identical pending operations (twins), the one that completes first goes first. They can be
- *    swapped in any order that has them reversed. Open twins go in invocation order.
- * 3. Subsumption. A configuration is pruned if another with the same level, state and pending operations has used a
- *    subset of its open operations. The other dominates it, because open operations never have to take effect.
- * 4. Lookahead. A configuration is pruned if some operation can provably no longer take effect (see `Lookahead`).
- * 5. No wasted open operations. No overwriting operation is tried after an open operation whose effect has not been
- *    observed. Skipping the open operation reaches the same state and leaves more options (rule 3).
- * 6. Candidate order. The operation that completes next is tried first, then the others in completion order, then the
- *    open ones.
+ * 1. Apply a read-only operation (observer) as soon as its result matches the state.
+ * 2. Try identical operations (twins) in only one order: by completion, or by invocation if they are open.
+ * 3. Skip a configuration that equals a visited one except for having used up additional open operations. It has fewer
+ *    options left.
+ * 4. Skip a configuration in which some operation can no longer take effect (see `Lookahead`).
+ * 5. Do not overwrite the effect of an open operation before anything has observed it. Leaving the open operation out
+ *    reaches the same state.
+ * 6. Try pending operations first, in completion order, and then open ones.
  */
 export class LinearizationSearch {
   /** The number of configurations tried so far. */
@@ -51,8 +49,9 @@ export class LinearizationSearch {
    */
   maxLevel = 0;
   /**
-   * The search abandons a branch when it foresees that some operation can no longer take effect. Of all such
-   * operations, this is the one that completes latest in the history. It is -1 if there has been none.
+   * A hint for locating the violation if the search fails: the latest-completing operation that caused the search to
+   * abandon a branch, or -1 if there is none. An example is a read whose value had been overwritten and could not be
+   * written again.
    */
   lastBlocked = -1;
 
@@ -69,8 +68,8 @@ export class LinearizationSearch {
    */
   readonly #pendingWords: number;
   /**
-   * The operations that have taken effect in the search node being built, as a bit set. `#observersApplied` counts the
-   * read-only operations that were applied while building that node.
+   * Scratch bit set for the partial linearization that is being built. It marks the in-flight and indeterminate
+   * operations that have been applied.
    */
   readonly #bits: Int32Array;
   #observersApplied = 0;
@@ -123,8 +122,8 @@ export class LinearizationSearch {
   }
 
   /**
-   * Returns the model states of all search nodes that have passed exactly `level` completions of the history, in visit
-   * order.
+   * Returns the states that the object had, across all orders tried, just before operation number `level` completes.
+   * Operations are numbered from 0 in completion order. The states are in the order in which the search reached them.
    */
   statesAt(level: number): unknown[] {
     const { words, stride, count } = this.#configurations;
@@ -152,8 +151,11 @@ export class LinearizationSearch {
   }
 
   /**
-   * Moves the search to a new node, whose applied operations are in `#bits`. The node is discarded instead if some
-   * remaining operation can no longer take effect, or if a visited node makes it redundant.
+   * Continues the search from a new partial linearization, whose applied operations are in `#bits`. The search skips it
+   * in two cases:
+   *
+   * - Some remaining operation can no longer take effect.
+   * - An equivalent one was already visited, with the same or fewer indeterminate operations used up.
    */
   #enter(parent: number, operation: number, state: number, from: number): void {
     this.#observersApplied = 0;

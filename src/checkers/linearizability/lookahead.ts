@@ -16,9 +16,10 @@ export class Lookahead {
   readonly #mutators: PendingOperations;
   readonly #neededValues: NeededValues | undefined;
   /**
-   * Completed operations are numbered in completion order. Element L is the first read-only operation numbered L or
-   * higher, or the number of completed operations if there is none. The array is empty if the model does not implement
-   * `canLeadTo`.
+   * Lookup table for finding the next read-only operation. Operations are numbered in completion order. For example, if
+   * operations 2 and 3 of 5 are read-only, the table is [2, 2, 2, 3, 5, 5], where 5 (the operation count) means none.
+   *
+   * The table is empty if the model cannot predict whether a read can still succeed (`Model.canLeadTo`).
    */
   readonly #nextObserver: Int32Array;
   /**
@@ -53,14 +54,12 @@ export class Lookahead {
   }
 
   /**
-   * Examines the remaining read-only operation that completes earliest. Returns that operation if it can no longer take
-   * effect, or else -1.
+   * Checks whether the next read to complete can still get its recorded result. Reads that are already linearized are
+   * skipped. Returns the read if the result has become impossible, or else -1.
    *
-   * An overwrite is an operation that replaces the whole state, such as a put (but not an append). The read-only
-   * operation cannot take effect if both of these hold:
-   *
-   * - The state that it read is unreachable from `state` without an overwrite.
-   * - No overwrite can occur before it completes.
+   * For example, if the state is "ab" and the read returned "ac", appends cannot produce that result. Only an operation
+   * that replaces the whole state, such as a put, can. The result is impossible unless such an operation can still take
+   * effect before the read completes.
    */
   #findBlockedObserver(level: number, state: number, isDone: IsDone): number {
     const { levels, invoked, completed, transitions, operations } = this.#problem;
@@ -143,12 +142,15 @@ class NeededValues {
   }
 
   /**
-   * Called when a write replaces the object's value. Returns a remaining operation that must find the old value, if no
-   * remaining write can restore that value before the operation completes. Otherwise, returns -1.
+   * Checks whether a write has overwritten a value too early. For example, the write replaces 1 with 2, but a read that
+   * returned 1 has yet to be linearized. Unless another write of 1 can take effect before that read completes, the read
+   * is impossible.
    *
    * @param state - The object's state before the write.
-   * @param level - The number of completions in the history that the search has passed.
+   * @param level - The search's position in the history. At level 5, the first 5 operations to complete have all been
+   *   linearized.
    * @param isDone - Reports whether an already invoked operation has taken effect.
+   * @returns The impossible read (or cas), or -1 if none is found.
    */
   findBlockedReader(state: number, level: number, isDone: (operation: number) => boolean): number {
     const { transitions, invoked, completed } = this.#problem;

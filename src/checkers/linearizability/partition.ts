@@ -115,7 +115,10 @@ export class PartitionCheck implements Interruptible<"valid" | "invalid"> {
     return result === "running" ? result : result === "found" ? "valid" : "invalid";
   }
 
-  /** The search, which records how much of the partition is linearizable. Undefined if no search has run. */
+  /**
+   * The search for a linearization of this key's operations. After a failure, it shows how far into the history a valid
+   * order exists. Undefined before `run` is called, or if the model reached a verdict without searching.
+   */
   get search(): LinearizationSearch | undefined {
     return this.#search;
   }
@@ -127,9 +130,8 @@ export class PartitionCheck implements Interruptible<"valid" | "invalid"> {
 }
 
 /**
- * Creates the transition function for operations on one key. If the model has the optional `narrow` method, the
- * function uses the smaller model that this method returns, which merges states that these operations cannot
- * distinguish.
+ * Creates the state transition function for the operations on one key. For speed, it uses a simplified model if one is
+ * available (`Model.narrow`). For example, a register can treat all values that are never read as a single state.
  */
 export function createTransitions(operations: readonly Operation[], model: AnyModel): Transitions {
   const keyModel = modelForKey(model, operations[0]?.key);
@@ -137,8 +139,8 @@ export function createTransitions(operations: readonly Operation[], model: AnyMo
 }
 
 /**
- * Creates the search for a partition. If the model implements `narrow`, it is first restricted to the states that the
- * partition's operations need.
+ * Creates the search for a linearization of one key's operations. For speed, it uses a simplified model if one is
+ * available (`Model.narrow`), which merges states that these operations cannot tell apart.
  */
 export function createSearch(partition: Partition, model: AnyModel): LinearizationSearch {
   const keyModel = modelForKey(model, partition.key);

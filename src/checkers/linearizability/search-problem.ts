@@ -23,8 +23,9 @@ export interface SearchProblem extends Schedule {
   readonly isMutator: Uint8Array;
   readonly overwrites: Uint8Array;
   /**
-   * For each operation, the nearest earlier operation with the same effect in every state, or -1. An indeterminate
-   * operation is paired only with another indeterminate one.
+   * Links interchangeable operations, such as two writes of the same value, so that the search tries them in only one
+   * order. For each operation, this holds the number of the previous such operation, or -1. Completed and indeterminate
+   * operations are linked separately.
    */
   readonly twin: Int32Array;
   /**
@@ -106,9 +107,10 @@ function assignSlots(
 }
 
 /**
- * For each search level, the operations that are in flight and may therefore take effect. Indeterminate operations are
- * excluded. Operations are numbered in completion order, and level L is the point just before operation L completes.
- * Each list is in completion order and is built lazily from the previous level's list.
+ * Lists the operations that are in flight at each completion in the history. These are the operations that the
+ * linearization search can apply at that point. Indeterminate operations are excluded.
+ *
+ * Each list is in completion order and is built on demand from the previous list.
  */
 export class PendingOperations {
   /**

@@ -44,7 +44,8 @@ export interface LinearizedOperation {
  */
 const MAX_EXPLAINED_OPERATIONS = 50_000;
 /**
- * Replaces `MAX_EXPLAINED_OPERATIONS` for sets. It is lower because a set's state grows with the number of elements.
+ * The maximum number of operations on a set for which a violation is explained in detail. It is lower than the limit
+ * for other objects because a set's state grows with the number of elements.
  */
 const MAX_EXPLAINED_SET_OPERATIONS = 2_000;
 /** The maximum number of operations in `Witness.order`. */
@@ -120,7 +121,8 @@ function withStates(order: readonly Operation[], model: AnyModel): LinearizedOpe
 }
 
 /**
- * Describes why the culprit cannot be linearized. The text continues a sentence whose subject is the culprit operation.
+ * Describes why the operation `culprit` cannot be linearized. The text continues a sentence that starts with the
+ * operation's name, such as "cannot be linearized: x is initially 0".
  */
 function describeCulprit(
   operations: readonly Operation[],
@@ -181,11 +183,12 @@ export interface BadPrefix {
  * Finds the shortest non-linearizable prefix of one key's history, given that the full history is not linearizable.
  * Operations that are still in flight at the end of a prefix may or may not have taken effect.
  *
- * Linearizability is prefix-closed (Herlihy & Wing 1990), so this is a binary search over the completion entries.
+ * Every prefix of a linearizable history is linearizable (Herlihy & Wing 1990), so a binary search over the prefix
+ * length works.
  *
- * @param failed - The search that found the full history non-linearizable, used as a hint. The history is linearizable
- *   up to the completion at which that search got stuck, and that completion usually ends the shortest invalid prefix.
- *   It is therefore tested first, followed by earlier completions at exponentially growing distances.
+ * @param failed - The unsuccessful search for a linearization of the full history. The answer is usually the first
+ *   operation that this search could not linearize, so the prefix that ends there is tested first. Shorter prefixes
+ *   follow, in exponentially growing steps.
  */
 export function findShortestBadPrefix(
   operations: readonly Operation[],
@@ -213,11 +216,11 @@ export function findShortestBadPrefix(
 }
 
 /**
- * Chooses the first history prefix to test for linearizability, and returns its index in the list of prefix lengths
- * `ends`. The prefix ends at the later of two completions:
+ * Guesses where the shortest non-linearizable prefix of the history ends, so that this prefix can be tested first. The
+ * guess is the latest completion of any operation that the earlier, unsuccessful search (`failed`) was unable to
+ * linearize.
  *
- * - The completion at which the search `failed` got stuck.
- * - The latest completion of an operation that this search foresaw could not take effect.
+ * @param ends - The candidate prefix lengths. The result is an index into this list.
  */
 function initialProbe(failed: LinearizationSearch, ends: readonly number[]): number {
   return ends.indexOf(completionAt(failed, Math.max(failed.maxLevel, failed.lastBlocked)) + 1);

@@ -13,16 +13,14 @@ import { elementsOf } from "../sets/set-history.ts";
  * - Each block of reads is preceded by a block of the adds whose elements first appear in those reads.
  * - Adds that no read observed come last.
  *
+ * For example, reads of {a} and {a, b, c} give the blocks [add a], [read {a}], [add b, add c], [read {a, b, c}].
+ *
  * Operations within a block commute. A linearization exists if and only if the reads form a chain under inclusion and
  * no operation completed before an operation in an earlier block was invoked.
  *
- * If an element is added several times, the add that was invoked first is treated as the one that inserts it. A
- * duplicate add changes nothing, so it may go in the same block as the first add or in any later block. The duplicate's
- * invocation time therefore does not constrain later blocks.
- *
- * A duplicate always fits in the last block B such that every operation before B was invoked before the duplicate
- * completed. By the choice of B, some operation in B was invoked after the duplicate completed. Every operation after B
- * completes after that invocation, so none of them has to precede the duplicate.
+ * If an element is added several times, the add that was invoked first inserts it. A duplicate add changes nothing, so
+ * it can move to any later block. It always fits just before the first operation that was invoked after it completed.
+ * Its invocation time is therefore ignored.
  */
 export function decideGrowOnlySet(
   operations: readonly Operation[],
@@ -96,9 +94,9 @@ function findFirstSizes(reads: readonly Read[], count: number): Float64Array | u
 }
 
 /**
- * An operation and its place in the linearization. Operations with the same `block` number may take effect in any
- * order, and lower numbers come first (see `decideGrowOnlySet`). `isDuplicate` marks a repeated add of an element,
- * which may also take effect with a higher-numbered group.
+ * An operation and its place in the linearization. Operations take effect in ascending order of `block`, and in any
+ * order within a block. `isDuplicate` marks an add of an element that was already added. Such an add changes nothing,
+ * so it may also take effect in a later block.
  */
 interface BlockOperation {
   readonly block: number;

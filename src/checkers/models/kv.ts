@@ -8,10 +8,14 @@ const BEGIN = "\0";
 const END = "\0.";
 
 /**
- * Encodes a value as a string that supports appending and prefix comparison. A string encodes as itself, nil as the
- * empty string, and any other value as JSON between markers. Only nil and "" have the same encoding, and the encoding
- * of a + b is the concatenation of their encodings. Appending to a non-string value produces an encoding that no read
- * can return.
+ * Encodes a value as a string, so that the model can implement append as concatenation and compare values by prefix.
+ *
+ * - A string encodes as itself, with any marker characters escaped.
+ * - nil encodes as "", so the model treats nil and the empty string as the same value.
+ * - Any other value encodes as JSON between a begin marker and an end marker.
+ *
+ * Appending to a non-string value leaves text after the end marker. No value has such an encoding, so no read can match
+ * the result.
  */
 export function encodeAppendable(value: Value): string {
   if (value === null) return "";
@@ -122,10 +126,13 @@ function step(state: string, operation: Operation): string | undefined {
 }
 
 /**
- * Returns a filter that drops an indeterminate put or append whose text appears in no get result. Proof: from the time
- * the write takes effect until the next put, every state contains its text, so no get can take effect in that interval.
- * Removing the write therefore changes no result. If the history contains a cas, all operations are retained, because a
- * cas can observe a value without returning it.
+ * Returns a filter that drops an indeterminate put or append if no get returned its text.
+ *
+ * Dropping such a write is safe. For example, suppose that an append of "x" took effect. Every get from then until the
+ * next put would have returned a value that contains "x". No get did, so there was no get in that interval, and the
+ * append affected no result.
+ *
+ * If the history contains a cas, all operations are retained, because a cas can observe a value without returning it.
  */
 function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   if (operations.some(isCas)) return () => true;

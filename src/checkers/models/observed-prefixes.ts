@@ -2,16 +2,19 @@ import { countLeading } from "../../base/index.ts";
 import type { Operation, Value } from "../../history/index.ts";
 import type { Model } from "../model.ts";
 
-/** Accessors for an appendable object, with values encoded as strings that can be compared by prefix. */
+/**
+ * Tells `narrowToPrefixes` how to interpret the operations on an object that supports appends: which ones read, which
+ * ones overwrite, and how to represent their values as strings.
+ */
 interface Appendable {
   /** The initial string. Default: empty. */
   readonly initial?: string;
   isObserver(operation: Operation): boolean;
   overwrites(operation: Operation): boolean;
   /**
-   * `seen` converts a value that a read returned to a string, and `written` converts a value that a write stores or
-   * appends. The strings let the search compare states by prefix, so appending a value to the object must correspond to
-   * concatenating its string.
+   * `seen` converts a read's result to a string, and `written` converts a write's input to a string. Appending must
+   * correspond to concatenation. For example, after a put of a and an append of b, a read must convert to
+   * `written(a) + written(b)`.
    */
   seen(output: Value): string;
   written(input: Value): string;
@@ -87,9 +90,11 @@ function isWhole(texts: readonly string[], state: Prefix): boolean {
 }
 
 /**
- * Returns the state after appending `text`. A state is the index range of the strings in the sorted list `texts` that
- * start with the object's current value. The new range keeps only the strings in which `text` comes right after that
- * value.
+ * Returns the state after appending `text`.
+ *
+ * `texts` is the sorted list of all strings that reads returned. A state is the range of those strings that start with
+ * the object's current value. For example, with ["ab", "ac", "b"], the value "a" covers "ab" and "ac". Appending "c"
+ * narrows the range to "ac".
  */
 function extend(texts: readonly string[], state: Prefix, text: string): Prefix {
   const { low, high, length } = state;

@@ -52,8 +52,10 @@ function findQueueMismatch(operation: Operation): ModelMismatch | undefined {
 }
 
 /**
- * Applies a dequeue. An indeterminate dequeue removes the oldest element. On an empty queue it is equivalent to never
- * taking effect.
+ * Returns the queue's contents after a dequeue, or undefined if the dequeue cannot take effect in `state`.
+ *
+ * An indeterminate dequeue removes the oldest element, whatever it is. It is rejected on an empty queue, where it would
+ * change nothing: the search already tries leaving it out.
  */
 function applyDequeue(state: readonly string[], operation: Operation): readonly string[] | undefined {
   if (isEmptyDequeue(operation)) return state.length === 0 ? state : undefined;
@@ -79,11 +81,12 @@ function findUseful(operations: readonly Operation[]): (info: Operation) => bool
 }
 
 /**
- * The queue contents (`items`), plus the set of elements enqueued so far. The set lets the search reject an enqueue
- * early if another element must be enqueued first.
+ * The state of a queue, extended to record which elements have been enqueued so far. This lets the search reject an
+ * enqueue early if another element must be enqueued first.
  *
- * The set covers only elements that the history enqueues once and dequeues once. These are numbered from 0 in the order
- * in which their dequeues completed. It contains every number below `next`, plus the numbers in `ahead`.
+ * `items` is the queue's contents. The other two fields track the elements that the history enqueues once and dequeues
+ * once, numbered from 0 in order of dequeue completion. For example, if elements 0, 1 and 4 have been enqueued, `next`
+ * is 2 and `ahead` is [4].
  */
 interface OrderedQueueState {
   readonly items: readonly string[];
@@ -92,13 +95,14 @@ interface OrderedQueueState {
 }
 
 /**
- * Returns a queue model that rejects enqueues that contradict the observed dequeue order.
+ * Returns a queue model that speeds up the search by rejecting enqueues that contradict the observed dequeue order.
  *
- * Suppose that x is enqueued once and dequeued once. If the dequeue of x completed before any dequeue that could take y
- * was invoked, then FIFO order requires x to be enqueued before y.
+ * For example, take two elements x and y, where x is enqueued once and dequeued once. If the dequeue of x completed
+ * before the dequeue of y began, FIFO order requires x to be enqueued first. The model therefore rejects enqueuing y
+ * before x.
  *
- * Without this rule, the search would detect two misordered enqueues only when the second must take effect or the queue
- * drains down to them, after trying every order of the operations in between.
+ * Without this rule, the search might notice the mistake only when y reaches the head of the queue, after trying every
+ * order of the operations in between.
  */
 function withOrderPruning(operations: readonly Operation[]): Model<unknown> {
   const dequeueWindows = findDequeueWindows(operations);
@@ -134,7 +138,10 @@ function advance(
   return { next: next + count, ahead: done.slice(count) };
 }
 
-/** An element's number of enqueues and known dequeues, and the range of history entries within which it is dequeued. */
+/**
+ * What the history says about one queue element: how many operations enqueue it, and how many dequeues returned it.
+ * `earliest` and `latest` are indexes into the history that bound when the element left the queue.
+ */
 interface DequeueWindow {
   enqueues: number;
   dequeues: number;
@@ -143,9 +150,11 @@ interface DequeueWindow {
 }
 
 /**
- * Computes, for each element, the range of history entries within which it can be dequeued. If an element has more
- * enqueues than known dequeues, an indeterminate dequeue may have taken it. Its range then starts no later than the
- * invocation of the first indeterminate dequeue.
+ * Computes when each element may have left the queue: between the invocation and the completion of the dequeues that
+ * returned it. Times are indexes into the history.
+ *
+ * If an element was enqueued more often than it was returned, an indeterminate dequeue may have taken it. Its interval
+ * is then extended back to include the invocation of the first indeterminate dequeue.
  */
 function findDequeueWindows(operations: readonly Operation[]): Map<string, DequeueWindow> {
   const dequeueWindows = new Map<string, DequeueWindow>();
@@ -186,9 +195,12 @@ const TAKEN = "";
  * A queue that dequeues each element once, in any order: Knossos's `unordered-queue`, plus the `drain` of Jepsen's
  * total queue.
  *
- * The state is a list of the elements as canonical JSON. Each indeterminate dequeue appends a `TAKEN` marker. The
- * markers split the list into segments, and each segment is kept sorted. The state resets to empty when every element
- * has been taken.
+ * The state is a list of the elements as canonical JSON. An indeterminate dequeue takes an unknown element, so it
+ * appends a `TAKEN` marker instead of removing one. For example, [a, b, TAKEN, c] means that either a or b is gone, and
+ * c was enqueued afterward.
+ *
+ * The elements between two markers are kept sorted, so that their enqueue order does not produce distinct states. The
+ * state resets to empty when every element has been taken.
  */
 export const unorderedQueue: Model<readonly string[]> = {
   name: "unordered-queue",
@@ -220,8 +232,8 @@ function enqueue(state: readonly string[], element: string): readonly string[] {
 }
 
 /**
- * Removes the last copy of `element`. An indeterminate dequeue can have taken only an element that precedes its `TAKEN`
- * marker in the state. Keeping the earlier copies therefore leaves those dequeues the most choices.
+ * Removes the most recently enqueued copy of `element`. Older copies are kept because an earlier indeterminate dequeue
+ * may need to have taken one of them, and it cannot have taken a copy that was enqueued after it.
  */
 function removeElement(state: readonly string[], element: string): readonly string[] | undefined {
   const at = state.lastIndexOf(element);
@@ -229,8 +241,12 @@ function removeElement(state: readonly string[], element: string): readonly stri
 }
 
 /**
- * Returns the empty state if the `TAKEN` markers (indeterminate dequeues) account for all elements, or else `state`
- * unchanged. Returns undefined if some marker has no earlier element left to take.
+ * Validates and simplifies the state of an unordered queue. Each `TAKEN` marker stands for an indeterminate dequeue,
+ * which took one of the elements listed before the marker. For example:
+ *
+ * - [a, TAKEN] becomes [], because every element is gone.
+ * - [a, b, TAKEN] is returned unchanged.
+ * - [TAKEN, a] is impossible, because there was nothing to take. The result is undefined.
  */
 function normalize(state: readonly string[]): readonly string[] | undefined {
   let remaining = 0;
@@ -242,10 +258,14 @@ function normalize(state: readonly string[]): readonly string[] | undefined {
 }
 
 /**
- * Expands each `drain`, which dequeues until the queue is empty, into one dequeue per element, all spanning the drain's
- * interval. A final dequeue finds the queue empty and may take effect at any time until the end of the history. A lost
- * element is thus a violation, because the queue never becomes empty. An indeterminate drain may have taken every
- * element that no other operation took.
+ * Replaces each `drain`, which dequeues until the queue is empty, with individual dequeues.
+ *
+ * - A successful drain becomes one dequeue per returned element, each spanning the drain's interval. One more dequeue
+ *   is added that must find the queue empty at some time before the history ends. This detects a lost element, which
+ *   would stay in the model's queue forever.
+ * - An indeterminate drain may have taken any number of elements, so it becomes one indeterminate dequeue for each
+ *   enqueue in the history.
+ * - A failed drain is dropped.
  */
 export function expandDrains(operations: readonly Operation[]): readonly Operation[] {
   if (!operations.some(({ f }) => f === "drain")) return operations;

@@ -131,12 +131,13 @@ function narrow(operations: readonly Operation[], init: string): Model<string> {
 }
 
 /**
- * Returns a filter that drops an indeterminate write or cas of an unobserved value. Proof: take a linearization that
- * contains such a write. No operation that needs a specific value can take effect until the next write, so the next
- * operation, if any, overwrites the value. Removing the write therefore changes no result.
+ * Returns a filter that drops an indeterminate write or cas if no read returned its new value and no cas expected it.
  *
- * The proof does not cover a failed cas, which accepts any value except the expected one. If the history contains a
- * failed cas, all operations are retained.
+ * Dropping such a write is safe. If it took effect, then the next operation cannot be a read or a cas, which would have
+ * observed the value. The next operation is therefore a write, and the value affected no result.
+ *
+ * A failed cas is the exception: it may have failed because of that value. If the history contains a failed cas, all
+ * operations are retained.
  */
 function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   if (operations.some(isMismatch)) return () => true;

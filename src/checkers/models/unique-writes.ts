@@ -14,20 +14,25 @@ const NEVER = Infinity;
  * Decides linearizability of a register in O(n log n) time, provided that each value is written at most once and the
  * initial value is never written. Each read then identifies the write that it observed (Gibbons & Korach 1997, §4).
  *
- * A write and the reads that returned its value form a cluster, which is contiguous in any linearization. Let f be the
- * cluster's earliest completion and s its latest invocation. If f < s, the register must hold the value from f to s (a
- * forward zone). Otherwise, the whole cluster can take effect at any single point between s and f (a backward zone). A
- * linearization exists if and only if:
+ * A write and the reads of its value form a cluster, which is contiguous in any linearization. Each cluster has a time
+ * interval, called its zone:
+ *
+ * - Forward zone: one of its operations completed before another was invoked. The register must hold the value from the
+ *   earliest completion to the latest invocation.
+ * - Backward zone: all of its operations overlap. They can take effect together at any instant of the overlap.
+ *
+ * A linearization exists if and only if:
  *
  * - every read's write was invoked before the read completed,
  * - no two forward zones overlap, and
  * - no backward zone lies within a forward zone.
  *
- * The initial value is a cluster that is written before all others. An indeterminate write has no completion, so f
- * comes from its reads. If it has no reads, its zone is unbounded and lies within no other zone, so the write need not
- * have happened. A failed write is treated as indeterminate until the entry that records its failure.
+ * The initial value counts as a write that completed before the history began. An indeterminate write counts as never
+ * completing.
  *
- * Returns undefined if the history has operations other than reads and writes, or if a value is written twice.
+ * Returns a function that checks the first `entries` entries of the history. A write that fails after that point counts
+ * as indeterminate. Returns undefined instead if the history has operations other than reads and writes, or if a value
+ * is written twice.
  */
 export function decideUniqueWrites(
   operations: readonly Operation[],
@@ -44,8 +49,8 @@ export function decideUniqueWrites(
 interface Clusters {
   readonly count: number;
   /**
-   * For each successful read: the ID of the value that it returned (which is also the cluster index), and the history
-   * entries of its invocation and completion.
+   * For each successful read: the ID of the value that it returned, and the indexes of its invocation and completion in
+   * the history. The ID is also the index of that value's write in the arrays below.
    */
   readonly readOf: Int32Array;
   readonly readInvoked: Float64Array;
@@ -162,11 +167,11 @@ function zonesFit(
 }
 
 /**
- * Reports a register or key-value operation whose value is recorded in the wrong field:
+ * Detects common mistakes in how a register or key-value operation was recorded:
  *
- * - A read that is invoked with a value. That value is usually a misplaced key. It is accepted if it equals the result,
- *   because a recorder may write the result into both entries.
- * - A write with a value only in its completion. This is ambiguous, because that could be the previous value.
+ * - A read whose input is set and differs from its result. The input is usually a key in the wrong field. An input that
+ *   equals the result is accepted, because some recorders copy the result into the invocation.
+ * - A write that has a result but no input. The result could be either the value written or the value replaced.
  * - A cas whose input is not a pair.
  */
 export function findMisplacedValue(

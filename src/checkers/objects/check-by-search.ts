@@ -17,8 +17,8 @@ const MAX_PRAM_OPERATIONS = 5_000;
 const MAX_CAUSAL_OPERATIONS = 300;
 
 /**
- * A verdict without a witness. `culprit` is an operation that is a violation on its own, such as a dequeue of an
- * element that was never enqueued. `pattern` names that violation.
+ * The verdict on one consistency level. `culprit` is set only if a single operation violates the level on its own, such
+ * as a dequeue of an element that was never enqueued. `pattern` is the name of that violation, such as `ThinAirRead`.
  */
 export interface SearchVerdict {
   readonly verdict: "valid" | "invalid";
@@ -83,8 +83,13 @@ export function checkCausalBySearch(
 }
 
 /**
- * Checks a level using only the values in the history: the sums that a counter's reads returned, or the elements that a
- * queue returned. Returns undefined if the values are inconclusive.
+ * Checks the consistency level `name` for a counter or a queue by examining the returned values, without searching
+ * through orders of the operations.
+ *
+ * - For a counter, each read must return the sum of adds that it may have observed.
+ * - For a queue, every dequeued element must have been enqueued. This is tested only for the causal levels.
+ *
+ * Returns undefined if the values are inconclusive.
  */
 export function checkByContent(
   operations: readonly Operation[],

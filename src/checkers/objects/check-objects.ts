@@ -71,7 +71,10 @@ const FAILED_CAS_EXPLANATION =
 const LONG_HISTORY_OPERATIONS = 50_000;
 const CHEAP_LEVELS = ["monotonic-reads", "read-your-writes", "monotonic-writes", "writes-follow-reads"];
 const STRONGEST_LEVELS = ["linearizable", "sequential"];
-/** The step budget, per operation, for a quick test of whether a stronger level (linearizability) holds. */
+/**
+ * Limits the quick linearizability check that runs before the slower search for a sequentially consistent order. The
+ * check may take this many steps times the number of operations in the history.
+ */
 const PROBE_STEPS_PER_OPERATION = 16;
 /**
  * The step limit for a preliminary check of sequential consistency. That check skips every read whose value could have
@@ -180,9 +183,9 @@ class ObjectChecker {
       return this.#sets.checkLevel(name);
     }
     const { readings, isCertain } = this.#readCandidates();
-    // If a read's value could have come from several writes, a direct check of `name` may have to try every
-    // combination. Try linearizability and sequential consistency first. A valid total order is usually quick to find
-    // if one exists, and it implies that `name` holds.
+    // If a value was written more than once, checking the requested level directly may require trying every way of
+    // matching reads to writes. Try linearizability and sequential consistency first. They are usually quick to confirm
+    // if they hold, and they imply the weaker levels.
     for (const other of isCertain ? [] : STRONGEST_LEVELS) {
       if (other === name) break;
       this.check(other);
@@ -196,8 +199,12 @@ class ObjectChecker {
   }
 
   /**
-   * Checks a level when the results do not reveal the reads-from relation. PRAM and the causal levels are decided by
-   * search, and they imply the session guarantees.
+   * Checks a consistency level when the results do not reveal which writes each read observed, as with a counter or a
+   * queue.
+   *
+   * PRAM and the causal levels can still be decided by search. A session guarantee has no search of its own, so it is
+   * inferred from PRAM or causal consistency if possible. Otherwise, it is checked from the returned values alone,
+   * which may be inconclusive.
    */
   #checkWithoutReadsFrom(name: string, why: string): LevelResult {
     const isSearched = name === "pram" || isCausal(name);

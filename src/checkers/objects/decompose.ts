@@ -8,7 +8,10 @@ export interface WritesByText {
   readonly initial: string;
 }
 
-/** Search limits: the number of decompositions of a string, and the steps per search. */
+/**
+ * Limits on the search for the sequences of writes that could have produced a string that was read. The search gives up
+ * after finding `MAX_DECOMPOSITIONS` sequences or taking `MAX_STEPS` steps.
+ */
 export const MAX_DECOMPOSITIONS = 16;
 const MAX_STEPS = 20_000;
 
@@ -29,9 +32,11 @@ export class Decomposer {
    */
   readonly #isPrefixFree: boolean;
   /**
-   * The string that was most recently split into the writes that produced it. For each of those writes, `#ends` holds
-   * the offset at which its text ends, and `#pieceVersions` holds the ID of the key's value after it. They are kept
-   * because the next string usually extends this string.
+   * The last string that was split into writes. Its split is cached because the next read usually returns the same
+   * string with more appended.
+   *
+   * For example, if "abc" came from put "ab" and append "c", then `#ends` is [2, 3] and `#pieceVersions` holds the IDs
+   * of the values "ab" and "abc".
    */
   #last = "";
   readonly #ends: number[] = [];
@@ -88,14 +93,16 @@ export class Decomposer {
   }
 
   /**
-   * Decomposes a string greedily, resuming from its longest common prefix with the previous string. Requires
-   * prefix-free writes.
+   * Splits `text` into the writes that produced it, matching from left to right without backtracking. This works only
+   * if no written string is a prefix of another, so that at most one write matches at each position. The part that
+   * `text` shares with the previous call's string is not matched again.
    */
   #decomposeGreedily(text: string): readonly number[] {
     const ends = this.#ends;
     const common = countLeading(ends.length, (index) => text.startsWith(this.#last.slice(0, ends[index])));
-    // Do not reuse the previous string's split if the two strings share only an empty starting value. The new string
-    // may start with the text of a different put.
+    // `common` is the number of leading pieces that this string shares with the previous one. Start over if the only
+    // shared piece is empty, such as the initial value "". Every string starts with "", but this one may have come from
+    // a put.
     const shared = common === 1 && ends[0] === 0 ? 0 : common;
     ends.length = this.#pieceVersions.length = shared;
     this.#last = text;

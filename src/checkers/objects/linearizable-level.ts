@@ -57,8 +57,8 @@ function unknown({ budget }: LinearizableResult, size: string): LevelResult {
 }
 
 function explainWitness({ because, key, culprit, isShortest }: Witness): string {
-  // If the culprit is an operation that definitely failed, it has no result to explain. The violation is that other
-  // operations observed its effect.
+  // If the operation that cannot be linearized is a failed one, the violation is that other operations observed its
+  // effect. `because` already says so. Omit the sentences below, which are about an operation's result.
   if (culprit.type === "fail" && !isObservedMismatch(culprit)) return `${because}.`;
   const on = key === undefined ? "" : ` on ${key}`;
   const without = isShortest ? ` Without the ${culprit.f}, a valid order exists.` : "";

@@ -9,14 +9,13 @@ export const THIN_AIR = -2;
 /**
  * A history in which it is known which writes each read observed (the reads-from relation). It contains the operations
  * that definitely took effect, plus indeterminate writes. A successful cas atomically reads its expected value and
- * writes the new one.
+ * writes the new one. Failed cas operations are omitted.
  *
- * Including an indeterminate write that no read observed cannot change a verdict:
+ * It is harmless to include an indeterminate write that no read observed, because the write can go at the very end of
+ * any valid order:
  *
- * - As in Jepsen, a process issues no more operations after an indeterminate one.
- * - Consistency levels weaker than linearizability ignore real time, so the write can be moved to the end of any valid
- *   order, or removed.
- * - Only a failed cas could reveal the write, and this structure omits failed cas operations.
+ * - As in Jepsen, an indeterminate operation is the last one of its process.
+ * - Consistency levels weaker than linearizability ignore real time.
  */
 export interface ObservedHistory {
   readonly layout: Layout;
@@ -36,14 +35,11 @@ interface Seen {
 }
 
 /**
- * Restricts a history to a subset of its operations.
+ * Returns a history that contains only the operations in `retained`. Reads are adjusted so that removing a write never
+ * introduces a violation. For example, take put "a", append "b", and a read that returned "ab":
  *
- * - If the write that a read observed is removed, the read is removed too. For a value built by appends, that write is
- *   the base: the overwrite to which the appends were added.
- * - A cas whose observed write is removed becomes a plain write.
- * - A removed append is deleted from the values that reads observed.
- *
- * This preserves validity, because the same operations can be deleted from any order that explains the history.
+ * - If the append is removed, the read returns "a".
+ * - If the put is removed, the read is removed too. A cas in the read's place would become a plain write.
  */
 export function restrict(history: ObservedHistory, retained: Iterable<number>): ObservedHistory {
   const { layout, versions, reads } = history;
@@ -91,9 +87,8 @@ function findEffective(
 }
 
 /**
- * Returns the operations in `retained`, in invocation order, except for reads that the subset cannot explain. A value
- * consists of a write that replaced the whole value (the base) and any later appends. A read is dropped if the base of
- * its value is not in `retained`.
+ * Returns the operations in `retained`, in invocation order, dropping each read whose value came from a put outside
+ * `retained`. For example, after put "a" and append "b", a read of "ab" is kept only if the put is kept.
  */
 function dropReadsWithoutBase(
   { layout, versions, reads }: ObservedHistory,

@@ -33,10 +33,12 @@ export function findPramViolation(history: ObservedHistory, budget: Budget): Vio
 const MAX_STEPS = 300_000;
 
 /**
- * Checks PRAM for any object by search. Each process needs an order of all writes and its own operations that respects
- * process order and explains its own results. The results of other processes are ignored (pipelined consistency in
- * Perrin, Mostéfaoui and Jard, PPoPP 2016). If another process's operation cannot take effect at its position in this
- * order, it is a no-op.
+ * Checks PRAM by trying orders of the operations, which works for any data type. For each process, there must be an
+ * order of all writes and its own operations that respects process order and produces its own results (pipelined
+ * consistency in Perrin, Mostéfaoui and Jard, PPoPP 2016).
+ *
+ * The results of other processes are ignored. For example, another process's dequeue may be placed where the queue is
+ * empty, and then it does nothing.
  *
  * Returns a process that has no such order, or undefined if every process has one or the budget is exhausted.
  */

@@ -83,10 +83,8 @@ export function findReadCandidates(
 }
 
 /**
- * Returns each failed cas together with the IDs of the key's states (versions) in which it would have succeeded.
- *
- * Processes and keys are identified by the numbers that `layout` assigns to them. `layout` omits failed operations, so
- * a process or key that occurs only in failed operations is given a new number here.
+ * Collects the failed cas operations for the sequential consistency check. Each result lists, in `versions`, the IDs of
+ * the values that match the cas's expected value. A valid order must place the cas where the key holds none of them.
  */
 function findFailedCas(
   operations: readonly Operation[],
@@ -131,11 +129,11 @@ export function describeSiblings(read: Operation): string {
 }
 
 /**
- * Returns a predicate that rejects indeterminate writes that no read can have observed. Such a write is the last
- * operation of its process, so it can always be ordered after everything else and cannot change a verdict.
+ * Returns a filter that drops indeterminate writes that no read can have observed.
  *
- * As in Jepsen, a client continues under a new process ID after a timeout. When most operations time out, many
- * processes consist of only such a write, so dropping these writes greatly reduces the number of processes.
+ * As in Jepsen, a client gets a new process ID after a timeout, so an indeterminate write is the last operation of its
+ * process. If unobserved, it can go at the end of any order and cannot change a verdict. Dropping these writes greatly
+ * reduces the number of processes when most operations time out.
  */
 function findUseful(operations: readonly Operation[], model: AnyModel): (operation: Operation) => boolean {
   if (!operations.some(({ type }) => type === "info")) return () => true;
@@ -176,9 +174,11 @@ function createDecomposers(
 }
 
 /**
- * Builds the history in which each read observed the version selected by `choose`, which is called only for ambiguous
- * reads. An indeterminate cas is assumed to have taken effect, and thus to have read its expected value, only if its
- * write was observed.
+ * Builds a history in which each read is matched to the writes that it observed. If a read's value could have come from
+ * more than one write, `choose` picks among the candidates.
+ *
+ * An indeterminate cas counts as a read of its expected value only if another operation observed its new value, which
+ * proves that the cas succeeded.
  */
 function toObserved(
   { layout, versions, candidates }: ReadCandidates,
@@ -248,7 +248,10 @@ interface PartialAssignment {
   readonly firstUnassigned: number | undefined;
 }
 
-/** Builds the history for a partial assignment. Unassigned ambiguous reads are treated as observing nothing. */
+/**
+ * Builds a history in which each read is matched to the writes that it observed. If a read's value could have come from
+ * more than one write, the map `chosen` gives the match. Such a read is ignored if it is not in the map yet.
+ */
 export function applyAssignment(
   readCandidates: ReadCandidates,
   chosen: ReadonlyMap<number, number>,
@@ -296,8 +299,10 @@ function search(readCandidates: ReadCandidates, find: FindViolation, budget: Bud
 }
 
 /**
- * Returns the version that `read` most likely observed, which is the last element of `sortByLikelihood`. A long
- * candidate list is already in invocation order, so it is binary-searched instead of sorted.
+ * Guesses which write `read` observed, and returns the ID of the resulting value (version). The guess is the last
+ * candidate write that was invoked before the read's completion or invocation, as selected by `entryField`.
+ *
+ * A long candidate list is already sorted by the writes' invocation times, so a binary search finds that write.
  */
 function findLikeliest(
   readCandidates: ReadCandidates,

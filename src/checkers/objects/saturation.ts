@@ -22,13 +22,14 @@ export interface SaturationNames {
 const MAX_CYCLE_SEARCH_STEPS = 2_000_000;
 
 /**
- * Computes the order in which one process must have observed the writes (hb in Bouajjani et al., POPL 2017, §5.3). It
- * extends a given order to a fixed point with one rule. Let w1 and w2 be writes to the same key. If w1 precedes a read
- * that observed w2 but not w1, then w1 precedes w2. For a value built by appends, w2 is the overwrite that the value
- * starts with.
+ * Infers the order in which one process must have observed the writes (hb in Bouajjani et al., POPL 2017, §5.3).
  *
- * A cycle, or a write before a read of the initial value, proves that no order explains the reads. Otherwise, such an
- * order exists: for each read in turn, schedule its unscheduled predecessors in any consistent order, then the read.
+ * It starts from a known order and applies one rule until nothing changes. If write(x, 1) precedes a read of x that
+ * returned 2, then write(x, 1) must also precede write(x, 2). Likewise, if a read returned a put followed by appends,
+ * any preceding write that is absent from the result must precede the put.
+ *
+ * An order that explains the reads exists unless the inferred order has a cycle or places a write before a read of the
+ * initial value.
  *
  * As in `CausalOrder`, the order is stored as vector clocks, so each step is linear in the number of processes.
  */
@@ -41,8 +42,9 @@ export class Saturation {
   /** The inferred edges. `#graph` labels each inferred edge with its index in this array. */
   readonly #inferredEdges: InferredEdge[] = [];
   /**
-   * The IDs of the values (versions) for which a node has been added to `#graph`. Only a value built by appends needs a
-   * node, which stands for all of its writes. The node's number is the operation count plus the version ID.
+   * The IDs of the values that already have their own node in `#graph`. A value built by appends gets a node so that
+   * each read of it needs only one edge, instead of one edge per append. The node's number is the operation count plus
+   * the value's ID.
    */
   readonly #versionsWithNode = new Set<number>();
   readonly #edgeKeys = new Set<number>();
@@ -62,7 +64,10 @@ export class Saturation {
       this.#clocks[operation * processes + process[operation]!] = position[operation]! + 1;
   }
 
-  /** Adds the causal past of an operation, including the operation itself. */
+  /**
+   * Adds part of the causal order `order` to the order being inferred: the part that covers the operation `last` and
+   * everything that causally precedes it.
+   */
   addPast(last: number, order: CausalOrder): void {
     for (let operation = 0; operation < this.#history.reads.length; operation++) {
       if (!order.reaches(operation, last)) continue;
@@ -72,8 +77,10 @@ export class Saturation {
   }
 
   /**
-   * Adds graph edges that order the writes that `reader` observed before `reader`. A value built by appends gets an
-   * intermediate node, whose vector clock is copied from the causal order `order`.
+   * Adds graph edges to the operation `reader` from the writes that it observed.
+   *
+   * For a value built by appends, the edges pass through a node that represents the value. All reads of the value share
+   * that node, so each needs only one edge. The node's vector clock is copied from the causal order `order`.
    */
   #addSeen(reader: number, order: CausalOrder): void {
     const { versions, reads } = this.#history;
@@ -114,8 +121,8 @@ export class Saturation {
     const version = reads[reader]!;
     if (version < 0 || versions.lastOf(version) < 0) return;
     this.#graph.add(versions.lastOf(version), reader, READS_FROM);
-    // Walk the value's appends from last to first, ordering each after the previous write. Stop at a shorter value
-    // whose appends were already ordered by an earlier call.
+    // Add an edge between each pair of consecutive writes in the value: for "abc", first b -> c and then a -> b. Stop
+    // early on reaching a prefix, such as "ab", that an earlier call already handled.
     for (
       let at = version;
       versions.parentOf(at) >= 0 && !this.#orderedVersions.has(at);
@@ -179,12 +186,12 @@ export class Saturation {
   }
 
   /**
-   * Extends the order to a fixed point for the given reads. Returns a violation, or undefined if there is none or the
-   * budget is exhausted.
+   * Infers ordering edges from the given reads until no new edge appears. Returns a violation, or undefined if there is
+   * none or the budget is exhausted.
    *
-   * @param isGlobalOrder - Whether all processes share one order, as in sequential consistency. This adds a rule: if a
-   *   write follows the version that a read observed, and the read did not observe that write, then the write also
-   *   follows the read.
+   * @param isGlobalOrder - Whether all processes share one order, as in sequential consistency. This adds the rule that
+   *   a read precedes the writes that replace its value. For example, if write(x, 1) precedes write(x, 2), then a read
+   *   that returned 1 also precedes write(x, 2).
    */
   saturate(readers: readonly number[], names: SaturationNames, isGlobalOrder = false): Violation | undefined {
     for (let isGrowing = true; isGrowing;) {
@@ -205,13 +212,12 @@ export class Saturation {
   }
 
   /**
-   * Handles the writes to the key that precede `reader` in the current order but are absent from the value that it
-   * read.
+   * Infers ordering edges from one read. A write that precedes the read but is absent from its result must have been
+   * overwritten. It is therefore ordered before the put that the result came from.
    *
-   * - If that value starts with a put (a write that replaces the whole value), the put must have erased these writes.
-   *   Adds edges that order them before the put, and returns -1.
-   * - If that value starts with the initial value, nothing can have erased them. Returns one such write as a violation,
-   *   or -1 if there is none.
+   * If the result came from the key's initial value, there is no such put, and the absent write is a violation.
+   *
+   * @returns The write that is a violation, or -1 if there is none.
    */
   #inferBeforeRead(reader: number, onNew: () => void): number {
     const { layout, versions, reads } = this.#history;
@@ -249,11 +255,12 @@ export class Saturation {
 }
 
 /**
- * An inferred ordering edge: operation `from` must precede operation `to`. The edge follows from the value that `read`
- * returned, combined with `since`: a pair of operations [earlier, later] whose order was already known.
+ * An inferred ordering edge, with the reason for it. Operation `from` must precede operation `to` because of the result
+ * of operation `read`.
  *
- * For example, if write w1 is known to precede a read r that returned w2, then w1 must precede w2, and `since` is [w1,
- * r]. The two elements are equal if the value alone implies the edge.
+ * `since` is the previously known ordering [earlier, later] that the inference relied on. For example, if write w1
+ * precedes a read r that returned the value of w2, then w1 must precede w2, and `since` is [w1, r]. If the inference
+ * relied on r's result alone, `since` is [r, r].
  */
 interface InferredEdge {
   readonly from: number;

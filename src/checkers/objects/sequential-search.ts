@@ -26,9 +26,11 @@ export interface Machine {
   /** Returns whether the operation has a known predecessor that has not taken effect according to `isDone`. */
   mustWait?(operation: number, isDone: (operation: number) => boolean): boolean;
   /**
-   * Returns the state that the operation requires, if that state can occur only once. The search must not leave that
-   * state until the operation has taken effect. Returns undefined if the operation requires no particular state or if
-   * states can recur.
+   * Returns the state in which the operation must run, such as the value that a read returned. The search then
+   * postpones overwriting that state until the operation has run.
+   *
+   * Return a state only if the key can never return to it once it is overwritten. Otherwise, or if the operation can
+   * run in any state, return undefined.
    */
   needs?(operation: number): number | undefined;
 }
@@ -58,8 +60,8 @@ export class SequentialSearch {
   readonly #order: number[] = [];
   readonly #before: number[] = [];
   /**
-   * The search states (a position in each process plus the state of each key) from which no valid order can be
-   * completed. States on the current search path need no entry, because they cannot be reached again.
+   * The dead ends found so far, so that the search does not explore them again. Each entry encodes the position in
+   * every process and the state of every key.
    */
   readonly #exhausted = new Set<string>();
   readonly #requiredCount: number;
@@ -83,7 +85,13 @@ export class SequentialSearch {
     for (const operation of all) this.#countNeed(operation, 1);
   }
 
-  /** Runs the search. Returns `running` if the budget is exhausted. */
+  /**
+   * Runs the search and returns one of:
+   *
+   * - `found`: a valid order exists.
+   * - `exhausted`: every order was tried, and none is valid.
+   * - `running`: the budget ran out before the search finished.
+   */
   run(budget: Budget): "found" | "exhausted" | "running" {
     this.#applyObservers();
     const stack: SearchFrame[] = [this.#createFrame()];
@@ -183,8 +191,9 @@ export class SequentialSearch {
 }
 
 /**
- * Converts a history to the input of the sequential consistency search, using only the model. This is for objects whose
- * results do not reveal the reads-from relation. The search may skip indeterminate operations.
+ * Converts a history to the input of the sequential consistency search. This is for objects whose results do not reveal
+ * which writes each read observed, such as counters. The search instead tests an order by executing the operations on
+ * the model. An order may omit indeterminate operations, because they may never have taken effect.
  */
 export function toModelMachine(operations: readonly Operation[], model: AnyModel): Machine {
   const partitions = partitionByKey(operations, model);

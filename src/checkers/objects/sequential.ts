@@ -25,15 +25,15 @@ export interface FailedCasConstraints {
   /** The failed cas operations. `after` is the preceding operation of the same process, or -1. */
   readonly failedCas: readonly FailedCas[];
   /**
-   * For each unobserved indeterminate cas, the versions that it could have read if it took effect. Indexed by
-   * operation.
+   * For each operation, the IDs of the values that it may have read. This is used only for an indeterminate cas whose
+   * new value no read returned. The search may apply such a cas only while the key holds one of these values.
    */
   readonly candidates: readonly (readonly number[] | undefined)[];
 }
 
 /**
- * A failed cas. `versions` holds the IDs of the key's states that equal its expected value, in which it would have
- * succeeded.
+ * A failed cas. It would have succeeded if the key had held one of the values whose IDs are in `versions`. There can be
+ * several IDs, because each write of the expected value has its own.
  */
 interface FailedCas {
   readonly process: number;
@@ -46,7 +46,10 @@ interface FailedCas {
 /** The step limit, equivalent to a few seconds. A search that exceeds it rarely finishes at all. */
 export const SEARCH_STEPS = 5_000_000;
 
-/** Checks sequential consistency, also requiring the order to explain the failed cas operations. */
+/**
+ * Checks sequential consistency, taking failed cas operations into account. The total order must place each failed cas
+ * at a point where the key's value differs from the expected one.
+ */
 export function findTotalOrderViolation(
   history: ObservedHistory,
   constraints: FailedCasConstraints,
@@ -80,8 +83,10 @@ function noOrder({ layout }: ObservedHistory): Violation {
 const UNSEEN = 0x7fffffff;
 
 /**
- * Builds the state machine for the search, with versions as states. An indeterminate write that no read observed is
- * omitted, unless the history has a failed cas that could depend on it.
+ * Converts a history to the input of the sequential consistency search. A key's state is the ID of its current value.
+ *
+ * Indeterminate writes that no read observed are normally omitted. They are kept if the history has a failed cas,
+ * because one of them may be the reason that the cas failed.
  */
 function toMachine(
   { layout, versions, reads }: ObservedHistory,
@@ -119,8 +124,10 @@ function toMachine(
 }
 
 /**
- * Returns two flags per write. `seen` marks a write that contributed to a value that some read returned. `appended`
- * marks such a write if it appended to the previous value instead of replacing it.
+ * Finds the writes that reads observed. Returns two arrays of 0/1 flags, indexed by operation:
+ *
+ * - `seen` marks the observed writes. For example, a read of "ab" observes both put "a" and append "b".
+ * - `appended` marks the observed writes that are appends.
  */
 function findSeen(
   reads: Int32Array,

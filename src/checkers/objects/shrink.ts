@@ -201,14 +201,15 @@ class WriteDependents {
   }
 
   /**
-   * Returns the operations that must be removed together with `write`. These are the following operations on its key:
+   * Returns the operations that must be removed from the history together with `write`. These are the following
+   * operations on its key:
    *
    * - Operations that read a value containing the written value.
    * - Writes of the same value.
    * - Failed cas operations.
    *
-   * The failed cas operations and the operations indexed under exactly the written value leave the index, so later
-   * calls to this method do not return them again.
+   * To avoid repeated work, most of the returned operations are also removed from `#byKey`. A later call may therefore
+   * omit operations that an earlier call returned.
    */
   take(write: Operation): Operation[] {
     const text = this.#texts.written(write);

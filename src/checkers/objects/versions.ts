@@ -7,9 +7,9 @@ export interface WritePosition {
 }
 
 /**
- * The first and last write that one process contributed to a value (a value built by appends has several writes).
- * `oldest` and `newest` are indexes into the list of that process's writes to the key. The value may lack writes
- * between those two.
+ * The first and last of one process's writes that are part of a value. A process's writes to a key are numbered from 0.
+ * For example, if a value built by appends includes that process's writes 1, 2 and 5, then `oldest` is 1 and `newest`
+ * is 5.
  */
 export interface Span {
   readonly process: number;
@@ -17,10 +17,7 @@ export interface Span {
   readonly newest: number;
 }
 
-/**
- * A write index higher than any real one. `firstStaleRank` returns it when none of the given process's writes is known
- * to be newer than the given value.
- */
+/** Means "no such write". It is larger than any real write index, so it works like infinity in comparisons. */
 const NONE = 0x7fffffff;
 
 /**
@@ -87,8 +84,10 @@ export class Versions {
   }
 
   /**
-   * Returns the put that produced the value `version` before any appends were added to it. Returns -1 if the value
-   * builds on the key's initial value instead.
+   * Returns the put that a value starts with. For example, if put "a" and append "b" produced "ab", the result is put
+   * "a". Returns -1 if the value starts with the key's initial value instead.
+   *
+   * @param version - The value's ID.
    */
   baseOf(version: number): number {
     return this.#bases[version]!;
@@ -102,15 +101,20 @@ export class Versions {
     return writes.reverse();
   }
 
-  /** Returns whether a version contains the write. */
+  /**
+   * Returns whether `write` is one of the writes that produced the value with ID `version`. For example, "ab" may have
+   * been produced by put "a" and append "b".
+   */
   contains(version: number, write: number): boolean {
     const { process, rank } = this.#positionOf(write);
     return this.newestMissing(version, process, rank) < rank;
   }
 
   /**
-   * Returns the last write that `process` contributed to the value `version`, as an index into that process's writes to
-   * the key. Returns -1 if it contributed none.
+   * A value is produced by one put (or the initial value) and any number of appends. Returns the latest of those writes
+   * that `process` issued, as an index into that process's writes to the key, or -1 if it issued none.
+   *
+   * @param version - The value's ID.
    */
   newest(version: number, process: number): number {
     const rows = this.#rows[version];
@@ -119,11 +123,16 @@ export class Versions {
   }
 
   /**
-   * Returns the first write by `process` that is definitely newer than the value `version`, as an index into that
-   * process's writes to the key. A write is definitely newer if the value does not include it and one of these holds:
+   * Returns the first write by `process` that is definitely newer than a value, as an index into that process's writes
+   * to the key. Returns `NONE` if no write can be shown to be newer.
    *
-   * - The value builds on the key's initial value.
-   * - The value includes an earlier write by the same process.
+   * - If the value came from the process's write 2, the result is 3, because a process's writes are ordered.
+   * - If the value is the key's initial value, the result is 0, because the initial value precedes every write.
+   *
+   * Appends that are part of the value are skipped. For example, if the value consists of writes 2 and 3, the result is
+   * 4.
+   *
+   * @param version - The value's ID.
    */
   firstStaleRank(version: number, process: number): number {
     const fromInitial = this.#bases[version]! < 0;
@@ -134,9 +143,11 @@ export class Versions {
   }
 
   /**
-   * Returns the last write by `process` that did not contribute to the value `version`, or -1 if there is none. Writes
-   * are identified by their index among that process's writes to the key. Only indexes up to and including `limit` are
-   * considered.
+   * Returns the latest write by `process`, up to and including index `limit`, that is not part of a value. Returns -1
+   * if there is none. A process's writes to a key are numbered from 0. For example, if the value was built from writes
+   * 0, 2 and 3, and `limit` is 3, the result is 1.
+   *
+   * @param version - The value's ID.
    */
   newestMissing(version: number, process: number, limit: number): number {
     const newest = this.newest(version, process);
@@ -147,8 +158,11 @@ export class Versions {
   }
 
   /**
-   * Returns the first write by `process` that did not contribute to the value `version`. Writes are identified by their
-   * index among that process's writes to the key. The search starts at index `rank`.
+   * Returns the first write by `process`, at or after index `rank`, that is not part of a value. A process's writes to
+   * a key are numbered from 0. For example, if the value was built from writes 0, 1 and 3, and `rank` is 0, the result
+   * is 2.
+   *
+   * @param version - The value's ID.
    */
   nextMissing(version: number, process: number, rank: number): number {
     const newest = this.newest(version, process);
@@ -222,20 +236,22 @@ export class Versions {
 }
 
 /**
- * A summary of the writes that one process contributed to a value built by appends. Each field is an index into the
- * list of that process's writes to the key.
+ * Summarizes which of one process's writes are part of a value that was built by appends, so that most queries need not
+ * scan the value. The process's writes to the key are numbered from 0. For example, if the value includes writes 0, 3
+ * and 4, then `oldest` is 0 and `newest` is 4.
  */
 interface Row {
   readonly oldest: number;
   readonly newest: number;
   /**
-   * The start of the final run of consecutive writes that the value includes. For example, it is 3 if the value
-   * includes the process's writes number 0, 3 and 4.
+   * The lowest index such that all of one process's writes from that index through `newest` are part of the value. For
+   * example, it is 3 if the value includes that process's writes 0, 3 and 4.
    */
   readonly runFrom: number;
   /**
-   * The index of this process's first write that the value lacks, counting from `oldest` (or from 0 if the value builds
-   * on the initial value). That write is definitely newer than the value.
+   * The index of the first gap in one process's writes within a value built by appends. For example, it is 4 if the
+   * value includes that process's writes 2, 3 and 5. If the value starts with the key's initial value instead of a put,
+   * writes 0 and 1 count as gaps too, so it is 0.
    */
   readonly firstGap: number;
 }
@@ -255,8 +271,8 @@ function toRow(ranks: readonly number[], fromInitial: boolean): Row {
 }
 
 /**
- * Updates the summary of a process's writes in a value after one more append. Handles the common case in which the
- * append's index (`rank`) is higher than that of all the summarized writes.
+ * Returns a copy of a `Row` that also covers the process's write with index `rank`. That index must be greater than
+ * `newest`, as it is when a process's appends appear in the order in which it issued them. Otherwise, use `toRow`.
  */
 function extendRow({ oldest, newest, runFrom, firstGap }: Row, rank: number): Row {
   return {
@@ -279,23 +295,22 @@ function packKey(version: number, write: number): number {
 }
 
 /**
- * Returns the last write by `process` that is definitely newer than the value that `reader` read, or undefined if there
- * is none. All four session guarantees are defined in terms of this relation.
+ * Tests whether a read is stale with respect to the writes of one process. All four session guarantees use this test.
  *
- * A value is definitely older than a write w to its key if it is the initial value, or if w's process wrote it before
- * w. Without a common clock, no other ordering holds for all observers.
+ * Without a common clock, a value is definitely older than a write w to its key in only two cases:
  *
- * For example, suppose that a process reads v and then writes w. This function does not treat v as older than w,
- * because PRAM lets other processes observe w before v. The checks for read your writes and writes follow reads handle
- * that case separately.
+ * - It is the initial value.
+ * - The process that issued w wrote it before w.
  *
- * With appends, a value is older than w if it skips a write m, which is w itself or an earlier write to the key by w's
- * process. The value skips m if it lacks m although one of these holds:
+ * Appends extend this rule. For example, if one process issues put "a", append "b" and append "c", then a read of "ac"
+ * is stale because it lacks "b".
  *
- * - The value builds on the initial value.
- * - The value includes a write that the same process made before m.
+ * A value that a process merely read before writing w does not count as older, because PRAM lets other processes
+ * observe w first. The checks for read your writes and writes follow reads handle that case separately.
  *
- * @param limit - The last write to consider, as an index into the list of the process's writes to the key.
+ * @param reader - The read operation.
+ * @param limit - The last write to consider, as an index into the writes that `process` made to the key.
+ * @returns The latest write that the stale read lacks, or undefined if the read is not provably stale.
  */
 export function findOlder(
   { layout, versions, reads }: ObservedHistory,

@@ -33,8 +33,8 @@ export interface CheckReport {
    */
   readonly occurrences: readonly ReportedOccurrence[];
   /**
-   * Notes for the user, as sentences. They name assumptions that an invalid verdict depends on, or warn about what was
-   * not checked.
+   * Notes for the user, as sentences. If a violation was found, they point out assumptions that may have caused it,
+   * such as the initial value. Otherwise, they warn about what was not checked.
    */
   readonly hints: readonly string[];
   /** A summary of the parsed file. */
@@ -47,7 +47,10 @@ export interface CheckReport {
   readonly staleness?: StalenessReport;
   /** For sets, the outcome of each element. */
   readonly elements?: ElementsSummary;
-  /** For non-transactional histories, the agreement among reads made after the last write. */
+  /**
+   * Reports whether the reads made after the last write returned the same value. Set only for non-transactional
+   * histories.
+   */
   readonly convergence?: ConvergenceReport;
   /**
    * The shortest non-linearizable prefix and a linearization of the operations before the violation. Present only if
@@ -66,8 +69,8 @@ export interface ReportedOccurrence {
    */
   readonly count: number;
   /**
-   * The total that `count` is out of, if known: the number of reads checked for `stale read` and `unwritten value`, or
-   * the number of keys decided for `key not linearizable`.
+   * The number of items examined, if known, as in "3 of 200 reads". The items are reads for the violations `stale read`
+   * and `unwritten value`. For the violation `key not linearizable`, they are the keys whose check reached a verdict.
    */
   readonly of?: number;
   /** The first operation that exhibits the violation, and the last if there are several. */
@@ -150,8 +153,8 @@ export interface ExpectedReadResult {
   /** The write that produced the result shown in `text`. Absent if that result is the initial value. */
   readonly after?: ReportedOperation;
   /**
-   * Whether the read actually returned this expected result. In that case, the read itself is correct, so another
-   * operation in the witness causes the violation.
+   * True if this is the result that the read actually returned. A witness can include correct reads, which serve to
+   * show that another operation is wrong.
    */
   readonly isGiven?: true;
   /**

@@ -24,11 +24,14 @@ import { findVersions, type Version } from "./versions.ts";
 export interface ExpectedValueCandidate extends Version {
   /** In a transaction, the key that was read. */
   readonly key?: string;
-  /** A description of the expected result, if it is not a single value. */
+  /**
+   * Text to display instead of `value` when many results would have been correct. For example, a read of a set should
+   * have returned "one with 3", that is, any set that contains 3.
+   */
   readonly text?: string;
   /**
-   * Whether the read actually returned this expected result. In that case, the read itself is correct and is not the
-   * cause of the violation.
+   * True if this is the result that the read actually returned. A witness can include correct reads, which serve to
+   * show that another operation is wrong.
    */
   readonly isGiven?: true;
   /** Whether `text` states an invariant, such as a bank's total balance, instead of a specific result. */
@@ -38,8 +41,8 @@ export interface ExpectedValueCandidate extends Version {
 /** Maximum number of expected results per read. */
 const MAX_CANDIDATES = 8;
 /**
- * Maximum number of reads in a witness for which expected results are computed. The last reads are chosen, among those
- * whose key another operation in the witness also accesses.
+ * The maximum number of reads per witness for which the report shows the results that would have been correct. If there
+ * are more reads, the last ones are used.
  */
 const MAX_READS = 12;
 /** The maximum number of search steps for checking one alternative result. */
@@ -61,12 +64,14 @@ export interface ViolationContext {
 }
 
 /**
- * Finds the results that each read in a witness could have returned. The candidates are the object's latest value when
- * the read began and the values of concurrent writes (a regular register: Lamport, "On interprocess communication",
- * 1986).
+ * Finds the results that would have been correct for each read in a witness (the operations that show a violation).
  *
- * A candidate must be consistent with the history up to the read's completion or, for transactions, with the rest of
- * the witness.
+ * The candidates are the object's latest value when the read began and the values of concurrent writes (a regular
+ * register: Lamport, "On interprocess communication", 1986). Each candidate is tested by substituting it for the read's
+ * result:
+ *
+ * - For a single-object read, the history up to the read's completion must become linearizable.
+ * - For a read in a transaction, the violation must disappear from the witness.
  */
 export function findExpectedValues(
   context: ViolationContext,
@@ -143,8 +148,8 @@ function findCandidates(
  * 2. Values written concurrently with the read.
  * 3. Values of indeterminate writes.
  *
- * At most `MAX_CANDIDATES` values are returned. If there are more, the values in `observed` take priority. Other reads
- * in the witness returned those values, so they may be the only valid results for this read.
+ * @param observed - The values that the witness's reads of this key returned. They are kept first if the list must be
+ *   cut to `MAX_CANDIDATES`, because this read may have to agree with those reads to be correct.
  */
 function distinctVersions(
   versions: readonly Version[],
@@ -167,11 +172,12 @@ function distinctVersions(
 }
 
 /**
- * Filters candidate values down to those that the read could have returned. A candidate qualifies if substituting it
- * for the read's result makes the key's history linearizable up to the end of the read.
+ * Returns the values in `versions` that would have been correct results for the read. Each value is substituted for the
+ * read's result and tested:
  *
- * That test rejects every candidate if the history is too large to check or is already non-linearizable without the
- * read. The fallback for those cases accepts a candidate if substituting it removes the violation from the witness.
+ * 1. The value is correct if the key's history, up to the end of the read, becomes linearizable.
+ * 2. If no value passes, the history may be too large to check or may have an earlier violation. A weaker test is then
+ *    used: the violation must disappear from the witness.
  */
 function filterLinearizableVersions(
   versions: readonly Version[],
@@ -193,8 +199,9 @@ function filterLinearizableVersions(
     return versions
       .filter((_, index) => verdicts[index] === "valid")
       .map((version) => (isGiven(version) ? { ...version, isGiven: true } : version));
-  // The code below tests each candidate against the witness alone. Skip that test for `kv`, because a string built by
-  // appends does not equal any single written value.
+  // The fallback below substitutes each written value for the read's result and checks whether the violation
+  // disappears. This does not work for the `kv` model, where a correct result may be the concatenation of several
+  // appends.
   if (model.name === "kv") return [];
   const isValidBefore = verdictOf(past.filter(({ index }) => index !== read.index)) === "valid";
   return versions.filter(
@@ -215,8 +222,8 @@ function repairsWitness(
   { level, witness, model }: ViolationContext,
 ): boolean {
   const changed = witness.operations.map((one) => (one === read ? { ...read, output: value } : one));
-  // Add `after`, the operation that wrote `value`, to the modified witness. A cas is added as a plain write, because
-  // the write of its expected value may not be in the witness.
+  // The read now returns a different value, so the write of that value (`after`) must be among the operations to check.
+  // Add a cas as a plain write, because the write of the value that it expected may be absent.
   if (after !== undefined && !changed.some(({ index }) => index === after.index))
     changed.push(after.f === "cas" ? { ...after, f: "write", input: value, output: value } : after);
   changed.sort((a, b) => a.index - b.index);

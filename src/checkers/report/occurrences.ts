@@ -14,8 +14,9 @@ export interface FoundOccurrence {
   /** An anomaly's name, or `stale read`, `unwritten value`, `key not linearizable`. */
   readonly name: string;
   /**
-   * A lower bound on the number of separate violations of this kind. Depending on the kind, it counts reads, keys or
-   * dependency cycles. Cycles count separately only if they share no transaction.
+   * A lower bound on how often the violation `name` occurs. For example, this is a number of reads for `stale read`,
+   * and a number of keys for `key not linearizable`. For a transactional anomaly, it is the number of dependency cycles
+   * that share no transaction.
    */
   readonly count: number;
   /**

@@ -42,7 +42,10 @@ interface CheckInput extends Expectation {
   readonly operations: readonly Operation[];
   readonly names: readonly string[];
   readonly checkOptions: HistoryCheckOptions;
-  /** Without a clock, the check is limited by step count and gives the same result on every machine. */
+  /**
+   * The wall clock used to enforce the time limit. If undefined, the check is limited by step count instead and gives
+   * the same result on every machine.
+   */
   readonly clock: Clock | undefined;
 }
 
@@ -168,10 +171,11 @@ const BLIND_WRITES = new Set([
 ]);
 
 /**
- * Returns a hint if a `valid` verdict proves little. There are two cases:
+ * Returns a warning if a `valid` verdict proves less than the user may assume. There are two cases:
  *
  * - No read succeeded, so any store would pass.
- * - The history has bank transfers, so any store that conserves the total balance would pass.
+ * - The history is a bank workload. The bank model checks the total balance but does not replay the transfers, so it
+ *   misses stale reads and lost transfers.
  */
 function findVacuity(operations: readonly Operation[]): string[] {
   if (!operations.some(observesState))

@@ -104,11 +104,14 @@ function findLongest(operations: readonly Operation[], key: string | undefined):
 }
 
 /**
- * Returns the value that the object held after a write.
+ * Returns the value that the object held after a write, or undefined if that is unknown.
  *
- * For an append, this is the longest list that was read, cut off after the appended element. If no read returned the
- * element, its position is unknown. The element is then placed at the end if it is the only unread element. If there
- * are several, the function returns `undefined`.
+ * The list after an append is reconstructed from the longest list that any read returned. For example, if that list is
+ * [1, 2, 3]:
+ *
+ * - After append 2, the value was [1, 2].
+ * - After append 4, the value is taken to be [1, 2, 3, 4], provided that 4 is the only appended element that no read
+ *   returned (`isOnlyUnread`). Otherwise, its position is unknown.
  */
 function toVersion(
   { value, isAppend, writer }: Write,

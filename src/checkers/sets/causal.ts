@@ -35,9 +35,9 @@ class CausalSweep {
   readonly #clockIndexOf: Int32Array;
   #clockCount = 0;
   /**
-   * For each process, the number of its operations that have been visited (`#done`) and the number whose turn has come
-   * in the main loop of `run` (`#limits`). `#done` lags behind while a read waits for an add that it observed to be
-   * visited.
+   * Two operation counts per process. `#limits` is how many of the process's operations the main loop has reached, and
+   * `#done` is how many of those have been processed. They differ while a read is blocked: a read can be processed only
+   * after all the adds that it observed.
    */
   readonly #done: Int32Array;
   readonly #limits: Int32Array;

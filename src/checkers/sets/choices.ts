@@ -12,7 +12,10 @@ import { addOf, duplicatesOf, type SetHistory } from "./set-history.ts";
  */
 export type FindSetViolation = (history: SetHistory, budget: Budget) => Violation | undefined | "unknown";
 
-/** The maximum number of assignments of reads to adds to try. */
+/**
+ * If an element was added more than once, a read of it may have observed any of those adds. This is the maximum number
+ * of combinations of such choices that the checker tries.
+ */
 const MAX_ASSIGNMENTS = 2_000;
 
 /**
@@ -45,8 +48,8 @@ export function withAssignmentSearch(
 }
 
 /**
- * Guesses which add of an element `read` observed. Prefers an add that the reading process itself issued before the
- * read. Otherwise, returns `first`, the element's first add by any process.
+ * Guesses which add a read observed, for an element that was added more than once. Prefers an add that the reading
+ * process itself issued before the read. Otherwise, returns `first`, the element's first add by any process.
  */
 function findOwn({ layout, nextDuplicate }: SetHistory, read: number, first: number): number {
   const { process, position } = layout;
@@ -60,7 +63,11 @@ interface AmbiguousRead {
   readonly adds: readonly number[];
 }
 
-/** Returns the ambiguous reads with their candidate adds, or undefined if there are too many combinations. */
+/**
+ * Finds the reads that returned an element that was added more than once. Returns one entry per read and element,
+ * listing the adds of that element. Returns undefined if there are more than `MAX_ASSIGNMENTS` ways to pick one add
+ * from every entry.
+ */
 function findAmbiguousReads(history: SetHistory): AmbiguousRead[] | undefined {
   const { reads, nextDuplicate, buffer } = history;
   const ambiguous: AmbiguousRead[] = [];
@@ -119,8 +126,8 @@ export class Tally {
   }
 
   /**
-   * Returns the latest add by `process` that the read last passed to `loadRead` observed. The read must have observed
-   * at least one add by that process.
+   * Returns the latest add by `process` whose element is in the current read's result. `loadRead` sets the current
+   * read, which must have observed at least one add by that process.
    */
   newestOf(process: number): number {
     return this.#newest[process]!;
@@ -146,8 +153,8 @@ export class Tally {
   }
 
   /**
-   * Returns an add whose element is absent from the read last passed to `loadRead`. Only the process's first `limit`
-   * adds to the key are considered. Returns -1 if the read contains them all.
+   * Checks that the current read (set by `loadRead`) contains the first `limit` elements that `process` added to the
+   * set. Returns the earliest add whose element is missing, or -1 if all are present.
    */
   findMissing(process: number, limit: number): number {
     const { layout, hasDuplicates } = this.#history;
@@ -159,8 +166,8 @@ export class Tally {
 }
 
 /**
- * Returns the earliest add that the read lacks, among the process's first `limit` adds to the key. Returns -1 if the
- * read has them all.
+ * Checks that the operation `read` returned the first `limit` elements that the given `process` added to the set.
+ * Returns the earliest add whose element is missing, or -1 if all are present.
  */
 export function findMissingAdd(
   { layout, reads, elementOf }: SetHistory,

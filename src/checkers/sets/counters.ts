@@ -43,8 +43,7 @@ export function isCounterConsistent(
       if (++tried > MAX_ATTEMPTS || !budget.spend(operations.length)) return undefined;
       assignedReads.push({ ...read, output: subset.map(({ index }) => index) });
       const isValid = find(toHistory(adds, assignedReads), budget) === undefined;
-      // The checker `find` returns undefined both for a valid history and when it exhausts the budget. In the second
-      // case, the answer is unknown.
+      // Finding no violation proves nothing if the budget ran out during the check, so report the answer as unknown.
       if (isValid && budget.exceeded !== undefined) return undefined;
       const result = isValid ? isPossible() : false;
       if (result !== false) return result;

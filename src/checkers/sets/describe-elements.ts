@@ -5,11 +5,13 @@ import { elementsOf, toSetHistory, type SetHistory } from "./set-history.ts";
 import { expandDrains } from "../models/queue.ts";
 
 /**
- * The outcome of an element.
+ * What happened to an element of a set or queue. A set element is known to be present once its add is acknowledged or a
+ * read returns it.
  *
  * - `stable`: after some point, every read contains it.
  * - `lost`: it was known to be present, and after some point no read contains it.
- * - `never-read`: no read began after it was known to be present, or its add is indeterminate.
+ * - `never-read`: the reads show neither that it is stable nor that it is lost. For example, it was added after the
+ *   last read, or its add timed out and no read returned it.
  * - `taken`: it was enqueued and then dequeued.
  * - `unexpected`: it was read but never added.
  */
@@ -32,21 +34,25 @@ export interface ElementHistory {
   readonly lastRead?: number;
   readonly lastMissing?: number;
   /**
-   * Whether the element became visible late. A read lacked the element although it began after the element was known to
-   * be present, but from some point on every read contains it.
+   * Whether the element became visible late. This is true if reads eventually always returned the element, but some
+   * read missed it despite starting after its add was acknowledged or after another read had returned it.
    */
   readonly isStale: boolean;
-  /** A read that contained the element again, after one read had contained it and a later read had lacked it. */
+  /**
+   * If the element disappeared and came back, the operation index of the read in which it came back. For example, if
+   * successive reads return {a}, {} and {a}, this is the third read.
+   */
   readonly reappeared?: number;
   /** A read that returned the element more than once. */
   readonly duplicated?: number;
   /**
-   * The time that the element took to reach its final state, measured from when it was first known to be present:
+   * How long the element took to settle. The time starts when its add was acknowledged or a read returned it, whichever
+   * came first.
    *
-   * - For a `stable` element, until the invocation of the last read that lacked it.
-   * - For a `lost` element, until the invocation of the last read that contained it.
-   *
-   * It is 0 if there was no such read after the element was known to be present.
+   * - For a `stable` element, this is how long reads kept missing it: until the start of the last read that lacked it.
+   *   It is 0 if the element was visible right away.
+   * - For a `lost` element, this is how long it stayed visible: until the start of the last read that contained it. It
+   *   is 0 if the element vanished right away.
    */
   readonly latencyUs?: number;
 }
@@ -190,8 +196,9 @@ function describeQueue(operations: readonly Operation[]): ElementsReport {
     const outcome = outcomeOf(queueElement, isDrained(queueElement.key));
     const { key, element, enqueues, dequeues } = queueElement;
     const surplus = enqueues.length === 0 ? undefined : dequeues[enqueues.length];
-    // A value can be enqueued several times. Count each enqueue separately, to match the report's total of attempted
-    // enqueues.
+    // Classify each enqueue of this value as taken, lost or never read, so that the three counts add up to the number
+    // of attempted enqueues. For example, a value enqueued twice and dequeued once adds 1 to `taken` and 1 to either
+    // `lost` or `neverRead`.
     const taken = Math.min(enqueues.length, dequeues.length);
     const lost = outcome === "lost" ? queueElement.acknowledged - taken : 0;
     counts.taken += taken;

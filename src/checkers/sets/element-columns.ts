@@ -108,9 +108,13 @@ export class ElementColumns {
   }
 
   /**
-   * Returns the time from when an element was first known to be present until its final state. That is the invocation
-   * of the last read that lacked it (for a `stable` element) or that contained it (for a `lost` element). Returns
-   * undefined for other outcomes or if the history has no timestamps.
+   * Returns how long an element took to settle, in microseconds. The interval starts when the element's add was
+   * acknowledged or a read returned it, whichever came first. It ends at the invocation of:
+   *
+   * - The last read that lacked the element, if the outcome is `stable`.
+   * - The last read that contained the element, if the outcome is `lost`.
+   *
+   * Returns undefined for other outcomes or if the history has no timestamps.
    */
   latencyOf(elementIndex: number, outcome: ElementOutcome): number | undefined {
     if (outcome !== "stable" && outcome !== "lost") return undefined;

@@ -5,11 +5,11 @@ import { Tally, type ChooseAdd } from "./choices.ts";
 
 /**
  * Checks PRAM (Lipton & Sandberg 1988) for sets: each process needs an order of all adds and its own reads that
- * respects process order.
+ * respects process order and explains those reads.
  *
- * An add that a read contains must precede the read, and so must all earlier adds by the adding process, to any key.
- * The check requires each read to contain exactly the adds to its key that precede it. If every read does, a valid
- * order exists: before each read, put the adds required by that read and by earlier reads.
+ * No search is needed. Once a process has read an element, it has also seen every earlier add by the process that added
+ * the element, on any key. It has also seen its own earlier adds. The history is valid if every read contains all the
+ * adds to its key that its process has seen, and none that its process issues later.
  */
 export function findPramViolation(
   history: SetHistory,
@@ -56,12 +56,12 @@ function toFuture(read: number, add: number): Violation {
 }
 
 /**
- * Builds the violation for a read whose result lacks the element of the add `missing`. That add must be visible to the
- * read for one of two reasons:
+ * Builds the PRAM violation for a read that should have returned the element of the add `missing`. The explanation
+ * gives one of two reasons:
  *
- * - The reading process issued it.
- * - A read by the same process observed that add or a later add by the same writer. The explanation cites the first
- *   such read.
+ * - The reading process issued that add itself.
+ * - The reading process has seen that add, or a later add from the process that issued it. The witness then includes
+ *   the first read that saw it.
  */
 function toMissing(history: SetHistory, read: number, missing: number, choose: ChooseAdd): Violation {
   const { layout, reads } = history;

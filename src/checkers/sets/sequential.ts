@@ -5,11 +5,17 @@ import type { Violation } from "../objects/violation.ts";
 import { addOf, duplicatesOf, type SetHistory } from "./set-history.ts";
 
 /**
- * Checks sequential consistency (Lamport 1979) for sets in linear time. In a total order, the reads of a key only grow,
- * so the key's versions are its distinct read results sorted by size. A version's new elements can be added only after
- * all reads of the previous version. A version can be read only after each of its elements has been added by at least
- * one add. An enabled operation never becomes disabled, so greedy scheduling is complete: if any operations remain, no
- * valid order exists.
+ * Checks sequential consistency (Lamport 1979) for grow-only sets in linear time.
+ *
+ * A set only grows, so sorting the distinct read results by size gives the states that it passed through, called
+ * versions. For example, take the results {a} and {a, b}:
+ *
+ * - A read of {a} must come after an add of a.
+ * - An add of b must come after all reads of {a}.
+ *
+ * The checker builds a total order by repeatedly appending any operation that is next in its process and satisfies
+ * these rules. Appending one operation never blocks another, so no backtracking is needed. If the checker gets stuck,
+ * no valid order exists.
  */
 export function findSequentialViolation(history: SetHistory, budget: Budget): Violation | undefined {
   const found = findVersions(history);
@@ -26,12 +32,12 @@ class GreedyScheduler {
    */
   readonly #versions: Int32Array;
   /**
-   * The scheduler builds a total order that takes each set through its versions (its distinct read results) from
-   * smallest to largest. These arrays, indexed by key, track the progress:
+   * Each set's progress as the total order is built, indexed by key. A set grows through the results that its reads
+   * returned, such as {a} and then {a, b}.
    *
-   * - `#current`: the version that is being built or read.
-   * - `#missing`: the number of that version's elements that have not been added yet.
-   * - `#unread`: the number of reads that returned that version and are not in the order yet.
+   * - `#current`: the index of the result that the order is working on.
+   * - `#missing`: the number of elements that must still be added to reach that result.
+   * - `#unread`: the number of reads of that result that must still be placed in the order.
    */
   readonly #current: Int32Array;
   readonly #missing: Int32Array;
@@ -111,8 +117,8 @@ class GreedyScheduler {
   }
 
   /**
-   * Moves a key on to its next larger read result (version). This happens once the order contains an add for every
-   * element of the current result and all the reads that returned it.
+   * Advances a set from one read result to the next, such as from {a} to {a, b}, and wakes the processes that can now
+   * continue. The set stays at {a} until the add of a and all reads of {a} have been placed in the total order.
    */
   #advanceVersion(key: number): void {
     const { count, readsFrom, elementsFrom } = this.#keys[key]!;
@@ -135,7 +141,11 @@ class GreedyScheduler {
     pushAll(this.#ready, waiting);
   }
 
-  /** Builds a violation from the operations that wait for each other, starting with an unscheduled one. */
+  /**
+   * Explains why no total order exists. `start` is an operation that could not be placed in the order. The violation
+   * lists it, the operations that must come before it, those that must come before them, and so on. Together they
+   * contain a cycle.
+   */
   #explain(start: number): Violation {
     const visited = new Set<number>([start]);
     for (const operation of visited) for (const reason of this.#findReasons(operation)) visited.add(reason);
@@ -189,8 +199,8 @@ function findVersionsOf(
 }
 
 /**
- * The versions of a key: its distinct read results, from smallest to largest. A single copy of the set would pass
- * through them in this order.
+ * The states (versions) that one set must have passed through, such as {a}, {a, b}, {a, b, c}. These are the distinct
+ * results of its reads, sorted by size. Each is a subset of the next.
  */
 interface KeyVersions {
   readonly count: number;
@@ -201,14 +211,18 @@ interface KeyVersions {
   readonly reads: readonly number[];
   readonly readsFrom: readonly number[];
   /**
-   * The key's elements, grouped by the smallest read result that contains them. The elements that first appear in the
-   * v-th smallest distinct result start at index `elementsFrom[v]`. Elements that no read returned come last.
+   * The set's elements, in the order in which the set gained them. `elementsFrom` holds the index at which each
+   * version's new elements start. For example, reads of {a} and {a, b, c} give the elements [a, b, c], with groups
+   * starting at 0 and 1. Elements that no read returned form a final group.
    */
   readonly elements: readonly number[];
   readonly elementsFrom: readonly number[];
 }
 
-/** Returns the versions of each key, or a violation if two reads cannot come from the same growing set. */
+/**
+ * Sorts each set's read results by size to find the states that the set passed through. Returns a violation if two
+ * reads each contain an element that the other lacks, such as {a} and {b}.
+ */
 function findVersions(history: SetHistory): KeyVersions[] | Violation {
   const { layout, reads } = history;
   const ofKey: number[][] = Array.from({ length: layout.keys }, () => []);

@@ -137,8 +137,9 @@ function toWritesFollowReadsViolation(
 }
 
 /**
- * Finds an element in the read's result that was added more than once, and none of whose adds the read can legally have
- * observed. Returns that element's first add.
+ * Checks the elements in a read's result that were added more than once. The read may have observed any one of an
+ * element's adds, so there is a violation only if `isWrong` is true for all of them. Returns the first add of such an
+ * element, or undefined if there is none.
  *
  * @param isWrong - Returns whether observing the given add would violate the guarantee being checked.
  */
@@ -156,15 +157,16 @@ function findUnexplained(
   );
 }
 
-/** An index of what each process had read from a key before each of its adds. */
+/** For each add, records which elements the adding process had previously read from the same set. */
 class PastReads {
   readonly #history: SetHistory;
   /**
-   * A link from each operation to an earlier read of the same key by the same process, or -1. Following the links from
-   * an add covers every element that the process had read before the add.
+   * Linked lists of the reads that a process made of a set, newest first. Each operation holds the index of the next
+   * read in its list, or -1 at the end. Following the list from an add finds every element that its process had read
+   * from the set before the add.
    *
-   * An add links to the previous read. A read R links to the latest earlier read that contained an element missing from
-   * R. Reads whose results are subsets of R's result are skipped, because they contribute nothing.
+   * A read is skipped if a newer read contains all of its elements. For example, after reads of {a}, {b} and {b, c}, an
+   * add links to the read of {b, c}, which links directly to the read of {a}.
    */
   readonly #before: Int32Array;
 
@@ -184,8 +186,10 @@ class PastReads {
   }
 
   /**
-   * Checks whether `read` contains everything that the issuer of `add` had read from the key before issuing it. Returns
-   * one of the issuer's reads that contained an element missing from `read`, or -1 if there is none.
+   * Finds a violation of writes follow reads. Suppose that process P read from a set and then issued `add`. If `read`
+   * observed that add, it must also contain every element that P had read.
+   *
+   * Returns one of P's earlier reads that has an element missing from `read`, or -1 if there is none.
    */
   findMissed(read: number, add: number, from = this.#before[add]!): number {
     const { reads } = this.#history;

@@ -6,8 +6,10 @@ import { ElementNumbers, NumberSet } from "./element-numbers.ts";
  * A history of grow-only sets, with elements interned as numbers. It contains the successful reads and the adds that
  * may have taken effect.
  *
- * If an element was added only once, the reads that contain it are exactly those that observed that add. An
- * indeterminate add is the last operation of its process, so it precedes only the reads that observed its element.
+ * If an element was added only once, the reads that contain it are exactly those that observed that add.
+ *
+ * Indeterminate adds are safe to include. A process issues nothing after an indeterminate operation, so no later
+ * operation depends on such an add unless a read returned its element.
  */
 export interface SetHistory {
   readonly layout: Layout;
@@ -102,7 +104,10 @@ function findAdds(
   return { adds, nextDuplicate, hasDuplicates };
 }
 
-/** Returns the first add of an element to the operation's key, or -1 if there is none. */
+/**
+ * Returns the first add of `element`, or -1 if it was never added. Each set numbers its elements separately, so
+ * `operation` (any operation on the set) identifies which set is meant.
+ */
 export function addOf({ layout, startOf, adds }: SetHistory, operation: number, element: number): number {
   return adds[startOf[layout.key[operation]!]! + element]!;
 }

@@ -15,8 +15,16 @@ import type { CheckState } from "./levels.ts";
 const { ww, wr, rw, gate } = KIND;
 
 /**
- * Adya's cycle types, most severe first, each given as the kind of its first edge and the kinds allowed for the rest. A
- * cycle with several anti-dependencies is reported as G2-item only if there is no G-single or G-nonadjacent cycle.
+ * The cycle patterns to search for, most severe first. In Adya's terms, they are:
+ *
+ * 1. G0: only ww edges.
+ * 2. G1c: ww and wr edges.
+ * 3. G-single: exactly one rw edge.
+ * 4. G-nonadjacent: several rw edges, no two of them adjacent.
+ * 5. G2-item: any other cycle with rw edges.
+ *
+ * A pattern is skipped if an anomaly listed in its `skipsWith` was already found in the same strongly connected
+ * component.
  */
 const FORMS: readonly (CycleForm & { readonly skipsWith?: readonly string[] })[] = [
   { first: ww, rest: ww },

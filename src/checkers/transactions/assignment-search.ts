@@ -19,17 +19,20 @@ import type { CheckState } from "./levels.ts";
  */
 const MAX_SEARCH_STEPS = 400_000;
 /**
- * Converts the steps of an isolation level check to the units of the search budget. A search step is the work of
- * preparing one micro-operation for a check, including inferring its dependencies. A checker step, such as visiting a
- * graph edge, costs much less.
+ * The number of isolation checker steps that are charged as one step of the search budget (`MAX_SEARCH_STEPS`). A
+ * checker step, such as visiting a graph edge, is much cheaper than a search step, which is the cost of inferring the
+ * dependencies of one read or write.
  */
 const CHECK_STEPS_PER_SEARCH_STEP = 8;
 /** The work limit for shrinking a witness. */
 const MAX_SHRINK_STEPS = 50_000;
 
 /**
- * The possible ways to match each read to the write that it observed. `certain` and `likely` are two such matchings
- * that can be checked without a search.
+ * The possible ways to match each read to the write that it observed, when values are written more than once. It also
+ * provides two versions of the history that can be checked without a search:
+ *
+ * - `certain` omits every read that has several possible writes.
+ * - `likely` matches each such read to its most likely write.
  */
 interface Space {
   readonly assignments: Assignments;
@@ -62,11 +65,12 @@ export class AssignmentSearch {
   readonly #context: CheckContext;
   readonly #findings: readonly Finding[];
   /**
-   * The ways to match each read to a write of its value, avoiding dirty reads. Matching a read to an aborted or
-   * intermediate write violates read committed, so that level and stronger ones need not try such writes.
+   * The ways to match each read to a write of its value, using committed writes wherever possible. Reading an aborted
+   * or intermediate write (a dirty read) already violates read committed, so that level and stronger ones need not try
+   * such writes.
    *
-   * Use these matchings only for verdicts, not for witnesses. A cycle found in them may not exist if a read was in fact
-   * dirty.
+   * This is enough for a verdict, but not for naming the anomaly. If every match leads to a cycle, the real anomaly may
+   * still have been a dirty read instead.
    */
   readonly #committed: Space;
   #all: Space | undefined;
@@ -116,8 +120,8 @@ export class AssignmentSearch {
       };
       return !known.names.has(name) && searchAssignments(assignments, lacksIt, budget) === "rejected";
     });
-    // `shared` holds the anomalies that occur whichever writes the ambiguous reads observed. They are reported by name
-    // but without a location, because the transactions involved may depend on which writes those were.
+    // Each anomaly in `shared` occurs no matter how the reads are matched to writes. Report only its name, because the
+    // transactions involved may differ from one match to another.
     const names = new Set([...known.names, ...shared.map(({ name }) => name)]);
     if (this.#hasViolation && names.size === 0) names.add("no-order");
     for (const occurrence of known.occurrences) {
@@ -128,8 +132,13 @@ export class AssignmentSearch {
   }
 
   /**
-   * Decides a level by trying the ways to match ambiguous reads to writes. Returns undefined if all of them violate the
-   * level, possibly for different reasons. The level is then violated, but the caller must build the witness.
+   * Checks an isolation level by trying the ways to match reads to writes. Returns:
+   *
+   * - `valid` if some match satisfies the level.
+   * - `invalid`, with a witness, if the reads that have only one possible write already violate it.
+   * - `unknown` if the budget runs out.
+   * - Undefined if the search tried every match and all of them violate the level. The caller must then build the
+   *   witness.
    */
   #decide(level: string, budget: Budget): LevelResult | undefined {
     const { assignments, certain } =
@@ -166,8 +175,9 @@ export class AssignmentSearch {
   }
 
   /**
-   * Builds a witness after the search rejected every assignment. It drops transactions one at a time as long as the
-   * violation persists. A transaction is dropped only if no remaining read can have observed it.
+   * Builds a small witness for a history that violates `level` no matter how its reads are matched to writes. It drops
+   * transactions one at a time as long as the violation persists. A transaction is kept if a remaining transaction read
+   * a value that it wrote.
    */
   #explainExhaustion(level: string): LevelResult {
     const budget = this.#createBudget(MAX_SHRINK_STEPS);
@@ -184,9 +194,13 @@ export class AssignmentSearch {
   }
 
   /**
-   * Explains a violation that has two possible causes: either a read observed an aborted or intermediate write, or the
-   * anomaly in the given witness occurred. The returned witness consists of the given witness's transactions and every
-   * transaction whose writes they may have read.
+   * Builds the `invalid` result when a level is definitely violated but the anomaly is uncertain. This happens if a
+   * read's value was written both by a committed write and by an aborted or intermediate write:
+   *
+   * - If the read observed the committed write, the anomaly is the one in the witness passed in.
+   * - Otherwise, the anomaly is a dirty read (G1a or G1b).
+   *
+   * The result lists the transactions of that witness and every transaction whose writes they may have read.
    */
   #explainDirtyAlternative(level: string, { operations, pattern = "no-order" }: LevelWitness): LevelResult {
     const readers = operations.map(this.#untag);
@@ -304,11 +318,11 @@ function graphAnomalies(state: CheckState): Anomalies {
 }
 
 /**
- * Returns whether a finding holds regardless of which write each read observed.
+ * Returns whether an anomaly is certain even though values are written more than once. For example, reading a value
+ * that was never written is an anomaly no matter which writes the other reads observed.
  *
- * An `incompatible-order` finding qualifies only if it has no dependency edges (`relations`), in which case it just
- * compares the results of two reads. An edge names the transaction that wrote a value, which is only a guess when
- * several transactions wrote that value.
+ * `incompatible-order` has two forms. Two reads that disagree on a list's order are certain evidence. The other form,
+ * which has `relations`, depends on knowing which transaction appended an element, so it is uncertain.
  */
 function dependsOnlyOnValues({ anomaly, relations }: Finding): boolean {
   if (anomaly === "incompatible-order") return relations.length === 0;

@@ -1,6 +1,8 @@
 /**
- * Assignments of reads to writes for histories with repeated values. Every write gets a unique tag. Choosing a tag for
- * every read produces a history with unique values, which the other modules can check.
+ * The transaction checkers require each written value to be unique, so that a read identifies the write that it
+ * observed. This module handles histories that repeat values. It replaces each written value with a unique ID, called a
+ * tag. Choosing one of the possible writes for each read, called an assignment, then produces a history that those
+ * checkers accept.
  */
 import { countLeading } from "../../base/index.ts";
 import {
@@ -20,11 +22,14 @@ import { identity, tagValue } from "./steps.ts";
 export interface Choice {
   /** Formats the key and value for messages. */
   readonly describe: () => string;
-  /** Another ambiguous read or list position that must be matched to a write before this one is. */
+  /**
+   * A choice that the search must make before this one, if any. For example, the search decides which append produced
+   * each element of a list from the first element to the last.
+   */
   readonly after: Choice | undefined;
   /**
-   * The unique tag of the most likely write. That is the write that the read would have observed if the transactions
-   * had run serially in completion order.
+   * The unique ID (tag) of the write that most likely produced the value that was read. This is the write that would
+   * have produced it if the transactions had run serially in completion order.
    */
   readonly likely: Value;
   /**
@@ -35,7 +40,10 @@ export interface Choice {
   readonly candidates: (assignment: Assignment) => readonly Value[];
 }
 
-/** Maps each ambiguous read that has been decided to the unique tag of the write that it observed. */
+/**
+ * The search's choices so far of which write each read observed. A key is a read, or a list element, that several
+ * writes could explain. Its value is the unique ID (tag) of the chosen write.
+ */
 export type Assignment = ReadonlyMap<Choice, Value>;
 
 interface Transaction {
@@ -71,7 +79,10 @@ interface Writers {
   readonly committed: Write[];
   /** Aborted writes and overwritten intermediate writes, in invocation order. */
   readonly dirty: Write[];
-  /** The maximum number of times that the value occurs in the result of a single read of the list. */
+  /**
+   * For a key that holds a list, the most copies of this value that any one read returned. For example, a read of [1,
+   * 2, 1] makes it 2 for the value 1.
+   */
   maxCount: number;
 }
 
@@ -103,22 +114,27 @@ interface Position {
   readonly previous: Position | undefined;
   readonly rank: number;
   /**
-   * The appends that are known to have produced this list element. An append is known if its own transaction later read
-   * the list and saw the element at this index.
+   * The appends that claim this list element, because their own transaction read the list afterward and saw its
+   * appended value at this index. There can be several if different transactions appended the same value. If there are
+   * any, no other append is considered as the element's source.
    */
   readonly owners: Write[];
   tag: Value;
   choice: Choice | undefined;
   /**
-   * A list element is ambiguous if several appends could have produced it. This is the `Choice` for the last ambiguous
-   * element at or before this position in the list.
+   * The last decision that the search must make before it knows which appends produced the list up to and including
+   * this element. An element needs a decision only if several appends could have produced it. Undefined if no element
+   * so far needs one.
    */
   lastChoice: Choice | undefined;
 }
 
 export class Assignments {
   readonly choices: Choice[] = [];
-  /** Whether some read could be attributed to either a dirty write or a committed one. */
+  /**
+   * Whether some read returned a value that was written both by a committed write and by a dirty (aborted or
+   * intermediate) write, so that the read may have observed either one.
+   */
   hasDirtyAlternatives = false;
   /**
    * The total number of micro-operations and list elements in the history. It estimates the cost of checking one
@@ -132,7 +148,10 @@ export class Assignments {
   readonly #context: CheckContext;
   readonly #allowsDirty: boolean;
 
-  /** @param allowsDirty - If false, dirty writes are candidates only for reads that no committed write explains. */
+  /**
+   * @param allowsDirty - Whether a read may be matched to an aborted or intermediate write even if a committed write
+   *   stored the same value. If false, such writes are used only when no committed write explains the read.
+   */
   constructor(operations: readonly Operation[], context: CheckContext, allowsDirty: boolean) {
     this.#context = context;
     this.#allowsDirty = allowsDirty;
@@ -151,8 +170,9 @@ export class Assignments {
   apply(assignment: Assignment): Operation[] {
     return this.#transactions.map(({ operation, steps, keys, writes, reads }) => {
       const tagged: MicroOperation[] = [];
-      // If a read is left out of the rewritten transaction, also leave out the transaction's earlier reads of that key.
-      // Cursor stability treats the last read before a write specially, so an earlier read must not take that role.
+      // A read is omitted if its write has not been chosen yet. In that case, also omit the transaction's earlier reads
+      // of that key. Cursor stability constrains only the last read before a write, and an earlier read would be
+      // mistaken for that last read.
       const omitted = new Set<Key>();
       for (let at = steps.length - 1; at >= 0; at--) {
         const [f, name, plain] = steps[at]!;
@@ -167,11 +187,13 @@ export class Assignments {
   }
 
   /**
-   * Returns synthetic read-only transactions that let the search reject a bad partial assignment early.
+   * Returns synthetic read-only transactions that let the search detect a wrong choice early.
    *
-   * The search decides which append produced each element of a list, from first to last. `apply` omits a read until all
-   * of its elements are decided. For each partly decided list, a synthetic transaction therefore reads just the decided
-   * prefix. That transaction is concurrent with all others, so it constrains only the order of the appends.
+   * The search decides which append produced each list element, from first to last, and a real read can be checked only
+   * after all of its elements are decided. For example, if only the first two elements of [1, 2, 1] are decided, a
+   * synthetic read of [1, 2] lets those two choices be checked right away.
+   *
+   * Each synthetic transaction is concurrent with all others, so it constrains only the order of the appends.
    */
   prefixReaders(assignment: Assignment): Operation[] {
     const completeEntry = 2 * this.#transactions.length;
@@ -179,8 +201,8 @@ export class Assignments {
       const open = longestRead.findIndex(({ choice }) => choice !== undefined && !assignment.has(choice));
       if (open <= 0) return [];
       const prefix = longestRead.slice(0, open).map((position) => tagAt(position, assignment));
-      // The transaction that appended the last element of `prefix` may have appended more elements to this list. Extend
-      // `prefix` with them, because only the list after a transaction's last append is a committed version.
+      // Do not end `prefix` in the middle of one transaction's appends, which would look like a read of uncommitted
+      // state. If the transaction that appended the last element made further appends to this list, include them too.
       for (let write = this.#writeOf.get(prefix.at(-1)!)?.next; write !== undefined; write = write.next)
         if (!prefix.includes(write.tag)) prefix.push(write.tag);
       const steps = [["r", name, prefix]];
@@ -277,8 +299,8 @@ export class Assignments {
     const { completeEntry } = reader.operation;
     const before = countLeading(committed.length, (at) => endOf(committed[at]!) < completeEntry);
     const isOther = ({ transaction }: Write): boolean => transaction !== reader;
-    // Generate the writes that the read may have observed lazily. A long history has thousands of them per read, and
-    // only the first few are needed here.
+    // Use generators to list the candidate writes. A long history has thousands of them per read, and only the first
+    // few are needed here.
     function* committedTags(): Generator<Value> {
       for (let at = before - 1; at >= 0; at--) yield committed[at]!.tag;
       if (id === identity(key.initial)) yield value;
@@ -292,8 +314,9 @@ export class Assignments {
       }
     }
     const isExplained = committedTags().next().done !== true;
-    // An aborted or intermediate write may have begun after the read's transaction ended. Consider such a write as the
-    // source of the read only if all committed writes of the value also began that late.
+    // Ignore aborted or intermediate writes that began after the reading transaction ended, provided that the value has
+    // a more plausible source: the initial value, or a committed write that began in time. Otherwise, keep them,
+    // because most isolation levels ignore real time.
     const hasEarlierSource =
       before > 0 ||
       id === identity(key.initial) ||
@@ -306,8 +329,9 @@ export class Assignments {
       if (allowsDirty || !isExplained) yield* dirtyTags();
     }
     const [likely, second] = tags();
-    // The read has at most one candidate. If it has none, the transaction read a value that only the transaction itself
-    // writes, in a later step.
+    // At most one write can explain the read, so there is nothing to choose. If there is no such write (`likely` is
+    // undefined), only a later step of the reading transaction writes this value. Match the read to that write, so that
+    // the checker reports the anomaly.
     if (second === undefined) return { tag: likely ?? (committed[0] ?? dirty[0]!).tag };
     return { likely: likely!, candidates: () => [...tags()] };
   }
@@ -326,7 +350,9 @@ export class Assignments {
       path.push(position);
     }
     if (path.length > key.longestRead.length) key.longestRead = path;
-    // If the list ends with the values that the reader appended, attribute them to the reader's own appends.
+    // A transaction that appends to a list and then reads it should see its own appends (`own`) at the end of the
+    // result. If the last values match, treat them as those appends, even if other transactions appended the same
+    // values.
     const start = path.length - own.length;
     const endsWithOwn = own.every((write, at) => {
       const position = path[start + at];
@@ -370,8 +396,8 @@ export class Assignments {
   }
 
   /**
-   * If several appends could have produced the list element at `position`, adds a decision between them to `choices`.
-   * Must be called for the earlier elements of the list first.
+   * Determines which appends could have produced the list element at `position`. If there are several, adds an entry to
+   * `choices` so that the search tries each of them. Must be called for the earlier elements of the list first.
    */
   #addListChoice(position: Position): void {
     const { writers, owners, rank, value } = position;

@@ -48,8 +48,8 @@ export function createCheckState(
 }
 
 /**
- * Checks one isolation level. An anomaly that violates a weaker level also violates this one, whether or not the weaker
- * level was requested.
+ * Checks the isolation level `name`. This includes checking for the anomalies that weaker levels forbid. For example, a
+ * check of serializability also reports an aborted read.
  */
 export function checkIsolationLevel(name: string, state: CheckState): LevelResult {
   const dirty = checkFindings(state, "read-uncommitted");
@@ -80,11 +80,13 @@ function checkCircularFlow(state: CheckState): LevelResult {
 }
 
 /**
- * Checks read uncommitted, which forbids G0 (write cycles).
+ * Checks read uncommitted, which forbids G0 (write cycles). This level allows dirty reads, so a value that was read may
+ * not have been committed. This has two consequences:
  *
- * Register histories always pass, because they reveal write order only through reads, which may be dirty at this level.
- * In a list history, a cycle counts only if it remains without the indeterminate transactions, because those may have
- * aborted even if their writes were read.
+ * - A register history always passes. Only reads reveal the order of its writes, and dirty reads prove nothing about
+ *   that order.
+ * - In a list history, a cycle is a violation only if it still exists after all indeterminate transactions are removed,
+ *   because they may have aborted.
  */
 function checkReadUncommitted(state: CheckState): LevelResult {
   if (state.inference.style === "list-append") {
@@ -145,13 +147,14 @@ function checkLostUpdate({ inference, callerOf, anomalies }: CheckState): LevelR
 }
 
 /**
- * Rewrites the inferred dependencies for cursor stability (PL-CS in Adya, MIT 1999, §4.1), assuming that every read
- * uses a cursor.
+ * Rewrites the inferred dependencies so that the serializability check tests cursor stability (PL-CS in Adya, MIT 1999,
+ * §4.1).
  *
- * - A transaction's last read of a key before it writes that key holds the cursor, which excludes other writers. That
- *   read is retained.
- * - Any other read implies only that its writer came first. It is moved to a fresh key that no other transaction
- *   writes.
+ * Cursor stability protects only a transaction's last read of a key before it writes that key: no other write may come
+ * between the two. Those reads are left unchanged.
+ *
+ * Any other read must only follow the write that it observed. To express this, the read and a copy of that write are
+ * moved to a new key. No other transaction writes the new key, so the read gets no anti-dependency (rw) edges.
  */
 function restrictToCursorReads(inference: Inference): Inference {
   const { transactions } = inference;

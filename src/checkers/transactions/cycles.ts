@@ -179,13 +179,13 @@ function classifyCycle(cycle: readonly Dependency[]): string {
 /**
  * Returns Adya's name for a cycle, but reports G1c instead of G0 if the history cannot prove G0.
  *
- * G0 (a cycle of ww edges) requires that the writes were definitely installed in that order. That is uncertain in two
- * cases:
+ * G0 (a cycle of ww edges) violates even read uncommitted. At that level, reads may return uncommitted data, so they
+ * cannot prove G0 in two cases:
  *
- * - The cycle includes an indeterminate transaction, which may have aborted.
- * - The history uses registers, whose version order is inferred from reads.
+ * - The cycle includes an indeterminate transaction, which may have aborted even though its writes were read.
+ * - The history uses registers, whose write order is known only from reads.
  *
- * In both cases, the evidence for the cycle comes from reads. Those reads either form a G1c cycle or are dirty reads.
+ * Such a cycle still violates read committed, so it is named G1c, which that level forbids.
  */
 export function classifyCycleInHistory(
   { style, transactions }: Inference,

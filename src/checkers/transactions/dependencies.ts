@@ -120,14 +120,14 @@ function addOverwrites(
 }
 
 /**
- * Adds rw edges for the transactions in `readerWriters`, which both read a version and write a later one.
+ * Adds the rw edges of the transactions that both read a version and overwrote it (`readerWriters`). `later` lists all
+ * transactions that overwrote it.
  *
- * Other readers reach the later writers through one shared intermediate node. These transactions cannot use that node,
- * because each would get a false cycle back to itself. Instead, `readerWriters[0]` gets a direct edge to every other
- * later writer.
+ * Other readers connect to `later` through one shared intermediate node. A transaction that is itself in `later`
+ * cannot, because that node would lead back to it and form a false cycle. It gets direct edges instead.
  *
- * If there are several such transactions, each must precede the others, which is a lost update. Each gets an edge to
- * its predecessor in the list, which is enough to form a cycle.
+ * Only the first such transaction gets an edge to every other writer. A second one already means a lost update, so each
+ * of the rest gets just one edge, to the previous entry in `readerWriters`. That is enough to form a cycle.
  */
 function addReadersThatWrite(
   readerWriters: readonly number[],
@@ -163,8 +163,9 @@ export function visitTimeOrder(transactions: readonly Operation[], time: TimeOrd
 }
 
 /**
- * Returns false for a history recorded without timestamps. In such a history all transactions overlap, even within a
- * process, so real-time order does not include session order.
+ * Returns whether the history has real timing information. It is false if two transactions of one process overlap, as
+ * in a history recorded without timestamps, where all transactions overlap. Callers must then enforce session order
+ * separately, because real-time order does not imply it.
  */
 export function hasClock(transactions: readonly Operation[]): boolean {
   const ends = new Map<number, number>();

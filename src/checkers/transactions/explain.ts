@@ -141,7 +141,10 @@ function findRead({ reads }: Inference, reader: number, writer: number): Version
   return reads[reader]!.find((version) => version.writer === writer);
 }
 
-/** Returns the version in `versions` for which the transaction `writer` wrote a later version of the same key. */
+/**
+ * Returns the version in `versions` that the transaction `writer` overwrote, either directly or after other writes to
+ * the same key.
+ */
 function findLater({ writes }: Inference, versions: readonly Version[], writer: number): Version | undefined {
   const isWritten = (version: Version): boolean =>
     writes[writer]!.some(

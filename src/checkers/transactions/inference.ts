@@ -19,8 +19,11 @@ export interface Version {
   /** The transactions that read this version, excluding its writer. */
   readers: number[];
   /**
-   * The writers of versions known to come later. For lists, these are the writers of every version that may come
-   * immediately next. For registers, only some of the later writers are known.
+   * The transactions that are known to have overwritten this version.
+   *
+   * - For a list, this is the transaction that appended the next element. If no read shows the next element, it is
+   *   every transaction whose append to the list was never read, since any of them may have been next.
+   * - For a register, it includes only some of the later writers.
    */
   later: number[];
 }

@@ -44,8 +44,8 @@ const ORDERS = {
   // Checked in the same way as serializable. The two levels differ only in phantoms, which require predicate reads, and
   // the supported workloads read only by key.
   "repeatable-read": { isSplit: false, isExclusive: false, time: "none" },
-  // Checked like serializable, but on a rewritten history in which only a transaction's last read of a key before
-  // writing it excludes other writers (see `restrictToCursorReads`).
+  // Cursor stability forbids another write between a transaction's last read of a key and its own write to that key. It
+  // is checked like serializable, after `restrictToCursorReads` has relaxed all other reads.
   "cursor-stability": { isSplit: false, isExclusive: false, time: "none" },
   "strong-snapshot-isolation": { isSplit: true, isExclusive: true, time: "real-time" },
   "strong-session-snapshot-isolation": { isSplit: true, isExclusive: true, time: "sessions" },
@@ -112,9 +112,12 @@ export function checkMonotonicAtomicView(state: CheckState): LevelResult {
 }
 
 /**
- * Checks that some version order explains all reads, and returns undefined if one does. Otherwise, in every order, some
- * transaction observed another transaction but missed one of its writes. That is a cycle with a single anti-dependency,
- * so it is reported as G-single.
+ * Checks that a transaction that sees one write of another transaction also sees its other writes. Returns undefined if
+ * some order of the writes satisfies this. A violation is a cycle with one anti-dependency, so it is reported as
+ * G-single.
+ *
+ * @param seen - Which of the transaction's reads must see those writes: all of them (`direct`), or only the subsequent
+ *   ones (`monotonic`).
  */
 function checkVisibility(state: CheckState, seen: "direct" | "monotonic"): LevelResult | undefined {
   const { inference, budget } = state;
@@ -159,12 +162,15 @@ function formOf(level: OrderLevel, transactions: number): OrderForm {
 }
 
 /**
- * Checks for a total order of all transactions or, for snapshot levels, of their snapshots and commits. The known
- * dependencies must be acyclic.
+ * Checks that there is a valid total order of all transactions or, for snapshot levels, of their snapshots and commits.
  *
- * For lists, acyclicity is sufficient: reads reveal the order of all observed versions, and unobserved versions can
- * follow in any consistent order. Lists under snapshot isolation may still need a search, because two writers of a key
- * must not overlap. Registers always need a search.
+ * A cycle in the known dependencies proves a violation. If there is no cycle, the next step depends on the history:
+ *
+ * - Registers: reads reveal only part of the write order, so a search for an order is needed.
+ * - Lists under snapshot isolation: two writers of a key must not overlap, so a search is needed if the order of some
+ *   appends is unknown.
+ * - Lists at other levels: the history is valid. Reads reveal the order of the appends that they returned, and the
+ *   remaining appends can follow in any consistent order.
  */
 export function checkTotalOrder(state: CheckState, level: OrderLevel): LevelResult {
   const { inference } = state;
@@ -180,7 +186,9 @@ export function checkTotalOrder(state: CheckState, level: OrderLevel): LevelResu
 }
 
 /**
- * Returns whether each key has at most one transaction with unread appends, in which case the version order is total.
+ * Returns whether the order of the writers of every list is fully known. Reads reveal the order of the appends that
+ * they returned, and all other appends come afterward. The order is therefore unknown only if two or more transactions
+ * appended elements to one list that no read returned.
  */
 function hasTotalVersionOrder({ versions }: Inference): boolean {
   return versions.every(({ later }) => later.length <= 1);
@@ -211,9 +219,9 @@ function explainUnsatisfiable(
   const part = findCore(state.inference, formOfPart, evidence, budget);
   const form = formOf(level, part.transactions.length);
   const ofPart = { ...state, inference: part };
-  // Look for a cycle first without any time-based edges, then with session order, then with real-time order. The
-  // anomaly should get the `-process` or `-realtime` suffix only if it needs that order. The kinds of the cycle's edges
-  // do not show this, because an inferred ww or rw edge may itself follow from session or real-time order.
+  // Find the weakest ordering assumption that produces a cycle: none, then session order, then real-time order. That
+  // assumption determines the anomaly's suffix (none, `-process` or `-realtime`). Looking at the cycle's edges would
+  // not be enough, because an ordinary ww or rw edge may have been inferred from session or real-time order.
   for (const time of TIMES.slice(0, TIMES.indexOf(form.time) + 1)) {
     if (budget.exceeded !== undefined) break;
     const result = explainNoOrder(ofPart, { ...form, time }, budget);
@@ -221,9 +229,8 @@ function explainUnsatisfiable(
   }
   const { transactions } = part;
   const why = `No order of these ${transactions.length} transactions satisfies ${level}.`;
-  // The violation is proven, but the time limit interrupted the search for a cycle that names the anomaly. Leave the
-  // witness's anomaly name (`pattern`) unset. The fallback name `no-order`, used below, means that the search finished
-  // without finding a cycle.
+  // The violation is proven, but time ran out before the anomaly could be identified, so leave its name (`pattern`)
+  // unset. The name `no-order`, used below, would wrongly claim that a complete search found no known anomaly.
   if (budget.exceeded?.kind === "stopped")
     return {
       verdict: "invalid",
@@ -279,7 +286,11 @@ function graphOptionsOf({ layout, isExclusive, time }: OrderForm): Parameters<ty
 
 const CORE_STEPS = 4_000_000;
 
-/** Finds a cycle, preferring one with only data dependencies unless a real-time cycle is shorter. */
+/**
+ * Finds a dependency cycle that uses only the edge kinds in `mask`. A cycle of data dependencies (ww, wr and rw) is
+ * preferred over one that also needs session or real-time order. However, if real-time order is enforced and gives a
+ * shorter cycle, the shorter cycle is returned.
+ */
 function findAnyCycle(
   { inference, budget }: CheckState,
   options: Parameters<typeof buildGraph>[1],

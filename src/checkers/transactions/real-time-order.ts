@@ -15,9 +15,11 @@ export function hasRealTimeOrder(
 ): boolean {
   const { nodes, starts, targets, kinds } = graph;
   /**
-   * For each node, the number of its predecessors that are not in the order yet. A transaction's start node has one
-   * extra count, which stands for real-time order. That count is removed once every transaction that completed before
-   * its invocation is in the order.
+   * For each node, the number of things that it must wait for before this topological sort can output it:
+   *
+   * - One for each incoming edge from a node that has not been output yet.
+   * - For the start node of a transaction T, one more for real time. That wait ends when the sort has output every
+   *   transaction that completed before T was invoked.
    */
   const waiting = new Int32Array(nodes);
   for (let edge = 0; edge < targets.length; edge++)

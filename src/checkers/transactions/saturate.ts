@@ -22,13 +22,18 @@ export type Saturation =
   | { readonly orders: readonly (readonly [before: number, after: number])[] };
 
 /**
- * Infers write orders to a fixed point. This is the saturation of Biswas & Enea (OOPSLA 2019, §4), extended to the
- * levels that require a search. If transactions A and B write the same key, A precedes B in two cases:
+ * Looks for a dependency cycle by repeatedly inferring which of two writes to a key came first, until nothing new
+ * follows. This is the saturation of Biswas & Enea (OOPSLA 2019, §4), extended to isolation levels such as
+ * serializability, for which inference alone cannot decide every history.
  *
- * - B is already reachable from A.
- * - Some transaction observed A and still read B's write.
+ * If transactions A and B write the same key, A's write comes first in either of these cases:
  *
- * Every reader of A's write then also precedes B. Returns undefined if the budget is exhausted.
+ * - The dependency graph has a path from A to B.
+ * - The graph has a path from A to a transaction that read B's write.
+ *
+ * In both cases, every transaction that read A's write must also precede B.
+ *
+ * Returns undefined if the budget is exhausted.
  */
 export function saturate(inference: Inference, form: SaturationForm, budget: Budget): Saturation | undefined {
   return new Saturator(inference, form, budget).run();
@@ -130,11 +135,11 @@ class Saturator {
   }
 
   /**
-   * Returns the reason why version `first` must precede `second`:
+   * Determines whether version `first` of a key must precede version `second`, and returns the reason:
    *
-   * - -1 if a path already orders their writers.
-   * - Otherwise, a transaction that read `second` although it had observed the writer of `first`.
-   * - Undefined if the order is not forced.
+   * - -1: the dependency graph has a path from the writer of `first` to the writer of `second`.
+   * - The index of a transaction: that transaction comes after the writer of `first`, yet it read `second`.
+   * - Undefined: nothing forces this order.
    */
   #reasonFor(first: Version, second: Version): number | undefined {
     const { begin, end } = this.#form.layout;

@@ -51,7 +51,10 @@ function microOperations(operation: Operation): readonly MicroOperation[] {
 export class KeyNumbers {
   readonly names: string[] = [];
   readonly #byText = new Map<string, number>();
-  /** A cache by raw key, which avoids converting keys to text. */
+  /**
+   * Maps a key, as it appears in the history, to its number. This cache saves converting the key to a string for
+   * `#byText` on every lookup. Keys that are objects or lists are not cached.
+   */
   readonly #byValue = new Map<Value, number>();
 
   numberOf(name: Value): number {

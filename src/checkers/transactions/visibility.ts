@@ -91,12 +91,13 @@ function* inferMonotonicOrders(inference: Inference, reader: number): Generator<
 }
 
 /**
- * Returns whether it is impossible for the transaction `before` to have written the key earlier than the version
- * `read`. It is impossible in these cases:
+ * A reader R should have seen the write that transaction A (`before`) made to a key, but it read another version V
+ * (`read`). That is legal only if V is newer than A's write. Returns true if V cannot be newer, for one of these
+ * reasons:
  *
- * - `read` is the initial version.
- * - `before` is the reader itself, which missed its own write.
- * - A list read showed the two appends in the opposite order.
+ * - V is the key's initial value.
+ * - A is R itself, so R failed to read its own write.
+ * - A read of the list shows V without A's append ahead of it.
  */
 function isContradiction({ writes }: Inference, { before, read, reader }: InferredOrder): boolean {
   if (read.writer === INITIAL || before === reader) return true;
@@ -105,7 +106,10 @@ function isContradiction({ writes }: Inference, { before, read, reader }: Inferr
   return written.position === undefined || written.position > read.position;
 }
 
-/** Builds the cycle for a reader that observed a writer, possibly indirectly, but missed its write. */
+/**
+ * Builds the dependency cycle for a stale read. The reader comes after transaction A (`before`), through a chain of
+ * reads or session order. Yet it read a key without seeing A's write to that key, which also puts it before A.
+ */
 function toCycle(
   walk: VisibilityWalk,
   inference: Inference,
@@ -234,8 +238,11 @@ class VisibilityWalk {
 const MAX_CLOCK_CELLS = 1 << 24;
 
 /**
- * Vector clocks that record how many transactions of each session are visible to each transaction, through reads and
- * session order. Only the last visible writer of a key in each session matters, because the earlier ones precede it.
+ * Vector clocks that record each transaction's causal past: how many transactions of each session precede it, through
+ * reads and session order.
+ *
+ * To detect a stale read of a key, it is enough to compare the read with each session's last write of that key in the
+ * causal past. A version that is newer than that write is also newer than the session's earlier writes.
  */
 export interface SessionClocks {
   /**
@@ -347,7 +354,9 @@ function lastBelow(members: readonly number[], positionOf: Int32Array, limit: nu
 }
 
 /**
- * A read of another transaction's write, or of a version that the reading transaction had itself already overwritten.
+ * A read that returned something other than the reading transaction's own latest write. Usually it returned another
+ * transaction's write, but it may also have returned one of the transaction's own older writes. `externalReads` yields
+ * these reads in the order in which the transaction made them.
  */
 export interface OrderedExternalRead {
   readonly read: Version;

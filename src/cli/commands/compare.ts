@@ -58,9 +58,9 @@ async function compareVariants(
     const { scenario, limits } = variant.value;
     const run = createRun(scenario, limits);
     await complete(run, limits.shouldStop, cancellation);
-    // A scenario can declare that it expects a check to be violated, and the unmodified run then fails if the violation
-    // does not occur. A run with overridden settings (a variant) passes with or without that violation, unless the
-    // overrides change `checks` itself.
+    // A scenario can expect a violation, as in `linearizable: invalid`, and then fails if the violation does not occur.
+    // Different settings may well remove the violation, so `isVariant` makes it optional. Overrides that set `checks`
+    // state their own expectations, which remain mandatory.
     const isVariant = set.length > 0 && !set.some(([path]) => path.startsWith("checks"));
     // Omit an interrupted variant, because its metrics cover less time than the others.
     const result =

@@ -51,8 +51,8 @@ async function exportFile(
     if (saved !== undefined && facts.fingerprint !== undefined)
       warnOnFingerprintMismatch(saved, facts.fingerprint);
     if (cancellation.why !== undefined) {
-      // For a short run, say where the run stopped. For a run of more than `PREFIX_EVENTS` events, `writeExport` has
-      // already reported which events the file covers.
+      // Tell the user how far the interrupted run got. Skip this for a run of more than `PREFIX_EVENTS` events, because
+      // `writeExport` has already printed a message about its output.
       const { events, nowUs } = run.cluster;
       const extent =
         events <= PREFIX_EVENTS && outcome !== "done"

@@ -53,7 +53,8 @@ async function serve(
       useWorkerThreads: true,
       workerThreadsOptions: { workerData: { url } },
     });
-    // BullMQ recovers from lost connections and late results, so these errors can be ignored.
+    // Ignore these errors, because BullMQ recovers from them by itself. Examples are a lost connection, and a task that
+    // finishes after its lock has expired.
     worker.on("error", () => undefined);
     worker.on("failed", (_, { message }) => printLine(`a task failed: ${message}`, true));
     return worker;

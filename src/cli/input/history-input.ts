@@ -89,7 +89,10 @@ function* wholeLines(parts: Iterable<Uint8Array>): Generator<Uint8Array> {
   yield Buffer.concat(pending);
 }
 
-/** Decodes chunks as UTF-8. Invalid bytes become U+FFFD, which a history can contain only inside its values. */
+/**
+ * Decodes chunks as UTF-8. Invalid bytes become U+FFFD instead of causing an error here. The syntax of a history has no
+ * such character, so a well-formed history can be affected only inside its values.
+ */
 function* decode(parts: Iterable<Uint8Array>): Generator<string> {
   const decoder = new TextDecoder("utf-8");
   for (const part of parts) yield decoder.decode(part, { stream: true });

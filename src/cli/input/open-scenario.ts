@@ -70,10 +70,11 @@ export function openScenario(
 }
 
 /**
- * Returns the conflicts among the `--set` values and the values that the command sets itself.
+ * Returns an error for each `--set` option that conflicts with another one, or with a value that the command sets
+ * itself.
  *
- * If there are none, prints a warning for each ignored key. A key is ignored if a `--set` assigns a whole map, such as
- * `workload`, and the command then overrides that key of the map.
+ * If there are no errors, also warns about parts of a `--set` map that have no effect. For example, the `rate` in
+ * `--set workload={…}` has no effect if the command chooses the rate itself.
  */
 function checkSettings(source: SweepSource, later: LaterSettings): InputError[] {
   const conflicts = findSettingConflicts(source, later);

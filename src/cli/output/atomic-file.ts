@@ -158,7 +158,8 @@ export function checkPartialOverwrite(out: string): string | undefined {
 }
 
 /**
- * Marks the current content of `out` as partial.
+ * Records that the file `out` holds the incomplete output of a command that stopped early, by writing the marker file
+ * `NAME.incomplete` next to it.
  *
  * @throws IoError if the marker cannot be written.
  */

@@ -62,9 +62,9 @@ export function addWarnings(command: Command): void {
       minimize?: string;
       condition?: string;
     }>();
-    // The command changes the scenario so that each run evaluates `--condition` or `--constraint`. Make the same
-    // changes here. Otherwise, a setting that affects only the condition's metrics would be reported as having no
-    // effect.
+    // Commands such as `threshold` and `optimize` add settings to the scenario so that each run evaluates `--condition`
+    // or `--constraint`. Add the same settings before computing the warnings. Otherwise, a setting that matters only to
+    // the condition would be reported as having no effect.
     const measured = condition === undefined ? [] : conditionSettings(parseSearchCondition(condition));
     const file = command.args[0]!;
     // A single run prints its own warnings.

@@ -18,12 +18,12 @@ export interface ExportedRun {
  * Writes an export to `target`, or to stdout with backpressure. `partsOf` generates the export as a sequence of text
  * chunks.
  *
- * If a signal interrupts the export of a large run, the result depends on the output:
+ * A signal such as Ctrl+C can interrupt the export of a large run. A regular file is then rewritten with only the run's
+ * first events, so that it is still valid. Output that cannot be rewritten, such as stdout, is cut off after the
+ * current chunk.
  *
- * - A regular file is rewritten with only the run's first events, so that it is still valid.
- * - Output that cannot be rewound, such as stdout, is cut off after the chunk that is being written.
- *
- * The file of an unfinished run is marked as partial and never replaces a complete file.
+ * A file is incomplete if either the simulation or the export stopped early. Such a file gets the marker file
+ * `NAME.incomplete`, and is discarded if it would replace a complete file.
  */
 export async function writeExport(
   target: AtomicFile | undefined,
@@ -119,13 +119,13 @@ export function advanceSlice(
 }
 
 /**
- * Simulates the start of a run again, for at most `PREFIX_EVENTS` events or `PREFIX_MS` of wall-clock time, and returns
- * this shorter run. After an interrupt, it replaces a run that is too large to process within a second. Also prints how
- * to reproduce the whole run.
+ * Returns a short substitute for a run that is too large to process within a second after Ctrl+C. The substitute
+ * simulates the start of the same run again, for at most `PREFIX_EVENTS` events or `PREFIX_MS` of wall-clock time. Also
+ * tells the user how many events the output covers.
  *
- * @param outputLabel - The output that will be generated from the shorter run, such as "The export".
- * @param isSimulated - Whether the original run reached its end before the interrupt. If so, no `--until` hint is
- *   printed.
+ * @param outputLabel - The output that will be generated from the substitute, such as "The export".
+ * @param isSimulated - Whether the original simulation had finished before the interrupt. If false, the message also
+ *   gives the `--until` value that reproduces the run up to where it stopped.
  */
 function replayPrefix({ scenario, seed, cluster }: Run, outputLabel: string, isSimulated: boolean): Run {
   const prefix = createRun(scenario, { seed, untilUs: cluster.spec.untilUs, record: "full", trace: "full" });

@@ -183,10 +183,11 @@ export class RedisWatchdog {
 }
 
 /**
- * The kind of process that owns a Redis connection. Every experiment uses the role "sweep", even if it is not a sweep.
+ * The kind of process that owns a Redis connection: "worker" runs tasks, and "sweep" submits them. Despite its name,
+ * "sweep" covers every kind of experiment.
  *
- * A connection's name contains the engine version and the role. Processes of other engine versions search the Redis
- * client list for these role names, and report a mismatch if the version differs from their own.
+ * The role and the engine version are part of the connection's name. Other engine versions look for these exact role
+ * names in the Redis client list to report version mismatches, so renaming a role would break those reports.
  */
 type Role = "sweep" | "worker";
 

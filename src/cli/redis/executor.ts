@@ -262,7 +262,10 @@ class RedisExecutor<Job, Output> implements ManagedExecutor<Job, Output> {
 export class ResultDigests {
   readonly #digests = new Map<string, string>();
 
-  /** Compares a result with the first result of the same task. */
+  /**
+   * Compares a result with the first result of the same task. A task can run more than once, for example if its first
+   * worker was wrongly presumed dead.
+   */
   compare(task: string, result: BatchResult<unknown>): "first" | "equal" | "different" {
     const digest = result.ok ? result.value.map(hashValue).join("") : hashValue(result.error);
     const first = this.#digests.get(task);

@@ -150,7 +150,7 @@ export class RowsReader {
   }
 
   /**
-   * Asserts that no row follows the row of the last job.
+   * Asserts that the file has no more rows. Call this after reading the row of the sweep's last run.
    *
    * @throws DamagedRowsError if another row follows.
    */

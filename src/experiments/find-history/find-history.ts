@@ -62,13 +62,12 @@ const DEFAULT_MAX_HISTORIES = 2_000_000;
 const POLL_INTERVAL = 512;
 
 /**
- * Finds the smallest history that distinguishes two consistency models. Enumerates histories by number of reads and
- * writes, up to renaming of processes, keys and values. Among histories of equal size, those with fewer transactions
- * come first.
+ * Finds the smallest history that satisfies one consistency model and violates another. Tries histories in order of
+ * their number of reads and writes, and then of their number of transactions. Skips histories that differ only in the
+ * names of processes, keys and values.
  *
- * If the model to violate respects real-time order, as strict serializability does, the generated transactions never
- * overlap in time. Real time then orders every pair of transactions, which makes that model easiest to violate. Other
- * models ignore time.
+ * Timing matters only for models that respect real-time order, such as strict serializability. To violate such a model,
+ * the search generates transactions that run one after another, because that imposes the most real-time constraints.
  */
 export function findHistory(
   { family, holds, broken }: HistoryQuery,

@@ -13,14 +13,17 @@ const KEYS = ["x", "y"];
 const MAX_PROCESSES = 3;
 
 /**
- * Enumerates all histories of `size` operations by at most three processes on at most two keys, up to renaming: the nth
- * write writes n, and processes and keys are numbered in order of appearance. A read returns null or any value written
- * to its key.
+ * Enumerates all histories of `size` reads and writes, with at most three processes and two keys. A read returns null
+ * or any value that is written to its key.
  *
- * With `usesRealTime`, yields all interleavings of the processes. Otherwise the processes run one after another,
- * because models that ignore time cannot distinguish interleavings.
+ * Three rules keep the number of histories small:
  *
- * Omits histories that have no read or that read an unwritten value, because all models give them the same verdict.
+ * - Names are fixed, so that no history is a renamed copy of another. The nth write writes n, and processes and keys
+ *   are numbered in order of appearance.
+ * - Every history has a read, and no read returns a value that is never written. All models agree on the other
+ *   histories.
+ * - Processes interleave only if `usesRealTime` is set. Otherwise they run one after another, because a model that
+ *   ignores time treats all interleavings alike.
  */
 export function* shapesOf(size: number, usesRealTime: boolean): Generator<Shape> {
   for (const skeleton of skeletonsOf(size, usesRealTime)) yield* withReadValues(skeleton);

@@ -62,7 +62,10 @@ function* withReadValues(skeleton: Skeleton): Generator<TransactionShape> {
   yield* fill(numbered, 0, 0);
 }
 
-/** Enumerates every possible result for the reads from this step onward. */
+/**
+ * Yields a copy of the history `shape` for each combination of values that its remaining reads could return. The
+ * remaining reads start at index `step` of the transaction at index `at`.
+ */
 function* fill(shape: TransactionShape, at: number, step: number): Generator<TransactionShape> {
   const transaction = shape[at];
   if (transaction === undefined) {

@@ -177,8 +177,8 @@ interface BranchPoint {
 }
 
 /**
- * Faults can occur only in the first part of a fuzz run. Within this margin of the end of that part, no checkpoint is
- * saved for later runs to resume from.
+ * Faults can occur only in the first part of a fuzz run. No checkpoint is saved in the last 20 ms of that part, because
+ * a run that resumed there would have almost no time left for new faults.
  */
 const END_MARGIN_US = 20_000;
 
@@ -210,8 +210,9 @@ export class BranchPoints {
   }
 
   /**
-   * Picks a checkpoint for the next fuzz run to resume from, at random among those with the fewest visits. Observing a
-   * checkpoint's cluster state and resuming from the checkpoint each count as a visit.
+   * Picks a checkpoint for the next fuzz run to resume from, at random among the least visited ones. This steers the
+   * fuzzer toward rare cluster states. A checkpoint gains a visit each time that any run is seen in the same coarse
+   * cluster state, and each time that it is picked.
    */
   pick(rng: FuzzRandom): BranchPoint | undefined {
     const points = Array.from(this.#points.values()).filter((point) => point !== undefined);

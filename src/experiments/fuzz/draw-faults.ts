@@ -71,7 +71,8 @@ export function drawFaults(
   const planned = Array.from({ length: count }, (_, index) => {
     const isNow = index === 0 && context.startsImmediately === true;
     const atUs = isNow ? fromUs : Math.min(untilUs - 1_000, drawTimeUs(instants, fromUs, untilUs, rng));
-    // Later faults may start near the start or end of this one.
+    // Add this fault's start and end to `instants`, so that the faults generated next are more likely to start just
+    // after those times.
     const forUs = Math.min(rng.durationUs(5_000, maxDurationUs), untilUs - atUs);
     instants.push(atUs, atUs + forUs);
     return { atUs, forUs, faults: drawFault(rng.pick(kinds), context, rng) };

@@ -50,7 +50,8 @@ export interface VariedParam {
 const PRESERVED_SECTIONS = ["lightcone", "cluster", "services", "network", "clients"];
 
 /**
- * Workload settings that determine which operations run and when. Each fuzz run replaces them with a generated script.
+ * The keys of the scenario's `workload` section that fuzzing drops, because they control which client operations are
+ * sent and when. Each fuzz run (trial) generates its own list of operations instead.
  */
 const DRAWN_BY_TRIALS = [
   "clients",
@@ -149,10 +150,12 @@ export function highestClientIn(preserved: RawScenario): number {
 }
 
 /**
- * Returns the checks that the fuzzer skips, because they could fail immediately and mask other failures:
+ * Returns the checks that the fuzzer skips, each with the reason. A violation of these checks need not be a bug, and
+ * would end the search before it finds a real one:
  *
  * - Checks that the scenario expects to be violated.
- * - Consistency models that the scenario does not list under `checks`. Not every store guarantees a consistency model.
+ * - The default consistency check, such as `linearizable`, which a scenario gets if it has no `checks` section. The
+ *   store may never have promised that model.
  */
 function findSkippedChecks({ violations, checks, document }: Scenario): FuzzTarget["skippedChecks"] {
   return checks.flatMap((name): FuzzTarget["skippedChecks"] => {

@@ -158,8 +158,8 @@ export class Fuzzer implements Experiment<FuzzJob, FuzzJobResult> {
   }
 
   /**
-   * Returns whether a failure that has already been shrunk violates the property. If so, further violations of that
-   * property are not shrunk or reported.
+   * Returns whether any failure in `#failures`, the shrunk failures found so far, violates the property. The fuzzer
+   * uses this to report each property only once.
    */
   #isKnown(property: string): boolean {
     return this.#failures.some(({ properties }) => properties.includes(property));
@@ -192,9 +192,12 @@ export function whyInconclusive(
 ): string | undefined {
   if (runs === 0) return "no run finished";
   const unchecked = checked.filter((name) => coverage.undecided[name] === runs);
-  // A check without a verdict in any run normally makes the search inconclusive. Invariants (named `program/name`) are
-  // an exception, because the default checks include invariants that do not apply with the program's options. Those
-  // never give a verdict. Invariants therefore make the search inconclusive only if no property at all has a verdict.
+  // The search is inconclusive in either of these cases:
+  // - None of the checks ever gave a verdict.
+  // - A check other than an invariant never gave a verdict.
+  //
+  // Invariants (the names with a slash) are excused because all of them are checked by default, even those that do not
+  // apply with the program's options.
   const isMissing = unchecked.length === checked.length || unchecked.some((name) => !name.includes("/"));
   return isMissing ? `no run gave a verdict on ${unchecked.join(", ")}` : undefined;
 }

@@ -56,9 +56,9 @@ export function reduce(
     ),
   );
   if (property === PROGRESS) return { ...stuckFinding(value), properties: [PROGRESS], isSmallest: isDone };
-  // Rerun the shrunk scenario with all checks that the original had to pass, to find every property that it violates.
-  // If some of those checks no longer apply, the scenario fails validation. In that case, run it with only the checks
-  // that it lists.
+  // Shrinking preserved only one violation. Rerun the shrunk scenario with all of the original checks, to find any
+  // others. If shrinking removed something that one of those checks needs, the scenario is rejected as invalid, so fall
+  // back to its own `checks`.
   const violations = trialViolations(runner.run({ ...value, checks: requiredChecks }) ?? runner.run(value)!);
   const properties = violations.map((one) => one.property);
   const violation = violations.find((one) => one.property === property);
@@ -80,12 +80,14 @@ function expectViolations(data: RawScenario, properties: readonly string[]): Raw
 }
 
 /**
- * Runs a scenario unmodified and returns its first violation, or undefined if there is none. A liveness failure saved
- * by the fuzzer (a scenario with `STUCK_CLAIM`) also counts as a violation.
+ * Runs a scenario unmodified and returns its first violation, or undefined if there is none. A scenario that the fuzzer
+ * saved because the system never recovers (see `STUCK_CLAIM`) also counts as a violation.
  *
- * Where possible, the returned scenario has a fixed list of operations instead of a random workload, so that shrinking
- * can remove them one by one. Finding a seed with which that list still fails takes additional runs. `onReproduced`
- * receives the violation before those runs start, for callers that may be interrupted.
+ * Where possible, the returned scenario lists the run's operations instead of generating them at random, so that
+ * shrinking can remove them one by one. That change alters the run's random numbers, so extra runs may be needed to
+ * find a seed that still fails.
+ *
+ * @param onReproduced - Receives the violation before those extra runs, for callers that may be interrupted.
  */
 export function knownFailure(
   scenario: Scenario,
@@ -119,8 +121,11 @@ export function knownFailure(
 const SEEDS = 20;
 
 /**
- * Finds a seed with which the scenario still fails after its random workload was replaced by a script. Scripted
- * operations go to the first replica by default, so it also tries `target: sticky`.
+ * Returns the scenario with a seed for which it still fails, now that a fixed list of operations has replaced its
+ * random workload. Returns undefined if none of the seeds fails.
+ *
+ * Listed operations all go to the first replica by default, which can hide a bug that involves several replicas. So
+ * this also tries `target: sticky`, which spreads the clients over the replicas.
  */
 function findFailingSeed(data: RawScenario, runner: TrialRunner): RawScenario | undefined {
   const sticky = { ...data, workload: { ...(data["workload"] as RawScenario), target: "sticky" } };

@@ -15,8 +15,10 @@ const MIN_GAP_US = 3_000_000;
  * Confirms a liveness failure by retrying the last operation long after the last fault. Returns the extended scenario
  * if every attempt still fails, or undefined if the system recovers.
  *
- * Retrying is needed because a system may recover slowly, and a lossy network may drop a single operation. The gap
- * between attempts grows in steps, so that one long timeout in the scenario does not make every run long.
+ * Retrying is needed because a system may recover slowly, and a lossy network may drop a single operation.
+ *
+ * To be conclusive, the gap between attempts must exceed the scenario's longest timeout, which can make the run very
+ * long. So shorter gaps are tried first (3 s, 12 s, 48 s, and so on), and the first recovery ends the test.
  */
 export function confirmStuck(data: RawScenario, runner: TrialRunner): RawScenario | undefined {
   const maxGapUs = requiredGapUs(data);
@@ -62,14 +64,18 @@ function withAttempts(data: RawScenario, gapUs: number): RawScenario {
  */
 function requiredGapUs(data: RawScenario): number {
   const { script: _, ...clients } = (data["workload"] ?? {}) as RawScenario;
-  // Durations also occur inside ranges and distributions: `30s..60s`, `uniform(1s, 2min)`.
+  // Find every duration in these sections, because any of them could be a timeout or delay that slows recovery. Search
+  // the text, so as to include durations inside ranges and distributions, such as `30s..60s` and `uniform(1s, 2min)`.
   const quantities = JSON.stringify([data["cluster"], data["network"], clients]).matchAll(QUANTITY);
   return Array.from(quantities).reduce((gapUs, [text]) => Math.max(gapUs, 2 * timeOf(text)), MIN_GAP_US);
 }
 
 const QUANTITY = /\d+(?:\.\d+)?(?:e[+-]?\d+)? *[a-zµ]+/g;
 
-/** Returns whether a scenario waits long enough to distinguish a stuck system from a slow recovery. */
+/**
+ * Returns whether a scenario keeps retrying for long enough after its last fault has ended to tell a stuck system from
+ * one that recovers slowly.
+ */
 export function waitsLongEnough(data: RawScenario): boolean {
   const { script = [], clients } = (data["workload"] ?? {}) as Partial<Record<"script" | "clients", unknown>>;
   const attempts = (script as readonly RawScenario[]).filter(

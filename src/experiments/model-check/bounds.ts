@@ -10,9 +10,8 @@ export interface Bounds {
    * - `set`: a message stays in flight and can be delivered any number of times, as in most TLA+ specifications.
    * - `late`: like `once`, but a message that its receiver would ignore is not delivered and stays in flight.
    *
-   * The `late` model cannot check liveness, but it misses no invariant violation. Delivering an ignored message only
-   * removes it from the network. Leaving it in flight forever has the same effect on the nodes, and the model allows
-   * that.
+   * `late` cannot check liveness, but it finds every invariant violation that `once` finds. For the nodes, a message
+   * that is ignored is the same as one that never arrives, and `late` explores the runs in which it never arrives.
    */
   readonly messages: "late" | "once" | "lossy" | "set";
   /** Whether an fsync completes in the step that issues it, so that no crash can intervene. */
@@ -28,8 +27,8 @@ export interface Bounds {
   /**
    * Maximum number of timers that fire, across all nodes.
    *
-   * Without a limit, repeated heartbeats could pile up in flight and make the state space infinite. The `late` network
-   * model (see `messages`) then merges identical in-flight messages to a node into one.
+   * If this is Infinity, heartbeats could pile up in flight and make the state space infinite. To prevent that, the
+   * `late` network model (see `messages`) keeps only one copy of identical in-flight messages when there is no limit.
    */
   readonly maxTimeouts: number;
   /** The highest term, ballot or epoch that a node is allowed to reach. */

@@ -97,9 +97,11 @@ export class Cells {
    */
   succeeded = 0;
   /**
-   * For each transition that fires a timer, the bit mask of the client operations that the timer's handler completes
-   * successfully. The key is the transition's offset in `moves`. The `maxTimeouts` limit may forbid the transition, so
-   * these operations count as successful only once the search actually takes it.
+   * The client operations that succeed when a timer fires, as a bit mask. The key is the offset of the timer's
+   * transition in `moves`.
+   *
+   * These bits are kept out of `succeeded` at first, because the transition may never be explored: the limit on fired
+   * timers (`maxTimeouts`) can rule it out. The search adds the bits to `succeeded` when it does fire the timer.
    */
   readonly succeededByTimeout = new Map<number, number>();
   /**
@@ -255,8 +257,8 @@ export class Cells {
     if (cost !== Cost.timeout) this.succeeded |= succeeded;
     const isIdle =
       next === local && sent === 0 && (inbox === this.#inboxOf.data[cell] || this.#skipsIgnoredMessages);
-    // Omit a transition that has no effect. For example, a client operation that the node ignores is equivalent to one
-    // that has not arrived yet.
+    // Omit a transition in which the node changes nothing and sends nothing, because it leads to no new behavior. For
+    // example, if a node ignores a client request, the cluster continues as if the request had not arrived yet.
     if (isIdle && (isIgnored || cost !== Cost.none || this.#skipsIgnoredMessages)) return;
     if (cost === Cost.timeout && succeeded !== 0) this.succeededByTimeout.set(this.moves.length, succeeded);
     this.moves.push(isIdle ? cell : this.numberOf(next, inbox));
@@ -267,11 +269,11 @@ export class Cells {
   }
 
   /**
-   * Returns the node state to check the invariants against after an event, encoded by `encodeObservation`. `local` is
-   * the ID of the node's state after the event.
+   * Returns the input for the invariant check that follows an event. It packs `local`, the ID of the node's state after
+   * the event, together with whether the event was a restart.
    *
-   * As in a simulation run, the invariants are checked after each event that a node handles. A crash or a lost message
-   * is not such an event, so the result is then -1.
+   * Returns -1, meaning "skip the check", for a crash or a lost message. A simulation run likewise checks invariants
+   * only after events that a node handles.
    */
   #observationAfter(local: number, event: number): number {
     const { do: kind } = this.events.all[event]!;

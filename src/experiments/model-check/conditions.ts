@@ -47,16 +47,22 @@ export class Condition {
 /** A state from which a condition can no longer become true, reached by a path on which it never held. */
 export interface LivenessViolation {
   readonly state: number;
-  /** Each state's predecessor on a path along which the condition of the `eventually` property is never true. */
+  /**
+   * The predecessor of each state, by state ID. Following it backward from `state` to the initial state gives the
+   * counterexample: a path on which the awaited condition is never true.
+   */
   readonly parents: Int32Array;
 }
 
 /**
- * Checks an `eventually` property on a completed search. Returns a violation, or undefined if there is none.
+ * Checks that a condition eventually becomes true (an `eventually` property), once all states have been explored.
+ * Returns a violation, or undefined if there is none.
  *
- * The check assumes strong fairness: a step that is enabled infinitely often is eventually taken. Faults (crashes,
- * restarts, losses and duplicates) are exempt and need not occur. A fair path that never satisfies the condition
- * therefore ends in states from which the condition is unreachable without faults.
+ * A violation is a path on which the condition never holds, and that ends in a dead end: a state from which only a
+ * fault could still make the condition true. Faults are crashes, restarts, message losses and duplicates.
+ *
+ * Looking for dead ends is enough because the check assumes strong fairness for all steps except faults: a step that is
+ * enabled infinitely often is eventually taken.
  */
 export function findLivenessViolation(search: Search, condition: Condition): LivenessViolation | undefined {
   const canReach = findStatesReaching(search, condition);

@@ -8,7 +8,10 @@ import { MOVE_WIDTH } from "./cells.ts";
 const PRESERVED_SECTIONS = ["cluster", "services"] as const;
 
 /**
- * Formats a path as an ordinary scenario with manual scheduling, whose fault plan executes one step per millisecond.
+ * Formats the steps that lead to a violation as a scenario that replays them. The scenario uses `scheduling: manual`,
+ * in which messages arrive and timers fire only when an entry in `faults` says so. It has one such entry per
+ * millisecond.
+ *
  * `description` describes the violation, and `check` names the violated invariant, if any.
  */
 export function formatCounterexample(
@@ -92,8 +95,9 @@ class FaultPlanWriter {
   /**
    * Returns the `deliver` entry for the generated scenario's `faults` list, which delivers one in-flight message.
    *
-   * `isCopy` means that the counterexample needs the message to stay in flight, for example to deliver it again later.
-   * If no identical message is in flight, the entry then delivers a copy and leaves the original in flight.
+   * `isCopy` means that the message must still be in flight afterward, for example to be delivered again. If several
+   * identical messages are in flight, the entry simply delivers one of them. If there is only one, the entry delivers a
+   * copy of it.
    */
   #deliver(to: string, message: number, isCopy: boolean): Entry {
     const same = this.#inFlight.filter((one) => one.message === message);
@@ -155,8 +159,10 @@ export interface PathStep {
 }
 
 /**
- * Returns the steps that lead to a state, given each state's predecessor in `parents`. With symmetry reduction, the
- * path follows concrete states and matches each one by its canonical representative.
+ * Returns the steps that lead from the initial state to `state`, given each state's predecessor in `parents`.
+ *
+ * With symmetry reduction, the stored states may have their nodes renamed. The steps are therefore replayed from the
+ * initial state without renaming. Each step is one whose result equals the next stored state, up to node names.
  */
 export function pathTo(search: Search, parents: Int32Array, state: number): PathStep[] {
   const states: number[] = [];

@@ -16,8 +16,12 @@ interface Monitor {
   readonly ghosts: unknown[];
   readonly ids: Map<string, number>;
   /**
-   * Caches how the invariant's ghost state changes after a node takes a step. The key is the current ghost state and
-   * the node's new state (see `encodeObservation`), and the value is the next ghost state.
+   * Caches the results of the invariant's `check` function, which updates the invariant's history variable (its ghost
+   * state) after a node's step:
+   *
+   * (ID of the old ghost state, the node's state after the step) → ID of the new ghost state
+   *
+   * The node's state is packed by `encodeObservation`.
    */
   readonly next: PairTable;
   /** A one-sentence description of the violation. */
@@ -36,8 +40,10 @@ export function encodeObservation(local: number, isRestart: boolean): number {
 }
 
 /**
- * Interns the combined ghost states of all invariants, and their transitions after each step of a node. A ghost state
- * is an invariant's history variable: what it remembers about the past.
+ * Tracks what the invariants remember about the past. Each invariant has a history variable, called its ghost state.
+ *
+ * The tuple of all invariants' ghost states is called the combined state. This class gives each distinct tuple an
+ * integer ID, and caches which tuple follows it after a node's step.
  */
 export class GhostStates {
   readonly monitors: readonly Monitor[];
@@ -57,7 +63,10 @@ export class GhostStates {
     this.monitors = monitorsOf(spec);
   }
 
-  /** Returns the combined ghost state before any node has started. */
+  /**
+   * Returns the ID of the tuple that holds every invariant's initial history variable (ghost state), before any node
+   * has started.
+   */
   start(): number {
     return this.#idOf(this.monitors.map((monitor) => ghostId(monitor, monitor.ghosts[1])));
   }

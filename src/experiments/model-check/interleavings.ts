@@ -2,9 +2,9 @@ import { MOVE_WIDTH } from "./cells.ts";
 import type { Search } from "./search.ts";
 
 /**
- * One step of a node, identified by its event and by the bounded resource that it consumes, such as a crash or a
- * duplicate (`cost`). The same event can deliver a copy of a message or the message itself, and only `cost` tells the
- * two apart.
+ * Identifies one step of a node. `cost` says which limit the step counts against, such as the number of crashes or
+ * duplicates (see `Cost`). It is needed because delivering a message and delivering a duplicate of that message have
+ * the same `event`.
  */
 interface Transition {
   readonly node: number;
@@ -51,9 +51,9 @@ function countFrom(
       if (sleeping.some((one) => one.node === node && one.event === event && one.cost === cost)) continue;
       if (remaining.depth === 0) remaining.steps = 0;
       if (--remaining.steps < 0) return count;
-      // Sleep set: a move that was already explored stays excluded, because another interleaving covers it. Moves of
-      // the node that just moved are the exception. They do not commute with the move just taken, so they become
-      // eligible again.
+      // `sleeping` lists the steps to skip, because an interleaving that was already counted takes them first. Steps of
+      // different nodes commute, so keep skipping those of the other nodes. This node's steps do not commute with the
+      // step that it just took, so allow them again.
       const stillAsleep = sleeping.filter((one) => one.node !== node);
       remaining.depth--;
       count += countFrom(search, next, stillAsleep, remaining);

@@ -32,12 +32,15 @@ export type NodeEvent =
 
 /** The effect of an event at one node. */
 export interface LocalStep {
-  /** The node's next local state. */
+  /** The ID of the node's state after the event. */
   readonly local: number;
   readonly sent: readonly Sent[];
   /** The operations, by index, that succeeded in this step. */
   readonly succeeded: readonly number[];
-  /** Whether the program ignored the event, which means that its handler wrote nothing to the node's state. */
+  /**
+   * Whether the program ignored the event: its handler sent no message to a replica and wrote nothing to the node's
+   * state.
+   */
   readonly isIgnored: boolean;
 }
 
@@ -181,9 +184,9 @@ export class LocalSteps {
   }
 
   /**
-   * Returns whether the program ignores the event, which means that its handler never writes to the node's state. The
-   * handler runs on a frozen copy of the state, where any write throws. So a handler that assigns a field its current
-   * value is not ignoring the event.
+   * Returns whether the event's handler makes no assignment to the node's state. Even an assignment that leaves a
+   * field's value unchanged makes the result false. To detect assignments, the handler runs on a frozen copy of the
+   * state, where any write throws.
    */
   #isIgnored(local: number, event: NodeEvent): boolean {
     const node = this.nodeOf[local]!;

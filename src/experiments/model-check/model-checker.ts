@@ -17,7 +17,10 @@ export type Finding = "holds" | "violated" | "unknown";
 /** A property of all interleavings, and its current result. */
 export interface Property {
   readonly kind: "invariant" | "always" | "sometimes" | "eventually";
-  /** For an invariant, its name. For the other kinds, the text of the condition, as written in the scenario. */
+  /**
+   * The name of the invariant or, for an `always`, `sometimes` or `eventually` property, its condition as written in
+   * the scenario.
+   */
   readonly name: string;
   finding: Finding;
   /** Explains the finding: what was violated, why the finding is `unknown`, or a caveat on `holds`. */
@@ -223,7 +226,8 @@ export class ModelChecker {
     for (const [index, property] of this.#properties.entries()) {
       const { kind, finding } = property;
       if (finding !== "unknown") continue;
-      // `#properties` starts with the invariants, in the same order as `monitors`.
+      // Look up the property's monitor, the object that checks an invariant. The indexes match because `#properties`
+      // lists the invariants first, in the order of `monitors`. Other properties get undefined.
       const monitor = this.search.ghostStates.monitors[index];
       if (monitor?.servesClients === true) {
         // If no step changed the invariant's ghost state (history variable), the invariant may hold vacuously.

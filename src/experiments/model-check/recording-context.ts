@@ -98,8 +98,8 @@ export class RecordingContext implements Context {
   }
 
   /**
-   * Clients are not part of the explored state, so a response to a client is never delivered. `send` only records
-   * whether the operation succeeded.
+   * Records whether the client's operation succeeded. The response itself is dropped, because the model checker does
+   * not model clients.
    */
   respond(to: NodeId, response: ClientResponse): void {
     this.send(to, { ...response, kind: "Response" });

@@ -9,13 +9,17 @@ const THIS = -2;
 const OTHER = -3;
 
 /**
- * Symmetry reduction over interchangeable nodes: replicas of one program that start in the same state. States that
- * differ only by a permutation of these nodes are equivalent, so only the state in which the nodes are sorted is
- * explored.
+ * Symmetry reduction. Replicas of one program that start in the same state are interchangeable: renaming them gives an
+ * equivalent cluster state. This class sorts those replicas into a canonical order, so that equivalent states are
+ * explored only once.
  *
- * A node's sort key comes from its own cell (local state and inbox) and from how the cells of non-interchangeable nodes
- * refer to it. If interchangeable nodes do not refer to each other, the reduction is optimal. Otherwise some equivalent
- * states are explored more than once, which costs time but misses nothing.
+ * A replica's sort key has two parts:
+ *
+ * - Its own state and inbox (together called a cell).
+ * - Where its ID appears in the states and inboxes of the nodes that are not interchangeable, such as a coordinator.
+ *
+ * If interchangeable replicas never refer to each other, the reduction is optimal. Otherwise, some equivalent states
+ * are explored more than once, which costs time but misses nothing.
  */
 export class Symmetry {
   /** The interchangeable nodes, in order. */
@@ -30,9 +34,11 @@ export class Symmetry {
    */
   readonly #signatureIds = new Map<string, number>();
   /**
-   * Caches of signatures, which are descriptions with node IDs replaced by placeholders. There is one cache each for
-   * cells (a node's state and inbox), node states and messages. The row is the ID of the described item, and the column
-   * is the node that the placeholder `THIS` stands for.
+   * Caches of signatures. A signature describes an item from the viewpoint of one node: that node's ID is replaced by
+   * "this node", and the IDs of the other interchangeable nodes by "another node".
+   *
+   * There is one cache each for cells (a node's state and inbox), node states and messages. The row is the item's ID,
+   * and the column is the node whose viewpoint is used.
    */
   readonly #cellSignatures: Grid;
   readonly #localSignatures: Grid;
@@ -86,24 +92,27 @@ export class Symmetry {
   }
 
   /**
-   * Finds the twins in a cluster state that `sort` has put in canonical order. An interchangeable node is a twin if
-   * swapping its ID with that of the previous interchangeable node leaves the state unchanged. The previous node then
-   * has equivalent transitions and messages, so the search can skip the twin's transitions.
+   * Finds the nodes whose steps the search can skip because they mirror another node's steps. For example, if replicas
+   * n1 and n2 can swap IDs without changing the cluster state, exploring the steps of n1 is enough. n2 is then called a
+   * twin.
+   *
+   * Each replica is compared only with the one before it in `#interchangeable`, so `sort` must have put the state in
+   * canonical order.
    */
   findTwins(vector: Int32Array): void {
     const interchangeable = this.#interchangeable;
     for (let position = 0; position < interchangeable.length; position++) this.#readKey(vector, position);
-    // The nodes are already in order of their sort keys. So if a node's key is not greater than the previous node's,
-    // the two keys are equal.
+    // A node can be a twin of the previous node only if their sort keys are equal, so test that first. The keys are in
+    // ascending order, so "not less than" means equal.
     for (let index = 1; index < interchangeable.length; index++)
       this.#twins[interchangeable[index]!] =
         !this.#isBefore(index - 1, index) && this.#isTwin(vector, index) ? 1 : 0;
   }
 
   /**
-   * Returns whether the search can skip an event because it explores a symmetric one. That is the case if the event
-   * occurs at a twin or delivers a message from a twin. A twin is a node that can swap IDs with the previous
-   * interchangeable node without changing the cluster state.
+   * Returns whether the search can skip an event because it explores a mirror image of that event. For example, suppose
+   * that `findTwins` found that replicas n1 and n2 can swap IDs without changing the cluster state. Events at n2, and
+   * deliveries of messages from n2, are then skipped in favor of those of n1.
    */
   isTwinMove(node: NodeId, event: number): boolean {
     if (this.#twins[node] === 1) return true;
@@ -145,9 +154,12 @@ export class Symmetry {
   }
 
   /**
-   * Returns a number that identifies the contents of a cell (one node's state and inbox) after the IDs of
-   * interchangeable nodes are replaced by placeholders: `THIS` for `node`, and `OTHER` for the rest. Two nodes get the
-   * same number if they appear in the same places in the cell.
+   * Returns a number that describes how `node` appears in a cell, which is the state and inbox of any one node. The
+   * number identifies the cell's contents with the ID of `node` replaced by "this node", and the other interchangeable
+   * IDs by "another node".
+   *
+   * For example, n1 and n2 get the same number from a coordinator's cell if the coordinator holds the same information
+   * about both.
    */
   #cellSignature(cell: number, node: NodeId): number {
     const known = this.#cellSignatures.get(cell, node);
@@ -208,8 +220,8 @@ export class Symmetry {
   }
 
   /**
-   * Returns whether a cell (one node's state and inbox) contains the ID of an interchangeable node. If not, the cell
-   * changes only when the node that it belongs to is renamed.
+   * Returns whether a cell (one node's state and inbox) mentions the ID of any interchangeable node. A cell that
+   * mentions none needs no update when `sort` swaps the IDs of other nodes.
    */
   #refersToInterchangeable(cell: number): boolean {
     const known = this.#hasReference.get(cell, 0);

@@ -52,8 +52,10 @@ export interface EvaluatedSetting {
    */
   readonly cost: number;
   /**
-   * The range of the mean cost, if the cost is censored in some runs (known only within bounds). `high` may be
-   * Infinity, in which case `cost` uses the lower bounds of those runs.
+   * The lowest and highest possible mean cost. Present if some runs could measure the cost only as a range, such as "at
+   * least 5 s" for an event that had not occurred by the end.
+   *
+   * For such an open-ended range, `high` is Infinity, and `cost` counts the run at its lower bound (5 s).
    */
   readonly costBounds?: readonly [low: number, high: number];
   /**
@@ -88,22 +90,22 @@ export interface EvaluatedSetting {
    */
   readonly verdict: "holds" | "fails" | "undecided" | "open";
   /**
-   * A sentence that explains why the constraint held or failed in one run, which need not be typical. It comes from the
-   * first run that agrees with `verdict`. While more runs are needed for a verdict, it comes from a run that met the
-   * constraint, if any did.
+   * A sentence that explains the constraint's outcome in one example run, which need not be typical. The example is the
+   * first run that supports `verdict`, such as the first failing run for `fails`. For `open`, the first passing run is
+   * preferred.
    */
   readonly evidence?: string;
   /**
-   * The result of testing these parameter values again with much longer runs. This is done only for the lowest-cost
-   * values that meet the constraint, and for failing values that cost slightly less.
+   * The result of testing these parameter values again with runs much longer than the scenario's duration. Only the
+   * cheapest passing values and slightly cheaper failing values are tested this way.
    *
-   * The longer runs do not count toward `runs`. They can overturn a verdict that the constraint holds, but no other
-   * verdict.
+   * The long runs can change `verdict` from `holds` to `fails` or `undecided`. They never change another verdict, and
+   * they do not count toward `runs`.
    */
   readonly longRuns?: LongRunResult;
   /**
-   * Why these parameter values could not be tested with much longer runs, such as an exceeded run limit. Set only if
-   * the first such run was skipped.
+   * Why the test with much longer runs was abandoned: its first run could not finish, for example because it exceeded
+   * `run.limits`. If a later run of that test cannot finish, it counts as undecided in `longRuns` instead.
    */
   readonly longRunsSkipped?: string;
   /**
@@ -118,8 +120,9 @@ export interface OptimizeResult extends Scope {
   /**
    * The outcome of the search.
    *
-   * - `found`: `best` meets the constraint, and every cheaper setting fails (see `COST_TOLERANCE`).
-   * - `none`: every setting fails.
+   * - `found`: `best` meets the constraint, and every cheaper combination of parameter values fails it. Measured costs
+   *   within `COST_TOLERANCE` count as equal.
+   * - `none`: every combination fails the constraint.
    * - `inconclusive`: anything else.
    */
   readonly kind: "found" | "none" | "inconclusive";
@@ -166,7 +169,8 @@ interface Candidate {
   growingBacklog?: string | undefined;
   longRuns?: LongRunCheck;
   /**
-   * The number of runs started so far to test this candidate over a much longer duration. It also numbers their seeds.
+   * The number of long runs started for this candidate. These are the runs, much longer than the scenario's duration,
+   * that double-check its verdict. The nth long run uses seed n.
    */
   longSeeds: number;
 }
@@ -174,8 +178,8 @@ interface Candidate {
 /** Number of runs per setting in the first round. */
 const INITIAL_RUNS = 4;
 /**
- * Minimum number of runs before the search gives up on a parameter combination whose runs too often cannot tell whether
- * the constraint holds.
+ * A run can end without showing whether the constraint holds. If that happens too often for a parameter combination to
+ * pass, the search gives up on the combination, but only after this many runs.
  */
 const MIN_RUNS_UNDECIDED = 16;
 /**
@@ -260,8 +264,8 @@ export class Optimizer implements Experiment {
     for (const [index, row] of rows.entries()) {
       const one = this.#batch[index]!;
       if (this.#isLong) {
-        // Only a run much longer than the scenario's duration shows whether a backlog levels off. So its report of a
-        // growing backlog, or of none, replaces the report from the shorter runs.
+        // Short runs cannot tell a backlog that grows forever from one that levels off later. If this long run met the
+        // constraint, trust it instead: overwrite the backlog warning, or clear it if the long run has none.
         if (row.longRun?.whole === "valid") one.growingBacklog = row.growingBacklog;
         one.longRuns!.take(row);
         continue;
@@ -304,8 +308,9 @@ export class Optimizer implements Experiment {
   }
 
   /**
-   * Returns the parameter combinations that may cost less than `best` and have not been shown to violate the
-   * constraint. Measured costs are compared seed by seed.
+   * Returns the parameter combinations that could still beat `best`: they may cost less, and have not been shown to
+   * violate the constraint. If the cost is measured in the runs, each run is compared with the run of `best` that used
+   * the same seed.
    */
   #contendersOf(best: Candidate): Candidate[] {
     const { cost } = this.#plan;
@@ -321,9 +326,13 @@ export class Optimizer implements Experiment {
   }
 
   /**
-   * Returns a confidence interval for the mean of (cost of `one` − cost of `best` + tolerance), pairing runs with the
-   * same seed. The tolerance is `COST_TOLERANCE` times the cost of `best`. If a cost is known only within bounds, uses
-   * the smallest difference that the bounds allow. Returns undefined if there are too few runs.
+   * Returns a confidence interval for how much more `one` costs than `best`, or undefined if there are too few runs. An
+   * interval that reaches below 0 means that `one` may be cheaper.
+   *
+   * - Runs with the same seed are compared with each other.
+   * - `COST_TOLERANCE` times the cost of `best` is added to each difference, so that a near tie does not count as
+   *   cheaper.
+   * - If a cost is known only as a range, the end that favors `one` is used.
    */
   #excessOf(one: Candidate, best: Candidate): Pick<Estimate, "low" | "high"> | undefined {
     if (best.totals.high === Infinity) return { low: -Infinity, high: -Infinity };
@@ -336,8 +345,9 @@ export class Optimizer implements Experiment {
   }
 
   /**
-   * Returns the settings that need more runs to show whether `leader`, the cheapest setting so far, really has the
-   * lowest measured cost.
+   * Returns the candidates that need more runs to confirm that `leader`, the cheapest candidate so far, is really the
+   * cheapest. This is needed only if the cost is a metric, which varies between runs. A cost that is computed from the
+   * parameter values is exact.
    */
   #nextToCompare(leader: Candidate | undefined): Candidate[] {
     const { cost, maxRuns } = this.#plan;
@@ -347,20 +357,24 @@ export class Optimizer implements Experiment {
     );
     const behind = contenders.filter(({ runs }) => runs < leader.runs);
     if (behind.length > 0) return behind;
-    // If two costs are known only within bounds and those bounds overlap, more runs cannot tell which is lower.
+    // Give the leader more runs only if they could show that it is cheaper than a contender. They cannot if both costs
+    // are known only as ranges and the ranges overlap.
     const canSeparate = contenders.some((one) => (this.#excessOf(one, leader)?.high ?? 0) >= 0);
     return canSeparate && leader.runs < maxRuns ? [leader] : [];
   }
 
   /**
-   * Returns the next jobs that test a parameter combination with runs much longer than the scenario's duration. The
-   * best combination, if there is one, is tested first. Then come slightly cheaper combinations that violated the
-   * constraint in most of their runs.
+   * Returns the next jobs that double-check a verdict with runs much longer than the scenario's duration. They test, in
+   * this order:
+   *
+   * 1. The best parameter combination, if there is one, in case it fails later on.
+   * 2. The failing combinations that cost just less than the best, in case their failure is only temporary, such as
+   *    during a warm-up. Only combinations that passed at most half of their runs qualify.
    */
   #nextLongRuns(best: Candidate | undefined): SweepJob[] {
     const { condition, probability, confidence } = this.#plan;
-    // Do not test with longer runs if the constraint is a boolean metric, such as `recovered`. Unlike a latency limit,
-    // it is not measured over a time window that a longer run would extend.
+    // Long runs work by extending the time window of a metric such as latency. A constraint that is just a boolean
+    // metric, such as `recovered`, has no window to extend, so it gets no long runs.
     if (condition.kind === "metric") return [];
     if (best !== undefined && this.#verdictOf(best) === "holds")
       best.longRuns ??= new LongRunCheck({ kind: "reliable", probability, confidence });

@@ -19,8 +19,9 @@ export interface RarePlan {
   /** The gauge value that counts as the rare event, such as a queue length of 100. Also called the target. */
   readonly threshold: number;
   /**
-   * The climb from `baseline` to `threshold` is divided into stages. This is the number of simulations per stage. Each
-   * resumes, with a new seed, a run that completed the previous stage.
+   * The number of simulations per stage. The search raises the gauge (such as a queue length) from `baseline` to
+   * `threshold` in stages, for example from 5 to 10, then from 10 to 20. Each simulation resumes a run that completed
+   * the previous stage, with a new seed.
    */
   readonly splits: number;
 }
@@ -43,11 +44,17 @@ export interface RareEstimate {
    * that value once it has risen above its healthy range.
    */
   readonly probes: readonly number[];
-  /** The highest value of the watched gauge in any of the runs that were resumed from checkpoints. */
+  /**
+   * The highest value that the gauge under study, such as a queue length, reached in the simulations that tried to
+   * drive it to the threshold.
+   */
   readonly maxLevel: number;
   /**
-   * Whether the estimate was abandoned because the watched gauge stayed too long in its healthy range, or too long
-   * between that range and the threshold.
+   * Whether this splitting run gave up because the gauge (such as a queue length) stopped making progress. That means
+   * that the simulation ran out of events, or that one of these lasted over `MAX_EXCURSION_EVENTS` events:
+   *
+   * - Waiting for the gauge to rise above the baseline.
+   * - Waiting for it to either rise to its goal or fall back to the baseline.
    */
   readonly isStuck: boolean;
   /**
@@ -89,8 +96,9 @@ interface Arrival {
  */
 const TARGET_PASS_FRACTION = 0.14;
 /**
- * Before each stage of the gauge's climb, preliminary runs choose the gauge value at which the stage ends. This is
- * their number, as a fraction of `RarePlan.splits`.
+ * The number of trial simulations per stage, as a fraction of `RarePlan.splits`. The search raises a gauge, such as a
+ * queue length, to the threshold in stages. Before each stage, trial simulations show how far the gauge tends to rise,
+ * which determines the stage's goal.
  */
 const PILOT_FRACTION = 0.2;
 /**
@@ -114,17 +122,17 @@ export function startRun(
 }
 
 /**
- * Estimates how often a gauge, such as a queue length, climbs from its healthy baseline to `plan.threshold`. Uses
+ * Estimates how often a gauge, such as a queue length, rises from its healthy baseline to `plan.threshold`. Uses
  * forward flux sampling (Allen, Frenkel & ten Wolde, J. Chem. Phys. 124, 024102, 2006).
  *
- * The climb is divided at intermediate gauge values, called levels. Runs that reach one level are resumed many times
- * with new seeds, and each continuation is called a branch. The fraction of branches that reach the next level before
- * falling back to the baseline estimates the probability of that step. The product of these fractions is the
- * probability of the whole climb. Separate preliminary branches choose each level, so the choice does not bias the
- * estimate.
+ * The rise is divided into stages that end at intermediate gauge values, called levels. Runs that reach one level are
+ * resumed many times with new seeds, and each continuation is called a branch. If 10% of the branches get from 5 to 10
+ * before falling back to the baseline, and 20% get from 10 to 20, the probability of getting from 5 to 20 is 2%.
+ * Separate trial branches choose the levels, so that the choice does not bias the estimate.
  *
- * The result has that probability and the mean time per attempted climb (`cycleUs`). Both are unbiased, and the mean
- * time to the threshold is E[cycleUs] / E[probability]. The mean of the quotients would be biased.
+ * To get the mean time until the threshold is reached, call this function with several seeds and divide the mean
+ * `cycleUs` by the mean `probability`. Both means are unbiased, whereas averaging `cycleUs / probability` would be
+ * biased.
  */
 export function estimateRareEvent(
   spec: ClusterSpec,
@@ -178,8 +186,9 @@ class Sampler {
   }
 
   /**
-   * Simulates until the watched gauge (such as a queue length) has risen above its healthy range `plan.splits` times.
-   * Returns a checkpoint taken at each rise, and the mean time that the gauge spent in the healthy range before a rise.
+   * Collects the starting points for the first stage. Simulates normally and takes a checkpoint each time that the
+   * gauge (such as a queue length) rises above `plan.baseline`, until there are `plan.splits` checkpoints. Also returns
+   * the mean time that the gauge spent at or below the baseline before each rise.
    */
   #leaveBaseline(): { readonly arrivals: readonly Arrival[]; readonly timeAtBaselineUs: number } {
     const { baseline, threshold, splits } = this.#plan;
@@ -204,9 +213,9 @@ class Sampler {
   }
 
   /**
-   * Chooses the gauge value that the next stage of the climb must reach. Runs preliminary simulations from the
-   * checkpoints in `arrivals`, which completed the previous stage. Returns the value that about one in seven of those
-   * simulations reaches.
+   * Chooses the next intermediate goal for the gauge (such as a queue length) on its way to the threshold. Runs trial
+   * simulations from `arrivals`, the checkpoints at which the gauge reached the previous goal, `level`. Returns the
+   * gauge value that about one in seven of them reaches.
    */
   #nextLevel(arrivals: readonly Arrival[], level: number): number {
     const { splits, threshold } = this.#plan;
@@ -239,8 +248,8 @@ class Sampler {
     const cluster = Cluster.restore(spec, seed, checkpoint, new Trace("off"), NO_RECORDING);
     const levelOf = createGaugeReader(cluster, this.#plan.watched);
     let level = levelOf();
-    // One event can raise the gauge by more than 1, so the checkpoint may already be at or above `until`. In that case,
-    // there is nothing to simulate.
+    // One event can raise the gauge by more than 1, so the gauge may already be at or above `until` when the run
+    // resumes. In that case, there is nothing to simulate.
     if (level >= until) return { highest: level, durationUs: 0, arrival: from };
     let highest = level;
     while (this.#plan.baseline < level && level < until && this.#step(cluster, checkpoint.events)) {
@@ -254,9 +263,11 @@ class Sampler {
   }
 
   /**
-   * Executes one event. Returns false and marks the whole rare-event estimate as stuck if no event is left, or if more
-   * than `MAX_EXCURSION_EVENTS` have run since the event numbered `since`. That event is where the run started or
-   * resumed, or where the gauge last rose above its healthy range.
+   * Executes one event and returns true, unless the simulation is stuck: it has no event left, or has waited more than
+   * `MAX_EXCURSION_EVENTS` events for the gauge to rise or fall. Once it is stuck, every call returns false, and the
+   * estimate is reported with `isStuck`.
+   *
+   * @param since - The value of `cluster.events` when the wait began.
    */
   #step(cluster: Cluster, since: number): boolean {
     this.#isStuck ||= cluster.events - since > MAX_EXCURSION_EVENTS || !cluster.step();

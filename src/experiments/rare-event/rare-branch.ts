@@ -1,6 +1,6 @@
 /**
- * A kind of event that the scenario's configuration makes possible, such as a downstream call with a low `probability`.
- * A short run may contain too few such events to reflect their effect.
+ * Something that happens only occasionally in a scenario, such as a downstream call that a service makes for 0.1% of
+ * its requests. If it happens only a few times in a run, results such as the mean latency can be misleading.
  */
 import { pluralize, formatDuration, pow, valuesOf } from "../../base/index.ts";
 import {
@@ -31,13 +31,13 @@ interface Branch {
 }
 
 /**
- * A run and its request counts. The counts give the expected frequency of random events: a call with probability 1%
- * from a node that received 500 requests is expected 5 times.
+ * A run and its request counts, which are used to predict how often each random event occurs. For example, if a service
+ * received 500 requests and calls a database for 1% of them, 5 database calls are expected.
  */
 interface Sample extends Pick<Run, "scenario" | "cluster"> {
   /**
-   * The run length that the caller asks about, divided by the length of this run. The expected number of each random
-   * event in this run is multiplied by it.
+   * The factor that extrapolates event counts from this sample run to the duration that the caller wants to assess. For
+   * example, it is 6 if a 10 s sample stands in for a 60 s run.
    */
   readonly scale: number;
   readonly estimand: Estimand;
@@ -73,21 +73,22 @@ const TIMERS = new Set(
   ),
 );
 /**
- * The minimum number of times that a timer must fire for a run to reflect its effect. It is lower than
- * `MIN_OCCURRENCES`, the minimum for random events, because timers are regular.
+ * A periodic timer must fire at least this many times in a run. Otherwise, the run is reported as too short to measure
+ * the timer's effect on results such as latency. Timers are regular, so they need fewer occurrences than random events
+ * (`MIN_OCCURRENCES`).
  */
 const MIN_PERIODS = 10;
 
 /**
- * The kinds of run annotation (note) that record a reaction of the system, such as a failover. `perNote` is 1 if a
- * reaction produces one note, and 0.5 if it produces two.
+ * The kinds of annotation (note) in a run that record the system reacting to a problem, such as a failover. `perNote`
+ * is the number of reactions that one annotation counts as: 1, or 0.5 if each reaction produces two annotations.
  */
 const NOTED_REACTIONS: Readonly<Record<string, { description: string; perNote: number }>> = {
   elected: { description: "a reelection in", perNote: 1 },
   failover: { description: "a failover in", perNote: 1 },
   rebalance: { description: "a rebalance of", perNote: 1 },
-  // Removing an unhealthy backend and later restoring it count as one reaction. The run records an annotation for each
-  // of the two steps, so each annotation counts as half a reaction.
+  // Removing an unhealthy backend and later restoring it produce one annotation each. Count the two as a single
+  // incident.
   health: { description: "the removal of a backend by", perNote: 0.5 },
 };
 
@@ -170,12 +171,14 @@ export function findRareReaction(run: Run): string | undefined {
 }
 
 /**
- * Describes a reaction of the system, such as a circuit breaker opening, that never occurred in the run but could still
- * reject more than `maxFraction` of the requests. By the rule of three, an event that did not occur in a run is
- * expected at most 3 times per run, with 95% confidence.
+ * Describes a protective mechanism, such as a circuit breaker, that never triggered in the run but whose outages are
+ * too long to dismiss. Returns undefined if there is none.
  *
- * @param stressed - A second run of the scenario under harsher conditions. A reaction is ignored as impossible if
- *   neither run contains anything that could trigger it, such as a failed call for a circuit breaker.
+ * An event that was never seen may still average up to 3 occurrences per run (the rule of three, at 95% confidence). So
+ * a mechanism is reported if 3 of its outages would cover more than `maxFraction` of the run.
+ *
+ * @param stressed - A second run of the scenario under harsher conditions. A mechanism is ignored if neither run
+ *   contains anything that could trigger it, such as a failed call for a circuit breaker.
  */
 export function findUnseenOutage(run: Run, stressed: Run, maxFraction: number): string | undefined {
   const { untilUs } = run.cluster.spec;
@@ -195,9 +198,11 @@ export function findUnseenOutage(run: Run, stressed: Run, maxFraction: number): 
 }
 
 /**
- * Describes retries or redeliveries that occur only a few times in `longer`, a continuation of `run`. They show that
- * the load is close to starting a feedback loop, such as a retry storm, that `run` is too short to sample. Retries and
- * redeliveries within `run` itself do not count, because most of them occur during startup.
+ * Looks for early signs of a retry storm or a similar feedback loop. `longer` continues `run` past its end. If the
+ * added time has a few retries or redeliveries (fewer than `MIN_OCCURRENCES`), the system is near such a loop, and
+ * `run` is too short to measure the effect. Returns a description in that case.
+ *
+ * Retries and redeliveries during `run` itself are not counted, because most of them occur at startup.
  */
 export function findRareFeedback(run: Run, longer: Run): string | undefined {
   const counts = new Map<string, number>();
@@ -312,8 +317,8 @@ function clientBranches(group: ClientGroup, sample: Sample): Branch[] {
     ...tailBranches(group.workload, requests, owner, sample),
   ];
   const own = { description: `a request of ${owner}`, expected: requests };
-  // If the client group sends fewer than `MIN_OCCURRENCES` requests in total, report only that. Each of its operations
-  // and keys is rarer still, and is not reported separately.
+  // If the client group as a whole sends too few requests, return its total as the only rare event. Its individual
+  // operations and keys are rarer still, but naming one of them in the message would hide the real cause.
   return requests * sample.scale < MIN_OCCURRENCES ? [own] : branches;
 }
 
@@ -327,8 +332,9 @@ function expectRequests({ name = "clients", workload, clients }: ClientGroup, sa
   const { rate = 0, thinkTime, from = 0 } = workload as Load;
   const activeUs = Math.max(0, cluster.spec.untilUs - from);
   const sent = clients.reduce((sum, one) => sum + requests[cluster.nodeNamed(one)!.id]!, 0);
-  // Closed-loop clients also wait for responses, so the think time gives only an upper bound on their number of
-  // requests.
+  // A closed-loop client sends at most one request per think time, so the group sends at most (clients × active time /
+  // think time) requests. It sends fewer if responses are slow, so also cap the result at the number actually sent plus
+  // one per client.
   if (thinkTime !== undefined)
     return activeUs && Math.min(sent + clients.length, (clients.length * activeUs) / meanUs(thinkTime));
   if (sent >= MIN_OCCURRENCES) return sent;

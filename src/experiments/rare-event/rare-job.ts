@@ -68,13 +68,13 @@ export interface PreparedRare {
   readonly query: RareEventQuery;
   readonly seed: string;
   /**
-   * The user's scenario, including `--set` overrides. Unlike `scenario` below, it always keeps its own duration,
-   * checks, metrics and claims.
+   * The scenario as the user wrote it, with `--set` overrides applied. The `scenario` field below is the version that
+   * the search runs, which may have its time limit, checks, metrics and claims removed.
    */
   readonly written: Scenario;
   /**
-   * The scenario to run. If its load and configuration stay the same over time (it is stationary), its time limit is
-   * removed. Otherwise it is the same as `written`.
+   * The scenario that the search runs. If the load and configuration are constant over time (stationary), this is the
+   * user's scenario without its time limit, checks, metrics and claims. Otherwise, it is the user's scenario unchanged.
    */
   readonly scenario: Scenario;
   readonly spec: ClusterSpec;
@@ -89,8 +89,8 @@ export function prepareRare(
 ): Result<PreparedRare, readonly InputError[]> {
   const written = parseCombination(source, []);
   if (!written.ok) return written;
-  // The search simulates past the scenario's `run.until`. So treat a load as temporary if it has any end time, even one
-  // after `run.until`.
+  // The search is valid only if the load and configuration stay constant. It simulates past the scenario's `run.until`,
+  // so even a load that ends after that time counts as a change. Passing `untilUs: Infinity` catches such a load.
   const nonstationaryReason =
     findScheduledChange(written.value) ??
     findTemporaryLoad({ ...written.value, untilUs: Infinity }) ??
@@ -133,7 +133,8 @@ export function rareScenarioText(
   { seed, reseeds, reachedUs }: RarePath,
 ): string {
   const data = withoutLesson(dataOf(written.text));
-  // A scenario that is not stationary keeps its original duration, because it may schedule events up to that time.
+  // Normally, end the run 1 to 2 seconds after the rare event. If the scenario's load or configuration changes over
+  // time, keep its original duration instead, because it may schedule changes up to that time.
   const until = formatDuration(
     nonstationaryReason === undefined ? Math.ceil(reachedUs / 1e6 + 1) * 1e6 : written.untilUs,
   );
@@ -156,10 +157,10 @@ export class RareRunner {
   #prepared: PreparedRare | undefined;
 
   /**
-   * Executes a job.
+   * Executes a job, which is either an ordinary simulation or a call to `estimateRareEvent`.
    *
-   * @param shouldStop - Polled only by a job without `probes`, which is an ordinary simulation. That job returns a
-   *   partial result once this function returns true.
+   * @param shouldStop - Ends an ordinary simulation early, with a partial result, by returning true. It has no effect
+   *   on `estimateRareEvent`.
    */
   run({ source, query, seed, probes }: RareJob, shouldStop = (): boolean => false): RareJobResult {
     const key = JSON.stringify([source, query]);
@@ -187,8 +188,8 @@ export interface DirectRun {
   /** The simulated time, summed over all runs. */
   readonly durationUs: number;
   /**
-   * The part of `durationUs` during which the watched gauge (such as a queue length) was in its healthy range, at or
-   * below the baseline.
+   * The part of `durationUs` during which the watched gauge (such as a queue length) was at or below
+   * `RarePlan.baseline`, the highest value that counts as healthy.
    */
   readonly timeAtBaselineUs: number;
   readonly excursions: number;
@@ -196,13 +197,16 @@ export interface DirectRun {
   readonly hitsUs: readonly number[];
   readonly maxLevel: number;
   /**
-   * A few high values of the watched gauge (such as a queue length). `count` is the number of times that the gauge rose
-   * from its healthy range to at least that value.
+   * How often the gauge (such as a queue length) reached certain high values. `count` is the number of times that it
+   * rose from the baseline to at least `level`.
+   *
+   * The levels are the gauge's highest, 5th, 20th and 100th highest peaks, and the first value above the highest peak
+   * (capped at the threshold).
    */
   readonly peaks: readonly { readonly level: number; readonly count: number }[];
   /**
-   * Describes an event that the scenario's configuration makes possible, such as a call with a low `probability`, but
-   * that is expected fewer than `MIN_OCCURRENCES` times in `durationUs`. Undefined if there is none.
+   * A message about a random event that is too rare for this simulation to sample well, such as a downstream call with
+   * a very low `probability`. Undefined if there is none. See `findRareBranch`.
    */
   readonly rareBranch: string | undefined;
   /**
@@ -211,8 +215,8 @@ export interface DirectRun {
    */
   readonly path: RarePath | undefined;
   /**
-   * Set if the run was stopped before it used its event budget. It is then too short to test the assumptions of
-   * splitting.
+   * Set if the simulation was stopped early, for example by a time limit. It then has too little data to show whether
+   * `estimateRareEvent` is valid for this scenario.
    */
   readonly isPartial?: true;
 }
@@ -232,11 +236,11 @@ const PEAK_RANKS = [1, 5, 20, 100];
 const BRANCH_SAMPLE_EVENTS = 10_000;
 
 /**
- * Simulates the scenario normally, without resuming runs from checkpoints, and records how high the watched gauge
- * rises. The total number of events is limited in proportion to `plan.splits`.
+ * Simulates the scenario normally, without resuming runs from checkpoints, and records how high the watched gauge (such
+ * as a queue length) rises. It executes at most `plan.splits * EVENTS_PER_SPLIT` events in total.
  *
- * A system may never recover once the gauge reaches `plan.threshold`, so a new run with another seed starts each time
- * that happens. A scenario whose load or configuration changes over time is run only once.
+ * A run ends when the gauge reaches `plan.threshold`, because the system may never recover from that. If the scenario's
+ * load and configuration are constant, the remaining events go to further runs with new seeds.
  */
 function observeDirectly(
   { scenario, spec, plan, nonstationaryReason }: PreparedRare,
@@ -269,8 +273,9 @@ function observeDirectly(
   }
 
   heights.sort((one, other) => other - one);
-  // These counts are later compared with the counts that splitting predicts. Include the lowest gauge value that was
-  // never reached, because a count of 0 can also show that a prediction is wrong.
+  // Count how often the gauge reached a few high values, so that the search can check the predictions of
+  // `estimateRareEvent` against these counts. Include the value just above the highest peak. Its count is 0, which
+  // exposes a prediction that is too high.
   const levels = new Set([
     Math.min(threshold, maxLevel + 1),
     ...PEAK_RANKS.flatMap((rank) => heights[rank - 1] ?? []),

@@ -17,11 +17,17 @@ export interface RareResult {
    * (`direct`), or by forward flux sampling (`splitting`). Absent if there is no estimate.
    */
   readonly method?: "direct" | "splitting";
-  /** The reason that splitting does not apply to this scenario, if any. */
+  /**
+   * Why forward flux sampling (see `estimateRareEvent`) would give an unreliable estimate for this scenario, for
+   * example because the load changes over time. Absent if no such reason was found.
+   */
   readonly inapplicable?: string;
   /** If there is no estimate, the reason and a suggested next step. */
   readonly inconclusive?: string;
-  /** The results of the direct run. Absent if it did not start. */
+  /**
+   * What happened in the ordinary simulation that the search starts with. `hits` is the number of times that the rare
+   * event occurred in it. Absent if that simulation did not start.
+   */
   readonly observed?: {
     readonly durationUs: number;
     readonly hits: number;
@@ -68,11 +74,11 @@ const UNFINISHED = "the direct run did not finish; allow more time";
  * enough. For seed S, they use the seeds S.1, S.2, and so on. The result does not depend on the order in which the
  * estimates arrive.
  *
- * Splitting is not used in either of these cases:
+ * Splitting assumes that load and configuration are constant, and that the system forgets its past whenever the gauge
+ * returns to its healthy range. The search guards against wrong estimates in two ways:
  *
- * - The scenario violates its assumptions. Load and configuration must be constant, and the system must forget its past
- *   whenever the gauge returns to its healthy range.
- * - It disagrees with the direct run about how often the gauge reaches values below the threshold.
+ * - It skips splitting if the scenario or the direct run shows that an assumption is false.
+ * - It discards the splitting estimates if they mispredict how often the direct run reached lower gauge values.
  */
 export class RareSearch implements Experiment<RareJob, RareJobResult> {
   readonly isPipelined = true;
@@ -202,9 +208,11 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
   }
 
   /**
-   * Suggests what to do about a scenario whose load or configuration changes over time. Suggests the `time-until`
-   * metric only if the search watches one value on one node, such as that node's `queue-length`. That metric cannot add
-   * up several values or nodes.
+   * Returns advice for the user when the search cannot give an estimate because the scenario's load or configuration
+   * changes over time.
+   *
+   * The advice is to use the `time-until` metric instead if possible, or else to remove the changes. That metric can
+   * watch only one value on one node, such as its `queue-length`.
    */
   #alternative(): string {
     const { expression, nodes } = this.#prepared.plan.watched;
@@ -229,8 +237,9 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
       return 2 * timeAtBaselineUs > durationUs
         ? `the level seldom rises above ${baseline}: --baseline is above its usual level, or the load is very low`
         : `the level seldom returns to ${baseline}: the system is overloaded, or --baseline is below its usual level`;
-    // Each estimate starts from only the first `splits` times that the gauge rises above its healthy range. Those rises
-    // may cover too little simulated time to average over a slow periodic effect, such as rare pauses or a long TTL.
+    // Each `estimateRareEvent` call samples the system only until the gauge has risen above the baseline `splits` times
+    // (a count, such as 100). That period may be too short to average out a slow periodic effect, such as rare pauses
+    // or a long TTL.
     const cycle = findSlowCycle(scenario, (durationUs * splits) / excursions);
     if (cycle !== undefined) return `${cycle.description}, so the risk varies over time`;
     // Splitting follows a gradual rise of the gauge. It misses a target that is reached in one jump, by a single
@@ -243,9 +252,9 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
   }
 
   /**
-   * Checks the results of `estimateRareEvent` against an ordinary simulation. For each gauge value in `peaks`, both
-   * give the probability that the gauge reaches that value once it has left its healthy range. Returns a description of
-   * the first disagreement, if any.
+   * Cross-checks `estimateRareEvent` against the ordinary simulation. The simulation counted how often a rise of the
+   * gauge reached each of a few high values (`peaks`), and `estimateRareEvent` predicted those frequencies. Returns a
+   * description of the first value for which the count and the prediction disagree, if any.
    */
   #findDisagreement({ excursions, peaks }: DirectRun): string | undefined {
     for (const [index, { level, count }] of peaks.entries()) {
@@ -261,8 +270,9 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
 
   #fromDirectRun({ hitsUs, durationUs, excursions }: DirectRun): Finding | undefined {
     const samples = hitsUs.map((atUs): RatioSample => [atUs / 1e6, 1]);
-    // A run that ended before the rare event occurred adds to the total time but not to the number of occurrences. If
-    // such time dominates the total, the occurrences say nothing about the mean time until the event.
+    // The last run may have ended before the rare event occurred. Add its duration as a sample with 0 occurrences, so
+    // that it counts toward the total time. If that one sample dominates the total, `ratioInterval` returns no
+    // estimate.
     const censoredUs = hitsUs.reduce((leftUs, atUs) => leftUs - atUs, durationUs);
     if (censoredUs > 0) samples.push([censoredUs / 1e6, 0]);
     const { confidence } = this.#limits;

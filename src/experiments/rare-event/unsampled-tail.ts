@@ -1,6 +1,7 @@
 /**
- * Finds distributions whose upper tail matters but is too rare for a given number of draws. Every form of distribution is reduced to
- * weighted points, so the result does not depend on how it is written.
+ * Detects when a run is too short to sample a distribution's rare, very large values, even though those values would
+ * change a result such as the mean latency. Every distribution is first converted to pairs of probability and duration,
+ * so the answer does not depend on how the scenario writes it.
  */
 import normalQuantile from "@stdlib/stats-base-dists-normal-quantile";
 import { exp, ln } from "../../base/index.ts";
@@ -25,8 +26,9 @@ const MAX_TAIL = 0.1;
 /** The part of a distribution's upper tail that has less than this probability is ignored. */
 const MIN_TAIL = 1e-15;
 /**
- * A distribution's rarely drawn large values (its tail) matter if the variance with them is more than this many times
- * the variance without them. A confidence interval from a run that missed them would then be too narrow.
+ * A distribution's rare large values (its tail) are significant if they multiply the distribution's variance by more
+ * than this factor. A run that happens to draw none of them would underestimate the variance and report too narrow a
+ * confidence interval.
  */
 const MAX_VARIANCE_FACTOR = 3;
 /**
@@ -42,14 +44,14 @@ const NEGLIGIBLE_SQUARE = 0.01;
 const MAX_JUMP = 3;
 
 /**
- * Returns how many random draws are needed to cover a distribution's upper tail, or undefined if `draws` is enough. The
- * returned number is accurate to a factor of 1.25.
+ * Checks whether `draws` random draws sample a distribution's large values well enough. Returns undefined if so.
+ * Otherwise, returns the number of draws needed, overestimated by at most 25%.
  *
- * The tail consists of the largest values, which together are expected fewer than `MIN_OCCURRENCES` times. Whether it
- * must be covered depends on `estimand`:
+ * A value is poorly sampled if fewer than `MIN_OCCURRENCES` (30) draws are expected to reach it. With 3,000 draws, that
+ * is the top 1% of the distribution. More draws are needed in either of these cases:
  *
- * - To estimate a mean: if the tail holds most of the variance.
- * - To estimate the probability of an extreme event: also if the tail's values rise abruptly (see `MAX_JUMP`).
+ * - The poorly sampled values account for most of the variance.
+ * - `estimand` is `extreme`, and the poorly sampled values rise abruptly (see `MAX_JUMP`).
  */
 export function drawsNeeded(
   distribution: Distribution,

@@ -28,8 +28,8 @@ export interface RunExperimentOptions<Output> {
   /** Called with the results of each batch as soon as it finishes. `progress` counts all finished runs. */
   readonly onProgress?: ((progress: ExperimentProgress, results: readonly Output[]) => void) | undefined;
   /**
-   * Called with results in job order. A result is passed as soon as all earlier jobs from the same call to
-   * `Experiment.next` have finished.
+   * Called with results in job order. A result is held back until all earlier jobs in its round have finished. A round
+   * is the list of jobs that one `Experiment.next` call returned.
    */
   readonly onResults?: ((results: readonly Output[]) => void) | undefined;
 }
@@ -63,8 +63,10 @@ export async function runExperiment<Job, Output>(
   let progress = experiment.progress;
 
   /**
-   * Sends the next batch of jobs to the executor. If no job can be started from those that the experiment has already
-   * supplied, asks it for more, where that is allowed. Returns false if no job can be started now.
+   * Sends the next batch of jobs to the executor. Returns false if no job can be started now.
+   *
+   * If none of the experiment's current jobs can be started, asks the experiment for more. Unless the experiment sets
+   * `isPipelined`, that must wait until all of its current jobs have finished.
    */
   function startBatch(): boolean {
     for (const round of rounds) if (startBatchOf(round)) return true;

@@ -128,8 +128,8 @@ function interpolateLog(range: ValueRange, fraction: number, steps: number): num
   if (fraction <= 0) return low;
   if (fraction >= 1) return high;
   const value = low * exp(fraction * ln(high / low));
-  // If the interpolated value differs from an integer or a short decimal, such as 1024 or 1.331, only by floating-point
-  // error, return that number. Otherwise round it to as few as three significant digits.
+  // If the value is an integer or a short decimal, such as 1024 or 1.331, apart from floating-point error, return that
+  // number. Otherwise, round it to three significant digits, or to more if rounding would move it by over 5% of a step.
   const exact = [Number(value.toPrecision(6)), Math.round(value)].find(
     (near) => Math.abs(near - value) <= 1e-13 * value,
   );

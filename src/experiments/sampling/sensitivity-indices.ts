@@ -5,8 +5,9 @@ import { difference, proportionInterval } from "../statistics/confidence-interva
 import { factorValue, type Factor } from "./factor.ts";
 
 /**
- * Sobol indices, each from 0 to 1. A metric is first averaged over seeds. An index is the fraction of that average's
- * variance, across parameter values, that given parameters explain.
+ * Sobol indices, which say how much each parameter matters to a metric. An index is a fraction from 0 to 1: 0.6 means
+ * that the parameter causes 60% of the metric's variance across parameter combinations. Random variation between seeds
+ * is not part of that variance.
  */
 export interface VarianceIndices {
   /** The first-order index of each group of factors. */
@@ -22,9 +23,10 @@ export interface VarianceIndices {
    */
   readonly pairs: readonly { readonly one: number; readonly other: number; readonly index: Estimate }[];
   /**
-   * Whether the total variance is significantly greater than 0, given the sampling error. If not, every index has the
-   * interval 0 to 1. Its point estimate is then 0, unless the earlier screening runs detected an effect of the index's
-   * parameters.
+   * Whether the runs show, beyond sampling error, that the metric varies with the parameters at all.
+   *
+   * If false, the indices are only guesses, and each has the interval 0 to 1. A parameter then gets a nonzero index
+   * only if the earlier screening runs found that it has an effect.
    */
   readonly isResolved: boolean;
   /** Standard deviation of the result between seeds at the same point. The Sobol indices exclude this variance. */
@@ -32,8 +34,9 @@ export interface VarianceIndices {
 }
 
 /**
- * A metric's values for one sample of a Sobol analysis, as two lists from independent seeds. Each list has one value
- * per parameter combination in the sample, in the order that `sampleBlock` returns.
+ * A metric's values at the parameter combinations that one `sampleBlock` call returned, in the same order. Every
+ * combination is measured twice with different seeds. The first list has the first measurements, and the second list
+ * has the repeats.
  */
 export type BlockResults = readonly [readonly number[], readonly number[]];
 
@@ -55,8 +58,8 @@ export function sampleBlock(
 }
 
 /**
- * Two indexes into the parameter combinations that `sampleBlock` returns. They stand for the metric's value at index
- * `point` minus its value at index `minus`.
+ * Names a difference between two values of a metric. For example, [2, 0] means `values[2] - values[0]`, where `values`
+ * has one entry for each parameter combination that `sampleBlock` returns.
  */
 type Difference = readonly [point: number, minus: number];
 
@@ -65,17 +68,17 @@ const aWith = (group: number): number => 2 + 2 * group;
 const bWith = (group: number): number => 3 + 2 * group;
 
 /**
- * Estimates Sobol indices with the symmetric estimators of Azzini, Mara and Rosati (2021), which are products of two
- * differences. Each product takes its two differences from different seeds. Noise is independent between them, so it
- * averages out instead of being squared, and a factor that only changes which random numbers are drawn has an expected
- * index of 0.
+ * Estimates the Sobol indices of each group of factors (varied parameters) that was passed to `sampleBlock`. Uses the
+ * symmetric estimators of Azzini, Mara and Rosati (2021).
  *
- * An index is computed for each group of factors (varied parameters) that was passed to `sampleBlock`.
+ * Those estimators multiply two differences between metric values. If both differences came from the same seed, their
+ * shared random noise would look like an effect of the factor. So they come from different seeds, and the noise
+ * averages to 0. A factor that only changes which random numbers are drawn then has an expected index of 0.
  *
  * @param blocks - The metric's values for at least two independent samples from `sampleBlock`, without NaN.
  * @param detected - For each group, whether the earlier screening runs found that it affects the metric.
- * @param confidence - Probability that the first-order intervals of all groups hold together. The same applies
- *   separately to the total and the second-order intervals.
+ * @param confidence - The probability that every first-order index lies within its confidence interval. The total
+ *   indices and the second-order indices each get the same guarantee.
  */
 export function varianceIndices(
   blocks: readonly BlockResults[],
@@ -102,8 +105,9 @@ export function varianceIndices(
   const byPair = new SimultaneousIntervals(confidence, pairs.length);
   const isResolved = variances.every((variance) => byGroup.mean(variance).low > 0);
   const explained = groups.reduce((sum, i) => sum + (detected[i] ? Math.max(0, mean(totals[i]!)) : 0), 0);
-  // `unseen` is the largest fraction of the parameter space that all samples could plausibly have missed. An effect
-  // could be confined to such a region, so each index's confidence interval is widened to allow for it.
+  // A parameter might matter only in a small region of the parameter space that no sample hit. `unseen` is the largest
+  // plausible size of such a region, such as about 6% after 64 samples at 95% confidence. To allow for it, each Sobol
+  // index's upper bound is at least `unseen`, and its lower bound is at most `1 - unseen`.
   const unseen = proportionInterval(0, blocks.length, confidence)!.high;
   const index = (terms: readonly number[], i: number, j = i): Estimate => {
     const ratio = isResolved ? (i === j ? byGroup : byPair).ratio(terms, variances[i]!) : undefined;
@@ -153,7 +157,10 @@ export const MIN_TRAJECTORIES = 5;
 
 /** The largest difference between the means at two levels of a factor, averaged over the other factors and the seeds. */
 export interface MainEffect {
-  /** The nonnegative effect size, in the unit of the result. */
+  /**
+   * How much the parameter changes the metric: the metric's highest mean minus its lowest, over the tested parameter
+   * values. It is in the metric's unit.
+   */
   readonly size: Estimate;
   /**
    * Indexes, among the tested values of the parameter, of the values that gave the lowest and the highest mean of the
@@ -175,13 +182,18 @@ export function screeningLevels(factor: Factor): readonly string[] {
 }
 
 /**
- * Estimates a factor's main effect from elementary effects (Morris 1991) in a radial design (Campolongo, Saltelli and
- * Cariboni 2011). Differences keep their sign until they are averaged, so noise cancels instead of adding up to an
- * effect.
+ * Estimates how much one factor (varied parameter) changes a metric's mean. Uses elementary effects (Morris 1991) in a
+ * radial design (Campolongo, Saltelli and Cariboni 2011).
  *
- * @param trajectories - The results by independent trajectory, then by level. NaN marks a missing result.
- * @param factors - Number of factors whose intervals must all hold with probability `confidence`.
- * @returns Undefined if no two levels both have results in `MIN_TRAJECTORIES` trajectories.
+ * Each trajectory is an independent repetition that measures the metric at every tested value (level) of the factor.
+ * For each two levels, the signed differences are averaged over the trajectories. Noise of +1 and -1 thus averages to
+ * 0, whereas absolute differences would suggest an effect of 1.
+ *
+ * @param trajectories - The metric's values, by trajectory and then by level. NaN marks a missing value.
+ * @param factors - The total number of factors in the analysis. The interval is widened so that the intervals of all
+ *   factors are correct together with probability `confidence`.
+ * @returns Undefined if there is too little data. At least one pair of levels needs values in `MIN_TRAJECTORIES`
+ *   trajectories.
  */
 export function mainEffect(
   trajectories: readonly (readonly number[])[],
@@ -227,8 +239,11 @@ export function meanSpread(trajectories: readonly (readonly number[])[]): number
 }
 
 /**
- * Confidence intervals that all hold at the same time (Bonferroni). They use Student's t with Satterthwaite's degrees of freedom,
- * estimated from the kurtosis, so an interval widens when a few samples account for most of the spread.
+ * Computes several confidence intervals, for means or ratios of means, and widens them so that all are correct together
+ * with the requested probability (Bonferroni correction).
+ *
+ * They are Student's t intervals. If a few outliers cause most of the variance, the variance estimate is unreliable, so
+ * the interval uses fewer degrees of freedom and gets wider (Satterthwaite's approximation, based on the kurtosis).
  */
 class SimultaneousIntervals {
   readonly #probability: number;
@@ -261,9 +276,10 @@ class SimultaneousIntervals {
     const residuals = numerators.map((numerator, index) => numerator - value * denominators[index]!);
     const t = this.#criticalValue(residuals);
     const weight = (t * t) / (count - 1) / count;
-    // Fieller's method: the bounds of the confidence interval are `value + x` for the two roots x of the quadratic
-    // equation below. It uses the variables above, with one residual and one denominator per sample.
-    // (x · scale)² = weight · Σ (residual − x · (denominator − scale))²
+    // Fieller's method: the confidence interval ends at `value + x` for the two roots x of this quadratic equation:
+    // (x · scale)² = weight · Σ (residuals[i] − x · (denominators[i] − scale))²
+    // Here `scale` is the mean denominator, `residuals[i]` is numerators[i] − value · denominators[i], and `weight` is
+    // t² / (n · (n − 1)) for n samples.
     const a = scale * scale - weight * squares;
     const b = weight * residuals.reduce((sum, one, index) => sum + one * (denominators[index]! - scale), 0);
     const root = Math.sqrt(b * b + a * weight * createMoments(residuals).squares);

@@ -8,7 +8,10 @@ import type { Estimate } from "../statistics/estimate.ts";
 export interface RankedFactor {
   readonly name: string;
   readonly effect: Effect;
-  /** The size of a detected main effect. */
+  /**
+   * How much this parameter changes the metric: the largest difference between the metric's means at two tested values
+   * of the parameter. Absent if no difference is significant.
+   */
   readonly size?: Estimate;
   /** The direction of a detected effect, or the reason that there is none. */
   readonly finding: string;

@@ -30,8 +30,9 @@ export interface BlockDesign {
 export class PointRuns {
   readonly #design: BlockDesign;
   /**
-   * For each metric, the sum and the count of its values from the runs so far. The arrays have one entry per
-   * measurement, in the order in which the measurements are run.
+   * For each metric, the running sums and counts that `meansOf` turns into means. Each array entry covers `seeds`
+   * consecutive runs of one parameter combination, which are averaged into one measurement. For example, if `seeds` is
+   * 3, entry 0 covers runs 0 to 2.
    */
   readonly #metrics: ReadonlyMap<string, { readonly sums: number[]; readonly counts: number[] }>;
   #done = 0;

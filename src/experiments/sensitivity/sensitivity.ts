@@ -29,9 +29,9 @@ export interface SensitivityPlan {
   readonly factors: readonly Factor[];
   readonly metrics: readonly string[];
   /**
-   * Number of repetitions (Morris trajectories) in the first phase, which screens out factors that have no effect. Each
-   * repetition picks random values for all factors. It then changes one factor at a time to each of that factor's test
-   * values.
+   * Number of repetitions (Morris trajectories) of the screening step, which finds the factors (varied parameters) that
+   * have no effect. Each repetition picks random values for all factors. It then varies one factor at a time, through
+   * every value in the factor's list or up to four values across its range.
    */
   readonly trajectories: number;
   /**
@@ -58,8 +58,10 @@ export interface Effect {
   readonly size?: Estimate;
   /**
    * The direction in which the factor moves the metric, and the factor values that give the lowest and the highest
-   * mean. Present only if the metric's means at two tested values differ significantly. It can therefore be absent when
-   * `verdict` is `detected`, if only the Sobol analysis found the effect.
+   * mean. Present only if varying this factor alone changed the metric's mean significantly.
+   *
+   * A `detected` effect can lack a trend, because the Sobol analysis also finds factors that act only in combination
+   * with others.
    */
   readonly trend?: {
     readonly direction: "up" | "down" | "mixed";
@@ -72,8 +74,8 @@ export interface Effect {
    */
   readonly levels: readonly { readonly value: string; readonly runs: number; readonly excluded: number }[];
   /**
-   * Whether the factor significantly changes how many runs are left out of the metric's mean because they gave no
-   * usable value, for example by stopping early.
+   * Whether the number of excluded runs depends significantly on this factor's value. A run is excluded from the
+   * metric's mean if it gives no usable value, for example because it stopped early.
    */
   readonly decidesExclusion: boolean;
 }
@@ -85,8 +87,9 @@ export interface MetricSensitivity extends Pick<MeanOfRuns, "missing" | "tooFew"
   /** The effect of each factor. */
   readonly effects: readonly Effect[];
   /**
-   * The Sobol indices. Each array has one entry per factor in `SensitivityResult.examined`. The other factors, which
-   * the first phase found to matter least, share one last entry.
+   * The Sobol indices: the fraction of the metric's variance that each factor explains. The `firstOrder` and `total`
+   * arrays start with one entry for each important factor, in the order of `SensitivityResult.examined`. If screening
+   * set some factors aside as unimportant, one more entry covers all of those together.
    */
   readonly variance?: VarianceIndices;
   /** The reason that the Sobol indices are inconclusive. */
@@ -221,8 +224,9 @@ export class Sensitivity implements Experiment {
   }
 
   /**
-   * Each row of `results` is one screening pass, which changes every factor in turn. Returns, for each row, only the
-   * results for the tested values of the given factor.
+   * Extracts one factor's columns from the screening results. Each row of `results` lists the results for all tested
+   * values of factor 0, then those of factor 1, and so on. For example, with four values per factor, factor 1 gets
+   * columns 4 to 7 of every row.
    */
   #trajectoriesOf(factor: number, results: readonly (readonly number[])[]): number[][] {
     const { values, offset } = this.#levels[factor]!;
@@ -286,7 +290,8 @@ export class Sensitivity implements Experiment {
       .sort((a, b) => weights[b]! - weights[a]! || a - b)
       .slice(0, MAX_EXAMINED)
       .sort((a, b) => a - b);
-    // If only one factor would be screened out, examine it too, because a group of one costs just as many runs.
+    // The factors that are not selected are still analyzed, together as one group, which costs as many runs as one
+    // selected factor. So if only one factor is left over, select it too.
     return selected.length === factors.length - 1 ? Array.from(factors.keys()) : selected;
   }
 

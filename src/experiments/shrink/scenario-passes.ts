@@ -169,8 +169,10 @@ function* withOtherNames(sketch: Sketch): Iterable<Sketch> {
 }
 
 /**
- * Yields variants with smaller numbers, which are easier to read: a lower seed (from 2 to 19), or written values
- * renumbered toward 1, 2, 3 in order of use.
+ * Yields variants with smaller numbers, which are easier to read. Each variant makes one of these changes:
+ *
+ * - It replaces the seed with a lower one. Only the seeds 2 to 19 are tried.
+ * - It renumbers one written value, so that the script eventually writes 1, 2, 3 in that order.
  */
 function* withLowerNumbers(sketch: Sketch): Iterable<Sketch> {
   const seed = Number(sketch.rest["seed"] ?? 1);
@@ -253,8 +255,9 @@ function* simplerTransactions(steps: readonly MicroOperation[]): Iterable<RawSce
 }
 
 /**
- * Replaces faults with an extra client that is pinned to another replica. Reading from another replica can reproduce
- * the staleness that a fault caused.
+ * Yields variants that remove some or all faults, and move one operation to a new client instead. That client always
+ * calls the same replica, and each replica except the first is tried. Reading from a different replica can reproduce a
+ * stale read without the fault that originally caused it.
  */
 function* withPinnedClient(sketch: Sketch, replicas: readonly string[]): Iterable<Sketch> {
   const workload = sketch.rest["workload"] as RawScenario | undefined;
@@ -309,8 +312,11 @@ function renumber(value: unknown, values: readonly number[]): unknown {
 }
 
 /**
- * Shrinks a scenario that is written as a regression test: it declares that a violation must occur, so its overall
- * verdict is `valid` when the violation does occur. A smaller candidate is kept if it still has that verdict.
+ * Searches for the smallest scenario that still shows a violation, such as one with fewer faults, operations and nodes
+ * (see `isSmaller`).
+ *
+ * `data` must list the violation as expected, as in `linearizable: invalid`. The run's verdict is then `valid` if the
+ * violation occurs, so shrinking keeps the candidates that are `valid`.
  *
  * @param accepts - A filter for candidates. A candidate for which it returns false is discarded without being run.
  */

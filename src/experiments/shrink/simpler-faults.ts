@@ -34,7 +34,10 @@ export function* simplerFaults(fault: RawScenario, replicas: readonly string[]):
   yield* withLowerProbability(fault);
 }
 
-/** Removes one node from a list. A single-item list is replaced by its item. */
+/**
+ * Yields variants of a fault with one of its node lists simplified. A variant either drops a node (`[n1, n2]` becomes
+ * `[n1]`) or unwraps a list of one (`[n1]` becomes `n1`).
+ */
 function* withFewerNodes(fault: RawScenario): Iterable<RawScenario> {
   for (const [key, value] of Object.entries(fault))
     for (const fewer of shorterSelectors(value)) yield { ...fault, [key]: fewer };

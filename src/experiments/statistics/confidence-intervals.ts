@@ -65,8 +65,9 @@ export const MIN_EFFECTIVE_SAMPLES = 20;
 /**
  * Returns E[numerator] / E[denominator] for skewed samples, with a t interval on the logarithmic scale (delta method).
  *
- * A skewed sample usually lacks its rare large values, which makes both its mean and its variance too small. Each limit is therefore
- * computed as if the most extreme observation on its side had occurred once more, as Fay & Feuer (1997) do for weighted counts.
+ * A skewed sample usually lacks its rare large values, which makes both its mean and its variance too small. To
+ * compensate, the upper limit counts the observation that raises the ratio the most twice. The lower limit does the
+ * same with the observation that lowers it the most. Fay & Feuer (1997) use this approach for weighted counts.
  *
  * @returns Undefined if the effective sample size of either sum is below `MIN_EFFECTIVE_SAMPLES`.
  */
@@ -89,8 +90,8 @@ export function ratioInterval(samples: readonly RatioSample[], confidence: numbe
 }
 
 /**
- * Returns the ratio of the two means. Also returns a residual for each sample: its first-order effect on the logarithm
- * of that ratio.
+ * Returns the mean of the samples' numerators divided by the mean of their denominators. Also returns a residual for
+ * each sample: its first-order effect on the logarithm of that ratio.
  */
 function linearize(samples: readonly RatioSample[]): { value: number; residuals: number[] } {
   const top = createMoments(samples.map(([numerator]) => numerator)).mean;

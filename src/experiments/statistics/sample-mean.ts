@@ -47,11 +47,12 @@ export function addToTally(tally: Tally, value: number): void {
  * Returns the mean with Student's t interval, corrected for rare events, which often make the sample variance too
  * small.
  *
- * - If most runs gave the same minimum or maximum value, the interval is widened. For example, suppose that 29 runs
- *   gave 0 and one gave 5. The fraction of nonzero runs has an exact binomial confidence interval. The result also
- *   covers that interval multiplied by 5, the mean of the nonzero runs.
- * - If all runs gave the same value, nothing is known about how much another run could differ. There is then no
- *   interval, only `maxDifferingFraction`.
+ * If most runs gave the same minimum or maximum value, the interval is widened. For example, suppose that 29 runs gave
+ * 0 and one gave 5. At 95% confidence, up to 17% of all runs could be nonzero (exact binomial interval), so the upper
+ * limit is at least 0.17 × 5.
+ *
+ * If all runs gave the same value, nothing is known about how much another run could differ. The result then has no
+ * interval, only an upper limit on the fraction of runs that could differ (`maxDifferingFraction`).
  *
  * @returns Undefined if the tally is empty.
  */
@@ -94,8 +95,9 @@ export function differenceInterval(
 /**
  * Returns the distance from the mean to the far end of its confidence interval, relative to the mean.
  *
- * If most runs gave the same value, a rare outcome could be missing from the sample entirely. The result is then at
- * least the upper confidence limit on the probability of an outcome that no run showed.
+ * If most runs gave the same value, the interval can be misleadingly narrow, because the sample may have missed a rare
+ * outcome. For example, after 30 identical runs, up to 12% of all runs could still differ (at 95% confidence). If those
+ * runs gave 0, the mean would be off by 12%, so the result is at least 0.12.
  *
  * @returns Infinity for fewer than two values and for a mean of 0.
  */

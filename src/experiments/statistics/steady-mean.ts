@@ -11,26 +11,26 @@ export type SteadyMean =
   | { readonly kind: "too-short"; readonly values: number; readonly atLeast: number };
 
 /**
- * Minimum number of values, such as request latencies, for an estimate. In a multi-server system, fewer requests may
- * include no period in which a queue builds up. Their latencies then wrongly appear uncorrelated.
+ * Minimum number of values, such as request latencies, for an estimate. In a multi-server system, queues build up only
+ * occasionally, and a shorter series could miss all such periods. The latencies would then wrongly appear uncorrelated.
  */
 const MIN_VALUES = 10_000;
 const MIN_EFFECTIVE_SAMPLES = 400;
 /**
- * When a series is too short, the number of values that the result recommends is multiplied by this safety factor. A
- * short series underestimates its own autocorrelation, and therefore the number of values needed.
+ * A safety factor for the length that `steadyMean` recommends when a series is too short. A short series underestimates
+ * its own autocorrelation, and therefore also the length that is needed.
  */
 const LENGTH_MARGIN = 2;
 
 /**
- * Estimates the steady-state mean of an autocorrelated series that starts with a transient.
+ * Estimates the steady-state mean of an autocorrelated series, such as request latencies, that starts with a warm-up.
  *
- * `pilot` is an independent series of the same process and about the same length. It determines the warm-up and whether
- * the series is long enough.
+ * `pilot` is an independent series of the same process and about the same length. It is used to find the warm-up, and
+ * to decide whether `values` is long enough.
  *
- * Deciding those from `values` itself would cause selection bias toward series that happen to have no long busy period.
- * The confidence intervals of such series are both too low and too narrow: for M/M/1 at ρ = 0.8 with 16,000 requests,
- * only about half of them cover the true mean.
+ * Letting `values` judge itself would bias the result. A series that happens to contain no long busy period looks long
+ * enough, but it underestimates both the mean and the variance. For M/M/1 at ρ = 0.8 with 16,000 requests, only about
+ * half of the intervals accepted that way contain the true mean.
  */
 export function steadyMean(
   values: readonly number[],
@@ -40,9 +40,8 @@ export function steadyMean(
   const tooShort = (atLeast: number): SteadyMean => ({
     kind: "too-short",
     values: values.length,
-    // `atLeast` is derived from `pilot`, the second, independent series, which can be shorter than `values`. So
-    // `atLeast` might be no more than the number of values already available. In that case, recommend a multiple of
-    // that number.
+    // Always recommend more values than `values` already has. The required length (`atLeast`) is estimated from the
+    // pilot series, so it can be lower than that. In that case, recommend `LENGTH_MARGIN` times the current length.
     atLeast: Math.max(
       MIN_VALUES,
       Math.ceil((atLeast > values.length ? atLeast : LENGTH_MARGIN * values.length) / 1000) * 1000,
@@ -67,8 +66,9 @@ export function steadyMean(
 /** Between 10 and 30 batches are enough, and more gain little (Schmeiser, "Batch size effects", Operations Research 1982). */
 const BATCHES = 20;
 /**
- * Scales how far the upper confidence limit is raised for a heavy tail. Calibrated on M/G/1 queues with lognormal
- * service times (squared coefficient of variation up to 8.5).
+ * If the values of a series are highly skewed, `seriesMean` raises the upper confidence limit of their mean. The
+ * increase is proportional to this constant. It was calibrated on M/G/1 queues with lognormal service times (squared
+ * coefficient of variation up to 8.5).
  */
 const TAIL_WEIGHT = 20;
 
@@ -84,9 +84,10 @@ export function seriesMean(values: readonly number[], confidence: number): Estim
   const means = binMeans(values.slice(values.length - batchSize * BATCHES), batchSize);
   const { value, low, high } = correctedInterval(means, confidence);
   if (low === high) return { value, low, high };
-  // If the distribution of the values has a heavy tail, a typical sample contains too few of the rare large values, so
-  // its mean is too low. The 20 batch means are too few to reveal that. To compensate, raise the upper confidence limit
-  // in proportion to skewness² / sample size, the ratio in Cochran's rule (Sampling Techniques, 1977, §2.15).
+  // With a heavy-tailed distribution, a typical sample has too few of the rare large values, so its mean is too low.
+  // The interval above is computed from only `BATCHES` averages, which is too few to detect a heavy tail. So measure
+  // the skewness on up to `MAX_BINS` finer averages, and raise the upper limit in proportion to skewness² / sample
+  // size, the ratio in Cochran's rule (Sampling Techniques, 1977, §2.15).
   const skewness = skewnessOf(binsOf(values));
   const allowance = (TAIL_WEIGHT * skewness * skewness) / effectiveSamples(values);
   return { value, low, high: high + (high - value) * allowance };
@@ -187,8 +188,8 @@ function binMeans(values: readonly number[], size: number): readonly number[] {
 export type WarmUp =
   | { readonly kind: "found"; readonly truncationPoint: number; readonly mean: number }
   /**
-   * The warm-up appears to last into the second half of the series, or the series is too short to look for its end. The
-   * series may not have converged. `atLeast` is the number of values to collect for another attempt.
+   * The end of the warm-up was not found. Either the series has too few values to analyze, or the warm-up seems to take
+   * up more than half of it. `atLeast` is the number of values to collect for another attempt.
    */
   | { readonly kind: "too-short"; readonly values: number; readonly atLeast: number };
 

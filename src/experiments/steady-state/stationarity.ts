@@ -27,8 +27,8 @@ export function findScheduledChange(
   const change = [...faults, ...drawnFaults].find(isChange);
   if (change !== undefined)
     return `the fault "${describeFault(change.fault)}" at ${formatDuration(change.atUs)} changes the system during the run`;
-  // A repeating fault also changes the system, but the check above can miss it. That check sees only the occurrences
-  // that one seed schedules before the end of the run, and a longer run has more.
+  // Also report any repeating fault. The search above covers only the faults that occur in this run, with this seed. It
+  // can miss a repeating fault that would occur in a longer run.
   const repeating = scenario.document.faults.findIndex(
     ({ every, disabled }) => every !== undefined && !disabled,
   );
@@ -60,8 +60,9 @@ export function findTemporaryLoad(
 ): string | undefined {
   for (const { name = "workload", workload } of groups) {
     const { rate, from = 0, until = Infinity, maxOperations, overrides = {} } = workload as LoadSchedule;
-    // A group that starts within one interarrival time still counts as active for the whole run. Such a short delay
-    // only shifts its arrivals slightly.
+    // Allow a group to start late by up to the mean time between its own requests, such as 100 ms at 10 requests per
+    // second. Such a short delay only shifts its requests slightly, so the group still counts as active for the whole
+    // run.
     const maxPhaseUs = typeof rate === "number" && rate > 0 ? Math.round(1 / rate) : 0;
     if (from > Math.max(maxPhaseUs, warmUpUs) || until < untilUs)
       return `"${name}" sends requests during only part of the run`;
@@ -89,12 +90,14 @@ export function findLateLoad({ document }: Scenario, untilUs: number): string | 
 }
 
 /**
- * Describes a Pareto distribution whose tail is too heavy for a confidence interval of the mean latency, if there is
- * one.
+ * Searches the scenario's systems, network and disk for a Pareto distribution that gives latency an infinite variance,
+ * which rules out a confidence interval for the mean. Returns a description of the first one, if any.
  *
- * A plain delay, such as network latency, has infinite variance if its shape is at most 2. For `serviceTime`, the limit
- * is 3, because the queueing delay depends on the next higher moment of the service time (Pollaczek–Khinchine). The
- * queueing delay has an infinite mean up to shape 2, and an infinite variance up to shape 3.
+ * The lower the Pareto `shape` parameter, the heavier the tail. The variance of latency is infinite in these cases:
+ *
+ * - A plain delay, such as network latency, has a shape of at most 2.
+ * - A `serviceTime` has a shape of at most 3. The variance of the queueing delay depends on the third moment of the
+ *   service time (Pollaczek–Khinchine).
  */
 export function findHeavyTail(scenario: Scenario): string | undefined {
   const { network, disk } = compile(scenario);

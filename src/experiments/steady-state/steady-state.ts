@@ -80,13 +80,13 @@ const MIN_SUCCESS_RATIO = 0.999;
 /** To confirm that the estimated mean latency is stable, the run is continued to this multiple of its duration. */
 const LOOKAHEAD_FACTOR = 4;
 /**
- * An estimate of the mean latency is verified by simulating past the end of the run and comparing the later latencies
- * with the estimate. This is the confidence level of the interval used in that comparison.
+ * The confidence level for the internal cross-checks of an estimated mean latency, such as comparing it with a longer
+ * run of the same scenario. The interval that is reported to the user has its own level.
  */
 const LOOKAHEAD_CONFIDENCE = 0.99;
 /**
- * An estimate of the mean latency is verified by simulating past the end of the run. If the later mean differs from the
- * estimate by less than this fraction, the estimate still counts as confirmed.
+ * An estimated mean latency is rejected if a longer run shows a different mean. A difference below this fraction of the
+ * estimate is tolerated, even if it is statistically significant.
  */
 const MIN_SHIFT = 0.01;
 /**
@@ -94,14 +94,19 @@ const MIN_SHIFT = 0.01;
  * period.
  */
 const MIN_VALUES_FOR_TREND = 500;
-/** All client groups must start within this initial fraction of the run. */
+/**
+ * If a scenario has several client groups, all must start within this initial fraction of the run. Otherwise, the load
+ * counts as changing, and the steady-state estimate is inconclusive.
+ */
 const MAX_START_FRACTION = 0.1;
 /**
- * Threshold for treating a closed-loop client's requests as random instead of periodic.
+ * Decides whether a closed-loop client's requests count as periodic or random.
  *
- * The time between the client's requests (one cycle) varies, so its requests drift away from a fixed schedule. The
- * threshold is the variance that this drift, measured in cycles, must reach by the end of the run. At a variance of 1 /
- * (2π²), the position within a cycle is no longer predictable. The threshold is about 100 times that.
+ * If the time between requests varies, the client gradually drifts away from a fixed schedule. Its requests count as
+ * random if the variance of that drift reaches this value by the end of the run. The unit is the mean time between
+ * requests, so 5 means a typical drift of √5 ≈ 2.2 requests.
+ *
+ * The timing is already unpredictable at a variance of 1 / (2π²). This value is about 100 times that.
  */
 const MIN_PHASE_VARIANCE = 5;
 const TOO_RARE = "the run is too short to sample a rare event";
@@ -187,8 +192,9 @@ function describeMetastability({ cluster }: Run, feedback: readonly string[]): s
 }
 
 /**
- * Describes how a client group fails to return to its estimated latency after the stalls of a stress run. Returns
- * undefined if it recovers.
+ * Checks the result of a stress run, in which all servers are paused several times to see whether the system recovers.
+ * Afterward, the client group's latency should be back at `mean`, the steady-state estimate. Returns a description of
+ * the problem if it is not, and undefined if it is.
  */
 function findCollapse(
   mean: Extract<SteadyMean, { kind: "found" }>,
@@ -206,9 +212,9 @@ function findCollapse(
 }
 
 /**
- * Compares a client group's estimated mean latency with requests that the estimate did not cover, from a continuation
- * of the run or from a stress run. Returns a description if too many of those requests fail or their mean latency
- * differs, and undefined otherwise.
+ * Checks whether a client group's estimated mean latency still holds for later requests. Those requests come from
+ * continuing the run, or from the end of a run in which the servers were paused (see `createStressRun`). Returns a
+ * description if too many of them fail or their mean latency differs from the estimate, and undefined otherwise.
  */
 function findLaterChange(
   { low, high, values }: Extract<SteadyMean, { kind: "found" }>,
@@ -223,8 +229,9 @@ function findLaterChange(
     return `${toPercent(1 - succeeded / requests, 1)}% of the later requests fail or are still in flight`;
   if (succeeded === 0) return undefined;
   const [currentMs, laterMs] = [(low + high) / 2, sum("latencyUs") / succeeded / 1000];
-  // Both the estimate (`currentMs`) and the mean of the later requests (`laterMs`) have sampling error, so allow for
-  // both. `high - low`, the width of the estimate's confidence interval, is twice its margin of error.
+  // `margin` is the largest difference between the two means that sampling error can explain. It starts from twice the
+  // estimate's margin of error (`high - low`). The square root adds the error of the later mean, which is larger if
+  // there are fewer later requests.
   const margin = Math.max((high - low) * Math.sqrt(1 + values / succeeded), MIN_SHIFT * currentMs);
   return Math.abs(laterMs - currentMs) > margin
     ? `the mean latency changes from ${Number(currentMs.toPrecision(3))} ms to ${Number(laterMs.toPrecision(3))} ms`
@@ -247,10 +254,9 @@ function estimate(
 ): SteadyLatency {
   if (pilot.kind === "inconclusive") return inconclusive(`in a pilot run with another seed, ${pilot.reason}`);
   const { values } = main;
-  // `pilot` holds the latencies of a second run with another seed. If they equal those of the main run, the scenario is
-  // deterministic. The batch-means confidence interval then does not apply, because it assumes random errors. A
-  // deterministic run can still change after any length of time, when periodic events drift into another relative
-  // phase.
+  // If a run with another seed (`pilot`) has exactly the same latencies, the scenario is deterministic, so give no
+  // confidence interval. An interval assumes random errors. It would also be misleading: periodic events can drift into
+  // step and change the latency after any length of time.
   if (
     values.length === pilot.values.length &&
     values.every((value, index) => value === pilot.values[index])
@@ -304,8 +310,9 @@ function findProblem(run: Run, groups: ClientGroups): string | undefined {
   if (!isDone(cluster)) return "the run stopped early";
   const change = findScheduledChange(scenario, groups);
   if (change !== undefined) return `there is no steady state: ${change}`;
-  // A client group that is active for only part of the run changes the load that other groups see, so they have no
-  // steady state. If it is the only group, it is simply measured while it is active.
+  // If one client group starts late or stops, the load on the system changes, so the other groups' latency has no
+  // steady state. Skip this test if there is only one group, whose latency can be measured over the time that it is
+  // active.
   const temporary =
     groups.length > 1
       ? findTemporaryLoad(
@@ -355,8 +362,10 @@ function regularCycles({ cluster }: Run, groups: ClientGroups): Map<string, numb
   return new Map(
     closed.flatMap(({ name = "clients", clients }) => {
       const { count, mean, squares } = gaps.get(name)!;
-      // A client's drift from a fixed request schedule is a random walk with one step per request. `squares` is the sum
-      // of the variances of those steps, over all clients of the group.
+      // A group is regular if its clients' requests stay close to evenly spaced times for the whole run. Each gap
+      // between requests deviates a little from the mean gap, and these deviations add up to a drift.
+      // `squares / clients.length` is the variance of one client's total drift, and dividing by `mean * mean` expresses
+      // it in mean gaps.
       const isRegular = count > 0 && squares / clients.length < MIN_PHASE_VARIANCE * mean * mean;
       return isRegular ? [[name, mean] as const] : [];
     }),

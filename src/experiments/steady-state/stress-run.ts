@@ -8,10 +8,11 @@ import { toOperations } from "../../history/index.ts";
 import { createRunWithFaults, sampledSystems, type Run } from "../../scenario/index.ts";
 
 /**
- * How long the servers are paused in a stress run, as a multiple of the largest latency spike observed so far.
+ * The length of each server pause in the run that `createStressRun` builds, as a multiple of the largest latency spike
+ * observed so far.
  *
- * If latency has an exponential tail, the largest of n latencies grows with log n. A factor of 1.5 therefore gives the
- * largest spike expected among n^1.5 requests, that is, in a run about √n times as long.
+ * A factor of 1.5 imitates the worst spike of a much longer run. If latency has an exponential tail, the worst of n
+ * latencies grows with log n. So the worst of 1,000,000 requests is about 1.5 times the worst of 10,000.
  */
 const STALL_FACTOR = 1.5;
 /**
@@ -31,12 +32,14 @@ export interface StressRun {
 }
 
 /**
- * Returns a run like `original`, except that the servers stall repeatedly during its first half, to test whether the
- * system recovers. Queues and streams do not stall, so that the timeouts that they apply to stalled consumers
- * (visibility and session timeouts) can expire.
+ * Returns a run like `original`, except that the servers are paused repeatedly during its first half, to test whether
+ * the system recovers.
  *
- * @param longer - A finished run that extends `original` past its end. Its largest latency spike determines the length
- *   of the stalls.
+ * Queues and streams keep running. They must be able to time out the paused consumers (visibility and session
+ * timeouts).
+ *
+ * @param longer - The same run as `original`, simulated for longer and already finished. Its largest latency spike
+ *   determines the length of the pauses.
  */
 export function createStressRun(original: Run, longer: Run): StressRun {
   const { nodes, untilUs } = original.cluster.spec;

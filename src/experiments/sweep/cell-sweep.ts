@@ -137,7 +137,10 @@ interface RunValue {
   readonly bounds: readonly [low: number, high: number] | undefined;
 }
 
-/** The difference in a metric's mean between two variants. An interval requires at least two pairs. */
+/**
+ * The difference in a metric's mean between two configurations. Their runs are compared seed by seed, and a confidence
+ * interval requires results for at least two seeds.
+ */
 export interface MeanDifference extends Partial<SampleMean> {
   /**
    * Number of seeds for which the runs of both compared configurations finished and gave a value or a bound for the
@@ -150,9 +153,10 @@ export interface MeanDifference extends Partial<SampleMean> {
    */
   readonly isCensored?: true;
   /**
-   * Number of seeds for which at least one of the two compared runs gave only bounds on the metric instead of an exact
-   * value. The confidence interval of the difference (`low` to `high`) allows for any values within those bounds. If a
-   * bound is infinite, `value` and the interval are absent.
+   * Number of seeds for which one or both runs could measure the metric only as a range, such as "between 2 s and 5 s".
+   *
+   * The confidence interval of the difference is widened to cover both ends of each range. If a range has no upper end,
+   * as in "at least 5 s", `value` and the interval are absent.
    */
   readonly bounded?: number;
 }

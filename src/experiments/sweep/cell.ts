@@ -56,15 +56,19 @@ export interface MeanOfRuns extends Partial<SampleMean> {
   /** Number of runs that finished but gave no value. */
   readonly missing: number;
   /**
-   * Number of runs that could determine the metric only within bounds. Absent if there are none.
+   * Number of runs that could measure the metric only as a range, such as "at least 5 s" for an event that had not
+   * occurred by the end. Absent if there are none.
    *
-   * Such a run may still report a single value, which the mean treats as exact. If it reports only the bounds, it is
-   * left out of the mean and also counted in `missing`.
+   * If such a run also reports a single value, the mean uses that value as if it were exact. Otherwise, the run is left
+   * out of the mean and also counts toward `missing`.
    */
   readonly bounded?: number;
   /**
-   * For a latency or availability metric, the total number of requests, the number that the metric is computed from,
-   * and the number still in flight at the end. Each is summed over finished runs.
+   * For a latency or availability metric, these request counts, summed over finished runs:
+   *
+   * - All requests.
+   * - The requests that the metric includes, such as only the successful ones.
+   * - The requests that were still in flight at the end.
    */
   readonly coverage?: Coverage;
   /**
@@ -159,11 +163,11 @@ export function observedValue(row: SweepRow, { kind, name }: SweepColumns["resul
 }
 
 /**
- * Returns the lower and upper bound of a metric if a finished run could determine it only within bounds. The run may
- * also report a single value for it.
+ * Returns the range of a metric's possible values, if a finished run could not measure the metric exactly. For example,
+ * the time until an event that never occurred has only a lower bound. Otherwise returns undefined.
  *
- * Always returns undefined for latency and availability metrics. They report how many requests were still in flight
- * instead, and `isCensored` uses that count to decide whether their value is unreliable.
+ * Also returns undefined for latency and availability metrics. Their uncertainty comes from requests that are still in
+ * flight at the end of the run, and `isCensored` handles it separately.
  */
 export function observedBounds(
   row: SweepRow,
@@ -176,7 +180,10 @@ export function observedBounds(
   return [bounds[0], Number.isFinite(bounds[1]) ? bounds[1] : Infinity];
 }
 
-/** Returns whether a check is a simulator self-check that always passed. Self-checks are reported only if they fail. */
+/**
+ * Returns whether a check tests the simulator itself, as opposed to the simulated system, and passed in every run.
+ * Reports omit such a check unless it fails.
+ */
 export function isPassingSelfCheck(name: string, proportions: readonly ProportionOfRuns[]): boolean {
   return isSelfCheck(name) && proportions.every(({ passed, runs }) => passed === runs);
 }
@@ -261,7 +268,10 @@ function proportion({ count, mean }: Tally, confidence: number): Estimate | unde
   return proportionInterval(Math.round(mean * count), count, confidence);
 }
 
-/** Returns the largest relative bias that censored runs can cause in a metric's mean. More runs do not reduce it. */
+/**
+ * Returns how far a metric's mean could be off, relative to the mean, because some runs measured the metric only as a
+ * range, such as "between 2 s and 5 s". More runs do not reduce this error.
+ */
 export function biasOfMean({ metrics, bounded }: Cell, metric: string): number {
   const { count, mean } = metrics.get(metric)!;
   const width = bounded.get(metric)?.width ?? 0;
@@ -287,9 +297,11 @@ export interface TooFew {
 }
 
 /**
- * Returns the actual and required operation counts if the runs have too few operations to estimate a latency quantile,
- * or else undefined. With too few, even a run's slowest operation is not an upper bound on the quantile. The mean over
- * many runs is then biased low, however narrow its confidence interval is.
+ * Returns the actual and required operation counts if the runs have too few operations to estimate a latency
+ * percentile, or else undefined.
+ *
+ * For example, a run with 100 operations usually contains nothing as slow as the true p99.9, so it reports too low a
+ * value. Averaging many such runs narrows the confidence interval, but the mean is still too low.
  *
  * @param operations - The mean number of operations that the metric covers per run.
  */

@@ -40,7 +40,7 @@ export interface ReplicationResult extends CellSummary {
    * The metrics that cannot reach the requested precision with any number of runs, for one of these reasons:
    *
    * - The metric is always 0 or never has a value.
-   * - The runs determine it only within bounds that are too wide.
+   * - The runs measure it only as a range, such as "at least 5 s", and the ranges are too wide for that precision.
    * - It is a percentile, and each run has too few requests for it.
    */
   readonly unattainable?: readonly string[];
@@ -68,18 +68,20 @@ const MIN_GROWTH = 0.1;
 const MAX_GROWTH = 3;
 
 /**
- * Replicates a scenario with the seeds 1, 2, 3, … until every metric's interval is narrow enough or the run limit is
- * reached.
+ * Runs a scenario with the seeds 1, 2, 3, … until every metric's confidence interval is narrow enough or the run limit
+ * is reached. This is the stopping rule of Chow & Robbins (1965), with Law's correction (see `adjustedPrecision`).
  *
- * Uses the stopping rule of Chow & Robbins (1965) with Law's correction (Simulation Modeling and Analysis, §9.4.1): the
- * half-width is compared with γ/(1+γ) of the sample mean, so that the error is at most γ of the true mean. Stopping as
- * soon as an interval happens to be narrow would reduce its coverage. There are therefore at least 30 runs and only a
- * few checks, at run counts that do not depend on how the runs are executed.
+ * Testing the intervals after every run would often stop at one that is narrow by chance and misses the true mean. So
+ * the first test comes after 30 runs, and later tests are spaced out. Their timing depends only on the results, so the
+ * number of workers does not affect when the experiment stops.
  */
 export class Replication implements Experiment {
   readonly #plan: ReplicationPlan;
   readonly #cell: Cell;
-  /** The run count at the next precision check. */
+  /**
+   * The number of runs at which the confidence intervals will next be compared with the requested precision, to decide
+   * whether to stop.
+   */
   #nextCheckAt = 0;
 
   constructor(results: SweepColumns["results"], plan: ReplicationPlan) {
@@ -171,9 +173,9 @@ export class Replication implements Experiment {
     const cell = this.#cell;
     if (tooFewIn(cell, metric, this.#plan.confidence) !== undefined) return true;
     if (cell.runs >= INITIAL_RUNS && cell.stoppedEarly === cell.runs) return true;
-    // Runs that determine the metric only within bounds can bias its mean, and more runs do not reduce that bias. Treat
-    // the requested precision as unattainable if the possible bias exceeds half of it. The required number of runs
-    // grows without limit as the bias approaches the precision.
+    // Runs that measure the metric only as a range, such as "between 2 s and 5 s", add an error that more runs cannot
+    // reduce. The sampling error must fit into what is left of the requested precision. Give up if less than half is
+    // left, because that already takes four times as many runs, and the number grows without limit from there.
     if (cell.runs >= INITIAL_RUNS && biasOfMean(cell, metric) > (this.#plan.precision ?? Infinity) / 2)
       return true;
     if (cell.runs < MAX_RUNS_WITHOUT_EVIDENCE) return false;
@@ -195,8 +197,9 @@ export class Replication implements Experiment {
   }
 
   /**
-   * Returns the metric whose mean has the largest error, and which therefore needs the most additional runs. Skips
-   * metrics that no number of runs can make precise, such as one that is always 0.
+   * Returns the metric whose mean is the least precise (see `#errorOf`), and which therefore needs the most additional
+   * runs. `relative` is its margin of error, such as 0.05 for ±5%. Skips metrics that no number of runs can make
+   * precise, such as one that is always 0.
    */
   #slowest(): { readonly name: string; readonly relative: number } | undefined {
     let slowest: { name: string; relative: number } | undefined;

@@ -9,14 +9,14 @@ import type { SweepRow } from "./sweep.ts";
  */
 interface Candidate {
   /**
-   * The reference runs that later runs are compared with. The key is a seed and the values of all other parameters. The
-   * entry describes the first run received with that key: its value of the tracked parameter, and its serialized
-   * results.
+   * The reference runs for testing whether one parameter, such as `loss`, has any effect. Runs share a key if they have
+   * the same seed and differ only in `loss`. The entry holds the first such run's value of `loss` and its serialized
+   * results, which later runs are compared with.
    */
   readonly first: Map<string, { readonly value: string; readonly outcome: string }>;
   /**
-   * The values of the tracked parameter whose runs have been compared with an otherwise identical run that used another
-   * value.
+   * The values of this parameter that have taken part in a comparison. For example, comparing a run with `loss=0` to an
+   * otherwise identical run with `loss=0.1` adds both values.
    */
   readonly compared: Set<string>;
 }
@@ -61,17 +61,21 @@ class IdenticalRuns {
     const first = candidate.first.get(key);
     if (first === undefined) candidate.first.set(key, { value, outcome });
     else if (first.value !== value) candidate.compared.add(first.value).add(value);
-    // A run that stopped early says nothing about the rest of its duration.
+    // Drop the "changed no run" warning for this parameter if it did change a result. Also drop it if a run stopped
+    // early, because the parameter might have mattered in the part that was never simulated.
     const isRuledOut = (first !== undefined && first.outcome !== outcome) || row.exceededLimit !== undefined;
     if (isRuledOut || candidate.first.size > MAX_STORED_RUNS) this.#candidates.set(path, null);
   }
 }
 
-/** Counts of the runs in which faults had no effect. */
+/** How many of an experiment's runs had a scheduled fault that did nothing, out of how many runs in total. */
 export interface SkippedFaultRuns {
   /** Number of runs in which at least one entry of `faults` had no effect. */
   readonly some: number;
-  /** Number of runs in which none of the faults had an effect. These runs are also counted in `some`. */
+  /**
+   * Number of runs in which none of the faults had an effect. This is a subset of the runs in which at least one fault
+   * had no effect.
+   */
   readonly all: number;
   /** Number of finished runs. */
   readonly total: number;

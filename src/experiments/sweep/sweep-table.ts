@@ -75,7 +75,10 @@ export interface SweepColumns {
   readonly results: readonly Pick<Column, "kind" | "name">[];
 }
 
-/** One column of a result table. Its type follows from its meaning, so tables of the same scenario can be concatenated. */
+/**
+ * One column of a result table. Its type is fixed in advance instead of being inferred from the values in the rows, so
+ * tables of the same scenario can be concatenated.
+ */
 interface TableColumn {
   readonly name: string;
   readonly type: "number" | "text";
@@ -98,8 +101,9 @@ const AFTER_RESULTS: readonly TableColumn[] = [
  */
 export function sweepColumns(parameters: readonly string[], scenarios: readonly Scenario[]): SweepColumns {
   const results = new Map<string, Pick<Column, "kind" | "name">>();
-  // A claim can specify its own setting overrides, and is then true only for those values. If the scenario has such
-  // claims and parameters are varied, omit all claim columns, because the sweep runs with other values.
+  // Some claims apply only to specific settings, such as "with loss=0.1, the system recovers". A sweep that varies
+  // parameters runs with other settings, so those claims would not apply to its rows. If the scenario has any such
+  // claim, that sweep's table has no claim columns at all.
   const haveClaims =
     parameters.length === 0 || scenarios.every(({ variantClaims }) => variantClaims.length === 0);
   for (const { kind, name } of scenarios.flatMap(columnsOf))
@@ -119,12 +123,14 @@ export function sweepColumns(parameters: readonly string[], scenarios: readonly 
 }
 
 /**
- * Returns the columns of a sweep's table in order.
+ * Returns the columns of a sweep's table in order. Some values get extra columns:
  *
- * - A parameter with a unit has two columns: the value as written, and `NAME [UNIT]` with the number.
- * - A metric with a unit is followed by `NAME unit`.
- * - A latency or availability metric is also followed by `NAME coverage` (a fraction of the requests) and
- *   `NAME in flight` (a count).
+ * - A parameter with a unit has one column with the value as written, and a column `NAME [UNIT]` with the plain number.
+ *   UNIT is replaced by the unit.
+ * - A metric with a unit is followed by a column named with the literal suffix "unit", such as `latency p99 unit`. Its
+ *   cells hold the unit.
+ * - A latency or availability metric is also followed by `NAME coverage`, the fraction of the run's requests that the
+ *   metric includes, and `NAME in flight`, the number of requests that were unfinished at the end.
  *
  * A name that is already taken gets a prefix: a claim called "seed" becomes `claim: seed`.
  */
@@ -153,8 +159,8 @@ function tableColumns({ parameters, quantities, withCoverage, results }: SweepCo
         ];
   });
   const resultColumns = results.flatMap(({ kind, name }) => {
-    // The simulator's self-checks get no column. They are reported only if they fail, which is not known when the
-    // columns are fixed. A failed self-check still makes `verdict` invalid.
+    // Checks that test the simulator itself get no column. They are reported only if they fail, and the columns must be
+    // chosen before any run has finished. A failure of such a check still makes `verdict` invalid.
     if (kind === "check" && isSelfCheck(name)) return [];
     if (kind !== "metric")
       return [

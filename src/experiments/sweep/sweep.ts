@@ -82,7 +82,8 @@ export interface SweepRow {
   readonly events: number;
   readonly metrics: RunResult["metrics"];
   /**
-   * For each latency and availability metric, the requests that it is computed from. Absent if there is no such metric.
+   * For each latency and availability metric, the number of requests that started and the number that the metric's
+   * value is based on. Absent if there is no such metric.
    */
   readonly coverage?: RunResult["coverage"];
   /** The reason for each null metric, if known. */
@@ -135,8 +136,8 @@ export interface SweepRow {
    */
   readonly extendedTo?: string;
   /**
-   * The scenario's duration, before any extension. Present only in a `threshold` or `optimize` search, and only if the
-   * duration is not one of the varied parameters.
+   * The duration that the scenario specifies, even if this run was repeated with a longer one. Present only in a
+   * `threshold` or `optimize` search, and only if the duration is not one of the varied parameters.
    */
   readonly untilUs?: number;
   readonly longRun?: LongRun;
@@ -148,8 +149,8 @@ export interface SweepRow {
 }
 
 /**
- * The result of a run that a `threshold` or `optimize` search makes `LONG_RUN_FACTOR` times as long as the scenario
- * specifies. It has two verdicts on the user's condition:
+ * The result of an extra-long run, with which a `threshold` or `optimize` search verifies its conclusion. The run lasts
+ * `LONG_RUN_FACTOR` times the scenario's duration and has two verdicts on the user's condition:
  *
  * - `whole` covers the entire run.
  * - `last` covers only the run's final part, which is as long as the scenario's own duration.
@@ -330,12 +331,12 @@ export class JobRunner {
   /**
    * Executes one run of a `threshold` or `optimize` search and evaluates the user's condition.
    *
-   * The run may end too early for a verdict, because the system is still recovering or settling, or requests are
-   * unfinished. It is then repeated with each multiple of its duration in `factors`, until there is a verdict.
+   * If the run ends too early for a verdict, for example while the system is still recovering, it is repeated with a
+   * longer duration. `factors` lists the multiples of the duration to try.
    *
-   * A longer run is evaluated twice: as a whole, and over a final window as long as the original run. The two verdicts
-   * must agree, because the whole run dilutes averages and inflates counts, while the final window misses earlier
-   * events.
+   * If a 10 s run is repeated for 80 s, the condition is evaluated over all 80 s and over the last 10 s. Either can
+   * mislead: the 80 s change averages and counts, and the last 10 s miss earlier events. So the run gives a verdict
+   * only if both agree.
    */
   #decide(source: SweepSource, scenario: Scenario, job: SweepJob, factors: readonly number[]): SweepRow {
     const first = this.#execute(scenario, job);
@@ -349,9 +350,9 @@ export class JobRunner {
       const verdicts = new Set(result.claims.map(({ verdict }) => verdict));
       const isUndecided = verdicts.has("unknown") || (verdicts.size === 0 && needsLongerRun(result));
       if (!isUndecided && verdicts.size < 2) {
-        // Take the metrics from `first`, the run of normal duration, and not from the extended run. `optimize` ranks
-        // parameter values by a metric, which is comparable only between runs of the same duration. Only metrics that
-        // describe the recovery come from the extended run.
+        // Only the longer rerun (`result`) gave a verdict, but take the metrics from the original run (`first`).
+        // `optimize` ranks parameter values by a metric, so all of them must be measured over the same duration.
+        // Recovery metrics are the exception, and come from the rerun.
         const sources = scenario.metrics.map(
           ({ name, text }) => [text, knownMetric(name)!.readsRecovery ? result : first] as const,
         );
@@ -378,8 +379,8 @@ export class JobRunner {
   /**
    * Repeats a run with `factor` times its duration.
    *
-   * If the search condition is a claim, the result has two verdicts for it. The first covers the whole run. The second
-   * covers only the run's last part, which is as long as the original duration.
+   * A longer run changes averages and counts. So a condition such as `metric(latency p99) < 50` is evaluated twice, and
+   * `result.claims` has both verdicts: first for the whole run, then for a final window as long as the original run.
    *
    * @returns The result, a message if the run stopped early, or undefined if the scenario is invalid with the longer
    *   duration.
@@ -408,10 +409,9 @@ export class JobRunner {
       seed: job.seed,
       trace: "off",
       record: "least",
-      // The recovery analysis also detects growing backlogs. A `threshold` or `optimize` search needs it in two cases:
-      // - The user's condition is a comparison, which is stored as the scenario's claim.
-      // - The search minimizes a metric. Without a claim, the first metric is the condition, so a second one must be
-      //   the metric to minimize.
+      // Enable the recovery analysis, which also detects growing backlogs, in two kinds of search:
+      // - The user's condition is a comparison, such as `metric(latency p99) < 50`. It is stored as a claim.
+      // - The search minimizes a metric. That metric is listed second, after a boolean condition such as `recovered`.
       analyzesRecovery: job.isSearch === true && (scenario.claims.length > 0 || scenario.metrics.length > 1),
       ...(used === undefined ? {} : { used }),
     });

@@ -20,11 +20,11 @@ const MAX_ROUNDS = 6;
 const RESOLUTION = 0.05;
 
 /**
- * Estimates the highest request rate that the system sustains without faults, using one run per rate. It tries rates
- * between the constructor's `from` argument and twice the upper end of the plan's range.
+ * Estimates the highest request rate that the system sustains without faults, using one run per rate. It starts at the
+ * rate `from` and goes up to twice the highest rate in `plan.vary`.
  *
- * A short run can look healthy under slight overload. The lower bound on the capacity therefore comes from the goodput
- * measured in healthy runs, not from the rate offered to them.
+ * A short run can look healthy under slight overload: it may be offered 1,000 requests per second and serve only 980.
+ * So the lower bound on the capacity is based on the rate served, not the rate offered.
  */
 export class CapacitySearch implements Experiment {
   /** The scenario that the jobs run: without faults, and with the metrics that the search needs. */
@@ -81,8 +81,9 @@ export class CapacitySearch implements Experiment {
       const load = this.#loads[index]!;
       this.#baseline ??= row.metrics["availability"] ?? 0;
       const hasFailed = isSatisfied(this.#condition, row) === false || isShedding(row, this.#baseline);
-      // The starting rate `#from` is the recovery threshold that an earlier search found. A run at that rate only
-      // measures goodput here, and never counts as overloaded.
+      // Only a rate above the starting rate can become the upper bound on the capacity. An earlier search found that
+      // the system recovers from the fault at rates up to `#from`, so the run at that rate is used only to measure
+      // goodput.
       if (load > this.#from * 1.01 && hasFailed) {
         this.#high = load;
         return;
@@ -97,7 +98,8 @@ export class CapacitySearch implements Experiment {
   }
 
   #isFinished(): boolean {
-    // Random faults cannot be disabled, so the capacity is unknown.
+    // Measuring the capacity requires runs without faults. Randomly generated faults cannot be turned off, so skip the
+    // search.
     if (this.#plan.faultFreeSettings === undefined) return true;
     if (this.#rounds > 0 && this.#high === Infinity) return true;
     return this.#rounds === MAX_ROUNDS || this.#highestPassingLoad >= (1 - RESOLUTION) * this.#high;
@@ -116,18 +118,20 @@ function isShedding({ metrics, coverage }: SweepRow, baseline: number): boolean 
 }
 
 /**
- * Returns a conservative estimate of the load that a run sustained. It subtracts two terms from `load`:
+ * Returns a conservative estimate of the request rate that a run sustained. It subtracts two terms from the offered
+ * rate, `load`:
  *
  * - the rate of failed or unfinished requests across all clients
- * - a margin of three standard errors
+ * - a safety margin, because the number of unfinished requests varies randomly between runs
  */
 function sustainedLoad(load: number, { metrics, coverage, exceededLimit }: SweepRow): number {
   const goodput = metrics["goodput"] ?? 0;
   const counts = coverage?.["availability"];
   if (goodput === 0 || counts === undefined || exceededLimit !== undefined) return 0;
   const succeeded = counts.covered * (metrics["availability"] ?? 0);
-  // Add a margin of three standard errors. With n requests, random arrivals and exponential service times each add a
-  // variance of n to the number of unfinished requests, so the standard error is √(2n).
+  // Add three standard errors to the number of requests that did not succeed, to allow for random variation. With n
+  // requests, random arrivals and exponential service times each contribute a variance of n, so the standard error is
+  // √(2n).
   const shortfall = counts.requests - succeeded + 3 * Math.sqrt(2 * counts.requests);
   return load - (shortfall * goodput) / succeeded;
 }

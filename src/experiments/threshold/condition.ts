@@ -16,7 +16,7 @@ export function parseSearchCondition(text: string): Condition {
   return { kind: /[()<>=!]/.test(trimmed) ? "expression" : "metric", text: trimmed };
 }
 
-/** The description, and therefore the column name, of the claim that represents the condition. */
+/** A search adds its condition to the scenario as a claim with this name, and looks up each run's verdict by it. */
 const CLAIM_NAME = "holds";
 
 /**
@@ -33,8 +33,8 @@ export function conditionSettings({ kind, text }: Condition): (readonly [path: s
 }
 
 /**
- * The scenario paths that `--set` must not change, because `conditionSettings` replaces them. See
- * `findSettingConflicts`.
+ * The scenario fields that the user cannot override with `--set` during a search, each with the reason to show in the
+ * error. The search overwrites these fields so that its runs evaluate only the search condition.
  */
 export const RESERVED_BY_CONDITION = Object.fromEntries(
   ["checks", "metrics", "claims"].map((path) => [path, "the runs evaluate only the condition of the search"]),

@@ -10,10 +10,7 @@ import { pool, type Trials } from "./trials.ts";
 
 /** The estimate of a threshold from a set of trials. */
 export interface ThresholdEstimate extends ThresholdInterval {
-  /**
-   * The pass counts at each tried parameter value, sorted by that value. Unlike in `falling`, passes and failures are
-   * never swapped.
-   */
+  /** The number of runs and passes at each tried parameter value, in ascending order of that value. */
   readonly trials: readonly Trials[];
   /**
    * True if the search condition holds less often as the varied parameter increases, or if there is no trend. False if
@@ -32,8 +29,11 @@ export interface ThresholdEstimate extends ThresholdInterval {
    */
   readonly width: number;
   /**
-   * What the interval assumes about the pass rate as a function of the value: only that it is monotonic (`falling`), or
-   * also that it follows a logistic curve near the threshold (`logistic`).
+   * What the threshold's confidence interval assumes about how the pass rate depends on the varied parameter:
+   *
+   * - `falling`: only that it is monotonic. The name also covers a rising pass rate, which is inverted for the
+   *   analysis.
+   * - `logistic`: also that it follows a logistic curve near the threshold.
    */
   readonly assumes: "falling" | "logistic";
   readonly isPrecise: boolean;
@@ -73,12 +73,12 @@ export function locateThreshold(trials: readonly Trials[], plan: ThresholdPlan):
 }
 
 /**
- * Corrects a threshold estimate if the run results in `trials` contradict it. That can happen if the fitted curve
- * matches the results badly, or if some runs finished after the estimate was made.
+ * Corrects a threshold estimate that the pass counts in `trials` contradict. That can happen if the fitted curve
+ * matches them badly, or if more runs have finished since the estimate was made.
  *
- * The point estimate moves to the midpoint between two adjacent tried parameter values, choosing the nearest pair that
- * is consistent with the results. If the estimate's confidence interval contains no such pair, the interval is
- * recomputed without assuming a logistic curve.
+ * For example, suppose that the estimate is 90, but nearly all runs pass at 100 and fail at 120. The estimate then
+ * moves to 110. If the counts contradict the entire confidence interval, the interval is first recomputed without
+ * assuming a logistic curve.
  */
 export function reconcile(
   estimate: ThresholdEstimate,
@@ -87,9 +87,9 @@ export function reconcile(
 ): ThresholdEstimate {
   const falling = toDecreasing(trials, estimate.isFalling);
   const probability = estimate.isFalling ? plan.probability : 1 - plan.probability;
-  // Find the thresholds that are within one standard error of the raw pass counts. If the estimate comes from a
-  // logistic fit, allow two standard errors before moving it, because the fit averages out the noise at single
-  // parameter values.
+  // Compute the range in which the pass counts alone place the threshold, to within one standard error. An estimate
+  // outside this range is corrected below. Allow two standard errors for an estimate from a logistic fit, because the
+  // fit averages out the noise at single parameter values.
   const allowed = likelihoodInterval(falling, probability, estimate.assumes === "logistic" ? 2 : 1);
   const low = Math.max(estimate.low ?? -Infinity, allowed.low ?? -Infinity);
   const high = Math.min(estimate.high ?? Infinity, allowed.high ?? Infinity);
@@ -123,8 +123,11 @@ export function toleranceAt(value: number, { range, precision }: ThresholdPlan):
 }
 
 /**
- * Returns whether the threshold's confidence interval is as narrow as `plan.precision` requires. If `low` or `high` is
- * unknown, returns true only if the interval lies entirely outside the searched parameter range.
+ * Returns whether the threshold is located precisely enough, which is true in two cases:
+ *
+ * - Its confidence interval is as narrow as `plan.precision` requires.
+ * - It is known to lie outside the searched range, for example because runs pass even at the highest value. The
+ *   interval is then open on one side, but there is nothing left to search.
  */
 function isNarrow({ low, high }: ThresholdInterval, plan: ThresholdPlan): boolean {
   if (low === undefined || high === undefined) return low === plan.range.high || high === plan.range.low;

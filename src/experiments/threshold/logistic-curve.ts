@@ -16,8 +16,11 @@ export interface LogisticCurve {
 const MAX_ITERATIONS = 40;
 
 /**
- * Fits a logistic curve to the trials by maximum likelihood. The fit provides the point estimate and guides further
- * sampling. A pseudo-observation of a pass at `low` and a failure at `high` keeps it finite. Requires `low` < `high`.
+ * Fits a logistic curve to the trials by maximum likelihood. The curve gives the estimated threshold and guides the
+ * choice of the next values to try.
+ *
+ * One artificial pass at `low` and one artificial failure at `high` are added to the data. Without them, the curve's
+ * midpoint would go to infinity if all runs passed or all failed. Requires `low` < `high`.
  */
 export function fitCurve(trials: readonly Trials[], low: number, high: number): LogisticCurve {
   const points = [{ at: low, passed: 1, runs: 1 }, ...trials, { at: high, passed: 0, runs: 1 }].map(
@@ -89,11 +92,11 @@ const MAX_DISTANCE_WIDTHS = 2;
 /** The logistic model is rejected if its deviance relative to the isotonic (monotonic) fit exceeds this value. */
 const MAX_DEVIANCE = 12;
 /**
- * The logistic model is tested by comparing it with a fit that assumes only a falling pass rate. For that fit, tried
- * parameter values are merged if they are closer than this multiple of the logistic curve's `width`.
+ * Parameter values that are closer than this multiple of the logistic curve's `width` are merged when testing whether
+ * the curve matches the data.
  *
- * Without merging, that fit has one free probability per value. With about thirty values, it would follow the noise so
- * closely that the test would reject even a correct logistic model.
+ * The test compares the curve with a step function that may have a different pass rate at each value. Given many values
+ * (about thirty), the step function follows the noise so closely that even a correct curve would be rejected.
  */
 const POOL_WIDTHS = 0.5;
 /**
@@ -108,13 +111,17 @@ const SEARCH_ITERATIONS = 12;
 const MAX_SLOPE = 20;
 
 /**
- * Returns the profile likelihood interval of the value at which a logistic curve reaches the given probability
- * (Williams, "Interval estimation of the median lethal dose", Biometrics 1986). It needs fewer runs than
- * `thresholdInterval`. Like that function, it uses only half of the allowed error probability, because the search tests
- * the interval repeatedly.
+ * Returns a confidence interval for the threshold, assuming that the pass rate follows a logistic curve. The threshold
+ * is the parameter value at which the pass rate equals `probability`. This needs fewer runs than `thresholdInterval`,
+ * which assumes only a falling pass rate.
  *
- * `trials` must be in ascending order. `point` and `width` come from an initial fit. Returns undefined if the nearby
- * trials do not fit a logistic curve or do not enclose the threshold.
+ * The method is profile likelihood (Williams, "Interval estimation of the median lethal dose", Biometrics 1986). The
+ * search checks the interval repeatedly, so the error probability is halved: a `confidence` of 95% gives a 97.5%
+ * interval.
+ *
+ * `point` and `width` are the threshold and curve width from an initial fit. Only the trials near `point` are used.
+ * Returns undefined if they deviate from a logistic curve, or if the interval extends beyond them. `trials` must be
+ * sorted by parameter value.
  */
 export function curveInterval(
   trials: readonly Trials[],

@@ -29,8 +29,8 @@ const MIN_PROBABILITY = 0.95;
 /** Number of runs per batch. An unsafe candidate is usually rejected within the first few runs. */
 const BATCH_SIZE = 16;
 /**
- * A parameter value is rejected as unsafe once the log-likelihood ratio of two hypotheses falls to this level. The
- * ratio compares "runs fail at a tenth of the allowed rate" with "runs fail at the allowed rate".
+ * A parameter value is rejected as unsafe once ln(P(results | safe) / P(results | unsafe)) falls to this level. If 95%
+ * of the runs must pass, "unsafe" means that 5% fail, and "safe" means that a tenth as many (0.5%) fail.
  */
 const REJECT_BELOW = -1;
 
@@ -47,14 +47,14 @@ export function safeProbability(share: number): number {
  * threshold, on the side where the condition holds. After each rejected candidate, it moves farther from the threshold,
  * in steps that double.
  *
- * The fitted logistic curve only proposes candidates. Each candidate is confirmed with fresh runs by Wald's sequential
- * probability ratio test, which does not depend on that curve. The test decides between two hypotheses:
+ * Each candidate is tested with fresh runs, using Wald's sequential probability ratio test on two hypotheses:
  *
  * - Unsafe: runs fail at the highest allowed rate, such as 5%.
  * - Safe: runs fail at a tenth of that rate.
  *
- * The kth candidate may use 2⁻ᵏ of the allowed error probability. A candidate that passes the test is still rejected if
- * much longer runs contradict it.
+ * At 95% confidence, the risk of accepting an unsafe value is 2.5% for the first candidate, 1.25% for the second, and
+ * so on. The total risk thus stays below 5%. An accepted candidate is still rejected if the condition fails in much
+ * longer runs.
  */
 export class SafeValueSearch {
   readonly #plan: ThresholdPlan;
@@ -78,8 +78,9 @@ export class SafeValueSearch {
     this.#direction = isFalling ? -1 : 1;
     this.#errorProbability = (1 - confidence) / 2;
     const [edge, far] = isFalling ? [low ?? range.low, range.high] : [high ?? range.high, range.low];
-    // If the condition holds over the whole parameter range (`edge === far`), the logistic curve fitted to the pass
-    // rate is meaningless, so derive no safety margin from it.
+    // `margin` is how far from the threshold the fitted logistic curve predicts that nearly all runs pass. The curve is
+    // meaningless if the condition holds over the whole range. In that case, the last value known to pass (`edge`) is
+    // the very end of the range (`far`).
     const margin =
       edge === far ? 0 : width * (logitOf(1 - (1 - this.#probability) / 5) - logitOf(probability));
     const distance = Math.min(
@@ -102,8 +103,8 @@ export class SafeValueSearch {
   }
 
   /**
-   * The follow-up test of the current parameter value with much longer runs. It exists once the runs of normal length
-   * have confirmed the value. If the longer runs contradict them, the caller must call `reject`.
+   * The test that reruns the current parameter value with a much longer duration. It is defined once runs of normal
+   * duration have shown the value to be safe. If the longer runs show that it is unsafe, the caller must call `reject`.
    */
   get longRuns(): LongRunCheck | undefined {
     return this.#longRuns;
@@ -147,9 +148,9 @@ export class SafeValueSearch {
     this.#longRuns = undefined;
     const { low, high } = this.#plan.range;
     const remaining = this.#direction < 0 ? this.#candidate! - low : high - this.#candidate!;
-    // While far from the end of the parameter's range, step at most halfway to that end, so that the end itself is
-    // tried last. An extreme value, such as a request rate of 0, can be useless as a recommendation or give runs
-    // without a verdict.
+    // `remaining` is the distance to the end of the range that the search is moving toward. Cover at most half of it
+    // per step, until the last eighth of the range, so that the end is tried last. An extreme value, such as a request
+    // rate of 0, can be a useless recommendation or give runs without a verdict.
     const stride = remaining > (high - low) / 8 ? Math.min(this.#stride, remaining / 2) : this.#stride;
     const next = this.#rounded(this.#candidate! + this.#direction * stride);
     this.#candidate = next === this.#candidate ? undefined : next;

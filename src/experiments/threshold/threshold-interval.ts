@@ -9,18 +9,20 @@ export interface ThresholdInterval {
 }
 
 /**
- * Returns the confidence interval of the value up to which a condition holds with the given probability. It assumes
- * only that the pass rate is nonincreasing, and inverts a likelihood ratio test. The test compares two nonincreasing
- * fits: the best one overall, and the best one that crosses `probability` at a candidate threshold. The candidate is in
- * the interval if the second fit explains the trials nearly as well as the first.
+ * Returns a confidence interval for the threshold: the parameter value at which the pass rate falls to `probability`.
+ * The only assumption is that the pass rate never rises as the parameter increases. `trials` must be sorted by
+ * parameter value.
  *
- * See Banerjee & Wellner, "Likelihood ratio tests for monotone functions" (Annals of Statistics 2001), and for values
- * on a grid, Tang, Banerjee & Kosorok (2012). The two papers derive different limiting distributions. This function
- * uses χ² with one degree of freedom, which gives the larger critical value. It uses only half of the allowed error
- * probability, because adaptive sampling and stopping reduce coverage.
+ * A value is in the interval if a likelihood ratio test cannot rule it out as the threshold. See Banerjee & Wellner,
+ * "Likelihood ratio tests for monotone functions" (Annals of Statistics 2001), and for values on a grid, Tang, Banerjee
+ * & Kosorok (2012).
  *
- * Undecided runs widen both ends: `low` is valid even if all of them failed, and `high` even if all of them passed.
- * `trials` must be in ascending order.
+ * The interval is conservative in three ways:
+ *
+ * - The papers derive different distributions for the test statistic. The one with the larger critical value is used:
+ *   χ² with one degree of freedom.
+ * - A `confidence` of 95% gives a 97.5% interval, because the search uses earlier results to choose values and to stop.
+ * - Runs without a verdict count as failures for `low` and as passes for `high`.
  */
 export function thresholdInterval(
   trials: readonly Trials[],
@@ -74,12 +76,15 @@ export function likelihoodInterval(
   return { low: trials[possible[0]! - 1]?.at, high: trials[possible.at(-1)!]?.at };
 }
 
-/** The combined run counts of one or more adjacent parameter values, which the fit gives a single pass rate. */
+/** The combined run counts of adjacent parameter values that are treated as having the same pass rate. */
 type Block = Pick<Trials, "passed" | "runs">;
 
 /**
- * Returns the maximum likelihood nonincreasing proportions, by pooling adjacent violators (Ayer, Brunk, Ewing, Reid &
- * Silverman 1955). `trials` must be in ascending order.
+ * Smooths the observed pass rates so that they never rise as the parameter increases. Neighbors that break this order
+ * are merged: 9/10, 4/10, 6/10 becomes 9/10, 10/20. `trials` must be sorted by parameter value.
+ *
+ * This is the pool adjacent violators algorithm (Ayer, Brunk, Ewing, Reid & Silverman 1955), which gives the maximum
+ * likelihood fit.
  */
 export function fallingBlocks(trials: readonly Trials[]): readonly Block[] {
   const blocks: Block[] = [];
@@ -100,9 +105,9 @@ export function fallingBlocks(trials: readonly Trials[]): readonly Block[] {
 }
 
 /**
- * Returns the binomial log-likelihood of groups of runs, each with its own pass rate. That rate is the group's observed
- * one, clamped to the given bounds. For groups from `fallingBlocks`, clamping gives the best nonincreasing fit within
- * those bounds.
+ * Returns the binomial log-likelihood of groups of runs. Each group is assumed to pass at its observed rate, clamped to
+ * the given bounds. If the observed rates fall from group to group, this is the highest likelihood that any falling
+ * rates within those bounds can reach.
  */
 export function logLikelihood(blocks: readonly Block[], lowerBound = 0, upperBound = 1): number {
   let sum = 0;

@@ -60,8 +60,11 @@ export interface ThresholdResult extends Scope {
   readonly low?: number;
   readonly high?: number;
   /**
-   * What the interval assumes about the pass rate as a function of the value: only that it is monotonic (`falling`), or
-   * also that it follows a logistic curve near the threshold (`logistic`).
+   * What the threshold's confidence interval assumes about how the pass rate depends on the varied parameter:
+   *
+   * - `falling`: only that it is monotonic. The name also covers a rising pass rate, which is inverted for the
+   *   analysis.
+   * - `logistic`: also that it follows a logistic curve near the threshold.
    */
   readonly assumes?: "falling" | "logistic";
   readonly precision: number;
@@ -93,8 +96,8 @@ export interface ThresholdResult extends Scope {
    */
   readonly longRunsSkipped?: string;
   /**
-   * A run can meet the user's condition while a backlog, such as a queue, keeps growing, because the condition does not
-   * measure that backlog. This describes the most recent such run. `at` is its parameter value.
+   * Set if a run met the user's condition even though a backlog, such as a queue, kept growing. Holds that run's
+   * parameter value (`at`) and a description of the backlog. If there were several such runs, the latest is reported.
    */
   readonly growingBacklog?: { readonly at: number; readonly description: string };
 }
@@ -127,33 +130,36 @@ const RESCAN_RUNS = 12;
  */
 const SUSPECTED_REVERSAL_STATISTIC = 5;
 /**
- * Batch sizes for narrowing down the threshold. A batch has `WIDE_RUNS` runs while the threshold's confidence interval
- * is more than four times as wide as the requested precision allows. Once it is narrower, a batch has at least
- * `NARROW_RUNS` runs and at least the fraction `BATCH_GROWTH` of the completed runs.
+ * Batch sizes for narrowing down the threshold:
+ *
+ * - `WIDE_RUNS`: the size while the confidence interval is still wide (over four times its target width).
+ * - `NARROW_RUNS`: the minimum size after that.
+ * - `BATCH_GROWTH`: later batches grow to this fraction of all runs so far, such as 30 after 300 runs.
  */
 const WIDE_RUNS = 8;
 const NARROW_RUNS = 16;
 const BATCH_GROWTH = 0.1;
 /**
- * The minimum distance between the estimated threshold and the next parameter values to try, in multiples of the fitted
- * logistic curve's `width`. Values this far away reveal the curve's slope. Applies only if the pass rate fits such a
- * curve.
+ * Keeps new runs far enough from the estimated threshold to reveal how steeply the pass rate changes. This minimum
+ * distance applies if the pass rate follows a logistic curve, and is a multiple of that curve's scale parameter,
+ * `width`.
  */
 const MIN_OFFSET_WIDTHS = 0.5;
 /**
- * After locating the threshold, the search confirms a parameter value at which nearly all runs pass. The number of runs
- * reserved for that is this constant divided by the allowed failure rate, such as 15 / 5% = 300. That is enough to test
- * about three values.
+ * Sets the number of runs reserved for the search's final recommendation, a parameter value at which nearly all runs
+ * pass. The reserve is `SAFE_RESERVE / allowedFailureRate`, such as 15 / 5% = 300 runs. Testing one candidate value
+ * takes up to about a third of that.
  */
 const SAFE_RESERVE = 15;
 /**
- * Parameter values that are farther from the threshold than the recommended value should pass at least as reliably. If
- * a run failed at such a farther value, more runs are made there until it has this many.
+ * The total number of runs to make at a parameter value that failed unexpectedly. For example, if the search finds a
+ * load of 100 safe but a run failed at 50, it collects this many runs at 50.
  */
 const RECHECK_RUNS = 32;
 /**
- * A parameter value is tested again with much longer runs only if at least this fraction of its normal runs had the
- * same outcome. A different outcome in the longer runs is then rarely due to chance.
+ * A parameter value is retested with much longer runs only if its result at the normal duration is clear: at least this
+ * fraction of the runs passed, or at least this fraction failed. A different result in the longer runs is then rarely
+ * due to chance.
  */
 const CLEAR_MAJORITY = 0.75;
 
@@ -163,10 +169,10 @@ const CLEAR_MAJORITY = 0.75;
  *
  * 1. Scan the whole range.
  * 2. Narrow the threshold's confidence interval by trying pairs of values, one on each side of the estimate. They lie
- *    about half the interval's width away, where runs are most informative. Both sides get the same number of runs,
- *    because stopping on one side early would make the interval miss the true threshold more often.
- * 3. Look for a safe value, one at which nearly all runs pass (see `SafeValueSearch`). If a run failed at a value even
- *    farther from the threshold, rerun that value to test whether the pass rate is monotonic.
+ *    about half the interval's width away, where runs are most informative. Both get the same number of runs, because
+ *    dropping one as soon as its result looks clear would make the interval less reliable.
+ * 3. Look for a safe value, one at which nearly all runs pass (see `SafeValueSearch`). If a run failed at a value that
+ *    should be even safer, rerun that value to test whether the pass rate is monotonic.
  * 4. Check the safe value and both sides of the threshold with much longer runs.
  *
  * Each run has its own seed, so the runs are independent, and the next values depend only on the results.
@@ -181,8 +187,8 @@ export class ThresholdSearch implements Experiment {
   /** Whether most runs of the last batch could not tell if the condition held, so that more runs would not help. */
   #isStuck = false;
   /**
-   * Whether extra runs have been requested because the pass rate in the initial scan appeared to change direction,
-   * which would mean that there is more than one threshold.
+   * Whether extra runs have been requested to check for a second threshold. That happens if, in the initial scan, the
+   * pass rate appears to both fall and rise as the parameter increases.
    */
   #hasRescanned = false;
   #hasSampledAroundUndecided = false;
@@ -198,8 +204,8 @@ export class ThresholdSearch implements Experiment {
   #extended = 0;
   #scope: Scope = {};
   /**
-   * If the current batch verifies a parameter value with runs much longer than the scenario's duration, that value and
-   * the state of its verification. Otherwise undefined.
+   * The parameter value that the current batch is verifying with extra-long runs, and the progress of that
+   * verification. Undefined if the batch has runs of normal duration.
    */
   #probe: Probe | undefined;
   /**
@@ -267,17 +273,17 @@ export class ThresholdSearch implements Experiment {
   /**
    * Returns the current result.
    *
-   * @param pending - Finished runs of the current batch, which `take` has not received yet. They do not affect later
-   *   runs.
+   * @param pending - The runs that have already finished in the current, incomplete batch. They are included in the
+   *   returned result but are not stored.
    */
   result(pending: readonly Outcome[] = []): ThresholdResult {
     const { confidence, precision } = this.#plan;
     const trials = this.#sorted(this.#probe === undefined ? pending : []);
     const located = this.#safe === undefined ? this.#locate(trials) : this.#estimate;
     const estimate = located && reconcile(located, trials, this.#plan);
-    // The explanation of a run without a verdict may advise the user to make the scenario healthy even without the
-    // fault. Drop that advice if runs passed at some values of the varied parameter. The scenario is then fine, and it
-    // is the parameter's value that makes the system unhealthy.
+    // A run has no verdict if the system is unhealthy even without the fault, and its message then tells the user to
+    // fix the scenario. Remove that advice if other runs passed. The scenario is then fine, and the parameter value is
+    // the cause.
     const undecidedReason = trials.some(({ passed }) => passed > 0)
       ? this.#undecidedReason?.replace(BASELINE_ADVICE, "")
       : this.#undecidedReason;
@@ -322,8 +328,8 @@ export class ThresholdSearch implements Experiment {
    */
   #nextProbe(): Probe | undefined {
     const estimate = this.#estimate;
-    // Do not verify with longer runs if the condition is a boolean metric, such as `recovered`. Unlike a latency limit,
-    // it is not measured over a time window that a longer run would extend.
+    // Skip the extra-long runs if the condition is a boolean metric, such as `recovered`. They are meant for conditions
+    // such as a latency limit, which are measured over the run's duration and so can change with it.
     if (this.#plan.condition.kind === "metric" || estimate === undefined) return undefined;
     if (this.#reversal(estimate) !== undefined) return undefined;
     const check = this.#safe?.longRuns;
@@ -333,9 +339,9 @@ export class ThresholdSearch implements Experiment {
   }
 
   /**
-   * Chooses the parameter values to verify with much longer runs. On each side of the threshold, it picks the tried
-   * value closest to the threshold at which most runs (`CLEAR_MAJORITY`) had that side's outcome. If the user's
-   * condition holds at no value, it picks both ends of the range instead.
+   * Chooses the parameter values to verify with much longer runs: one that clearly passed and one that clearly failed,
+   * each as close to the threshold as possible. If the user's condition holds at no value, it picks both ends of the
+   * range instead.
    */
   #thresholdProbes(estimate: ThresholdEstimate): readonly Probe[] {
     const { trials, isFalling, low = -Infinity, high = Infinity } = estimate;
@@ -348,15 +354,15 @@ export class ThresholdSearch implements Experiment {
     };
     const kind = this.#kindOf(estimate);
     if (kind === "nowhere") return [...probe(trials, "fails"), ...probe(trials.toReversed(), "fails")];
-    // The condition held over the whole parameter range, and longer runs have so far verified only the recommended
-    // value, which is at one end. Verify the other end too, because it may be the worse one.
+    // The condition held over the whole parameter range, but only one end of the range has been verified with longer
+    // runs. Verify the other end too, because the condition may be more likely to fail there.
     if (kind === "everywhere" && this.#contradictions.length === 0)
       return probe(isFalling ? trials : trials.toReversed(), "holds");
     if (kind !== "found") return [];
     const below = trials.filter(({ at }) => at <= low).toReversed();
     const above = trials.filter(({ at }) => at >= high);
-    // If longer runs have already failed at a value that the search was about to recommend, the threshold is known not
-    // to hold for longer runs. There is then no need to verify the side on which normal runs pass.
+    // Longer runs are meant to reveal whether a value that passes at the normal duration fails later. If that has
+    // already happened to a supposedly safe value, there is no need to test another passing value.
     const passingSide = this.#contradictions.length > 0 ? [] : isFalling ? below : above;
     return [...probe(passingSide, "holds"), ...probe(isFalling ? above : below, "fails")];
   }
@@ -439,11 +445,11 @@ export class ThresholdSearch implements Experiment {
   }
 
   /**
-   * Returns parameter values for extra runs, needed if all runs so far passed or all failed. The search cannot then
-   * tell whether higher or lower values are worse, yet it has tried mostly one end of the range.
+   * Returns parameter values for extra runs if all runs so far passed, or all failed. In that situation, the search has
+   * had to guess which end of the range is closer to a threshold, and has mostly tried that end.
    *
-   * The extra runs give the neglected end as many runs as the opposite end. If all runs passed, they also give it
-   * enough runs to show that it passes reliably.
+   * In case the guess is wrong, the other end gets as many runs. If all runs passed, it also gets at least as many as
+   * are needed to show that it passes reliably.
    */
   #balanceEnds({ trials }: ThresholdEstimate): readonly number[] {
     const { passed, runs } = pool(trials);
@@ -456,9 +462,9 @@ export class ThresholdSearch implements Experiment {
   }
 
   /**
-   * Runs without a verdict can keep the threshold's confidence interval wide. In that case, returns the parameter
-   * values for one more batch. The values lie halfway between each end of the interval and the nearest value inside it
-   * that had such runs.
+   * Returns parameter values for one more batch, to narrow a confidence interval that is wide because of runs without a
+   * verdict. For example, if the interval is [100, 200] and the runs at 140 and 160 gave no verdict, it tries 120 and
+   * 180.
    */
   #sampleAroundUndecided({ trials, low, high, point, isPrecise }: ThresholdEstimate): readonly number[] {
     if (isPrecise || this.#hasSampledAroundUndecided) return [];
@@ -479,9 +485,9 @@ export class ThresholdSearch implements Experiment {
   }
 
   /**
-   * Returns the number of runs available for locating the threshold. The rest, at most half of all runs, are reserved
-   * for confirming a parameter value at which nearly all runs pass. If half would be too few to confirm even one such
-   * value, nothing is reserved.
+   * Returns the number of runs available for locating the threshold. Up to half of `maxRuns` is held back for the next
+   * stage, which confirms a parameter value at which nearly all runs pass. Nothing is held back if `maxRuns` is too
+   * small for that stage.
    */
   #thresholdBudget(): number {
     const { maxRuns, probability } = this.#plan;
@@ -489,7 +495,10 @@ export class ThresholdSearch implements Experiment {
     return maxRuns / 2 < reserve / 3 ? maxRuns : maxRuns - Math.min(reserve, Math.floor(maxRuns / 2));
   }
 
-  /** Returns values for a batch with half of its runs below the threshold and half above it. */
+  /**
+   * Returns the parameter value of each run in the next batch. Half of the runs are below the estimated threshold, and
+   * half are above it.
+   */
   #pairs({ point, width, low, high, assumes }: ThresholdEstimate): readonly number[] {
     const { range, isInteger } = this.#plan;
     const tolerance = toleranceAt(point, this.#plan);
@@ -511,8 +520,8 @@ export class ThresholdSearch implements Experiment {
   }
 
   /**
-   * Estimates the total number of runs that the search will need, for progress reports. It assumes that four times as
-   * many runs at least halve the width of the threshold's confidence interval.
+   * Estimates the total number of runs that the search will need, for progress reports. It assumes that halving the
+   * width of the threshold's confidence interval takes at most four times as many runs.
    */
   #expected(): number {
     const { range, maxRuns } = this.#plan;
@@ -542,9 +551,8 @@ function repeatValue(value: number, times: number): number[] {
 }
 
 /**
- * Returns a copy of a `Reversal` (two groups of parameter values whose pass rates go against the trend) with the real
- * pass counts from `trials`. The search for reversals may have worked on counts in which passes and failures were
- * swapped.
+ * Restores the real pass counts in a `Reversal` (two groups of parameter values whose pass rates go against the trend).
+ * `findReversal` expects a falling pass rate, so if the real rate rises, its input has passes and failures swapped.
  */
 function asMeasured({ lower, higher }: Reversal, trials: readonly Trials[]): Reversal {
   const measured = (some: readonly Trials[]): readonly Trials[] =>

@@ -1,8 +1,8 @@
 import { ln } from "../../base/index.ts";
 
 /**
- * The results of a threshold search at the parameter value `at`. `runs` counts the runs that could tell whether the
- * user's condition (such as a latency limit) held, and `passed` counts those in which it did. 0 ≤ `passed` ≤ `runs`.
+ * The results of a threshold search at the parameter value `at`. `runs` is the number of runs with a verdict, and
+ * `passed` is the number in which the user's condition (such as a latency limit) held. 0 ≤ `passed` ≤ `runs`.
  */
 export interface Trials {
   readonly at: number;
@@ -48,9 +48,11 @@ export interface Reversal {
 const CRITICAL_VALUE = 16;
 
 /**
- * Finds the most significant increase in a pass rate that should only fall as the value rises. Compares adjacent groups
- * of values with a likelihood ratio test of two proportions against one (Wilks 1938). Returns undefined if no increase
- * is significant.
+ * Finds where the pass rate rises with the varied parameter, although it should only fall. Returns the most significant
+ * rise, or undefined if none is significant.
+ *
+ * For adjacent groups of parameter values, a likelihood ratio test (Wilks 1938) decides whether the two groups have
+ * different pass rates.
  */
 export function findReversal(
   trials: readonly Trials[],

@@ -81,8 +81,8 @@ export class StepColumns {
   }
 
   /**
-   * Adds a read that returned a list. The list must equal the first `length` elements of the longest list read from
-   * this key so far. That longest list is already stored, so only `length` is recorded.
+   * Adds a read whose result is a prefix of the longest list already stored for `key`. For example, if that list is
+   * `[1 2 3]`, a read of `[1 2]` is stored as just its `length`, 2.
    */
   putPrefix(key: number, length: number): void {
     this.#write(READ, key, ENCODING.prefix, length);

@@ -134,8 +134,8 @@ export class StepReader {
 }
 
 /**
- * Compares the list at `start` with the cached list. If either is a prefix of the other, returns the number of elements
- * they share. Otherwise returns 0.
+ * Returns how many elements of the list at offset `start` are already known from an earlier read of the same key, whose
+ * text is `cached`. Returns 0 unless one list is a prefix of the other.
  */
 function countCommon({ text: cached, ends }: CachedList, text: string, start: number): number {
   const end = start + cached.length;

@@ -155,7 +155,10 @@ function findRole(name: string): Role | undefined {
   return OUTPUT_ALIASES.includes(name) ? { field: "value", rank: 10, appliesTo: "answered" } : undefined;
 }
 
-/** Returns whether `other` is an alias of `field`, including ambiguous aliases that are never applied. */
+/**
+ * Returns whether `other` looks like another name for `field`. This includes ambiguous names, such as `item` for `key`,
+ * which the parser mentions in error messages but does not accept as that field.
+ */
 export function isFieldAlias(field: FieldName, other: string): boolean {
   const name = bareName(other);
   return roleOf(other)?.field === field || (AMBIGUOUS_ALIASES[field]?.includes(name) ?? false);

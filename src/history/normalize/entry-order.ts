@@ -75,8 +75,8 @@ export function sortByTime(entries: readonly LocatedEntry[]): LocatedEntry[] {
 }
 
 /**
- * Sorts a range of entries with equal timestamps, preserving the order within each process. The first entries of all
- * processes come first, then the second entries, and so on. Within each round, invocations precede completions.
+ * Orders entries that have the same timestamp. Each process's first entry comes before any process's second entry, and
+ * so on. Ties are broken by putting invocations before completions.
  */
 function sortSimultaneous(sorted: LocatedEntry[], start: number, end: number): void {
   const counts = new Map<number, number>();

@@ -4,18 +4,15 @@ import { isKey } from "./raw-entry.ts";
 import { toKeyString, toCanonicalJson, type Value } from "../value.ts";
 
 /**
- * Detects a history from `jepsen.independent`, which runs one test over many keys and writes each value as a
- * `[key value]` pair: `[x nil]` for a read, `[x 3]` for a write, `[x [1 2]]` for a cas.
- *
- * A history qualifies if all of these hold:
+ * Detects a history from `jepsen.independent`, which writes each value as a `[key value]` pair: `[x nil]` for a read,
+ * `[x 3]` for a write, `[x [1 2]]` for a cas. All of these must hold:
  *
  * - No entry has a `key` field.
- * - Every invocation and `ok` holds a pair whose first element is a valid key. Other histories almost always fail this
- *   rule, because their `read` invocations have the value nil.
- * - The second element of every `cas` is itself a pair. This excludes a single-register history that contains only
- *   `cas [1 2]`, where the pair is the expected and new value.
+ * - The value of every invocation and `ok` is such a pair. In other histories, a read is invoked with just nil.
+ * - Every `cas` has a nested pair. A plain `cas [1 2]` is an expected and a new value, not a key and a value.
  *
- * A history that only writes two-element vectors is misdetected, but it is `valid` either way.
+ * A history that only writes two-element vectors is detected by mistake. That is harmless, because a history without
+ * reads is always valid.
  */
 export function hasIndependentKeys(entries: readonly LocatedEntry[]): boolean {
   return (
@@ -42,7 +39,10 @@ export function splitIndependentKeys(
   return { entries: result, errors };
 }
 
-/** Returns whether the entry must hold a pair. `fail` and `info` completions often hold an error or null instead. */
+/**
+ * Returns whether the entry's value must be a `[key value]` pair. `fail` and `info` completions are exempt, because
+ * they often hold an error or null instead.
+ */
 function requiresPair(entry: LocatedEntry): boolean {
   return entry.type === "invoke" || entry.type === "ok";
 }

@@ -5,9 +5,9 @@
  * its baseline from before the first fault. The "observation" is the time from the end of the last fault to the end of
  * the run. The verdict is one of:
  * - Recovered: all signals are normal again and stay normal.
- * - Not recovered: a signal is degraded throughout the second half of the observation, and nothing suggests that this
- *   will change. The cause is a metastable failure (Bronson et al., HotOS 2021) or a fault that the system does not
- *   tolerate.
+ * - Not recovered: a signal is degraded throughout the second half of the observation, with no improving trend and no
+ *   pending timer that could fix it. Either the failure is metastable (Bronson et al., HotOS 2021), or a permanent
+ *   fault keeps causing it.
  * - Inconclusive: everything else.
  */
 import { countLeading, formatInstant, formatTime } from "../../base/index.ts";
@@ -72,12 +72,15 @@ const MIN_OBSERVATION_US = 5_000_000;
  * long, µs.
  */
 const MIN_STABLE_US = 2_000_000;
-/** The number of requests that must succeed while a fault is in force to show that the system tolerates that fault. */
+/**
+ * To show that the system keeps working during a fault, such as a permanent crash, at least this many requests must
+ * succeed while the fault is active.
+ */
 export const MIN_LASTING_SUCCESSES = 20;
 
 /**
- * A system that is normal for this many microseconds has recovered from the fault, so a later degradation may have
- * another cause.
+ * Once a system has been healthy for this many microseconds after a fault, it counts as recovered. A later degradation
+ * may have another cause.
  */
 const MIN_HEALTHY_US = 4_000_000;
 /**
@@ -152,7 +155,10 @@ function stopsEarly({ stoppedUs }: ClientGroupEvidence, evidence: RecoveryEviden
   );
 }
 
-/** Returns the verdict for a client group that stopped before the run showed a recovery. */
+/**
+ * Returns the inconclusive verdict for a run in which `group` stopped sending requests before a recovery could be
+ * confirmed.
+ */
 function stoppedTooEarly(group: ClientGroupEvidence, evidence: RecoveryEvidence): Recovery {
   return inconclusive(
     evidence,
@@ -195,8 +201,8 @@ export function describeOnset(evidence: RecoveryEvidence): string | undefined {
       degradedOwners(truncate(stage, stage.endUs - PRE_FAULT_MARGIN_US)).some((one) => owners.has(one)),
     );
   if (first === undefined) return undefined;
-  // When one reconfiguration replaces another, the end of the first and the start of the second are the same event.
-  // Omit the first reconfiguration, so that the description names that event only once.
+  // If reconfiguration B replaces A, then "the end of A" and "the start of B" are the same event. Omit A, so that the
+  // returned text mentions the event only once.
   const isReplaced = ({ toUs, withoutUndo }: FaultInterval): boolean =>
     first.intervals.some((next) => next.toUs === toUs && next.endEvent === withoutUndo?.endEvent);
   const events = first.intervals
@@ -230,8 +236,9 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   const recovery = analyzeSignals(evidence);
   if (recovery.kind === "inconclusive") return recovery;
   const lastUs = recovery.kind === "recovered" ? faultEndUs + recovery.recoveryTimeUs : endUs;
-  // `faultEndUs` is normally the end of the last fault, so no fault starts later. The exception is a recovery metric
-  // such as `recovery-time` with the option `from`, which sets `faultEndUs` to a time that the user chose.
+  // Find the faults that start during the recovery, since they may explain a relapse. There are some only if the user
+  // chose the start of the analysis, with the `from` option of a metric such as `recovery-time`. Otherwise,
+  // `faultEndUs` is the end of the last fault.
   const laterStartsUs = startsUs.filter((us) => us > faultEndUs && us < lastUs);
   const incident = findNewIncident(evidence, laterStartsUs);
   const symptoms = recovery.kind === "not-recovered" ? checkSignals(evidence) : [];
@@ -283,8 +290,8 @@ function findNewIncident(
  * increasingly long prefixes of the run, up to `toUs`, until one ends in a healthy period. Returns undefined if none
  * does.
  *
- * @param symptoms - If the system has not recovered, the results of checking its goodput, latency and backlogs over the
- *   whole time after the fault.
+ * @param symptoms - The problems that the system has at the end of the run, if any. A period counts as healthy only if
+ *   they are clearly milder during it.
  */
 export function firstRecoveryTime(
   evidence: RecoveryEvidence,
@@ -299,13 +306,15 @@ export function firstRecoveryTime(
     endOfRaisedBacklogs(evidence),
     endOfStalledWork(evidence),
   );
-  // The loop below analyzes increasingly long time spans that start at the end of the fault. The lull between two waves
-  // of retries is not a healthy period, so the last quarter of each span must be free of retries.
+  // The loop below looks for a recovery in increasingly long time spans after the fault. A lull between two waves of
+  // retries could be mistaken for one. So make even the shortest span extend past the last retry, by at least a quarter
+  // of its length.
   const retriesUs = endOfRetries(evidence, toUs) - faultEndUs;
   const minSpanUs = Math.max(
     MIN_OBSERVATION_US,
     retriesUs + Math.max(MIN_HEALTHY_US, retriesUs / 3),
-    // A configured delay in message delivery can postpone the fault's effect, so analyze at least twice that delay.
+    // If message delivery is configured with a delay, the fault's effect can appear that much later. So cover at least
+    // twice that delay after the end of the fault.
     2 * (evidence.delayUs ?? 0),
   );
   for (let spanUs = minSpanUs; faultEndUs + spanUs < toUs; spanUs *= 1.5) {
@@ -322,9 +331,10 @@ export function firstRecoveryTime(
 }
 
 /**
- * Guards against a time span that looks healthy only because it has too few requests to show the problem. Returns true
- * if the span is not just a gap between two failed requests, and each of `symptoms` that can be tested is significantly
- * better in the span.
+ * Returns whether a time span that looks healthy has enough requests to prove it. Both of these must hold:
+ * - The span is more than just the idle time between two failed requests.
+ * - Each problem in `symptoms` is significantly milder in the span than at the end of the run. Problems without an
+ *   `isBetterIn` test are ignored.
  */
 function isHealthyPeriod(
   evidence: RecoveryEvidence,
@@ -353,15 +363,16 @@ function isIntermittent(evidence: RecoveryEvidence, symptoms: readonly Finding[]
 }
 
 /**
- * Looks for a long healthy period that starts at or after `fromUs`, which would contradict the verdict "not recovered".
- * Returns a description of the period for the verdict's explanation, or undefined if there is none.
+ * Looks for a long healthy period from `fromUs` on, which is evidence against the verdict "not recovered". Returns a
+ * description of the period, or undefined if there is none.
  *
- * Always returns undefined under a permanent fault. Even with healthy periods in between, recurring outages show that
- * the system does not tolerate such a fault.
+ * Healthy periods are ignored in two cases:
+ * - A fault is permanent. Recurring outages then show that the system cannot cope with it.
+ * - A backlog keeps growing.
  *
  * @param observedUs - The time observed after the fault. The longer it is, the longer the healthy period must be.
- * @param mayGrowAnyway - Whether the run without faults is degraded too, so that a growing backlog may be unrelated to
- *   the fault.
+ * @param mayGrowAnyway - Set if the system is also degraded without faults. A healthy period then counts even if a
+ *   backlog keeps growing.
  */
 export function describeHealthyPeriod(
   evidence: RecoveryEvidence,
@@ -383,8 +394,8 @@ export function describeHealthyPeriod(
 }
 
 /**
- * Whether any backlog, or the number of requests in flight, keeps growing. A short part of the run may not show this
- * growth, and so look healthy.
+ * Whether any backlog, or the number of requests in flight, keeps growing. Callers check this before they trust a
+ * healthy-looking period, because slow growth is visible only over a long time.
  */
 function isAnyGrowing(evidence: RecoveryEvidence, symptoms: readonly Finding[]): boolean {
   return [
@@ -401,8 +412,8 @@ function findHealthyWindow(
   endsUs: readonly number[],
   spanUs: number,
 ): number | undefined {
-  // Similar client groups are merged and analyzed as one. A group that is degraded over the whole time after the fault
-  // can be too small a part of the merged traffic to show in a short window. So also check each such group on its own.
+  // Similar client groups are normally merged and analyzed as one. If only one of them is degraded, the others can hide
+  // that in a time span as short as `spanUs`. So also check each degraded group on its own.
   const groups = evidence.groups.flatMap((group) => [group, ...findDegradedMembers(group, evidence)]);
   const separated = { ...evidence, groups };
   return endsUs.find((toUs) => {
@@ -459,13 +470,11 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
     states.flatMap((wanted) => [...findings, pendingEvents].filter(({ state }) => state === wanted));
   const degraded = inState("degraded", "growing");
   const [blamed] = withOutages(findings, evidence);
-  // If every request of some operation depends on a system that is down, neither an improving trend nor a timer that
-  // has yet to fire can bring a recovery. The analysis later simulates past the end of the run to verify that this
-  // outage is the cause.
+  // Some operation may be unable to succeed because a system that it needs is down. In that case, neither an improving
+  // trend nor a pending timer can bring a recovery. A later step confirms this by simulating past the end of the run.
   const isBlocked = blamed?.outage.isRequired === true;
-  // A backlog without a trend (`wandering`) might drain by chance, so it normally prevents the verdict "not recovered".
-  // Ignore such a backlog if no request has succeeded since a permanent fault, because it cannot explain a total
-  // outage.
+  // A backlog without a trend (`wandering`) might still drain by chance, so it normally makes the verdict inconclusive.
+  // The exception is a permanent fault under which every request fails. Draining a backlog would not fix that.
   const isTotalOutage =
     evidence.hasLastingFault && countRequests(evidence, faultEndUs, Infinity, "succeeded") === 0;
   const [improvement] =
@@ -474,9 +483,11 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
       : inState("draining", "improving", "wandering");
   const [symptom] = [...degraded, ...abnormal];
   if (improvement !== undefined && symptom!.advice === undefined && !isBlocked) {
-    // Choose the symptom to report first. The improving backlog may be shrinking only because its work moves to another
-    // queue. So prefer any backlog that is growing, and then an abnormal measurement of the system that has the
-    // improving backlog.
+    // Choose the symptom that the verdict's explanation starts with. `improvement` may be a backlog that shrinks only
+    // because its work moves to another queue. So prefer, in this order:
+    // 1. A growing backlog.
+    // 2. An abnormal measurement of the system that `improvement` belongs to.
+    // 3. `improvement` itself.
     const isOfSystem = evidence.systems.some(({ name }) => name === improvement.owner);
     const main =
       improvement.isHint === true
@@ -525,8 +536,8 @@ function describeOutage(outage: Outage | undefined): string[] {
 }
 
 /**
- * Returns the names of the degraded client groups and systems that are blocked by an outage. One is blocked if every
- * request of one of its operations depends on a system that is down.
+ * Returns the names of the degraded client groups and systems that cannot complete some operation at all, because it
+ * needs a system that is down.
  */
 export function blockedByOutage(evidence: RecoveryEvidence): string[] {
   return withOutages(checkSignals(evidence), evidence)
@@ -535,9 +546,8 @@ export function blockedByOutage(evidence: RecoveryEvidence): string[] {
 }
 
 /**
- * Pairs each finding of degraded goodput, latency or backlog with the outage that may explain it. Such an outage is a
- * down system that the affected client group or system calls, directly or indirectly. Pairs in which the down system is
- * a required dependency come first.
+ * Pairs each degraded measurement with a possible cause: a system that is down and that the measurement's owner (a
+ * client group or system) depends on. Outages that make some operation fail every time are listed first.
  */
 function withOutages(
   findings: readonly Finding[],
@@ -555,9 +565,8 @@ function withOutages(
 /**
  * Checks whether goodput, latency and every backlog have returned to their levels from before the fault.
  *
- * If another fault starts before they have, the checks are repeated from the end of that fault, and so on for further
- * faults. Otherwise, the checks would dismiss the later fault's effect as random variation or as unrelated to any
- * fault.
+ * If another fault starts during the recovery, the checks are repeated from the end of that fault, and so on. A single
+ * pass would dismiss the later fault's effect as random variation or as unrelated to any fault.
  */
 function checkSignals(evidence: RecoveryEvidence): Finding[] {
   const findings = checkSignalsAfterFault(evidence);
@@ -594,14 +603,14 @@ function checkSignalsAfterFault(evidence: RecoveryEvidence): Finding[] {
       ...(system.isAsync ? [checkLoss(system, evidence)] : []),
     ]),
   ];
-  // Check the queues at CPUs, disks and links only if no growing backlog has been found. An overloaded resource usually
-  // makes a system's backlog grow too, so the check would be redundant. Still check them if only a replication backlog
-  // grows, because that does not reveal which resource is overloaded.
+  // Look for growing queues at CPUs, disks and links. Skip this if a system's own backlog is already growing, because
+  // that usually reports the same overload. A growing replication backlog is no reason to skip, because it does not
+  // show which resource is overloaded.
   const stores = new Set(systems.filter(({ isReplicated }) => isReplicated).map(({ name }) => name));
   if (!findings.some(({ state, owner }) => state === "growing" && !stores.has(owner!)))
     findings.push(...checkEach(systems, (system) => checkWaits(system, evidence)));
-  // A request that waits in any queue on its path also counts as in flight at its client. So the clients' in-flight
-  // counts add information only if the checks above found nothing wrong.
+  // If nothing is wrong so far, look for queued work that the checks above can miss. Otherwise, these checks would only
+  // repeat a known problem, because every queued request also counts as in flight at its client.
   if (!findings.some(isAbnormal))
     findings.push(
       ...checkEach(groups, (group) => checkClientBacklog(group, evidence)),
@@ -695,7 +704,10 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
   );
 }
 
-/** Whether no request started in the second half of the observation, although many would have at the baseline rate. */
+/**
+ * Whether the clients have stopped sending. That is the case if they sent nothing in the second half of the time after
+ * the fault, and would have sent many requests at their earlier rate.
+ */
 function haveClientsStopped(evidence: RecoveryEvidence): boolean {
   const { faultEndUs, endUs } = evidence;
   const halfUs = (endUs - faultEndUs) / 2;
@@ -727,12 +739,11 @@ export function findSilence(evidence: RecoveryEvidence, sinceUs: number): Silenc
 }
 
 /**
- * Postpones the recovery time `fromUs` if closed-loop clients are still blocked then. If a gap in traffic begins at
- * `fromUs` because these clients are waiting for responses, returns the time at which their wait ends. Otherwise
- * returns `fromUs`.
+ * Returns when closed-loop clients stop being blocked, given that the system appears to have recovered at the time
+ * `fromUs`. Returns `fromUs` itself if they are sending or merely idle.
  *
- * Without traffic, goodput, latency and backlogs all look normal, so such a gap must not count as a recovery. Clients
- * that are merely idle do not delay the recovery.
+ * Clients that are waiting for responses send nothing. Without traffic, goodput, latency and backlogs all look normal,
+ * so that wait must not be mistaken for a recovery.
  */
 function endOfBlocking(evidence: RecoveryEvidence, fromUs: number): number {
   const silence = findSilence(evidence, fromUs);
@@ -756,8 +767,9 @@ export function countRequests(
 }
 
 /**
- * Returns an inconclusive verdict that recommends a longer run. The verdict's `plateau` field warns that a longer run
- * may look the same. It is set if the abnormal measurement has no trend and no timer or scheduled fault is pending.
+ * Returns an inconclusive verdict for an abnormal measurement, and recommends a longer run. If the measurement has no
+ * trend and no timer or fault is pending, a longer run may be inconclusive too. The verdict's `plateau` field is then
+ * set.
  */
 function undecided(evidence: RecoveryEvidence, { state, isAsync }: Finding, reason: string): Recovery {
   const isPlateau = (state === "wandering" || state === "unclear") && evidence.pendingAction === undefined;

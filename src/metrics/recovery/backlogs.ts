@@ -35,8 +35,8 @@ import {
 } from "./trend.ts";
 
 /**
- * A backlog counts as normal if at least this fraction of its recent samples is at the baseline level. An overloaded
- * queue never returns to that level.
+ * A backlog counts as normal if it is as short as before the fault in at least this fraction of its recent samples. A
+ * small fraction is enough, because an overloaded queue never gets that short.
  */
 const MIN_NORMAL_FRACTION = 0.1;
 /**
@@ -47,15 +47,15 @@ const MIN_NORMAL_FRACTION = 0.1;
 const MIN_NORMAL_FRACTION_IF_LASTING = 0.6;
 
 /**
- * How far ahead a backlog's trend is extrapolated to decide whether the backlog is stuck. This is 20 times the time
- * from the end of the fault to the end of the run. The unit is a block, which is 1 / (2 × `BLOCKS`) of that time.
+ * How far ahead a backlog's trend is extrapolated to decide whether the backlog is stuck. If the run continues for 10 s
+ * after the fault, the trend is extrapolated for 200 s. The unit is a block: those 10 s consist of 2 × `BLOCKS` blocks.
  */
 const HORIZON_BLOCKS = 20 * 2 * BLOCKS;
 /** A backlog counts as pinned at its size limit if it stays above this fraction of its peak. */
 const MIN_PINNED_FRACTION = 0.7;
 /**
- * A queue whose size limit is below this many items can empty through random variation alone. It is therefore not
- * treated as stuck at its limit unless it is almost always full.
+ * A queue with a size limit below this value counts as small. A small queue can go from full to empty by chance, so it
+ * counts as stuck only if it is almost always full.
  */
 const SMALL_BOUND = 100;
 /**
@@ -78,15 +78,14 @@ const MIN_REMAINING_US = 1_000_000;
 const MAX_WAITING_FRACTION = 0.75;
 
 /**
- * A queue counts as busy if it is nonempty in more than this fraction of its samples. For comparison, requests are
- * waiting for a quarter of the time at a single server that is 50% utilized, or at 50 servers that are about 90%
- * utilized.
+ * A queue counts as busy if it is nonempty in more than this fraction of its samples. A single server reaches this
+ * fraction at 50% utilization, and a pool of 50 servers at about 90%.
  */
 const MIN_BUSY_FRACTION = 0.25;
 
 /**
- * Under a fault that never ends, a backlog may exceed its usual limit by this much time's worth of arriving requests
- * and still count as normal, µs. For example, 100 ms at 500 requests per second allows 50 more requests.
+ * Extra backlog that counts as normal under a permanent fault, expressed in microseconds of traffic. For example, 100
+ * ms at 500 requests per second allows 50 more queued requests.
  */
 const LASTING_SLACK_US = 100_000;
 /** A lag (the age of the oldest pending work) below this value does not delay the recovery, µs. */
@@ -131,9 +130,8 @@ interface GaugeSummary {
   /** The highest value of the gauge that counts as normal. It is about twice the gauge's mean before the fault. */
   readonly normal: number;
   /**
-   * A lower, stricter limit for the gauge's normal values. It is computed from a low estimate of the gauge's mean
-   * before the fault. The measured mean can be too high, because a short time before the fault can consist of a single
-   * busy period.
+   * A stricter version of `normal`, based on a low estimate of the gauge's mean before the fault. If there are few
+   * samples from before the fault, they may all fall in one busy period and overstate that mean.
    */
   readonly strictNormal: number;
   readonly baselineMax: number;
@@ -170,9 +168,9 @@ export function checkSystem(
     keepsUp && !hasTrend(level) && (isKnownBounded || isStationary(level) || isStationary(lag))
       ? { ...level, normal: Math.max(level.normal, 2 * mean(level.late) + 1 + slack) }
       : level;
-  // Updates travel to a replica in parallel, so with a constant delay the number in flight is Poisson distributed. If
-  // replication is progressing and its backlog varies that little (`isUnqueued`), the backlog is only updates in
-  // transit and is bounded.
+  // A replication backlog includes the updates that are merely in transit, and those are harmless. Updates that travel
+  // independently with a constant delay give a Poisson-distributed count. So treat the backlog as bounded if
+  // replication is progressing and the backlog varies about as little as such a count (`isUnqueued`).
   const isReplicating =
     system.isReplicated === true && system.completed.at(-1)! > system.completed.at(-waiting.late.length)!;
   const backlog = checkBacklog(
@@ -243,8 +241,9 @@ export function formatLag({ name }: Pick<SystemEvidence, "name">): string {
 }
 
 /**
- * Describes a replication backlog that has settled above its normal level under a permanent fault. Clients that write
- * to the store do not notice such a backlog.
+ * Describes a replication backlog that stays larger under a permanent fault than it was before the fault. Returns
+ * undefined if there is none. This needs its own check because the backlog does not show in the latency or failures of
+ * writes.
  */
 export function findReplicationLag(evidence: RecoveryEvidence): string | undefined {
   for (const system of evidence.systems.filter(({ isReplicated }) => isReplicated)) {
@@ -257,7 +256,7 @@ export function findReplicationLag(evidence: RecoveryEvidence): string | undefin
 
 /**
  * Reports a gauge that is far above its level from before the fault and is clearly falling, which suggests that the
- * system is still working off a backlog. A gauge that merely stays high is harmless and counts as normal.
+ * system is still working off a backlog. A high but steady gauge shows no such progress, so it is not reported.
  */
 export function checkDraining(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
   const level = summarizeGauge(values, 0, evidence);
@@ -267,11 +266,10 @@ export function checkDraining(label: string, values: readonly number[], evidence
 }
 
 /**
- * Reports a gauge as abnormal in two cases:
- * - It keeps growing.
- * - It is falling, but is still at least `MIN_REPORTED_BACKLOG`.
- *
- * A gauge that merely stays above its level from before the fault is harmless and counts as normal.
+ * Checks whether a gauge is still changing. Its level alone is ignored, so a high but steady gauge counts as normal.
+ * Two trends are reported:
+ * - Growth, which indicates an overload.
+ * - A decline that has yet to get below `MIN_REPORTED_BACKLOG`, which indicates an unfinished recovery.
  */
 export function checkTrend(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
   const level = summarizeGauge(values, 0, evidence);
@@ -332,8 +330,8 @@ export function findSaturation(evidence: RecoveryEvidence): string | undefined {
     if (isSynchronous(system) && level.blocks.length > 0 && !level.late.includes(0))
       return `${formatBacklog(system)} is nonempty in every sample, with ${describeMean(level)}`;
     for (const { label, waitsUs } of waits) {
-      // Use the mean instead of requiring a wait in every sample. If clients are served in batches, the wait reaches
-      // zero between batches.
+      // A CPU, disk or link counts as saturated if its mean wait is long and its queue is usually nonempty. Allow some
+      // empty samples, because a resource that serves clients in batches empties between batches.
       const { late, lateFromUs, lastSampleUs } = summarizeGauge(waitsUs, 0, evidence);
       if (
         mean(late) >= MIN_REPORTED_WAIT_US &&
@@ -353,8 +351,8 @@ function describeWait(label: string, level: GaugeSummary): string {
 /**
  * Returns true if a gauge is growing and has reached at least `min`.
  *
- * The linear trend test in `isGrowing` mistakes accelerating growth, such as when retries begin, for noise. So a gauge
- * also counts as growing if all of these hold in the second half of the analyzed time:
+ * `isGrowing` detects only linear growth. To catch accelerating growth, such as when retries begin, this function also
+ * accepts a gauge that does all of these in the second half of the time after the fault:
  * - It stays at or above `min`.
  * - It more than doubles.
  * - It is still rising at the end.
@@ -381,7 +379,8 @@ export function findGrowingBacklog(
     const level = summarizeWholeRun(backlog, sampleTimesUs, endUs);
     if (keepsGrowing(level, MIN_REPORTED_BACKLOG))
       return growingFinding(formatBacklog(system), level).description;
-    // The number of keys bounds the backlog of a write-behind cache, so only its lag can grow.
+    // A write-behind cache holds at most one pending write per key, so its backlog stops growing even when it is
+    // overloaded. Check the age of its oldest pending write (`lag`) instead.
     const lagLevel = summarizeWholeRun(defersWrites ? lag : [], sampleTimesUs, endUs);
     if (isStalled(lagLevel)) return describeLag({ ...system, defersWrites }, lagLevel);
   }
@@ -402,9 +401,9 @@ export function findGrowingBacklog(
  * Describes a client group whose number of requests in flight grows in the second half of a run without faults. Returns
  * undefined if there is none. This catches backlogs in queues that no component reports.
  *
- * The growth is ignored in two cases:
- * - A rising request rate explains it.
- * - Requests take so long to serve that even the earliest ones had not all completed halfway through the run.
+ * Growth that has another explanation is ignored:
+ * - The request rate is rising.
+ * - Some requests take over half the run to serve, so they accumulate even without queueing.
  */
 export function findGrowingInFlight(
   groups: readonly ClientGroupEvidence[],
@@ -428,11 +427,11 @@ export function findGrowingInFlight(
 }
 
 /**
- * Returns whether the earliest requests all completed in the first half of the run. If so, long service times do not
- * explain the `inFlight` requests that remain at the end.
+ * Returns whether the earliest requests all completed in the first half of the run. If so, the `inFlight` requests that
+ * remain at the end are due to queueing and not to long service times.
  *
- * If long service times were the cause, the same fraction of the earliest requests would be incomplete as of all
- * requests. The test examines enough requests for that fraction to amount to 5.
+ * For example, suppose that 2% of all requests remain. If 2% simply took very long to serve, about 5 of the first 250
+ * would be among them, so the first 250 are examined.
  */
 function hasServedFirst(byStart: RequestBins, inFlight: number, endUs: number): boolean {
   const { requests, succeeded, failed, lastEndUs } = byStart;
@@ -474,11 +473,10 @@ export function findLargeBacklog(
 }
 
 /**
- * Checks a backlog that is still large at the end of the run. It is accepted only if both of these hold:
+ * Checks a backlog that is still large at the end of the run. It may be left over from an earlier overload, so it
+ * counts as normal only if both of these hold:
  * - It was not already rising before the fault.
- * - It cannot grow without limit, because it fluctuates around a fixed mean or there are closed-loop clients.
- *
- * Any other large backlog may be left over from an earlier overload, so it prevents the verdict "recovered".
+ * - It is bounded: it fluctuates around a fixed mean, or the clients are closed-loop and so limit their own requests.
  */
 function checkLargeBacklog(system: SystemEvidence, level: GaugeSummary, evidence: RecoveryEvidence): Finding {
   const description = findLargeBacklog([system], evidence.sampleTimesUs);
@@ -510,9 +508,8 @@ export function findStandingBacklog(evidence: RecoveryEvidence): string | undefi
 }
 
 /**
- * Whether any queue is often nonempty in the last quarter of the time after the fault. Such a queue has long busy
- * periods by chance, which the measurements before the fault can be too short to show. A peak after the fault is then
- * not necessarily caused by the fault.
+ * Whether any queue is often nonempty in the last quarter of the time after the fault. Such a queue builds up by chance
+ * from time to time, so a peak after the fault may be unrelated to the fault.
  */
 export function hasBusyQueue(evidence: RecoveryEvidence): boolean {
   const { systems, faultEndUs, endUs } = evidence;
@@ -578,8 +575,8 @@ function hasTrend(level: GaugeSummary): boolean {
 }
 
 /**
- * Returns true if a gauge fluctuates around a fixed mean. This excludes a queue at its capacity, whose length is a
- * random walk, and a stalled queue, whose length is constant.
+ * Returns true if a gauge fluctuates around a fixed mean. Returns false for a queue at 100% utilization, whose length
+ * is a random walk, and for a stalled queue, whose length is constant.
  */
 function isStationary(level: GaugeSummary): boolean {
   return standardDeviation(differences(level.late)) > 0 && isMeanReverting(level);
@@ -594,8 +591,8 @@ function isUnqueued({ late }: GaugeSummary): boolean {
 }
 
 /**
- * The time for which work stays pending counts as normal up to this multiple of a reference. The reference is the
- * longest such time among work that arrived long after the fault, and so was not affected by it.
+ * Work that arrives long after the fault shows how long work normally stays pending. Up to this multiple of its longest
+ * wait counts as normal.
  */
 const LATER_LAG_FACTOR = 1.5;
 
@@ -617,11 +614,11 @@ function checkLag(
       description: `${signal} rose steadily ${span}, from ${first!} to ${last!} on average`,
     };
   }
-  // A write-behind cache counts a flush as late only once the flush has timed out, which can happen after the fault has
-  // ended. So also attribute to the fault any flush that becomes late within `AFTERMATH_US` after the fault.
+  // A write-behind cache reports lag for a flush only after the flush times out, which can be after the fault has
+  // ended. So lag that begins within `AFTERMATH_US` after the fault is also attributed to the fault.
   const affectedUs = faultEndUs + (system.defersWrites && !isLasting ? AFTERMATH_US : 0);
-  // A short baseline can miss messages that are slow even without a fault. So also measure the normal lag on work that
-  // arrives long after all faults have ended.
+  // Estimate how long work normally stays pending. The time before the fault may be too short to include the occasional
+  // slow message, so also use the work that arrives long after all faults have ended.
   const unaffectedUs = Math.max(lag.lateFromUs, Math.max(faultEndUs, endOfFaults(evidence)) + AFTERMATH_US);
   const laterUs = isLasting
     ? 0
@@ -632,9 +629,9 @@ function checkLag(
     LATER_LAG_FACTOR * laterUs,
     keepsUp ? 3 * Math.min(...lag.blocks) : 0,
   );
-  // A permanent fault also delays work that arrives shortly after it starts, until the system has adapted. Such work
-  // extends the recovery time only if it stays pending for longer than `peakUs`. That is three times the highest age of
-  // pending work in the last quarter of the time after the fault.
+  // When a permanent fault starts, new work can be delayed until the system adapts, for example by failing over. Count
+  // such a delay toward the recovery time only if it exceeds `peakUs`: three times the longest delay at the end of the
+  // run (the last quarter of the time after the fault).
   const peakUs = isLasting ? 3 * maximum(lag.late.slice(Math.floor(lag.late.length / 2))) : Infinity;
   const last = lag.after.findLastIndex(
     (lagUs, index) =>
@@ -652,7 +649,10 @@ function checkLag(
  */
 const MIN_LAG_RISE = 1.1;
 
-/** A lag still counts as rising steadily if it dips by up to this fraction of its total rise. */
+/**
+ * The age of the oldest pending work still counts as rising steadily if it dips by up to this fraction of its total
+ * rise.
+ */
 const MAX_LAG_DIP = 0.05;
 
 /**
@@ -663,8 +663,8 @@ function isLagRising(lag: GaugeSummary): boolean {
   const { blocks, baselineMax } = lag;
   const [first = 0, middle = 0, last = 0] = [blocks[0], blocks[BLOCKS / 2], blocks.at(-1)];
   if (first === 0 || last <= Math.max(baselineMax, MIN_LAG_RISE * first)) return false;
-  // With periodic arrivals, sampling turns a steady rise into a staircase, which `isGrowing` mistakes for noise. So
-  // also accept a monotonic rise.
+  // With periodic arrivals, the sampled lag rises in steps, which `isGrowing` mistakes for noise. So also accept a lag
+  // that rises unevenly but never clearly falls.
   const isMonotonic = differences(blocks).every((step) => step >= -MAX_LAG_DIP * (last - first));
   return isGrowing(lag) || (isMonotonic && first < middle && middle < last);
 }
@@ -692,16 +692,16 @@ function checkInFlight(label: string, values: readonly number[], evidence: Recov
   if (!isFarAboveBaseline(level)) return { state: "normal" };
   if (isGrowing(level)) return growingFinding(label, level);
   if (driftScore(level) < -3) return drainingFinding(label, level);
-  // If no request is queued, the number of requests in flight is just the request rate times the latency. A high number
-  // is then not a backlog that could drain.
+  // Many requests in flight may be a backlog that could still drain, but only if some are queued. Without queueing,
+  // their number simply reflects the request rate and the latency (Little's law).
   return !isUnqueued(level) && mayDrain(level, false, evidence)
     ? { ...wanderingFinding(label, level), isHint: true }
     : { state: "normal" };
 }
 
 /**
- * Checks the number of messages that are delivered but not yet acknowledged. Up to about three times the mean number
- * before the fault counts as normal, which is the same tolerance as in the latency check.
+ * Checks the number of messages that are delivered but not yet acknowledged. The limit is about three times the mean
+ * from before the fault, the same factor as in the latency check.
  */
 function checkUnacknowledged(name: string, level: GaugeSummary, evidence: RecoveryEvidence): Finding {
   const normal = Math.max(level.normal + level.baselineMean, level.baselineMax);
@@ -760,8 +760,8 @@ function checkBacklog(
   const minFraction = evidence.isLasting ? MIN_NORMAL_FRACTION_IF_LASTING : MIN_NORMAL_FRACTION;
   const aftermath = countAftermath(evidence);
   const baselineMax = level.baselineState === "short" ? undefined : level.baselineMax;
-  // Without a fault, and with too few earlier samples to compare with, accept any length that the queue reaches in the
-  // second half of the analyzed time.
+  // A run without faults may have too few initial samples to show the queue's normal length. In that case, treat the
+  // longest length in the second half of the analyzed time as normal.
   const ordinary =
     evidence.faults === 0 && baselineMax === undefined ? Math.max(normal, maximum(late)) : normal;
   const settled = settlingIndex(after, { normal: ordinary, baselineMax, aftermath }, evidence.isLasting);
@@ -773,8 +773,8 @@ function checkBacklog(
   );
   const isMostlyNormal =
     recent.length > 0 && recent.filter((value) => value <= normal).length >= minFraction * recent.length;
-  // A stable queue near its capacity often holds many items, but it keeps falling back to the length that was usual
-  // before the fault. Test whether it does so in every block of the recent samples.
+  // A stable queue near its capacity is often long, but it keeps falling back to its usual length from before the
+  // fault. Split the recent samples into consecutive groups, and test whether that happens in each group.
   const isRecurrent =
     blocks.length > 0 && splitIntoBlocks(late).every((block) => block.some((value) => value <= normal));
   if (settled < after.length && (isMostlyNormal || isRecurrent)) {
@@ -794,13 +794,13 @@ function checkBacklog(
   const canDrain = mayDrain(level, isDropping, evidence);
   const isFlowing = !isDropping && standardDeviation(differences(late)) > 0;
   if (isFlowing && level.baselineState !== "steady") {
-    // A queue that was already growing before the fault indicates an overload only if it stays long. A queue that is
-    // flushed periodically also grows, but then empties.
+    // A queue that was already growing before the fault indicates an overload only if its length then stays above
+    // normal. A queue that is flushed periodically also grows, but then empties.
     const hasRisen = level.baselineState === "rising";
     const state = canDrain ? "wandering" : "unclear";
     const staysHigh = hasRisen && late.every((value) => value > normal);
-    // Even a queue that is not overloaded can grow by chance. So blame an overload from before the fault only if the
-    // queue's length at that time accounts for much of its current length.
+    // The queue was growing before the fault, but that may have been chance. Attribute its current length to that
+    // earlier growth only if it was already long when the fault started.
     if (staysHigh && level.beforeFault < Math.max(MIN_REPORTED_BACKLOG, mean(late) / 4))
       return { ...wanderingFinding(label, level), state };
     return {
@@ -820,8 +820,9 @@ function checkBacklog(
 }
 
 /**
- * Whether the first `samples` values after a fault are a routine peak, such as a periodic batch. That requires a peak
- * at least as high before the fault, and another in the second half of the time after the fault.
+ * Whether a backlog's peak just after the fault is routine, such as a periodic batch. The peak consists of the first
+ * `samples` samples after the fault. It is routine if the backlog gets at least as high both before the fault and in
+ * the second half of the time after it.
  */
 function isRoutine({ after, late, baselineMax }: GaugeSummary, samples: number): boolean {
   const peak = after.slice(0, samples);
@@ -833,10 +834,11 @@ function isRoutine({ after, late, baselineMax }: GaugeSummary, samples: number):
 }
 
 /**
- * Returns the index of the sample at which a backlog raised by the fault has fully drained. The limit for a normal
- * backlog is generous, so the backlog can still be draining when it first falls within that limit, at index `settled`.
- * From there, this function finds the first sample that is at or below either the stricter limit `strictNormal` or the
- * length just before the fault.
+ * Returns the index of the sample at which the backlog caused by the fault has fully drained.
+ *
+ * The backlog is within its normal range from index `settled` on, but that range is generous, so it may still be
+ * draining. It has fully drained once it is down to `strictNormal` or to its length just before the fault, whichever is
+ * higher.
  */
 function endOfDrain(
   { after, strictNormal, beforeFault, baselineMean }: GaugeSummary,
@@ -854,9 +856,9 @@ function endOfDrain(
 }
 
 /**
- * Returns the time by which every backlog raised by a temporary fault has drained for the first time, µs.
- * `firstRecoveryTime` analyzes the run cut off at various times. It must not cut before this time, or it can overlook
- * such a backlog and report a recovery too early.
+ * Returns the time, in microseconds, by which every backlog that a temporary fault caused has drained for the first
+ * time. `firstRecoveryTime` must analyze the run at least this far, or it could overlook a backlog and report a
+ * recovery too early.
  */
 export function endOfRaisedBacklogs(evidence: RecoveryEvidence): number {
   const levels = (evidence.isLasting ? [] : evidence.systems).map(({ backlog }) =>
@@ -867,9 +869,9 @@ export function endOfRaisedBacklogs(evidence: RecoveryEvidence): number {
 }
 
 /**
- * Returns the time by which the messages or flushes that got stuck just after the start of a permanent fault have
- * completed, µs. `firstRecoveryTime` analyzes the run cut off at various times. It must not cut before this time, or it
- * can overlook the stuck work.
+ * A permanent fault can hold up messages or flushes until the system adapts to it. Returns the time, in microseconds,
+ * by which that delayed work has completed. `firstRecoveryTime` must analyze the run at least this far, or it could
+ * overlook the delay.
  */
 export function endOfStalledWork(evidence: RecoveryEvidence): number {
   return maximum(
@@ -881,35 +883,36 @@ export function endOfStalledWork(evidence: RecoveryEvidence): number {
 }
 
 /**
- * Returns true if random variation alone could bring a backlog that has no clear trend back to its length from before
- * the fault.
+ * Returns whether a backlog could drain by chance, down to its length from before the fault. Applies to a backlog
+ * without a clear trend.
  */
 function mayDrain(level: GaugeSummary, isDropping: boolean, { isLasting }: RecoveryEvidence): boolean {
   const { late, blocks } = level;
   const peak = maximum(late);
-  // If the backlog has repeatedly fallen and risen again, it would probably rise again after another fall. A fall would
-  // not be a recovery, so return false.
+  // A backlog that has repeatedly fallen and risen again is oscillating. It is not expected to drain and stay drained.
   const extremes = late
     .filter((value) => value <= 0.5 * peak || value >= 0.75 * peak)
     .map((value) => Number(value > peak / 2));
   if (differences(extremes).filter((step) => step > 0).length >= 2) return false;
   if (driftScore(level) > 2) return false;
-  // Treat the backlog as stuck if even its fastest plausible decline would not halve it within 20 times the time
-  // observed since the fault (`HORIZON_BLOCKS`).
+  // Extrapolate the fastest decline that the samples plausibly allow, for `HORIZON_BLOCKS` steps. If even that leaves
+  // more than half of the backlog, the backlog is stuck.
   const steps = differences(blocks);
   const fastest = 2 * standardError(steps) - mean(steps);
   if (!isDropping && fastest * HORIZON_BLOCKS < blocks.at(-1)! / 2) return false;
   const isFree = !isDropping && !isMeanReverting(level);
   if (isLasting) return isFree && blocks.at(-1)! < blocks[0]!;
-  // A queue that has reached its size limit is not necessarily stuck there. If the limit is small, or the length
-  // sometimes dips well below it, random variation can empty the queue.
+  // Even a queue that has reached its size limit can drain by chance, if the limit is small or the length sometimes
+  // dips well below it.
   const isSmallBound = peak < SMALL_BOUND && mean(late) < 0.95 * peak;
   return isFree || isSmallBound || late.some((value) => value < MIN_PINNED_FRACTION * peak);
 }
 
 /**
- * Tests for mean reversion with a variance ratio test. In a random walk, the means of consecutive blocks of m samples
- * change √(2m/3) times as much as consecutive samples do. A gauge whose block means change much less is mean reverting.
+ * Returns whether a gauge keeps returning to a fixed mean, as opposed to drifting like a random walk.
+ *
+ * This is a variance ratio test on the means of consecutive blocks of m samples. In a random walk, a typical step
+ * between block means is √(2m/3) times a typical step between samples. Much smaller steps indicate a fixed mean.
  */
 function isMeanReverting({ blocks, late }: GaugeSummary): boolean {
   const ofRandomWalk = standardDeviation(differences(late)) * Math.sqrt((2 * late.length) / (3 * BLOCKS));
@@ -982,8 +985,8 @@ function describeTrendEnd({ after, lateFromUs, lastSampleUs }: GaugeSummary): st
 }
 
 /**
- * Returns a `draining` finding. It does not predict when the gauge reaches zero, because a total can fall while one of
- * its parts, such as one stream partition's backlog, grows.
+ * Reports that a gauge is falling steadily, and at what rate. The report does not predict when the gauge reaches zero,
+ * because a total can fall while one of its parts, such as one stream partition's backlog, grows.
  */
 function drainingFinding(label: string, level: GaugeSummary): Finding {
   const perUs = -mean(differences(level.blocks)) / level.blockUs;
@@ -999,10 +1002,11 @@ function driftScore({ blocks }: Pick<GaugeSummary, "blocks">): number {
 }
 
 /**
- * Summarizes a backlog, or the age of pending work, while allowing for an overload before the fault. The samples from
- * before the fault usually define which values are normal. If they are far above the level at which the gauge settles
- * after the fault, that later level defines the normal values instead. If the backlog is still draining, it is assumed
- * to settle at zero.
+ * Summarizes a backlog, or the age of pending work, like `summarizeGauge`, but handles a system that was already
+ * overloaded before the fault.
+ *
+ * For example, if the backlog was 500 before the fault and settles at 10 afterward, the normal range is based on 10. If
+ * that backlog is still draining at the end, the normal range is based on 0.
  */
 function summarizeBacklog(
   values: readonly number[],
@@ -1025,9 +1029,9 @@ function summarizeBacklog(
 }
 
 /**
- * Returns the time at which a backlog from before the fault has drained, µs, or 0 if there is none. Such a backlog is
- * recognized only by comparison with the lower level that follows it. An analysis that cuts the run off before this
- * time can therefore mistake the backlog for the normal level.
+ * Returns the time, in microseconds, at which a backlog that already existed before the fault has drained. Returns 0 if
+ * there was no such backlog. An analysis that stops before this time sees only the high level, and so mistakes it for
+ * normal.
  */
 export function endOfEarlierBacklog(evidence: RecoveryEvidence): number {
   const endsUs = evidence.systems.map(({ backlog }) => {
@@ -1060,15 +1064,14 @@ function summarizeGauge(values: readonly number[], slack: number, evidence: Timi
   const tail = half.slice(-Math.max(MIN_BASELINE_SAMPLES, Math.ceil(half.length / 4)));
   const recent = mean(half) > 4 * mean(tail) + MIN_EXCESS ? tail : half;
   const whole = values.slice(first, end);
-  // The system may already be overloaded at the first sample used here, for example after a load ramp. Further growth
-  // is then small relative to the gauge's value, so comparing early and late means (below) can miss it. So also test
-  // for a steady upward trend.
+  // Detect a backlog that is already large and still growing before the fault, for example after a load ramp. The
+  // comparison of early and late means below can miss it, because the growth is small relative to the backlog's size.
   const wasGrowing = whole[0]! >= MIN_REPORTED_BACKLOG && driftScore({ blocks: whole }) > 2;
   const isRising =
     wasGrowing || [recent, whole].some((some) => decline(some.toReversed(), 2) > mean(some) / 4 + 5);
-  // If the gauge was rising before the fault, its values just before the fault are not normal. Use the earliest samples
-  // as the reference instead: those from the start of the run if the gauge was already high and growing, and otherwise
-  // those from `baselineStartUs`.
+  // Choose the samples that define the gauge's normal level. If the gauge was rising before the fault, the latest ones
+  // are too high, so use the earliest. These normally begin at `baselineStartUs`. If the gauge was already large by
+  // then (`wasGrowing`), go back to the start of the run.
   const start = wasGrowing ? 0 : first!;
   const baseline =
     isRising && recent.length >= MIN_BASELINE_SAMPLES
@@ -1125,8 +1128,8 @@ export function indexAt(timeUs: number, { sampleTimesUs }: Timing): number {
 }
 
 /**
- * Returns the time of a sample, with `index` counted from the first sample after the fault. For index 0, returns the
- * end of the fault instead, so that a gauge that is normal from that first sample on has a recovery time of 0.
+ * Returns the time of a sample, with `index` counted from the first sample after the fault. Index 0 maps to the end of
+ * the fault itself, so that an immediate recovery has a recovery time of exactly 0.
  */
 export function timeOfIndex(index: number, evidence: RecoveryEvidence): number {
   const { sampleTimesUs, faultEndUs } = evidence;

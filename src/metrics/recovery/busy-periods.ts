@@ -1,9 +1,9 @@
 /**
  * Reports a recovery time as a range if part of it may be due to a random busy period rather than the fault.
  *
- * A queue near its capacity can, by chance, exceed the normal range measured in a short baseline. A control run (the
- * same run without the faults) cannot always rule this out. It has the same busy periods only if the fault leaves the
- * later random numbers unchanged, which a load change does not.
+ * A queue near its capacity sometimes builds up by chance, which can look like a slow recovery. Rerunning the scenario
+ * without the faults does not always reveal this. A load change, for example, alters the random arrivals, so the rerun
+ * has different busy periods.
  */
 import { mean, standardDeviation } from "../../base/index.ts";
 import { REQUEST_BIN_US, sumBins } from "../request-log.ts";
@@ -15,29 +15,28 @@ import { maximum } from "./trend.ts";
 
 type Recovered = Extract<Recovery, { kind: "recovered" }>;
 
-/** A queue whose busy periods are all shorter than this cannot distort a recovery time, µs. */
+/** The minimum length, in microseconds, of a random busy period that could be mistaken for a slow recovery. */
 const MIN_BUSY_US = 2_000_000;
 /** A recovery time is reported as a range only if the uncertainty is at least this large, µs. */
 const MIN_UNCERTAIN_US = 1_000_000;
 /**
- * A backlog caused by the fault can outlast the measured recovery. The recovery time is then reported as a range if the
- * extra time is at least this fraction of the recovery time.
+ * A queue can be back in its normal range while it still holds work caused by the fault. If draining that work would
+ * add at least this fraction to the recovery time, the recovery time is reported as a range.
  */
 const MIN_UNCERTAIN_FRACTION = 0.1;
 /**
- * A peak is attributed to the fault if it exceeds this multiple of the highest peak before the fault or after the
- * recovery.
+ * A peak in a queue's length is attributed to the fault if it exceeds this multiple of the queue's highest peak before
+ * the fault or after the recovery.
  */
 const MAX_PEAK_FACTOR = 3;
 /** If at most this fraction of the requests in a time span fails, the failures are treated as noise. */
 export const FAILURE_NOISE = 0.01;
 
 /**
- * Adds an earliest and a latest time of recovery (`busyPeriod`) to the verdict if the measured time may be wrong. That
- * can happen in two ways:
- * - Too late: a queue stayed long because of random arrivals, not because of the fault.
- * - Too early: the limit for a normal queue length is generous, and a queue fell within it while it still held work
- *   that the fault caused.
+ * Adds a range of possible recovery times (`busyPeriod`) to the verdict if the measured time is uncertain. The true
+ * recovery can be:
+ * - Earlier, if random arrivals and not the fault kept a queue long.
+ * - Later, if a queue was back in its normal range but still held work caused by the fault.
  *
  * Returns an inconclusive verdict if the backlog that the fault caused outlasts the run.
  */
@@ -103,8 +102,8 @@ function queuesOf(systems: readonly SystemEvidence[]): Queue[] {
 }
 
 /**
- * Returns whether, for some client group and operation type, more than the fraction `noise` of the requests in a time
- * span fail. Such failures cannot be explained by a queue that is long by chance, which only delays requests.
+ * Returns whether any client group and operation type has a failure rate above `noise` in a time span. Callers use this
+ * to tell a fault's effect from a random busy period, which delays requests but does not fail them.
  */
 export function hasFailures(
   { groups }: RecoveryEvidence,
@@ -121,16 +120,15 @@ export function hasFailures(
 }
 
 /**
- * Determines how much of a queue's backlog the fault caused. It compares the queue during the fault and the recovery
- * with the queue before the first fault and after the last recovery.
+ * Determines how much of a queue's backlog the fault caused. The queue's normal behavior is taken from the healthy
+ * periods at the start and end of the run.
  *
  * @param control - The samples of the same queue in the run without the faults, if there is one.
  * @returns
- * - `causedUntilUs`: until when the fault clearly keeps the queue long.
- * - `drainedUs`: the first time at which the queue's length is at most its length in `control`, or `Infinity` if that
- *   never happens.
+ * - `causedUntilUs`: the end of the backlog that is clearly due to the fault.
+ * - `drainedUs`: when the queue first gets as short as in `control`, or `Infinity` if it never does.
  * - `emptyUs`: when the queue is next empty after `causedUntilUs`.
- * - `isRandom`: whether, before the recovery, the queue also has a peak that random arrivals can explain.
+ * - `isRandom`: whether random arrivals can explain some of the backlog during the recovery.
  */
 function attributeBacklog(
   { values, noise }: Queue,
@@ -161,8 +159,7 @@ function attributeBacklog(
   };
   const isCaused = hasGrown || peak >= 0;
   const caused = isCaused ? firstAt(2 * mean(ordinary) + 1, peak + 1) : 0;
-  // Once the queue has emptied after the fault, it holds no more work caused by the fault. The fault therefore does not
-  // explain the samples from that point on.
+  // Once the queue has emptied, all work caused by the fault is gone. Any backlog after that point has another cause.
   const unexplained = during.slice(isCaused ? firstAt(0, caused) : 0);
   const drainedUs = (other: readonly number[]): number =>
     sampleTimesUs[values.findIndex((value, at) => at >= end + Math.max(0, peak) && value <= other[at]!)] ??

@@ -13,14 +13,15 @@ export interface RecoveryEvidence extends LastingEffects {
   /** The names of the client groups and systems that are analyzed together, because calls connect them. */
   readonly names: ReadonlySet<string>;
   /**
-   * Whether to measure a recovery for these client groups and systems. It is true if a fault or load change affects
-   * them, or if the user set the start of the analysis with a metric's `from` option. When it is false, the fault times
-   * in this object refer to faults in other parts of the topology.
+   * Whether to measure a recovery for these client groups and systems. True if a fault or load change affects them, or
+   * if the user asked for a measurement with a metric's `from` option.
+   *
+   * If false, fields such as `faultStartUs` are still set, but describe faults elsewhere in the topology.
    */
   readonly isDisturbed: boolean;
   /**
-   * True if the run has faults or load changes, but only in other parts of the topology. None of them has affected the
-   * client groups and systems in `names` or is still in force there.
+   * True if the run has faults or load changes, but all of them concern other parts of the topology than the client
+   * groups and systems in `names`.
    */
   readonly isBystander: boolean;
   /** Start of the baseline, which lasts until `faultStartUs`. It is the end of the load's warm-up, if there is one. */
@@ -30,15 +31,14 @@ export interface RecoveryEvidence extends LastingEffects {
   /** End of the last fault, or its start if it never ends. */
   readonly faultEndUs: number;
   /**
-   * Copies of this object that are cut off at earlier times, in time order. There is one copy, called a stage, for each
-   * fault, reconfiguration or load change after the first. It covers the run up to that event. Undefined if there are
-   * too many events.
+   * Shortened copies of this object, used to analyze the recovery from earlier faults. For example, with faults at 10
+   * s, 30 s and 50 s, one copy ends just before 30 s and another just before 50 s. Reconfigurations and load changes
+   * count as faults here. Undefined if the run has too many faults.
    */
   readonly earlierStages: readonly RecoveryEvidence[] | undefined;
   /**
-   * The faults, reconfigurations and load changes, in order of start time. Empty if the user gave a recovery metric
-   * such as `recovery-time` the option `from`, because the recovery is then measured from that time and not from a
-   * fault.
+   * The faults, reconfigurations and load changes, in order of start time. Empty if the recovery is measured from a
+   * time that the user chose (the `from` option of a metric such as `recovery-time`) and not from a fault.
    */
   readonly intervals: readonly FaultInterval[];
   /**
@@ -53,15 +53,13 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly startsUs: readonly number[];
   /**
    * The periods during which a fault, reconfiguration or load change is in force for the client groups and systems in
-   * `names`. Changes in a client's configured `rate` curve are included.
-   *
-   * Unlike `intervals`, this list is also filled if the user set the start of the analysis with a metric's `from`
-   * option.
+   * `names`. Changes in a client's configured `rate` curve are included. A metric's `from` option, which empties
+   * `intervals`, leaves this list filled.
    */
   readonly periods: readonly Pick<FaultInterval, "fromUs" | "toUs">[];
   /**
-   * True if no fault, reconfiguration or load change had any effect. If at least one did, the other fields of this
-   * object leave out those that had none.
+   * True if every fault, reconfiguration and load change was ineffective, like a partition that no message tried to
+   * cross. If false, the other fields describe only the effective ones.
    */
   readonly isWithoutEffect: boolean;
   /**
@@ -70,16 +68,16 @@ export interface RecoveryEvidence extends LastingEffects {
    */
   readonly hasUnusedFault: boolean;
   /**
-   * A fault that has had an effect and would keep repeating (`every`) after the end of the run.
+   * A periodic fault (`every`) that has affected the system and has more repetitions scheduled after the end of the
+   * run.
    * - `isEndless`: the fault has no `until`, so it repeats forever.
-   * - `isCumulative`: an earlier repetition has not been undone at the end of the run, so further repetitions add to
-   *   its effect.
+   * - `isCumulative`: an earlier repetition is still in force at the end of the run, so further ones add to its effect.
    */
   readonly repeatingFault?:
     | { readonly description: string; readonly isEndless: boolean; readonly isCumulative: boolean }
     | undefined;
   readonly endUs: number;
-  /** Whether a longer run would have new requests. */
+  /** Whether the clients would send more requests if the run continued past `endUs`. */
   readonly hasLoadLeft: boolean;
   readonly groups: readonly ClientGroupEvidence[];
   readonly sampleTimesUs: readonly number[];
@@ -95,9 +93,9 @@ export interface RecoveryEvidence extends LastingEffects {
    */
   readonly pendingAction: string | undefined;
   /**
-   * The window length of a rate limiter whose limit is exceeded at the end of the run, µs. If there are several, this
-   * is the longest window. Such a limiter alternates between admitting and rejecting requests, so a shorter time
-   * without failures does not show a recovery.
+   * The longest window, in microseconds, of any rate limiter whose limit is exceeded at the end of the run. Such a
+   * limiter admits and then rejects requests in each window. So failures must stop for at least a full window to show a
+   * recovery.
    */
   readonly cycleUs?: number;
   /**
@@ -111,14 +109,15 @@ export interface RecoveryEvidence extends LastingEffects {
    */
   readonly matchesControlUs?: readonly [fromUs: number, toUs: number] | undefined;
   /**
-   * The time from which this run behaves like the control run (the same run without the faults), if requests still fail
-   * after that time, µs. The failures make the match less conclusive, so the recovery time is reported as a range that
-   * starts here. This field is set instead of `matchesControlUs`.
+   * The time, in microseconds, from which requests still fail, but the run looks the same as a rerun without the
+   * faults. The remaining failures may be unrelated to the faults, so the recovery is reported as a range that starts
+   * here. If requests do not fail, `matchesControlUs` is set instead.
    */
   readonly failsLikeControlFromUs?: number;
   /**
-   * When goodput, latency and backlogs first returned to normal, µs. Set only if they get worse again later and the
-   * same run without the faults has such peaks too.
+   * The time, in microseconds, at which goodput, latency and backlogs first returned to normal before getting worse
+   * again. Set only if the system also degrades in a rerun without the faults. The relapse may then be unrelated to the
+   * faults, so this time may be the true recovery.
    */
   readonly firstNormalFromUs?: number;
   /**
@@ -127,8 +126,8 @@ export interface RecoveryEvidence extends LastingEffects {
    */
   readonly randomFailureRate?: (group: string, operation: string) => number;
   /**
-   * The measurements of the systems in the same run without the faults. That extra run shows which backlogs occur
-   * anyway. It is not made if the recovery is quick, and this field is then unset.
+   * The systems' measurements from a rerun of the scenario without its faults, which show the backlogs that occur
+   * anyway. Undefined if the recovery was quick, because the rerun is then skipped.
    */
   readonly controlSystems?: readonly SystemEvidence[];
   /**
@@ -137,21 +136,23 @@ export interface RecoveryEvidence extends LastingEffects {
    */
   readonly longTails?: ReadonlyMap<string, LongTail> | undefined;
   /**
-   * The latencies in the same run without the faults (see `findNormalLatencies`). Set only if the requests or messages
-   * after a fault may be slow for a while, as during a warm-up, and this comparison is needed to tell.
+   * The latencies from a rerun of the scenario without its faults (see `findNormalLatencies`). Set only if they are
+   * needed to decide whether the fault left requests or messages slower than normal for a while.
    */
   readonly normalLatencies?: ReadonlyMap<string, NormalLatency> | undefined;
   /**
-   * Describes something that may still be hiding the fault's effect at the end of the run, such as a retry budget that
-   * has not run out yet, a cache in front of a system that is down, or a message delivery delay.
+   * Describes a reason that the fault's effect may not be visible yet at the end of the run. For example:
+   * - A retry budget has yet to run out.
+   * - A cache is still answering for a system that is down.
+   * - A queue delivers messages with a delay, so the affected ones have yet to reach their consumers.
    */
   readonly mask:
     | { readonly description: string; readonly advice?: Advice; readonly isStoppedClient?: true }
     | undefined;
   /**
-   * Maps the name of each client group or system to a down system that affects it: either the system itself, or the
-   * down system that is the fewest calls away. If there are several, a down system that every request of some operation
-   * needs takes precedence.
+   * For each client group or system, by name, the outage that best explains its failures. A system that is down maps to
+   * its own outage. Among dependencies that are down, one that makes some operation always fail is preferred, and then
+   * the one that is the fewest calls away.
    */
   readonly outages: ReadonlyMap<string, Outage>;
 }
@@ -175,8 +176,9 @@ export interface FaultInterval {
   /** Whether this fault pauses only clients, which then send no requests. */
   readonly isClientPause: boolean;
   /**
-   * Set for a reconfiguration or load reduction that is later reverted. It describes the same change as if it were
-   * never reverted, so its `toUs` is when the change took full effect, not when it was undone.
+   * For a temporary reconfiguration or load reduction, an alternative interval that ends as soon as the change has
+   * taken full effect. It allows measuring the recovery from the moment that the change is made, instead of from the
+   * moment that it is reverted.
    */
   readonly withoutUndo?: FaultInterval | undefined;
 }
@@ -187,7 +189,7 @@ export interface LastingEffects {
   readonly isLasting: boolean;
   /** Whether a fault or a reconfiguration is still in effect. */
   readonly hasLastingFault: boolean;
-  /** Whether a load change is still in effect. */
+  /** Whether a load change is still in effect at the end of the run. */
   readonly isLoadChanged: boolean;
   /**
    * Whether the load changes leave some client with a higher load at the end of the run than before those changes. A
@@ -210,13 +212,13 @@ export interface Outage {
    */
   readonly isBehindCache: boolean;
   /**
-   * Whether at least one operation type, such as reads, can never succeed while `system` is down. That is the case if
-   * some call path to `system` has neither a cache nor an optional call.
+   * Whether this outage makes at least one operation type, such as reads, always fail. That is the case if the
+   * operation always calls the system that is down, with no cache in between.
    */
   readonly isRequired: boolean;
   /**
-   * Whether every call path to `system`, the system that is down, includes an optional call (one with a `probability`).
-   * If so, only a fraction of the requests of each operation type reaches that system.
+   * Whether this outage affects only a fraction of each operation type's requests, because every path to the down
+   * system includes a call that is made only with some `probability`.
    */
   readonly isOptional: boolean;
 }
@@ -225,7 +227,10 @@ export interface Outage {
 export interface ClientGroupEvidence {
   /** The name of the client group. If several similar groups are analyzed as one, this is the name of the first. */
   readonly name: string;
-  /** Set for a pool. `size` is its number of groups, and `members` are those that have sent a request. */
+  /**
+   * Set if this entry combines several similar client groups. `size` is the number of groups combined, and `members`
+   * lists those that have sent a request.
+   */
   readonly pool?: { readonly size: number; readonly members: readonly ClientGroupEvidence[] };
   /** The number of clients if each waits for its response before it sends the next request; otherwise 0. */
   readonly closedLoopClients: number;
@@ -261,8 +266,10 @@ export function formatRequests(group: ClientGroupEvidence, operations: readonly 
 }
 
 /**
- * Returns the first time after the fault at which conditions change, because a client group stops or another fault
- * starts, µs. Returns the end of the run if neither happens.
+ * Returns the time, in microseconds, of the first of these events after the fault:
+ * - A client group stops sending.
+ * - Another fault starts.
+ * - The run ends.
  */
 export function unchangedUntilUs({ groups, startsUs, faultEndUs, endUs }: RecoveryEvidence): number {
   return [...groups.map(({ stoppedUs }) => stoppedUs), ...startsUs]
@@ -270,14 +277,16 @@ export function unchangedUntilUs({ groups, startsUs, faultEndUs, endUs }: Recove
     .reduce((first, us) => Math.min(first, us), endUs);
 }
 
-/** Returns when the faults that start before a time have all ended, µs; 0 if there are none. */
+/**
+ * Returns the latest end time, in microseconds, of any fault that starts before `beforeUs`. Returns 0 if there is none.
+ */
 export function endOfFaults({ periods, endUs }: RecoveryEvidence, beforeUs = endUs): number {
   return periods.reduce((last, { fromUs, toUs }) => (fromUs < beforeUs ? Math.max(last, toUs) : last), 0);
 }
 
 /**
  * The time series of one system, with one value per sample. Programs tag their counters and gauges with a role, such as
- * `backlog` or `dropped` (see `Measure.role`). Each array sums the values with one role over the system's replicas.
+ * `backlog` or `dropped` (see `Measure.role`). There is one array per role, summed over the system's replicas.
  */
 export interface SystemEvidence {
   readonly name: string;
@@ -301,7 +310,10 @@ export interface SystemEvidence {
    * yet to apply.
    */
   readonly isReplicated?: true;
-  /** Set if `backlog` was sampled between the regular sampling times to avoid aliasing (see `isAliased`). */
+  /**
+   * Set if `backlog` holds samples taken at irregular times. They replace the periodic samples if those are misleading,
+   * for example because each one falls just after a periodic burst of requests (see `isAliased`).
+   */
   readonly isOffGrid?: true;
   /**
    * The names of the replicas that are furthest behind in the last sample. Each lacks more than half as many updates as
@@ -324,14 +336,14 @@ export interface SystemEvidence {
   readonly dropped: readonly number[];
   /**
    * For a system that responds before it processes a message, such as a queue: the cumulative number of discarded
-   * messages at each sample, by outcome (such as `lost` or `dead-lettered`). These series always cover the whole run,
-   * even if the others have been cut off at an earlier time.
+   * messages at each sample, by outcome (such as `lost` or `dead-lettered`). Always covers the whole run, because
+   * `truncate` does not shorten this field.
    */
   readonly droppedByOutcome?: ReadonlyMap<string, readonly number[]>;
   /**
-   * For a system that responds before it processes a message, such as a queue: the number of unconfirmed deliveries at
-   * each sample. A delivery is unconfirmed if it got no response and the system no longer holds the message. This
-   * series always covers the whole run, even if the others have been cut off at an earlier time.
+   * For a system such as a queue: the number of messages, at each sample, that it sent to a consumer and no longer
+   * holds, but for which it got no response. These messages may be lost. Always covers the whole run, because
+   * `truncate` does not shorten this field.
    */
   readonly unconfirmed?: readonly number[];
   /**
@@ -356,8 +368,8 @@ export interface Finding {
    * - `normal`: back at its baseline since `normalFromUs`.
    * - `degraded`: worse than its baseline throughout the second half of the time after the fault, and not improving.
    * - `growing`: a degraded backlog that grows steadily.
-   * - `wandering`: a backlog above its baseline that has neither a trend nor a bound, so it may drain by chance.
-   * - `improving`: worse than its baseline, but it may return to it. This rules out "not recovered".
+   * - `wandering`: a backlog above its baseline that moves like a random walk, so it may drain by chance.
+   * - `improving`: worse than its baseline, but with signs of recovery, so it is too early to say "not recovered".
    * - `draining`: an improving backlog with a clear downward trend.
    * - `unclear`: neither normal nor degraded with confidence.
    */

@@ -17,14 +17,14 @@ import { typicalMaxDurationUs } from "./requests.ts";
  * to normal, and the next fault then starts a new one.
  */
 export interface Incident {
-  /** The run's measurements, cut off where the first fault after this recovery starts. */
+  /** The run's measurements up to the start of the next incident, or to the end of the run if there is none. */
   readonly stage: RecoveryEvidence;
   /** The time since which goodput, latency and all backlogs are back at their normal levels, µs. */
   readonly normalUs: number;
   /**
-   * The incident's faults, in order of start time. These are the faults that ended during the incident and the
-   * permanent faults that began during it. A temporary fault that outlasts the recovery is omitted, because the system
-   * evidently tolerates it.
+   * The incident's faults, in order of start time: those that ended during the incident, and the permanent faults that
+   * began during it. If the system recovers while a temporary fault is still active, that fault is evidently harmless
+   * and is omitted.
    */
   readonly faults: readonly FaultInterval[];
 }
@@ -38,8 +38,7 @@ export interface TimedRecovery {
 /**
  * Splits a run into incidents, in time order. An incident is a group of faults and the recovery that follows them.
  *
- * @param evidence - The run's measurements. They must include `earlierStages`, the copies that are cut off before each
- *   later fault.
+ * @param evidence - The run's measurements. `evidence.earlierStages` must be defined.
  * @param lastNormalUs - The time from which goodput, latency and backlogs stay normal until the end of the run.
  */
 export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number): Incident[] {
@@ -52,8 +51,9 @@ export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number):
     const finish = (normalUs: number, endedUs: number): void => {
       const faults = stage.intervals
         .filter(({ toUs }) => toUs > settledUs && toUs <= endedUs)
-        // A reconfiguration or load reduction can be made before an earlier recovery and undone after it. In that case,
-        // only the undoing counts toward this recovery, so drop the record of the original change.
+        // A temporary reconfiguration or load reduction disturbs the system twice: when it is made and when it is
+        // reverted. If it was made during an earlier incident, only the revert belongs to this one. So drop
+        // `withoutUndo`, which describes making the change.
         .map((one) =>
           (one.withoutUndo?.toUs ?? Infinity) > settledUs ? one : { ...one, withoutUndo: undefined },
         );
@@ -65,8 +65,9 @@ export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number):
     const normalUs = stage === evidence ? lastNormalUs : normalBeforeFault(stage);
     if (normalUs === undefined) continue;
     const earlierEndsUs = normalUs === stage.faultEndUs ? openEndsUs().filter((us) => us < normalUs) : [];
-    // The checks detect a mild degradation only if the analyzed time span begins where the degradation begins. So
-    // repeat the checks with a span that begins at the end of each earlier fault.
+    // The system looks normal after the last fault, but an earlier fault may have left a mild degradation. Such a
+    // degradation is detected only if the analysis starts right after the fault that caused it. So repeat the analysis
+    // from the end of each earlier fault.
     const harmEndsUs = earlierEndsUs.flatMap((fromUs) => {
       const us = endOfHarm(stage, fromUs);
       return us > fromUs ? [us] : [];
@@ -77,9 +78,11 @@ export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number):
 }
 
 /**
- * Returns the recovery times of an incident (a group of faults with a common return to normal), counting only the given
- * `faults`. A recovery time starts when none of these faults is in force any longer. If another fault starts before the
- * system is normal, the same recovery time continues. Otherwise, that fault gets its own.
+ * Measures how long the system took to recover from `faults`, which are some or all of the faults of one incident.
+ *
+ * For example, suppose that fault A ends at 10 s and fault B lasts from 20 s to 25 s:
+ * - If the system is normal at 15 s and again at 28 s, there are two recovery times, 5 s and 3 s.
+ * - If it is first normal at 28 s, there is one recovery time, 18 s.
  *
  * @param withoutFaultsFrom - Returns the measurements of a rerun that omits the faults from a given time on, or
  *   undefined if that rerun does not finish.
@@ -102,19 +105,20 @@ export function timeRecoveries(
     return us !== undefined && us <= nextUs ? us : undefined;
   };
   // Returns the time at which the system recovered from `outages[index]`, or undefined if it did not recover before the
-  // next outage. `isOrigin` is true if the recovery time is measured from the end of this outage.
+  // next outage. `isOrigin` is true for the first outage of a recovery. Only that outage gets a rerun if the next one
+  // follows too soon to tell.
   const normalAfter = (index: number, isOrigin: boolean): number | undefined => {
     const [faultEndUs, nextUs] = [outages[index]!.toUs, outages[index + 1]?.fromUs];
     if (nextUs === undefined) {
-      // The incident can end with a fault that the caller left out of `faults`, the faults to be timed. The system may
-      // have recovered before that fault started, so check for an earlier recovery in a rerun without it.
+      // The incident may last until `normalUs` only because of a later fault that is not in `faults`. Rerun without
+      // that fault to see whether the system had recovered before it started.
       const last = stage.intervals.find(({ fromUs, toUs }) => fromUs > faultEndUs && toUs === normalUs);
       return (last && normalInControl(faultEndUs, last.fromUs)) ?? normalUs;
     }
     const gap = withoutInFlightAtFault({ ...stage, faultEndUs, endUs: nextUs - 1 });
     if (isObservable(gap)) return firstNormalUs(gap) ?? normalInControl(faultEndUs, nextUs);
-    // The next fault starts too soon to tell whether the system recovered. A rerun without the next fault can tell. To
-    // limit the cost of rapidly repeating faults, rerun only for the fault from which the recovery time is measured.
+    // The next fault starts too soon to tell whether the system recovered, but a rerun without it can tell. Reruns are
+    // expensive, so in a rapid series of faults, rerun only for the first.
     return isOrigin ? normalInControl(faultEndUs, nextUs) : undefined;
   };
   for (let index = 0; index < outages.length;) {
@@ -122,9 +126,9 @@ export function timeRecoveries(
     let us = normalAfter(index++, true);
     const following = index;
     while (us === undefined) us = normalAfter(index++, false);
-    // If a fault has only a small effect, analyses of different time spans can disagree about the recovery time. Prefer
-    // the analysis that starts at the end of the fault being timed (`origin`). The user gets the same result by passing
-    // that time as the `from` option of the `recovery-time` metric.
+    // For a fault with a small effect, the measured recovery depends on where the analysis starts. Prefer an analysis
+    // that starts at `origin.toUs`, the time from which this recovery is counted. The result then matches the
+    // `recovery-time` metric with `from` set to that time.
     const observedUs = observeFrom(origin.toUs);
     const limitUs = outages[index]?.fromUs ?? (normalUs >= stage.faultEndUs ? stage.endUs : Infinity);
     if (observedUs !== undefined && observedUs <= limitUs) {
@@ -158,8 +162,8 @@ function normalBeforeFault(stage: RecoveryEvidence): number | undefined {
 }
 
 /**
- * Moves the end of the analyzed time (`endUs`) back by the longest typical request duration. This excludes the requests
- * that are in flight when the next fault starts, which would make the time before that fault look degraded.
+ * Takes measurements that end where a fault starts, and shortens them by about the duration of a slow request. This
+ * excludes the requests that the fault hits in flight, which would make the time before the fault look degraded.
  */
 function withoutInFlightAtFault(before: RecoveryEvidence): RecoveryEvidence {
   return { ...before, endUs: before.endUs - typicalMaxDurationUs(before) };
@@ -182,9 +186,8 @@ function normalDuringFault(stage: RecoveryEvidence, fromUs: number): number | un
 }
 
 /**
- * Returns the time at which the system first recovered, for a part of the run that is known to end in a healthy state.
- * Returns undefined if no request started between the apparent recovery and the end of that part, because the recovery
- * is then untested.
+ * Returns the time at which the system first recovered, or undefined if no request started after that time to confirm
+ * it. `before` holds the run's measurements up to some time at which the system looks healthy.
  */
 function testedNormalUs(before: RecoveryEvidence): number | undefined {
   const normalUs = firstNormalUs(before)!;
@@ -202,12 +205,12 @@ function firstNormalUs(before: RecoveryEvidence): number | undefined {
 }
 
 /**
- * Returns the time at which the last degradation after `fromUs` ended. The caller has found no degradation after the
- * most recent fault or change in `stage`. There may still have been one before that change, or while the change was
- * ramping up.
+ * Returns the time at which the system was back to normal after an earlier fault, which ended at `fromUs`. The result
+ * is capped at the end of the last fault or load change in `stage`, because the caller already knows that the system is
+ * normal from then on.
  *
- * The checks run as if the load had not changed. They accept a higher latency after a load change, which could hide the
- * degradation.
+ * Load changes are ignored here. They raise the latency that counts as normal, which could hide the earlier fault's
+ * effect.
  */
 function endOfHarm(stage: RecoveryEvidence, fromUs: number): number {
   const since = {

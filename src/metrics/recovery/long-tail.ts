@@ -31,21 +31,25 @@ const MAX_TAIL_FRACTION = 0.2;
 /** The number of bins on each side of a slow request that form its neighborhood. */
 const NEIGHBOR_BINS = 10;
 /**
- * A slow request that completes within this time after a fault is attributed to the fault, not to a normal latency
- * tail, µs.
+ * A slow request that completes within this many microseconds after the end of a fault is attributed to the fault, not
+ * to the normal latency tail.
  */
 const POST_FAULT_MARGIN_US = 1_000_000;
 /**
- * A request is an outlier, not part of the normal tail, if it takes this multiple of the longest request in the run
- * without the faults.
+ * A request is too slow to belong to the normal tail if its latency is at least this multiple of the highest latency in
+ * the run without the faults.
  */
 const OUTLIER_FACTOR = 1.5;
 /**
- * The run without the faults is assumed to have hanging requests if at least this many are still in flight at its end
- * and have waited far longer (`OUTLIER_FACTOR` times) than any completed request took.
+ * The number of stuck requests that shows that a client group hangs even without faults. A request counts as stuck if,
+ * at the end of the run, it has waited `OUTLIER_FACTOR` times as long as the slowest completed request.
  */
 const MIN_HANGING = 2;
-/** A baseline is censored if more than this fraction of its requests, and at least `MIN_CENSORED`, are in flight at its end. */
+/**
+ * The latency measured before the fault is too low if many requests were still in flight when the fault started,
+ * because only the fast ones were measured. "Many" means more than `MAX_CENSORED_FRACTION` of the requests, and at
+ * least `MIN_CENSORED`.
+ */
 export const MAX_CENSORED_FRACTION = 0.1;
 const MIN_CENSORED = 2;
 /** The factors by which the rate of slow requests may have increased. A CUSUM test runs for each factor. */
@@ -79,8 +83,8 @@ export interface ControlRequests {
 }
 
 /**
- * The latency tail that a client group has even when nothing fails, measured by rerunning the scenario without its
- * faults. It exists only if some requests are far slower than the mean and they occur at a constant rate.
+ * The latency tail that a client group has even when nothing fails: a steady share of requests that are far slower than
+ * the mean. It is measured by rerunning the scenario without its faults.
  */
 export interface LongTail {
   readonly byOperation: ReadonlyMap<string, ControlRequests>;
@@ -93,10 +97,9 @@ export interface LongTail {
 }
 
 /**
- * Whether a client group has slow requests that the faults do not obviously explain. A slow request qualifies in either
- * case:
- * - It was already slow before the first fault started.
- * - Most requests around it were fast, and it completed neither during a fault nor just after one.
+ * Whether a client group has slow requests that may be unrelated to the faults. There are two kinds:
+ * - A request that had already been waiting for a long time when the first fault started.
+ * - An isolated slow request among fast ones that completed outside any fault and its immediate aftermath.
  */
 export function hasSlowOutliers({ operations }: ClientGroupEvidence, evidence: RecoveryEvidence): boolean {
   const { faultStartUs, faultEndUs, intervals } = evidence;
@@ -160,9 +163,10 @@ export function findLongTails(control: RecoveryEvidence): Map<string, LongTail> 
 }
 
 /**
- * Returns the normal latency tail of an entry of `evidence.groups`, if it has a long one. Such an entry can combine
- * several similar client groups under the name of the first. For one of those individual groups, returns undefined even
- * if the name matches, because the combined tail does not describe its requests.
+ * Returns a client group's normal latency tail, or undefined if it has no long tail.
+ *
+ * Tails are measured only for the entries of `evidence.groups`, and an entry can combine several similar groups. The
+ * first member of such an entry has the same name but different requests, so a lookup by name is not enough.
  */
 export function tailOf(
   group: ClientGroupEvidence,
@@ -173,26 +177,24 @@ export function tailOf(
 }
 
 /**
- * The end of the period after a fault in which a client group has more slow requests than it does without the faults.
- * Times are virtual microseconds.
+ * Records how long a fault caused extra slow requests in a client group, beyond the group's normal latency tail. Times
+ * are virtual microseconds.
  */
 export interface TailExcess {
   /**
-   * The group's requests that start at or after this time are no slower than in a rerun of the scenario without its
-   * faults.
+   * The time at which the fault stops slowing down new requests. From then on, they are as fast as in a rerun without
+   * the faults.
    */
   readonly endUs: number;
-  /**
-   * The time by which all slow requests that are attributed to the fault, and not to the normal latency tail, have
-   * completed. These requests started before `endUs`.
-   */
+  /** The time by which all requests that the fault slowed down have completed. */
   readonly completedUs: number;
 }
 
 /**
- * Returns when a client group's share of slow requests falls back to its share in the run without the faults. Returns
- * undefined if the group has no long latency tail in that run. Also returns undefined if the extra slow requests last
- * into the second half of the time after the fault.
+ * Finds out how long the fault caused extra slow requests in a client group, compared with the run without the faults.
+ * Returns undefined in two cases:
+ * - The group has no long latency tail in that run.
+ * - The extra slow requests continue into the second half of the time after the fault.
  */
 export function findTailExcess(
   group: ClientGroupEvidence,
@@ -207,8 +209,8 @@ export function findTailExcess(
 }
 
 /**
- * Considers the requests that started before the end of the fault. Returns an upper bound on how long after the fault
- * an abnormal number of them stays in flight, µs. "Abnormal" means more than the normal latency tail explains.
+ * Returns an upper bound, in microseconds, on how long the requests that were in flight at the end of the fault take to
+ * clear. They have cleared once the number remaining is no more than the normal latency tail explains.
  */
 function excessInFlightUs(
   { operations }: ClientGroupEvidence,
@@ -222,9 +224,9 @@ function excessInFlightUs(
   const outliers = atLeast(remaining, OUTLIER_FACTOR * tail.longestUs);
   if (outliers.length > 0) return longestUs(outliers);
   const highestUs = levelsOf(remaining, MIN_OVERDUE_US).findLast((levelUs) => {
-    // `expected` is the number of requests that, at any moment of the run without the faults, will stay in flight for
-    // more than another `levelUs`. It follows from Little's law. `totalUs` includes one extra long request, in case
-    // that run missed one by chance.
+    // Count the requests that are still in flight `levelUs` after the fault, and test whether the count is well above
+    // normal. The normal count (`expected`) comes from the run without the faults, by Little's law. One extra long
+    // request is added to that run's total, in case it missed one by chance.
     const long = atLeast(tail.all.samples, levelUs);
     const totalUs = long.reduce((sum, one) => sum + one.requests * (one.durationUs - levelUs), levelUs);
     const expected = totalUs / tail.spanUs;
@@ -235,8 +237,9 @@ function excessInFlightUs(
 }
 
 /**
- * Compares the slow requests from `fromUs` on with the normal tail, for each operation and for all operations together.
- * If there is no excess, both returned times are `fromUs`.
+ * Finds out until when there are more slow requests than in the run without the faults. Examines the requests that
+ * start between `fromUs` and `toUs`, for each operation and for all operations together. If there are no extra slow
+ * requests, both fields of the result equal `fromUs`.
  */
 function measureExcess(
   { operations }: ClientGroupEvidence,
@@ -249,8 +252,8 @@ function measureExcess(
     reference: tail.byOperation.get(operation)?.samples ?? [],
   }));
   if (pairs.length > 1) pairs.push({ series: allRequestsOf({ operations }), reference: tail.all.samples });
-  // Smoothing: a latency that never occurred in the run without the faults gets a probability of 1/N instead of 0,
-  // where N is that run's number of requests.
+  // Add 1/N to every expected fraction of slow requests, where N is the number of requests in the run without the
+  // faults. Otherwise, a latency above that run's maximum would have a probability of 0.
   const unseen = 1 / countOf(tail.all.samples);
   let [endUs, completedUs] = [fromUs, fromUs];
   const extend = (startUs: number, durationUs: number): void => {
@@ -267,15 +270,15 @@ function measureExcess(
     for (const levelUs of levelsOf(samples, meanUs)) {
       const long = atLeast(reference, levelUs);
       const referenceCount = countOf(long);
-      // Requests are stored in batches (`Sample`) that keep only their mean start time. Long requests therefore appear
-      // to start in bursts, and their counts per time bin vary more than Poisson counts do. The CUSUM test below raises
-      // its threshold by this factor to compensate.
+      // Requests are stored in batches with one shared start time, so long requests appear to arrive in bursts.
+      // `dispersion` is the factor by which this inflates the variance of their counts, relative to Poisson counts. The
+      // test below raises its threshold by that factor.
       const dispersion =
         levelUs < MIN_OVERDUE_US || referenceCount === 0
           ? 1
           : long.reduce((sum, one) => sum + one.requests * one.requests, 0) / referenceCount;
-      // Count only the requests that started at least `levelUs` before the end of the run without the faults. Later
-      // requests could not have lasted that long.
+      // Compute the fraction of requests that normally take at least `levelUs`, from the fault-free run. Leave out the
+      // requests from the last `levelUs` of that run, because it ended before they could take that long.
       const eligible = countOf(reference.filter(({ startUs }) => startUs + levelUs <= tail.endUs));
       const fraction = (referenceCount + 2 * Math.sqrt(referenceCount)) / Math.max(1, eligible) + unseen;
       const counts = countByRow(atLeast(samples, levelUs), timesUs.length);
@@ -288,13 +291,13 @@ function measureExcess(
 }
 
 /**
- * Finds the range of time bins, from index `first` on, with the strongest statistical evidence that more than
- * `fraction` of the requests are slow. Returns the index just past that range, or 0 if the evidence is not significant.
+ * Finds the period that most clearly has too many slow requests, meaning more than `fraction` of all requests. `slow`
+ * and `requests` are counts per time bin, and the search starts at bin `first`. Returns the index of the first bin
+ * after the period, or 0 if no period is statistically significant.
  *
- * Runs a Poisson CUSUM test (Lucas 1985) for each of several assumed increases in the rate of slow requests
- * (`RATE_RATIOS`).
+ * Runs a Poisson CUSUM test (Lucas 1985) for each factor in `RATE_RATIOS`.
  *
- * @param dispersion - The variance of the counts, as a multiple of that of Poisson counts.
+ * @param dispersion - The variance of the counts divided by their mean. It is 1 for Poisson counts.
  */
 function endOfStrongestExcess(
   slow: readonly number[],
@@ -357,8 +360,8 @@ function samplesSinceBaseline(series: RequestSeries, evidence: RecoveryEvidence)
 }
 
 /**
- * Whether the baseline is censored: requests take so long compared with its length that mostly the fast ones complete
- * within it.
+ * Whether the time before the fault is too short to measure the normal latency. That is the case if many requests were
+ * still in flight when the fault started, so that mostly the fast ones were measured.
  */
 export function isBaselineCensored(
   { byStart, byEnd }: Pick<RequestSeries, "byStart" | "byEnd">,
@@ -382,8 +385,8 @@ function slowLimitUs(series: RequestSeries, evidence: RecoveryEvidence): number 
   const { byEnd } = series;
   const toUs = evidence.faultStartUs - REQUEST_BIN_US + 1;
   const recent = sumBins(byEnd, baselineFromUs(evidence), toUs);
-  // The mean latency normally comes from the second half of the time before the fault. If no request succeeded in that
-  // half, use the first half too. Slow requests can block all closed-loop clients for that long.
+  // If no request succeeded in the second half of the time before the fault, compute the mean latency from the first
+  // half too. That can happen when slow requests block all closed-loop clients.
   const { succeeded, latencyUs } =
     recent.succeeded > 0 ? recent : sumBins(byEnd, evidence.baselineStartUs, toUs);
   if (latencyUs === 0) return Infinity;

@@ -34,16 +34,17 @@ function findUnconfirmed(system: SystemEvidence, evidence: RecoveryEvidence): Fi
   const middleUs = (faultEndUs + endUs) / 2;
   const rise = (fromUs: number, toUs: number): number => countIn(unconfirmed, fromUs, toUs, evidence);
   const count = rise(middleUs, endUs);
-  // The number of unconfirmed deliveries falls whenever a late response arrives, so it fluctuates. Report an increase
-  // only if the final number exceeds its peak in the first half of the time after the fault.
+  // A delivery stops counting as unconfirmed when a late response arrives, so the count fluctuates. To ignore such
+  // fluctuations, require a new high: the final count must exceed every count in the first half of the time after the
+  // fault.
   const earlier = unconfirmed.slice(indexAt(faultEndUs, evidence), indexAt(middleUs, evidence));
   if (count <= 0 || rise(0, endUs) <= maximum(earlier)) return undefined;
   const before = rise(baselineStartUs, faultStartUs - 1);
   if (before > 0 && !isClearlyFewer((before * (endUs - middleUs)) / (faultStartUs - baselineStartUs), count))
     return undefined;
-  // Deliveries that a fault affected can time out in a single wave long after the fault. To tell an ongoing problem
-  // from such a wave, require the number of unconfirmed deliveries to rise in each of the last two quarters of the time
-  // after the fault.
+  // Decide whether deliveries keep going unanswered, or whether those that the fault affected just timed out in one
+  // late wave. The problem counts as ongoing only if the count rises in each of the last two quarters of the time after
+  // the fault.
   const quarterUs = (endUs - faultEndUs) / 4;
   const isSteady = [1, 2].every(
     (quartersAgo) => rise(endUs - quartersAgo * quarterUs, endUs - (quartersAgo - 1) * quarterUs) > 0,
@@ -93,8 +94,10 @@ function checkLossFraction(system: SystemEvidence, evidence: RecoveryEvidence): 
 }
 
 /**
- * Describes a message loss rate that, after `normalFromUs`, stays clearly higher than before the fault. The increase is
- * too small to prevent the verdict "recovered", so it is only mentioned in that verdict.
+ * Returns a note for the verdict "recovered" if a system loses clearly more messages than before the fault, though too
+ * few to change the verdict. Returns undefined otherwise.
+ *
+ * @param normalFromUs - The time of the recovery. Only later losses are examined.
  */
 export function findLossIncrease(evidence: RecoveryEvidence, normalFromUs: number): string | undefined {
   const { systems, faultEndUs, endUs } = evidence;
@@ -105,7 +108,8 @@ export function findLossIncrease(evidence: RecoveryEvidence, normalFromUs: numbe
     const [before, after] = [sumBins(bins, ...baselineUs), sumBins(bins, ...lateUs)];
     const pooled = (before.failed + after.failed) / (before.requests + after.requests);
     const binomial = pooled * (1 - pooled) * (1 / before.requests + 1 / after.requests);
-    // A full queue drops messages in bursts, which vary more than independent losses.
+    // The binomial variance assumes independent losses, but a full queue drops messages in bursts. So use the measured
+    // variance of the loss rate if it is larger.
     const variance = Math.max(binomial, varianceIn(bins, ...baselineUs) + varianceIn(bins, ...lateUs));
     if (lossIn(bins, ...lateUs) > lossIn(bins, ...baselineUs) + 3 * Math.sqrt(variance))
       return describeLoss(system, bins, lateUs, baselineUs, evidence);

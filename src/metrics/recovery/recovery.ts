@@ -15,21 +15,23 @@ export interface Stragglers {
    */
   readonly inFlight: number;
   /**
-   * The time by which all requests that were in flight at the recovery had completed, µs. It is the end of the run if
-   * some never did.
+   * The time, in microseconds, at which the last of these requests completed, or the end of the run if any is still in
+   * flight.
    */
   readonly untilUs: number;
-  /** Set if none of the requests still in flight has a client timeout. */
+  /**
+   * Set if some of these requests are still in flight at the end of the run, and none of their clients has a timeout.
+   */
   readonly hasNoTimeout?: true;
 }
 
 /**
- * Whether a system returns to normal after the last fault, reconfiguration or load change. Plain data.
+ * The verdict on whether a system returns to normal after its last fault, as plain data. Reconfigurations and load
+ * changes count as faults here.
  *
- * `faultEndUs` is the virtual time from which the recovery is measured, µs. It is the end of one of those events, or
- * its start if it never ends. The verdict determines which event:
- * - `recovered`: the event from which the system took longest to recover.
- * - Otherwise: the last event.
+ * `faultEndUs` is the virtual time, in microseconds, from which the recovery is measured. It is the end of the last
+ * fault, or its start if it is permanent. For the verdict `recovered`, it refers instead to the fault with the longest
+ * recovery.
  */
 export type Recovery =
   | {
@@ -42,8 +44,8 @@ export type Recovery =
        */
       readonly origin?: string;
       /**
-       * The number of further faults, reconfigurations or load changes that start after `faultEndUs` and before the
-       * system is back to normal, if any. The recovery time keeps running while they are in force.
+       * The number of faults, reconfigurations or load changes that start during this recovery, if any.
+       * `recoveryTimeUs` includes the time that they last.
        */
       readonly laterFaults?: number;
       /**
@@ -59,8 +61,8 @@ export type Recovery =
       /** Set if no client request was in flight from the start of the first fault to the end of the last. */
       readonly idleSpan?: { readonly fromUs: number; readonly toUs: number };
       /**
-       * The virtual time at which the system recovered from the run's last fault, µs. The other fields describe the
-       * longest recovery, so this field is set only if the last recovery was a different, shorter one.
+       * The virtual time, in microseconds, at which the system recovered from the run's last fault. Set only if the
+       * other fields describe an earlier fault, whose recovery took longer.
        */
       readonly lastRecoveryUs?: number;
       /**
@@ -105,8 +107,8 @@ export type Recovery =
       readonly saturation?: string;
       /**
        * The names of the systems that process work after acknowledging it, such as queues. Set only under a permanent
-       * fault or reconfiguration. These systems process messages as fast as they arrive, but each message may take
-       * longer than before the fault.
+       * fault or reconfiguration, which can leave each message slower than before even though these systems keep up.
+       * The report then says "Caught up" instead of "Recovered".
        */
       readonly asyncSystems?: readonly string[];
       /**
@@ -115,9 +117,9 @@ export type Recovery =
        */
       readonly unmeasuredReplication?: readonly string[];
       /**
-       * The earliest and the latest virtual time at which the system may have recovered, µs. Set if the exact time is
-       * uncertain because queues also grow, or requests also fail, by chance. `signal` names the measurement that has
-       * these random peaks.
+       * The earliest and the latest virtual time at which the system may have recovered, in microseconds. Set if the
+       * end of the fault's effect is hard to tell apart from random peaks in a measurement, such as a queue length.
+       * `signal` names that measurement.
        */
       readonly busyPeriod?: { readonly signal: string; readonly fromUs: number; readonly toUs: number };
       /**
@@ -151,17 +153,18 @@ export type Recovery =
       /** Whether a longer run of the same scenario can give a conclusive verdict. */
       readonly needsLongerRun: boolean;
       /**
-       * Describes an abnormal measurement, such as a backlog, that is getting neither better nor worse. It is set only
-       * if nothing that could change the measurement, such as a timer, is pending. A longer run may then look the same.
+       * Describes an abnormal measurement, such as a backlog, that is getting neither better nor worse, with no pending
+       * timer or fault that could change it. If this is set, a longer run may be inconclusive too.
        */
       readonly plateau?: string;
       /**
-       * True if the measurement that has leveled off (see `plateau`) is a backlog of work that clients do not wait for.
+       * True if the run is inconclusive because of a steady backlog that clients do not wait for, such as a message
+       * queue's.
        */
       readonly isAsyncPlateau?: true;
       /**
-       * The time from the end of the fault to the end of the run, µs. Set if a backlog grows for all of that time, and
-       * also grows in the run without the faults. The recovery takes at least this long.
+       * A lower bound on the recovery time, in microseconds: the time from the end of the fault to the end of the run.
+       * Set if the system is overloaded for all of that time, with a backlog that grows even without the faults.
        */
       readonly overloadedForUs?: number;
     };

@@ -73,11 +73,14 @@ const MIN_GOODPUT = 0.95;
  * begin with.
  */
 const MAX_BASELINE_FAILURES = 0.1;
-/** Under a lasting fault, the goodput of closed-loop clients must reach this fraction of its baseline. */
+/**
+ * To count as recovered under a permanent fault, closed-loop clients must reach this fraction of their goodput from
+ * before the fault.
+ */
 const MIN_CLOSED_LOOP_GOODPUT = 2 / 3;
 /**
- * Under a fault that never ends, a new and steady failure rate up to this value is tolerated. This mirrors the latency
- * check, which stops at the p99 and so ignores the worst 1% of requests.
+ * Under a permanent fault, the system still counts as recovered if up to this fraction of requests keeps failing.
+ * Latency is likewise checked only up to the p99, which ignores the worst 1% of requests.
  */
 const MAX_LASTING_FAILURES = 0.01;
 /**
@@ -87,37 +90,38 @@ const ELEVATED_FACTOR = 1.5;
 /** Fewer slow requests than this can be a coincidence, whatever their latency. */
 const MIN_SLOW_REQUESTS = 3;
 /**
- * A request that is in flight at the recovery is reported as a straggler only if it takes much longer to complete. It
- * must outlast the recovery by the longest duration that was typical before the fault, plus at least this many
- * microseconds.
+ * A request is reported as a straggler if it is still in flight long after the system has recovered. "Long" means this
+ * many microseconds plus a high estimate of the normal latency (`typicalMaxDurationUs`).
  */
 const MIN_STRAGGLER_US = 2_000_000;
 /**
- * The number of unanswered requests from which the system is suspected of continually leaving requests without a
- * response. `checkHanging` counts only requests that have been in flight for at least a quarter of the time after the
- * fault.
+ * The minimum number of long-unanswered requests that suggests that the system keeps leaving requests hanging. For
+ * example, if the run continues for 20 s after the fault, a request counts once it has waited for 5 s (a quarter of
+ * that time).
  */
 const MIN_HANGING = 3;
 /**
- * If fewer than this many failures are expected in the baseline, seeing none can be a coincidence (with a probability
- * of 5% or more).
+ * Failures count as new only if the same failure rate would have produced at least this many before the fault. With
+ * fewer, seeing none before the fault can be a coincidence (with a probability of 5% or more).
  */
 const MIN_EXPECTED_FAILURES = 3;
 /**
- * Scales the threshold for an outage with the request rate. The failures beyond the tolerated failure rate must add up
- * to this much time's worth of requests, µs. For example, 500 ms at 100 requests per second requires 50 such failures.
- * Failures that directly follow the fault count even if there are fewer.
+ * The smallest outage that is detected, expressed in microseconds of traffic. For example, 500 ms at 100 requests per
+ * second means 50 failures beyond the tolerated failure rate. The minimum does not apply directly after the fault.
  */
 const MIN_OUTAGE_US = 500_000;
 /**
- * An outage requires at least this many more failed requests than the tolerated failure rate (about 5%) allows. So many
- * failures are about 1000 times as likely during an outage as in a healthy system.
+ * The smallest outage that is detected, as a number of failures beyond the tolerated rate of about 5%. For example,
+ * among 20 requests, 1 failure is tolerated and 5 are an outage. That result is about 1000 times as likely during an
+ * outage as in a healthy system.
  */
 const MIN_EXCESS_FAILURES = 4;
 /**
- * Requests that fail even in a healthy system (background failures) add noise to the CUSUM test for outages. Its
- * threshold is therefore raised by this factor times their rate. The value is `MIN_LOG_LIKELIHOOD` / (2 × 0.05), where
- * 0.05 is the additional failure rate that is tolerated (1 - `MIN_GOODPUT`).
+ * If some requests fail even in a healthy system, it takes more failures to prove an outage. The required number rises
+ * by this factor times the normal failure rate, such as 70 × 10% = 7 more failures.
+ *
+ * The value keeps false alarms of the CUSUM test at odds of about 1 to 1000. It is `MIN_LOG_LIKELIHOOD` / (2 × 0.05),
+ * where 0.05 is the tolerated additional failure rate (1 - `MIN_GOODPUT`).
  */
 const NOISE_PER_BACKGROUND = 70;
 /**
@@ -126,7 +130,10 @@ const NOISE_PER_BACKGROUND = 70;
  */
 const MIN_LOG_LIKELIHOOD = 7;
 
-/** The largest relative bias that requests still in flight may introduce into a reported failure rate. */
+/**
+ * Requests still in flight have no outcome yet, so they can skew a reported failure rate. A relative error up to this
+ * value is ignored. Beyond it, the report either covers an earlier time span or states how many requests are in flight.
+ */
 const MAX_CENSORING_BIAS = 0.02;
 
 const SEND_MORE = changeScenario("Keep the clients sending after the fault, or raise their rate");
@@ -143,8 +150,8 @@ interface Stream {
   readonly baselineFromUs: number;
   readonly baselineToUs: number;
   /**
-   * The requests of this client group and operation in the control run (the run without the faults). Set if the latency
-   * has a long tail, in which case they replace `baseline` as the reference for normal latency.
+   * The same requests in a rerun without the faults. Set only if the rerun shows a long latency tail. The normal
+   * latency is then taken from this field instead of `baseline`.
    */
   readonly control?: ControlRequests | undefined;
   /**
@@ -205,15 +212,16 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
     const normalUs = maximum(goodput.map(({ normalFromUs = Infinity }) => normalFromUs));
     findings.push(...(group.pool?.members ?? []).flatMap((one) => checkMember(one, normalUs, evidence)));
   }
-  // The tail latency adds information only if nothing else is wrong.
+  // Check the tail latency only if all checks above passed. Otherwise, the group is already known to be unhealthy.
   return findings.some(({ state }) => state !== "normal")
     ? findings
     : [...findings, ...checkAll((stream) => checkTailLatency(stream, evidence))];
 }
 
 /**
- * Requests that have been in flight for too long normally count as failed. Returns a copy of `stream` without those of
- * them that started at or after `fromUs`.
+ * Returns a copy of `stream` without the unfinished requests that started at or after `fromUs`. A request that is in
+ * flight for too long normally counts as failed. The caller uses this when such requests are just part of the normal
+ * latency tail.
  */
 function censorFrom(stream: Stream, fromUs: number): Stream {
   const { bins, overdueBeforeUs } = stream;
@@ -224,10 +232,10 @@ function censorFrom(stream: Stream, fromUs: number): Stream {
 }
 
 /**
- * Checks the goodput and latency of a single client group that is otherwise analyzed together with similar groups.
- * Sticky routing can harm one group alone. Returns only two kinds of findings:
- * - Persistent degradation.
- * - An outage that continues past `poolNormalUs`, the time at which the combined goodput of the groups recovered.
+ * Checks one client group on its own. Similar groups are normally merged for the analysis, which can hide harm to just
+ * one of them, for example with sticky routing. Reports only two things:
+ * - The group is persistently degraded.
+ * - The group's requests keep failing after `poolNormalUs`, when the merged goodput recovered.
  *
  * Inconclusive findings are dropped, because among many groups some occur by chance.
  */
@@ -250,8 +258,8 @@ function checkMember(
 }
 
 /**
- * `group` can be a combination of several similar client groups. Returns those individual groups whose failure rate or
- * latency is clearly worse than that of the combination.
+ * Similar client groups are merged and analyzed as one. Given such a merged `group`, returns the members whose failure
+ * rate or latency is clearly worse than that of the whole.
  */
 export function findDegradedMembers(
   group: ClientGroupEvidence,
@@ -282,9 +290,9 @@ export function findDegradedMembers(
 }
 
 /**
- * Merges the client groups and operations that had too few successful requests before the fault (fewer than
- * `MIN_REQUESTS`) to evaluate alone, and checks their combined mean latency. Those that had none are left out, because
- * they may always be slow.
+ * Checks the combined mean latency of all infrequent operations. An operation of a client group is infrequent if fewer
+ * than `MIN_REQUESTS` of its requests succeeded before the fault, which is too few to check separately. Operations with
+ * no success before the fault are left out, because their normal latency is unknown.
  */
 export function checkPooledLatency(evidence: RecoveryEvidence): Finding {
   const members = evidence.groups.flatMap((group) =>
@@ -308,8 +316,8 @@ export function checkPooledLatency(evidence: RecoveryEvidence): Finding {
     evidence,
   );
   if (pool.baseline.succeeded < MIN_REQUESTS) return { state: "normal" };
-  // The combined mean latency also rises if a larger share of the requests comes from the client groups or operations
-  // that are always slower. So weight the normal latency of each by its number of requests after the fault.
+  // Compute the mean latency to expect from the mix of operations after the fault. Otherwise, a shift from fast reads
+  // to slow writes, for example, would look like a degradation.
   let [count, expectedUs] = [0, 0];
   for (const { group, operation, bins, completed, baseline } of members) {
     const recent =
@@ -343,9 +351,9 @@ function streamsOf(group: ClientGroupEvidence, evidence: RecoveryEvidence): Stre
 /**
  * Takes the results of one check, one per operation type, and gives the abnormal ones a common description. A verdict
  * quotes only one result, so that description must cover them all.
- * - If all operation types have the same symptom, it says just "requests". Its numbers come from `checkMerged`, which
- *   repeats the check on all requests together.
- * - Otherwise, it states each symptom once, with the numbers of one operation type.
+ * - If all operation types have the same symptom, the description says "requests" instead of, say, "read requests". It
+ *   quotes the rates and latencies from `checkMerged`, which repeats the check on all requests together.
+ * - Otherwise, it states each symptom once, and quotes the measurements of one operation type that has it.
  */
 function describeTogether(
   findings: Finding[],
@@ -354,8 +362,8 @@ function describeTogether(
   checkMerged: () => Finding,
 ): Finding[] {
   if (findings.filter(({ state }) => state !== "normal").length < 2) return findings;
-  // A description can end in "but a sample of N is too small to decide". Remove that ending if another operation type
-  // already shows that the system has not recovered.
+  // If any operation type is clearly degraded, the result is certain. So strip the caveat "but a sample of N is too
+  // small to decide" from the descriptions of the others.
   const isDecided = findings.some(({ state }) => state === "degraded");
   const descriptions = findings.map(({ description }) =>
     isDecided ? description?.replace(/, but a sample of \d+ is too small to decide$/, "") : description,
@@ -378,8 +386,8 @@ function describeTogether(
 }
 
 /**
- * Reports an operation that succeeds under a permanent fault but never succeeded before it. There is no earlier latency
- * to compare with, so the fault may have slowed the operation down by an unknown amount.
+ * Returns an inconclusive finding if an operation's first success comes after a permanent fault has started. There is
+ * then no earlier latency to compare with, so the fault may have slowed the operation down by an unknown amount.
  */
 function checkBaseline(stream: Stream, evidence: RecoveryEvidence): Finding {
   const { label, bins, baseline } = stream;
@@ -423,8 +431,9 @@ function toStream(
     recent.requests >= 2 * MIN_REQUESTS ? startOf(isSettling ? 1 / 8 : 1 / 2) : evidence.baselineStartUs;
   const baseline = sumBins(byEnd, baselineFromUs, endUs);
   const typical = baseline.succeeded >= MIN_REQUESTS ? baseline : sumBins(byEnd, 0, Infinity);
-  // If the load has changed since before the fault, a higher latency can be normal, so requests may stay in flight for
-  // longer before they count as failed. The backlog checks detect whether the new load is an overload.
+  // A request counts as failed once it has been in flight for much longer than the normal latency. After a load change,
+  // a higher latency can be normal, so also consider the latency since the change. The backlog checks detect whether
+  // the new load is an overload.
   const current = evidence.isLoadChanged ? sumBins(byEnd, evidence.faultEndUs, Infinity) : typical;
   const overdueUs = Math.max(MIN_OVERDUE_US, overdueAgeUs(typical), overdueAgeUs(current));
   return {
@@ -454,9 +463,9 @@ function overdueAgeUs(totals: RequestTotals, deviationUs = latencyDeviation(tota
 }
 
 /**
- * Checks whether the failure rate has returned to its level from before the fault, for outcomes other than client
- * requests, such as a queue's completed and discarded messages. Also returns the time span in which that earlier level
- * was measured, µs.
+ * Applies the failure rate check for client requests to other counts, such as a queue's messages, where a discarded
+ * message is a failure. Returns whether the rate is back at its level from before the fault, and the time span in which
+ * that level was measured, in microseconds.
  */
 export function checkOutcomes(
   bins: RequestBins,
@@ -483,8 +492,8 @@ function checkGoodput(
   const outages = findOutages(stream, tolerated, background, evidence);
   const late = outcomesIn(stream, (faultEndUs + endUs) / 2, Infinity);
   const last = outages[0];
-  // If many requests failed even before the fault, a healthy end of the run may be just a gap between outages. In that
-  // case, require that the last outage ended in the first half of the time after the fault.
+  // If many requests failed even before the fault, a healthy end of the run may be just a gap between outages. It then
+  // counts as a recovery only if it covers the whole second half of the time after the fault.
   const isProven = before <= MAX_BASELINE_FAILURES || (last?.toUs ?? 0) <= (faultEndUs + endUs) / 2;
   const isOver =
     last === undefined ? !exceeds(late, tolerated, 2) : hasEnded(stream, outages, tolerated, evidence);
@@ -495,8 +504,9 @@ function checkGoodput(
     advice: SEND_MORE,
   } as const;
   if (isIdle && endsFailingUnderLastingFault(stream, tolerated, background, evidence))
-    // More requests are needed to see whether the failures continue. A longer run provides them, unless the clients
-    // have finished or are blocked. In that case, advise the user to keep the clients sending.
+    // More requests are needed to see whether the failures continue. If the clients are still sending, a longer run
+    // provides them. If they have finished or are waiting for a response, return `stopped`, which advises the user to
+    // keep them sending.
     return group.isSending && countInFlight(stream.bins, 0, Infinity) === 0
       ? { state: "unclear", description: stopped.description }
       : stopped;
@@ -511,9 +521,9 @@ function checkGoodput(
         description: `${describeFailures(stream, faultEndUs, endUs)}, and the baseline does not show how many failures are normal (${failedBefore})`,
         advice: changeScenario("Start the first fault after that outage has ended, or remove its cause"),
       };
-    // Under a permanent fault, the failure rate can stay just below `tolerated`, the highest rate that counts as
-    // recovered. The apparent end of the outage is then a matter of chance, so the result is `unclear`. Otherwise, it
-    // is `normal`.
+    // The outage has ended, so report `normal`, with one exception. A permanent fault can leave the failure rate just
+    // below the tolerated limit, where chance decides whether it counts as an outage. That case is reported as
+    // `unclear` below.
     if (
       !evidence.isLasting ||
       !exceeds(since, (background + tolerated) / 2, 0) ||
@@ -628,8 +638,9 @@ function toleratedRate(background: number): number {
 }
 
 /**
- * Whether the recovery time depends on how many failures are assumed to be normal. Calls `findOutages` again, this time
- * taking the failure rate since `normalFromUs` as normal. Returns true if the last outage then ends clearly earlier.
+ * Whether the measured recovery time is sensitive to the assumed normal failure rate. Repeats the outage detection,
+ * this time treating the failure rate since `normalFromUs` as normal. Returns true if the recovery then comes clearly
+ * before `normalFromUs`.
  */
 function dependsOnBackground(stream: Stream, normalFromUs: number, evidence: RecoveryEvidence): boolean {
   const { failed, known } = outcomesIn(stream, normalFromUs, Infinity);
@@ -645,14 +656,13 @@ function describeUnsuccessful(bins: RequestBins): string {
 
 /**
  * Whether the failure rate falls from the first half of a time span to the second by more than three binomial standard
- * errors. The caller estimates the noise from the failure rates of a few subintervals, which can agree by chance and so
- * understate it.
+ * errors. This double-checks the caller's trend test, which uses only a few data points and so can mistake noise for a
+ * decline.
  */
 function hasFewerFailures(stream: Stream, fromUs: number, toUs: number): boolean {
   const middleUs = (fromUs + toUs) / 2;
   const [early, late] = [outcomesIn(stream, fromUs, middleUs), outcomesIn(stream, middleUs, toUs)];
-  // If either half of the time span has no request with a known outcome, the failure rate may be falling, so assume
-  // that it is.
+  // With no outcomes in one half, there is nothing to contradict the decline that the caller found.
   if (early.known === 0 || late.known === 0) return true;
   const rate = (early.failed + late.failed) / (early.known + late.known);
   const error = Math.sqrt(rate * (1 - rate) * (1 / early.known + 1 / late.known));
@@ -672,9 +682,8 @@ function failureRates(stream: Stream, fromUs: number, toUs: number): number[] {
 /**
  * Returns whether `rates`, the failure rates of consecutive time intervals, are well above `limit` and not declining.
  *
- * The usual test requires the mean to exceed the limit by three standard errors, but bursts of failures make the rates
- * vary too much for that. Here, the mean must exceed the limit by a fixed factor instead. The analysis later simulates
- * past the end of the run to confirm the result.
+ * "Well above" means by a fixed factor. A margin based on the standard error would miss failures that come in bursts,
+ * because bursts inflate that error. The result is later confirmed by simulating past the end of the run.
  */
 function isSteadilyElevated(rates: readonly number[], limit: number): boolean {
   return (
@@ -693,8 +702,9 @@ function formatFailureRate(rate: number): string {
  * Describes the failure rate of the requests that started at or after `fromUs`, counted as in the `availability`
  * metric.
  *
- * A request is overdue if it has been in flight for much longer than usual. If there are more overdue requests than
- * failed ones, the rate counts both. It then leaves out the requests that started too recently to be overdue.
+ * If more requests hang than fail, the text instead gives the fraction that "failed or are overdue". A request is
+ * overdue if it has been in flight for much longer than usual, so that fraction covers only requests old enough to
+ * tell.
  */
 function describeFailures(stream: Stream, fromUs: number, endUs: number): string {
   const { label, bins, overdueBeforeUs } = stream;
@@ -707,10 +717,9 @@ function describeFailures(stream: Stream, fromUs: number, endUs: number): string
 /**
  * Describes the failure rate among the completed requests that started at or after `fromUs`.
  *
- * Among the latest requests, only the fast ones have completed, which can bias the rate. The description handles this
- * in one of two ways:
- * - If at least half of the requests started before the oldest request in flight, it covers only that earlier time.
- * - Otherwise, it covers the whole time and states the number of requests in flight.
+ * Among the latest requests, only the fast ones have completed, which can bias the rate. If it does, the text covers
+ * only the time up to the oldest request in flight. If that would drop most of the requests, the text covers the whole
+ * time and adds "not counting N in flight".
  */
 function describeFailureRate({ label, bins }: Stream, fromUs: number, endUs: number): string {
   const rateUntil = (toUs: number): number => {
@@ -739,8 +748,8 @@ function describeBaseline({ baselineFromUs, baselineToUs }: Stream): string {
 }
 
 /**
- * Whether the last requests of a client group and operation failed because of a fault that never ends. This also covers
- * clients that stopped sending after that fault began but before the run's last fault.
+ * Whether the last requests of a client group and operation failed under a permanent fault. Requests are examined from
+ * the start of that fault, even if the run has other faults later.
  */
 function endsFailingUnderLastingFault(
   stream: Stream,
@@ -780,9 +789,11 @@ interface Outage {
 }
 
 /**
- * Returns the outages after the fault, latest first. Runs a CUSUM test (Page 1954) backward from the end of the run, in
- * steps of 100 ms. The test accumulates the failures beyond the `tolerated` rate. The step at which this sum starts to
- * rise from zero estimates the end of an outage.
+ * Returns the outages after the fault, latest first.
+ *
+ * This is a CUSUM test (Page 1954) that scans backward from the end of the run, in steps of 100 ms. It keeps a sum of
+ * the failures beyond the `tolerated` rate, which stays near zero while the system is healthy. The sum starts to climb
+ * when the scan enters an outage, so that point is the time at which the outage ended.
  */
 function findOutages(
   stream: Stream,
@@ -803,7 +814,8 @@ function findOutages(
     if (outages.at(-1)?.toUs !== toUs) outages.push({ fromUs: timesUs[row]!, toUs });
     outages.at(-1)!.fromUs = timesUs[row]!;
   }
-  // Failures that directly follow the fault count as an outage even if they are too few to reach the threshold.
+  // Failures that directly follow the fault count as an outage even if there are fewer than an outage normally requires
+  // (`threshold`).
   if (sum > 0 && outages.at(-1)?.toUs !== toUs && sum > NOISE_PER_BACKGROUND * background)
     outages.push({ fromUs: faultEndUs, toUs });
   return outages;
@@ -820,8 +832,8 @@ export function requestRate(byStart: readonly RequestBins[], fromUs: number): nu
 }
 
 /**
- * Whether the requests since the last outage show that it is over. If there were several outages, the time since the
- * last one must also be long enough that another would have occurred if they were still recurring.
+ * Whether the requests since the last outage show that it is over. After a series of outages, the system must also stay
+ * healthy for long enough to show that this is more than another gap in the series.
  */
 function hasEnded(
   stream: Stream,
@@ -834,8 +846,8 @@ function hasEnded(
   // successes are known sooner than their timeouts, which would make the failure rate look too low.
   const since = outcomesIn(stream, toUs, stream.overdueBeforeUs);
   const seriesUs = outages.length > 1 ? toUs - outages.at(-1)!.toUs : 0;
-  // Enough requests must have succeeded since the last outage to rule out a coincidence. Had the earlier failure rate
-  // (from the end of the fault to the end of that outage) continued, several of them would have failed.
+  // Require enough requests since the last outage to rule out a coincidence. For example, if 10% of the requests failed
+  // during the recovery, it takes about 30 successes, because 3 of them would have failed at that rate.
   const during = outcomesIn(stream, faultEndUs, toUs);
   const isConvincing =
     (since.known * during.failed) / during.known >= Math.min(3, during.failed) + 2 * since.failed * tolerated;
@@ -847,12 +859,12 @@ function hasEnded(
 }
 
 /**
- * Returns the length of the longest quiet period between failures, in microseconds. A quiet period is either:
- * - A gap between two outages.
- * - Any other stretch, between the start of the first outage and the end of the last, in which requests failed no more
- *   often than they have since the last outage.
+ * Returns the longest time, in microseconds, for which the system looked healthy and then failed again. A healthy
+ * period at the end of the run shows a recovery only if it is longer than this.
  *
- * A healthy period at the end of a run shows a recovery only if it is longer than every earlier quiet period.
+ * Two kinds of period look healthy:
+ * - A gap between two outages.
+ * - A stretch during the outages whose failure rate is at most the final one (the rate since the last outage).
  */
 function longestQuietPeriodUs(stream: Stream, outages: readonly Outage[]): number {
   const { timesUs } = stream.bins;
@@ -862,9 +874,9 @@ function longestQuietPeriodUs(stream: Stream, outages: readonly Outage[]): numbe
     countLeading(timesUs.length, (row) => timesUs[row]! < us),
   ) as [number, number];
   let longestUs = maximum(outages.slice(1).map(({ toUs }, index) => outages[index]!.fromUs - toUs));
-  // `sum` is the running total of failures minus the number that `rate` predicts. Between two times with the same
-  // total, requests failed no more often than `rate`. So the longest such period that ends at a given time bin starts
-  // where `sum` first reached its current value.
+  // Find the longest stretch whose failure rate is at most `rate`. `sum` is a running total of actual minus expected
+  // failures, so a stretch qualifies if `sum` ends no higher than it started. For each end point, the earliest such
+  // start is found in `peaks`, the record highs of `sum`.
   const peaks: { sum: number; fromUs: number }[] = [];
   for (let [row, sum] = [first, 0]; row < end; row++) {
     if (sum > (peaks.at(-1)?.sum ?? -1)) peaks.push({ sum, fromUs: timesUs[row]! });
@@ -895,13 +907,13 @@ function checkLatency(
   const { faultEndUs, endUs, isLasting, hasLastingFault, isLoadRaised } = evidence;
   const settledUs = settledLimitUs(bins, evidence);
   const backloggedUs = settledUs + MIN_OVERDUE_US;
-  // Do not compare with the latency from before the fault in two cases:
+  // The latency before the fault is useless as a reference in two cases:
   // - Too few requests succeeded before the fault.
-  // - The load was raised and no fault persists. A higher load has a higher normal latency, and the backlog checks
+  // - The load was raised, and all faults have ended. A higher load has a higher normal latency, and the backlog checks
   //   detect an overload.
   //
-  // In both cases, compare with the latency late in the run. The latency counts as normal once a draining backlog no
-  // longer slows requests down.
+  // Treat the latency at the end of the run as normal instead, and only determine when the latency came down to that
+  // level.
   if ((isLoadRaised && !hasLastingFault) || baseline.succeeded < (hasLastingFault ? 1 : MIN_REQUESTS)) {
     const drainedUs = (settledUs < Infinity ? settledUs : sparseLimitUs(stream, evidence)) + MIN_OVERDUE_US;
     return {
@@ -909,8 +921,8 @@ function checkLatency(
       normalFromUs: endOfSlowRequests(bins, faultEndUs, Math.min(endUs, slowUntilUs), drainedUs),
     };
   }
-  // If the latency before the fault is far above the latency at the end of the run, a backlog inflated it. In that
-  // case, derive the limit for normal latency from the end of the run.
+  // If requests were far slower before the fault than at the end of the run, the system was already backlogged before
+  // the fault. In that case, take the normal latency from the end of the run.
   const limitUs = normalUs > backloggedUs ? settledUs : limitOf(normalOf(stream), normalUs);
   if (hasLastingFault && endsSlow(bins, limitUs, evidence))
     return {
@@ -956,17 +968,17 @@ function checkLatency(
     return { rate, variance: rate / (toUs - fromUs) };
   };
   const [early, late] = [rateOf(evidence.baselineStartUs, evidence.faultStartUs), rateOf(bounds[0]!, endUs)];
-  // The load change may have applied to other clients. So require the rate of these particular requests to be higher
-  // late in the run than before the fault, by more than two standard errors of Poisson arrivals.
+  // `isLoadRaised` only says that some client's load went up. Check whether the rate of the requests in `bins` did: it
+  // must exceed their rate before the fault by two standard errors, assuming Poisson arrivals.
   const isLoadHigher = isLoadRaised && late.rate - early.rate > 2 * Math.sqrt(early.variance + late.variance);
-  // Behind a busy queue, the latency can stay above its level from before the fault for a long time, by chance or
-  // because of a higher load. The latency must then exceed a higher limit to count as degraded.
+  // Ordinary queueing, from a higher load or a random busy period, can keep the latency high for a long time. If that
+  // is possible, the latency counts as degraded only above `MAX_LATENCY_FACTOR` times the usual limit.
   const mayBeQueueing = isLasting ? isLoadHigher : hasBusyQueue(withoutReplicationBacklogs(evidence));
   const isPersistent =
     blocks.length >= 3 && blocks.every((us) => us > (mayBeQueueing ? MAX_LATENCY_FACTOR : 1) * limitUs);
-  // Tests whether a time span has a clearly lower latency than the degraded mean, `mean(blocks)`. Assume exponential
-  // latencies with that mean. The total latency of n requests, in units of the mean, then has mean n and variance n,
-  // like a Poisson count. So the test for Poisson counts, `isClearlyFewer`, applies.
+  // Tests whether the latency in a time span is clearly lower than the mean latency late in the run, `mean(blocks)`. It
+  // reuses a test for Poisson counts, because the total of n exponential latencies, divided by their mean, also has
+  // mean n and variance n.
   const isBetterIn = (fromUs: number, toUs: number): boolean => {
     const { succeeded, latencyUs } = sumBins(bins, fromUs, toUs);
     return isClearlyFewer(latencyUs / mean(blocks), succeeded);
@@ -975,9 +987,9 @@ function checkLatency(
 }
 
 /**
- * Detects a stall such as head-of-line blocking on an ordered link: new requests are slow while requests from before
- * the end of the fault are still in flight. Seeing both at once is strong evidence. The check therefore works with few
- * requests, and does not need the normal latency of each operation type.
+ * Detects a stall, such as head-of-line blocking on an ordered link. In a stall, new requests are slow while requests
+ * from before the end of the fault are still in flight. That combination is rarely a coincidence, so this check works
+ * with few requests and without the normal latency of each operation type.
  */
 function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding {
   const { baselineStartUs, faultStartUs, faultEndUs, endUs, isLasting } = evidence;
@@ -985,17 +997,17 @@ function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Fin
   if (untilUs <= faultEndUs + MIN_OVERDUE_US) return { state: "normal" };
   const { byStart } = allRequestsOf(group);
   const { timesUs, lastEndUs, longestUs } = byStart;
-  // Measure the longest normal request duration both before the fault and after the stall. With several faults, the
-  // "before" period can itself lie after the stall, between it and a later fault.
+  // Measure the highest normal latency in two periods: before the fault, and after the requests that the fault delayed
+  // have completed (`untilUs`).
   const beforeUs = longestWithinUs(byStart, baselineStartUs, faultStartUs);
   const afterUs = maximum(longestUs.filter((_, row) => timesUs[row]! >= untilUs));
-  // A permanent fault, reconfiguration or load change can make requests take longer permanently, so the duration after the
-  // stall also counts as normal then.
+  // Normally, use the latency from before the fault. Also accept the later latency (`afterUs`) as normal if there is no
+  // earlier one, or if a permanent fault or load change may have slowed requests down for good.
   const typicalUs = isLasting || beforeUs === 0 ? Math.max(beforeUs, afterUs) : beforeUs;
   const limitUs = MIN_OVERDUE_US + MAX_LATENCY_FACTOR * typicalUs;
   const label = `the requests${formatOwner(group)}`;
-  // The caller may have cut the run off while the requests that the fault delayed are still in flight, even before any
-  // new request has started.
+  // The analyzed time can end before any new request has started. If the requests that the fault delayed are still in
+  // flight long after the fault, report the stall as ongoing.
   const ongoing: Finding = { state: "unclear", description: `${label} are still stalled` };
   if (timesUs.at(-1)! < faultEndUs && untilUs > endUs && endUs - faultEndUs > limitUs) return ongoing;
   const slowUntilUs = endOfSlowRequests(byStart, faultEndUs, untilUs, limitUs);
@@ -1003,8 +1015,8 @@ function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Fin
   const next = countLeading(timesUs.length, (row) => timesUs[row]! < slowUntilUs);
   const releasedUs = Math.min(untilUs, lastEndUs[next - 1]!);
   if (releasedUs > endUs) return ongoing;
-  // New requests stop being delayed when the last slow request completes or the next (fast) request starts, whichever
-  // comes first. An earlier end cannot be shown, because no request tested the system in between.
+  // The stall is known to be over once the last slow request completes or the next fast request starts, whichever comes
+  // first. It may have ended sooner, but no request shows that.
   const normalFromUs = Math.max(slowUntilUs, Math.min(releasedUs, timesUs[next] ?? Infinity));
   return { state: "normal", normalFromUs, signal: `the latency of ${label}` };
 }
@@ -1045,9 +1057,8 @@ function longestWithinUs(
 }
 
 /**
- * Returns a copy of `evidence` in which replicated stores have no backlog, for use in deciding whether queueing
- * explains a high latency. A replication backlog includes the updates that are merely in transit to a replica, so it
- * does not show that anything is queued.
+ * Returns a copy of `evidence` with the backlogs of replicated stores cleared. Those backlogs count updates that are in
+ * transit to a replica, so a healthy store would be mistaken for a busy queue.
  */
 function withoutReplicationBacklogs(evidence: RecoveryEvidence): RecoveryEvidence {
   const systems = evidence.systems.map((one) => (one.isReplicated ? { ...one, backlog: [] } : one));
@@ -1061,20 +1072,19 @@ function withoutReplicationBacklogs(evidence: RecoveryEvidence): RecoveryEvidenc
 function settledLimitUs(bins: RequestBins, evidence: RecoveryEvidence): number {
   const toUs = unchangedUntilUs(evidence);
   const settled = sumBins(bins, toUs - (toUs - evidence.faultEndUs) / 4, toUs);
-  // If many requests from this last quarter are still in flight, their mean latency covers only the fast ones and is
-  // too low to use.
+  // Require nearly all of the requests in `settled` to have succeeded. If many are still in flight, the mean covers
+  // only the fast ones and understates the normal latency.
   return settled.succeeded >= Math.max(MIN_REQUESTS, MIN_GOODPUT * settled.requests)
     ? limitOf(settled)
     : Infinity;
 }
 
 /**
- * Returns the upper limit of normal latency, µs, when there are too few requests for `settledLimitUs`. It computes one
- * limit from the requests before the fault and one from the late requests (those in the second half of the time after
- * the fault), and returns the higher.
+ * Returns the highest latency that counts as normal for an infrequent operation, in microseconds. It computes one limit
+ * from the requests before the fault and one from those in the second half of the time after it, and returns the
+ * higher.
  *
- * Returns Infinity if the two periods together have too few requests, or if too many of the late requests did not
- * succeed.
+ * Returns Infinity (no limit) if too few requests succeeded to estimate one.
  */
 function sparseLimitUs(stream: Stream, evidence: RecoveryEvidence): number {
   const toUs = unchangedUntilUs(evidence);
@@ -1094,8 +1104,8 @@ function describeLatency(stream: Stream, fromUs: number, toUs: number): string {
 }
 
 /**
- * Returns the request totals that define the normal latency. They come from a rerun without the faults if there is one,
- * and otherwise from the time before the fault.
+ * Returns the request counts and latency sums from which the normal latency is computed. They come from a rerun without
+ * the faults if there is one, and otherwise from the time before the fault.
  */
 function normalOf({ baseline, control }: Stream): RequestTotals {
   return control?.totals ?? baseline;
@@ -1131,9 +1141,9 @@ export function findSlowdown(evidence: RecoveryEvidence, normalFromUs: number): 
       const [before, after] = [normalOf(stream), sumBins(stream.bins, fromUs, endUs)];
       if (before.succeeded === 0 || after.succeeded === 0) return [];
       const factor = meanLatency(after) / meanLatency(before);
-      // Clients that are slowed down severely complete few requests. For so few, `assumedDeviation` takes twice their
-      // own mean latency as the standard deviation, which is large enough to hide any slowdown. Use the measured
-      // deviations and the earlier mean instead.
+      // Estimate the standard deviation of the latency after the fault. With few requests, `assumedDeviation` guesses
+      // twice their mean, so a severe slowdown would hide itself by inflating the error margin. In that case, base the
+      // guess on the mean before the fault, or use a measured deviation if it is larger.
       const deviationUs =
         after.succeeded >= MIN_SLOW_REQUESTS && after.succeeded < MIN_REQUESTS
           ? Math.max(latencyDeviation(after), latencyDeviation(before), 2 * meanLatency(before))
@@ -1148,15 +1158,14 @@ export function findSlowdown(evidence: RecoveryEvidence, normalFromUs: number): 
 }
 
 /**
- * Returns a warning if the latency measured before the fault understates the normal latency. That happens if requests
- * take so long that only the fast ones completed before the fault started. It is detected by comparison with the
- * latency after the recovery, from `normalFromUs` on.
+ * Returns a warning if the latency measured before the fault is too low, because only the fast requests had completed
+ * when the fault started. The sign of this is a higher latency after the recovery, from `normalFromUs` on.
  *
- * Operations whose normal latency comes from a rerun without the faults are not affected and are skipped.
+ * Operations that take their normal latency from a rerun without the faults are skipped.
  */
 export function findLowBaseline(evidence: RecoveryEvidence, normalFromUs: number): string | undefined {
-  // If requests normally take less than `minUs`, their duration cannot explain why many were in flight when the fault
-  // started. They were waiting in a backlog, and the other checks show when that backlog has drained.
+  // Warn only if requests take a substantial part of the time before the fault (at least `minUs`). If faster requests
+  // were still in flight when the fault started, they were waiting in a queue, which the backlog checks cover.
   const minUs = MAX_CENSORED_FRACTION * (evidence.faultStartUs - evidence.baselineStartUs);
   const low = evidence.groups
     .flatMap((group) => streamsOf(group, evidence))
@@ -1170,18 +1179,15 @@ export function findLowBaseline(evidence: RecoveryEvidence, normalFromUs: number
   return low && `the baseline is too short to show the normal latency of the ${low.label}`;
 }
 
-/**
- * Whether the clients stopped sending the requests in `bins` while a permanent fault was still making those requests
- * slow.
- */
+/** Whether the traffic in `bins` ended early, and its last requests were still slow because of a permanent fault. */
 function endsSlow(
   bins: RequestBins,
   limitUs: number,
   { faultEndUs, endUs, lastingFromUs }: RecoveryEvidence,
 ): boolean {
   if (sumBins(bins, (faultEndUs + endUs) / 2, Infinity).requests > 0) return false;
-  // Requests are averaged in batches, and the last batch can be a single request. So require the last two batches to be
-  // slow.
+  // The last batch of averaged latencies can consist of a single request, which may be slow by chance. So return true
+  // only if the last two batches are both slow.
   const last = latencyBatches(bins, lastingFromUs).slice(-2);
   return (
     sumBins(bins, lastingFromUs, Infinity).succeeded >= MIN_SLOW_REQUESTS &&
@@ -1191,9 +1197,8 @@ function endsSlow(
 
 function checkTailLatency(stream: Stream, evidence: RecoveryEvidence): Finding {
   const { faultStartUs, faultEndUs, endUs, isLoadRaised, lastingFromUs } = evidence;
-  // After a load increase, high percentiles are normally higher than before it, so a comparison with the earlier
-  // latency would be misleading. If there is also a permanent fault, a separate check compares them with the run
-  // without the faults.
+  // Skip this check after a load increase, because more load normally raises the tail latency. If there is also a
+  // permanent fault, a separate check compares the tail latency with a run that has the same load but no faults.
   if (isLoadRaised) return { state: "normal" };
   const baseline =
     stream.control?.latencies ?? latencySamples(stream, stream.baselineFromUs, faultStartUs - REQUEST_BIN_US);
@@ -1226,8 +1231,9 @@ function checkTailLatency(stream: Stream, evidence: RecoveryEvidence): Finding {
 }
 
 /**
- * Estimates the time at which requests stop being slow. Sums (latency - `limitUs`) over the successful requests from
- * `fromUs` to `toUs`, and returns the end of the 100 ms bin in which that sum peaks.
+ * Estimates the time at which requests stop being slow, meaning slower than `limitUs`. A running sum of (latency -
+ * `limitUs`) rises while requests are slow and falls once they are fast. So the result is the end of the 100 ms bin,
+ * between `fromUs` and `toUs`, in which that sum peaks.
  *
  * This is more precise than averaging fixed numbers of requests (`latencyBatches`), because at a low request rate each
  * such batch spans a long time.
@@ -1297,8 +1303,8 @@ function checkHanging(
       description: `some ${label} are very slow or hang without a response (${groupDigits(countInFlight(bins, 0, oldUs))} of the ${groupDigits(inFlight)} in flight started before ${formatTime(oldUs)})`,
     };
   const description = `${label} keep hanging without a response (${groupDigits(inFlight)} in flight)`;
-  // Check whether requests were already hanging before the fault. Count only those from the first half of that time,
-  // because the fault itself can block requests that started just before it.
+  // Check whether requests were already hanging before the fault. If the fault starts at 10 s, count only the requests
+  // from the first 5 s, because the fault itself can block those that start just before it.
   return countInFlight(bins, 0, faultStartUs / 2) === 0
     ? { state: "degraded", description }
     : {
@@ -1309,11 +1315,10 @@ function checkHanging(
 }
 
 /**
- * Some faults make only a small part of the traffic hang or be slow, such as one infrequent operation type or a
- * minority of all requests. Returns the time at which that stops, µs. Returns 0 if it never happens, and Infinity if it
- * is still happening.
+ * Returns the time, in microseconds, until which a small part of the traffic hangs or is slow, such as one infrequent
+ * operation type. Returns 0 if the run has no such problem, and Infinity if the problem lasts to the end.
  *
- * An analysis that cuts the run off before this time can miss the problem.
+ * An analysis that stops before this time can miss the problem.
  */
 export function endOfSteadyHarm(evidence: RecoveryEvidence): number {
   const endsUs = evidence.groups.flatMap((group) =>
@@ -1406,9 +1411,9 @@ export function describeImpact(
   const count = (column: keyof RequestTotals, sinceUs = fromUs, untilUs = toUs): number =>
     series.reduce((sum, bins) => sum + sumBins(bins, sinceUs, untilUs)[column], 0);
   const hasSpan = fromUs < Infinity;
-  // The text reports separately the failures after the incident, which normally means after the recovery (`normalUs`).
-  // Start counting at the end of the reported range (`toUs`) instead if any request between those two times failed, so
-  // that no failure is left out. The range misses such a request if it had already failed before the first fault.
+  // Failures outside the range of affected requests, [`fromUs`, `toUs`), are listed as "other failed requests". Count
+  // the later ones from the recovery on. If some lie between `toUs` and the recovery, count from `toUs` instead, so
+  // that every failure is listed.
   const laterUs = hasSpan && count("failed", toUs, normalUs) > 0 ? toUs : nextBinUs(normalUs);
   const [earlier, later] = [
     count("failed", 0, Math.min(fromUs, laterUs)),
@@ -1459,11 +1464,13 @@ export function findStragglers(evidence: RecoveryEvidence, normalUs: number): St
 }
 
 /**
- * Estimates when the retries caused by the fault end, µs. A retry is inferred when a request starts before the end of
- * the fault and succeeds long afterward.
+ * Estimates the time, in microseconds, at which the retries caused by the fault end. A request is assumed to have been
+ * retried if it starts before the fault ends and succeeds much later: by `MIN_STRAGGLER_US` plus a normal request's
+ * duration.
  *
- * Returns the time of the last such success, searching up to `MIN_OVERDUE_US` past `toUs`. Returns 0 if there were
- * fewer than `MIN_REQUESTS` such requests, which is too few to disturb the system.
+ * Returns the time of the last such success. Fewer than `MIN_REQUESTS` retries are harmless, and give the result 0.
+ *
+ * @param toUs - The end of the analyzed time. Successes up to `MIN_OVERDUE_US` later are included.
  */
 export function endOfRetries(evidence: RecoveryEvidence, toUs: number): number {
   const { groups, faultEndUs } = evidence;
@@ -1511,9 +1518,8 @@ export function hasUnclassifiedSlowRequests({
 }
 
 /**
- * Whether a time span looks healthy only because it falls between two failed requests of an infrequent operation type,
- * such as `write`. That is the case if no request of that type succeeds in the span, and the first one after `fromUs`
- * does not succeed either.
+ * Whether the time span from `fromUs` to `toUs` looks healthy only because it falls between two failed requests of an
+ * infrequent operation type. For example, the span has no successful write, and the next write fails.
  */
 export function isBetweenFailures(
   { groups, faultEndUs }: RecoveryEvidence,
@@ -1523,7 +1529,8 @@ export function isBetweenFailures(
   return groups.some(({ operations }) =>
     Array.from(operations.values()).some(({ byStart }) => {
       const { timesUs, succeeded } = byStart;
-      // If no request starts after `fromUs`, use the last request before it.
+      // Find the time bin of the first request at or after `fromUs`, to see whether it succeeded. If there is none,
+      // look at the last earlier request instead.
       const row = Math.min(
         timesUs.length - 1,
         countLeading(timesUs.length, (at) => timesUs[at]! < fromUs),
@@ -1568,16 +1575,17 @@ function checkClientTime(
     }, 0) /
     (closedLoopClients * Math.max(1, toUs - fromUs));
   const before = lostFraction((baselineStartUs + faultStartUs) / 2, faultStartUs, faultStartUs);
-  // A paused client can have a request in flight that it never finishes. That is not the system's fault, so tolerate
-  // the loss of all of that client's time.
+  // A paused client never finishes its request in flight, through no fault of the system. So if 1 of 10 clients is
+  // paused, tolerate an additional 10% of lost time.
   const tolerated = 1 - MIN_GOODPUT + 2 * before + stoppedClients / closedLoopClients;
   // The outcomes of the most recent requests are not known yet, so end the examined time span before them.
   const knownUs = Math.min(...streams.map(({ overdueBeforeUs }) => overdueBeforeUs));
   const bounds = blockBounds((faultEndUs + endUs) / 2, Math.max(knownUs, endUs - (endUs - faultEndUs) / 8));
   const fractions = bounds.slice(1).map((toUs, index) => lostFraction(bounds[index]!, toUs));
   const [lost, error] = [mean(fractions), standardError(fractions)];
-  // If no fault persists, a single slow period is more likely ordinary variation than an effect of the fault. The lost
-  // time must then exceed the tolerance by two standard errors.
+  // The result is normal if the share of time spent on failed and slow requests is within the `tolerated` share. Once
+  // all faults have ended, allow two standard errors on top, because a single slow period is then probably ordinary
+  // variation.
   if (mean(fractions.slice(BLOCKS / 2)) <= tolerated || lost - (hasLastingFault ? 0 : 2 * error) <= tolerated)
     return { state: "normal" };
   const description = `the clients${owner} spend ${formatPercent(lost, 1)} of their time ${formatSpan(bounds[0]!, nextBinUs(bounds.at(-1)!))} on requests that fail, hang or are slow`;
@@ -1606,9 +1614,8 @@ function lostTimeUs(
     const first = countLeading(timesUs.length, (row) => timesUs[row]! < fromUs);
     for (let row = first; timesUs[row]! < completedByUs; row++) {
       const durationUs = totalUs[row]! / requests[row]!;
-      // The rows are in order of completion time, and the durations in one `byDuration` bucket differ by less than a
-      // factor of 2. If even a request of twice this duration would have started after `toUs`, so did those in all
-      // remaining rows.
+      // Stop once all remaining requests must have started after `toUs`. They completed later than this row's, and took
+      // less than twice as long, because each `byDuration` bucket spans a factor of 2.
       if (timesUs[row]! - 2 * durationUs > toUs) break;
       if (key < 0 || durationUs > slowUs)
         sumUs += requests[row]! * overlapUs(timesUs[row]! - durationUs, timesUs[row]!);
@@ -1644,26 +1651,26 @@ function checkClosedLoopRate(
   const bounds = blockBounds(lastUs - BLOCKS * blockUs, lastUs);
   const counts = bounds.slice(1).map((toUs, index) => successes(bounds[index]!, toUs));
   const limit = (MIN_CLOSED_LOOP_GOODPUT * before * blockUs) / 1e6;
-  // Clients in lockstep complete their requests together, which can shift up to one request per client from one
-  // counting interval into the next. That inflates the variance of `counts` without affecting their mean, so subtract
-  // this extra variance.
+  // Clients in lockstep complete their requests together, so a whole wave of completions can land on either side of an
+  // interval boundary. That makes the successes per interval (`counts`) vary more without changing their mean, so
+  // subtract this extra variance.
   const error = standardError(counts);
   const lockstepVariance = (clients * clients) / 4 / (BLOCKS - 1);
   const margin = Math.min(
     3 * error,
     3 * Math.sqrt(Math.max(0, error * error - lockstepVariance)) + clients / BLOCKS,
   );
-  // Low goodput is reported here only if the clients are still completing requests, as opposed to having finished or
-  // waiting indefinitely for a response. A zero in `counts` does not rule that out, because one request can take longer
-  // than a counting interval.
+  // Report low goodput only if the clients are still completing requests, as opposed to having finished or being
+  // blocked. Very slow clients count as active even if some intervals have no completion, because one request can span
+  // several intervals.
   const isActive =
     counts.every((one) => one > 0) ||
     (isSending &&
       maximum(counts) <= clients &&
       Math.min(maximum(counts.slice(0, BLOCKS / 2)), maximum(counts.slice(BLOCKS / 2))) > 0);
   const isLow = isActive && mean(counts) + margin < limit;
-  // If few requests succeeded before the fault, their number (`count`) is an imprecise reference. Lower the required
-  // goodput (`limit`) by two Poisson standard deviations of that number.
+  // If few requests succeeded before the fault, the goodput measured from them is imprecise. So lower the required
+  // goodput by two standard errors, such as by 40% for a `count` of 25.
   const isShort = count < 5 * MIN_REQUESTS;
   if (!isLow || (isShort && mean(counts) >= limit * (1 - 2 / Math.sqrt(count)))) return { state: "normal" };
   const goodput = (fromUs: number, toUs: number): string =>
@@ -1675,8 +1682,8 @@ function checkClosedLoopRate(
       description: `${description}, which is a short baseline`,
       advice: LATER_FAULT,
     };
-  // No fault persists, so the cause of the lower goodput is a load increase. Closed-loop clients always lose some
-  // goodput when the system gets busier. Only the user's SLO can decide whether what remains is enough.
+  // All faults have ended, so the lower goodput is due to a load increase. Closed-loop clients always slow down when
+  // the system gets busier. Only the user can say whether the lower goodput is acceptable.
   if (!evidence.hasLastingFault)
     return {
       state: "unclear",
@@ -1753,8 +1760,8 @@ function describeHarm(
 }
 
 /**
- * Returns the trimmed mean latency in a time span, µs. It omits the few bins with the highest total latency, which can
- * be a coincidence.
+ * Returns the mean latency in a time span, in microseconds, without the few time bins that have the highest total
+ * latency. This keeps one or two requests that are slow by chance from dominating the mean.
  */
 function trimmedMeanUs({ timesUs, succeeded, latencyUs }: RequestBins, fromUs: number, toUs: number): number {
   const rows = timesUs
@@ -1765,8 +1772,8 @@ function trimmedMeanUs({ timesUs, succeeded, latencyUs }: RequestBins, fromUs: n
 }
 
 /**
- * Whether some operation has requests after the fault but no normal latency to compare them with. That is the case if
- * too few of its requests succeeded before the fault, and it is not compared with a rerun without the faults either.
+ * Whether some operation has requests after the fault, but its normal latency is unknown. The normal latency is known
+ * if enough requests succeeded before the fault, or if a rerun without the faults measured it.
  */
 export function lacksNormalLatency(evidence: RecoveryEvidence): boolean {
   return withoutSeriesTested(evidence)
@@ -1849,9 +1856,8 @@ function requestsInFlightAt(
   for (const [key, { timesUs, requests, totalUs }] of byDuration)
     for (let row = countLeading(timesUs.length, (at) => timesUs[at]! < atUs); row < timesUs.length; row++) {
       const [doneUs, durationUs] = [timesUs[row]!, totalUs[row]! / requests[row]!];
-      // The rows are in order of completion time, and the durations in one `byDuration` bucket differ by less than a
-      // factor of 2. If even a request of twice this duration would have started after `atUs`, so did those in all
-      // remaining rows.
+      // Stop once all remaining requests must have started after `atUs`. They completed later than this row's, and took
+      // less than twice as long, because each `byDuration` bucket spans a factor of 2.
       if (doneUs - 2 * durationUs > atUs) break;
       if (doneUs - durationUs < atUs)
         batches.push({ doneUs, durationUs, requests: requests[row]!, isFailed: key < 0 });

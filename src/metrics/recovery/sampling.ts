@@ -8,19 +8,20 @@ import type { Recovery } from "./recovery.ts";
 import { lastCompletionUs } from "./requests.ts";
 
 /**
- * The threshold for detecting that periodic sampling always hits a gauge at a busy moment (aliasing). Besides the
- * regular samples, extra "off-grid" samples are taken between the regular times. Without aliasing, both kinds are
- * equally likely to be zero. So a gauge is aliased if this many off-grid samples have been zero since the last regular
- * sample that was zero.
+ * The threshold for detecting aliasing, in which periodic sampling always hits a gauge at a busy moment. To detect it,
+ * extra "off-grid" samples are taken between the regular ones. Without aliasing, both kinds are equally likely to be
+ * zero. A gauge is aliased if the off-grid samples find it at zero this many times while the regular samples never do.
+ * The count restarts whenever a regular sample is zero.
  */
 const MIN_MISSED_ZEROS = 10;
 /**
- * The number of recent samples that `isAliased` examines to detect aliasing in a gauge that does not reach zero. It
- * compares the regular, periodic samples with the off-grid samples, which are taken between them. The gauge is aliased
- * if all of these hold:
- * - No regular sample in the window is zero.
- * - The latest off-grid sample is at most half of the latest regular sample.
- * - The off-grid samples vary more than `MIN_VARIATION_RATIO` times as much as the regular ones.
+ * The number of recent samples examined by the second test for aliasing, which is for gauges that never drop to zero.
+ * Aliasing means that the periodic samples always hit the peak of a repeating burst. The periodic samples then look
+ * high and steady, while the "off-grid" samples taken between them are lower and scattered. The test requires all of
+ * these:
+ * - Every periodic sample in the window is nonzero.
+ * - The latest off-grid sample is at most half of the latest periodic sample.
+ * - The off-grid samples vary more than `MIN_VARIATION_RATIO` times as much as the periodic ones.
  */
 const WINDOW = 20;
 const MIN_VARIATION_RATIO = 3;
@@ -52,16 +53,16 @@ function variation(values: readonly number[], row: number): number {
   return mean(differences(values.slice(row + 1 - WINDOW, row + 1)).map(Math.abs));
 }
 
-// A verdict that has a recovery time. Late in a long run, backlogs are sampled less often than every 100 ms, so the
-// samples give only a lower and an upper bound for that time.
+// The result of the recovery analysis for a system that recovered.
 
 type Recovered = Extract<Recovery, { kind: "recovered" }>;
 
 /**
- * If the backlog samples around the recovery are more than 100 ms apart, marks the recovery time as an upper bound and
- * adds a lower bound.
+ * Adds the uncertainty caused by coarse sampling to a recovery result. Late in a long run, backlogs are sampled less
+ * often than every 100 ms, so the exact moment of recovery is unknown. The result then gives a range, from
+ * `minRecoveryTimeUs` to `recoveryTimeUs`.
  *
- * A fault after which every sample is normal also gets a nonzero upper bound, because a backlog could have formed and
+ * The range can extend above 0 even if every sample after the fault is normal, because a backlog could have formed and
  * drained before the first of those samples.
  */
 export function withSamplingBound(evidence: RecoveryEvidence, recovery: Recovered): Recovered {
@@ -75,8 +76,8 @@ export function withSamplingBound(evidence: RecoveryEvidence, recovery: Recovere
   const isHidden = longest.timeUs > recoveryTimeUs;
   const resolutionUs = stepAt(Math.max(faultEndUs, normalUs - 1, isHidden ? longest.toUs : 0));
   if (resolutionUs === REQUEST_BIN_US) return recovery;
-  // If further faults occurred during the recovery, the system may have recovered between two of them without any
-  // sample showing it. The lower bound is then 0.
+  // Compute the shortest recovery time that is consistent with the samples. It is 0 if further faults occurred during
+  // the recovery, because the system may have recovered between two of them without any sample showing it.
   const minRecoveryTimeUs =
     laterFaults === undefined ? Math.max(0, recoveryTimeUs - samplesNeeded(evidence) * resolutionUs) : 0;
   if (!isHidden) return { ...recovery, resolutionUs, minRecoveryTimeUs };
@@ -93,8 +94,9 @@ export function withSamplingBound(evidence: RecoveryEvidence, recovery: Recovere
 }
 
 /**
- * Returns the time of the first backlog sample that is sure to include all the work that a fault caused. Requests that
- * the fault delayed can keep adding to a backlog, so that sample must follow their completion.
+ * Returns the time of the first sample that can show the full backlog left by a fault, µs. Requests that started before
+ * the fault ended can add to a backlog until they complete, so this is the first sample after the last of them has
+ * completed.
  */
 function settledAtUs(evidence: RecoveryEvidence, faultEndUs: number): number {
   if (stepAt(faultEndUs) === REQUEST_BIN_US) return faultEndUs;
@@ -102,8 +104,9 @@ function settledAtUs(evidence: RecoveryEvidence, faultEndUs: number): number {
 }
 
 /**
- * Returns the time of the first sample that is sure to have been measured at or after `timeUs`, µs. Returns Infinity if
- * there is no such sample. While samples are only 100 ms apart, returns `timeUs` itself.
+ * Returns the time at which a change at `timeUs` is sure to be visible in the samples, µs, or Infinity if the samples
+ * end before then. The sampling interval is 100 ms for the first 10 minutes of a run and grows after that. A delay of
+ * 100 ms is ignored, so in those first 10 minutes the result is `timeUs` itself.
  */
 export function observedAtUs(evidence: RecoveryEvidence, timeUs: number): number {
   if (stepAt(timeUs) === REQUEST_BIN_US) return timeUs;
@@ -111,9 +114,9 @@ export function observedAtUs(evidence: RecoveryEvidence, timeUs: number): number
 }
 
 /**
- * Returns how many samples it takes until a change in a backlog is sure to be visible. This is normally 1. It is 2 if a
- * system uses off-grid samples (taken between the regular sampling times). Such a sample can be up to one interval
- * older than its nominal time, so the first one may predate the change.
+ * Returns how many samples it takes until a change in a backlog is sure to be visible. This is normally 1, but it is 2
+ * if any system uses off-grid samples, which are taken between the regular sampling times. For example, the off-grid
+ * sample listed at 701 s may have been taken at 700.2 s, and would then miss a change at 700.5 s.
  */
 function samplesNeeded({ systems }: RecoveryEvidence): number {
   return systems.some(({ isOffGrid }) => isOffGrid) ? 2 : 1;

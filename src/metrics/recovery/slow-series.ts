@@ -1,10 +1,10 @@
 /**
- * Finds a series of slow requests after a fault, such as the requests during a warm-up.
+ * Detects a period of slow requests after a fault, such as a warm-up, in workloads with a low request rate.
  *
- * The mean latency check averages batches of consecutive requests, so it can miss such a series at a low request rate.
- * The series can be shorter than one batch, and there can be too few requests before the fault to define "slow". This
- * test therefore compares each request with the control run (the same run without the faults). For a queue or a stream,
- * it compares each message.
+ * The regular latency check averages batches of consecutive requests. At a low rate, the whole slow period can fit
+ * inside one batch and go unnoticed. The test in this file therefore looks at individual requests (or messages, for a
+ * queue or a stream). It takes the normal latency from the control run, which is the same run without the faults,
+ * because the time before the fault may contain too few requests.
  */
 import { countLeading, formatInstant, formatTime, groupBy, ln, mean } from "../../base/index.ts";
 import { sumBins, type RequestBins } from "../request-log.ts";
@@ -27,19 +27,20 @@ export const MAX_LATENCY_FACTOR = 3;
 /** The minimum number of requests for a usable mean. */
 export const MIN_REQUESTS = 10;
 /**
- * If fewer requests than this succeed before the fault, an individual operation type, such as `write`, can have too few
- * to estimate its mean latency.
+ * The number of fault-free requests needed for a reliable estimate of the normal latency. With fewer, the analysis
+ * looks for more data: it uses the mean of all operation types, or reruns the scenario without the faults.
  */
 export const SMALL_BASELINE = 3 * MIN_REQUESTS;
 /**
- * The request rate, per µs, from which the test in this file is unnecessary. The mean latency check averages batches of
- * `MIN_REQUESTS` consecutive requests. At this rate, a batch spans at most a second, which is precise enough to tell
- * when requests stop being slow.
+ * Requests are examined one by one only below this request rate, per µs (10 requests per second). At this rate or
+ * above, the regular check of the mean latency is precise enough, because each batch of `MIN_REQUESTS` requests that it
+ * averages spans at most a second.
  */
 const MAX_RATE_PER_US = MIN_REQUESTS / 1_000_000;
 /**
- * Candidate values for the fraction of requests that are slow while the system is still recovering from a fault. Each
- * is tested as a separate hypothesis. The lower fractions occur if only some replicas or calls are slow.
+ * Guesses for the fraction of requests that are slow while the system is still recovering from a fault. For each guess,
+ * a likelihood ratio test checks whether it fits the observed latencies better than the fault-free fraction does. The
+ * low guesses cover cases in which only some replicas or calls are slow.
  */
 const SERIES_FRACTIONS = [0.75, 0.3, 0.1];
 /**
@@ -60,12 +61,17 @@ const PLAUSIBLE = 3;
  */
 const END_MARGIN = 1.92;
 /**
- * Confirming that individual requests are still slow after a fault takes an extra run without the faults. That run is
- * made only if it could lengthen the recovery time by more than this, µs.
+ * The smallest correction to the recovery time that justifies an extra simulation, µs. Individual requests can stay
+ * slow after all other signals have recovered, which makes the true recovery time longer. Confirming this requires
+ * rerunning the scenario without the faults, so the analysis does it only if the slow requests seem to last more than
+ * this much longer.
  */
 const MIN_EXTENSION_US = 1_000_000;
 
-/** The latency of a client group without the faults. A request is slow if it exceeds `MAX_LATENCY_FACTOR` times its operation's mean. */
+/**
+ * The latency that a client group sees when there is no fault. It defines "slow": a request is slow if it takes more
+ * than `MAX_LATENCY_FACTOR` times the mean latency of its operation type.
+ */
 export interface NormalLatency {
   /** The mean latency by operation type, such as `read`, µs. Types without a successful request are omitted. */
   readonly meansUs: ReadonlyMap<string, number>;
@@ -118,12 +124,12 @@ export function findNormalLatencies(control: RecoveryEvidence): Map<string, Norm
 }
 
 /**
- * Returns whether individual requests or messages may still be slow after goodput, mean latency and backlogs have
- * recovered. This is a rough estimate, based on the latencies from before the fault. If it is true, the analysis reruns
- * the scenario without the faults to get a better reference (see `findNormalLatencies`).
+ * Decides whether it is worth rerunning the scenario without the faults to measure the normal latencies (see
+ * `findNormalLatencies`). Returns true if individual requests or messages seem to stay slow after goodput, mean latency
+ * and backlogs have recovered. For this rough check, "slow" is relative to the latencies before the fault.
  *
- * @param normalUs - Returns the time at which goodput, mean latency and backlogs recovered, or undefined if they did
- *   not.
+ * @param normalUs - A callback that computes when goodput, mean latency and backlogs recovered. It yields undefined if
+ *   they never did.
  */
 export function mayHaveSlowSeries(evidence: RecoveryEvidence, normalUs: () => number | undefined): boolean {
   const ofRequests = evidence.groups.map((group) => {
@@ -136,9 +142,9 @@ export function mayHaveSlowSeries(evidence: RecoveryEvidence, normalUs: () => nu
   });
   const ofMessages = evidence.systems.flatMap((system) => {
     const baseline = baselineLag(system, evidence);
-    // Assume that the reference has at least `SMALL_BASELINE` latency values. The run without the faults will provide
-    // more values than the time before the fault does. Slow messages that are not significant against a small reference
-    // can be significant against that larger one.
+    // This check predicts what a comparison with the fault-free run would find. That run has more latency measurements
+    // than the time before the fault, and more measurements make the statistical test more sensitive. To match that
+    // sensitivity, pretend that there are at least `SMALL_BASELINE` measurements.
     const normal = { ...baseline, observations: Math.max(baseline.observations, SMALL_BASELINE) };
     return findMessageSeries(system, normal, evidence).map((one) => (one.hasEnded ? one.lastUs : Infinity));
   });
@@ -173,9 +179,9 @@ export function endOfSlowSeries(evidence: RecoveryEvidence): number {
 }
 
 /**
- * Returns copies of the client groups from which the low-rate operation types are removed, because `checkSlowSeries`
- * already checks their latency against the run without the faults. If that run was not made, returns the groups
- * unchanged.
+ * Returns the client groups without their infrequent operation types (fewer than 10 requests per second), so that the
+ * latency of those types is not checked twice. `checkSlowSeries` already compares each of their requests with a
+ * fault-free run. If there was no fault-free run, returns the groups unchanged.
  */
 export function withoutSeriesTested(evidence: RecoveryEvidence): readonly ClientGroupEvidence[] {
   if (evidence.normalLatencies === undefined) return evidence.groups;
@@ -207,9 +213,10 @@ export function checkSlowMessages(system: SystemEvidence, evidence: RecoveryEvid
 }
 
 /**
- * Looks for an initial period after the fault in which newly arriving messages often take unusually long to be
- * processed. Returns that period if its log-likelihood ratio reaches `PLAUSIBLE`. Messages that arrived before the end
- * of the fault are left to `checkLag`.
+ * Looks for a period right after the fault in which many new messages take unusually long to be processed. Returns that
+ * period if a real slowdown explains the latencies at least 20 times better than chance does (`PLAUSIBLE`), and
+ * otherwise an empty list. Messages that arrived before the fault ended are ignored here, because `checkLag` covers
+ * them.
  */
 function findMessageSeries(
   system: SystemEvidence,
@@ -220,21 +227,20 @@ function findMessageSeries(
   const observed = observeMessages(system, evidence, evidence.faultEndUs);
   const series = locateSeries(observed, referenceFor(observed, normal, evidence));
   if (series.logLikelihood < PLAUSIBLE) return [];
-  // Ignore the slow messages unless they continue well after the system's backlog has drained. Until then, they may
-  // only have waited in that backlog, which the backlog check already reports.
+  // Report the period only if messages are still slow more than `MIN_EXTENSION_US` after the backlog has drained. A
+  // message that is slow before then may simply have waited in the backlog, which the backlog check already reports.
   return series.lastUs > endOfRaisedBacklogs({ ...evidence, systems: [system] }) + MIN_EXTENSION_US
     ? [series]
     : [];
 }
 
 /**
- * Returns the normal latencies with which to compare the latencies measured after the fault (`observed`). After a
- * temporary fault, this is just `normal`.
+ * Returns the latencies that count as normal after the fault. After a temporary fault, these are the fault-free
+ * latencies in `normal`.
  *
- * A system can tolerate a permanent fault even if many requests become slower. Under such a fault, a request counts as
- * slow only if it takes `MAX_LATENCY_FACTOR` times as long as both of these:
- * - The slowest request in `normal`.
- * - The slowest request in the last quarter of the time after the fault.
+ * Under a permanent fault, a healthy system may settle at a higher latency. The last quarter of the time after the
+ * fault is taken to show that new level. A request then counts as slow only if it takes more than `MAX_LATENCY_FACTOR`
+ * times the highest latency, either in that quarter or in `normal`, whichever is greater.
  */
 function referenceFor(
   observed: readonly Observation[],
@@ -248,8 +254,9 @@ function referenceFor(
 }
 
 /**
- * Checks whether a client group's low-rate requests are slow unusually often for a while after the fault, and reports
- * when that ends. Returns nothing if the run without the faults was not made (`evidence.normalLatencies` is unset).
+ * Checks whether unusually many of a client group's requests are slow for a while after the fault, and reports the time
+ * of the last slow one. Only operation types with fewer than 10 requests per second are checked. The check needs the
+ * latencies of a fault-free run (`evidence.normalLatencies`), and returns an empty list without them.
  */
 export function checkSlowSeries(group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding[] {
   const { normalLatencies, isLasting, faultEndUs, endUs } = evidence;
@@ -262,8 +269,9 @@ export function checkSlowSeries(group: ClientGroupEvidence, evidence: RecoveryEv
       return logLikelihood < SIGNIFICANT
         ? []
         : [{ state: "normal", normalFromUs: lastUs, signal: `the latency of the ${label}` }];
-    // The slow requests have not ended. If the fault never ends either, report nothing here. The checks of goodput and
-    // of mean and tail latency decide whether the system copes with such a fault.
+    // At this point, requests may still be slow at the end of the run. That can be acceptable under a permanent fault,
+    // so report nothing in that case. The checks of goodput and of mean and tail latency decide whether the system
+    // copes with such a fault.
     if (isLasting) return [];
     let [count, foundUs, normalUs] = [0, 0, 0];
     for (const operation of operations) {
@@ -278,9 +286,11 @@ export function checkSlowSeries(group: ClientGroupEvidence, evidence: RecoveryEv
 }
 
 /**
- * Returns the periods after the fault in which a client group's requests are slow unusually often, with a
- * log-likelihood ratio of at least `PLAUSIBLE`. Tests each operation type with fewer than 10 requests per second
- * separately, and also all types together if their combined rate is that low.
+ * Returns the periods after the fault in which unusually many of a client group's requests are slow. A period is
+ * included if a real slowdown explains its latencies at least 20 times better than chance does (`PLAUSIBLE`).
+ *
+ * The test runs once for each operation type with fewer than 10 requests per second. If the group's total rate is also
+ * that low, the test runs on all types combined as well.
  */
 function findSeries(group: ClientGroupEvidence, normal: NormalLatency, evidence: RecoveryEvidence): Series[] {
   const sparse = sparseOperations(group, evidence);
@@ -295,9 +305,9 @@ function findSeries(group: ClientGroupEvidence, normal: NormalLatency, evidence:
     return { operations, ...locateSeries(observations, reference) };
   };
   const joint = seriesOf(names.length > 1 && isSparse(allRequestsOf(group).byStart, evidence) ? names : []);
-  // The requests of a single infrequent operation type show less precisely when the slowness ends than all requests
-  // together (`joint`). So if `joint` is significant, test each type only on its requests after the end that `joint`
-  // found.
+  // The test on all operation types combined (`joint`) has the most data, so it gives the best estimate of when the
+  // slowdown ended. If that test found a statistically significant slowdown, accept its end time, and search the
+  // individual types only for slow requests after that time.
   const coveredUs = joint.logLikelihood >= SIGNIFICANT ? joint.lastUs : -Infinity;
   const single = names.map((name) => seriesOf([name], coveredUs));
   return [joint, ...single].filter(({ logLikelihood }) => logLikelihood >= PLAUSIBLE);
@@ -318,11 +328,12 @@ function withoutQueued(observations: readonly Observation[], normal: NormalLaten
 }
 
 /**
- * Tests whether the time-ordered latencies in `observations` begin with a period in which unusually many are slow, and
- * estimates the end of that period by maximum likelihood.
+ * Finds the slow period, if any, at the start of `observations`, which are latencies in time order. The slow period is
+ * the part in which high latencies are more frequent than in the fault-free data (`normal`).
  *
- * The earliest plausible end is chosen, so that a request that is slow by chance does not extend the period. A request
- * that is far slower than the slowest normal request does extend it, because chance does not explain such a latency.
+ * Several end times usually fit the data almost equally well. The earliest of them is used, so that one request that is
+ * slow by chance does not lengthen the period. The end is then moved forward to include extreme latencies (over
+ * `MAX_LATENCY_FACTOR` times the fault-free maximum), because chance does not explain them.
  */
 function locateSeries(
   observations: readonly Observation[],
@@ -348,9 +359,13 @@ function locateSeries(
 }
 
 /**
- * Tests whether `events` starts with a stretch in which `true` occurs with frequency `fraction` instead of
- * `normalFraction`, and estimates the change point (Hinkley and Hinkley 1970). The scan stops when the log-likelihood
- * has fallen `SIGNIFICANT` below its maximum. The returned `length` is the number of values scanned.
+ * Estimates where a slow period ends, by change-point detection (Hinkley and Hinkley 1970). `events` has one flag per
+ * request, in time order, which is true if the request was slow.
+ *
+ * The function sums the evidence (the log-likelihood ratio) that requests are slow with probability `fraction` rather
+ * than `normalFraction`. Each slow request raises the sum and each fast one lowers it, so the sum peaks at the
+ * likeliest end of the slow period. The scan stops once the sum has dropped from its peak by `SIGNIFICANT`. The
+ * returned `length` is the number of flags read.
  */
 function scan(events: readonly boolean[], normalFraction: number, fraction: number) {
   const sums: number[] = [];
@@ -372,9 +387,12 @@ function scan(events: readonly boolean[], normalFraction: number, fraction: numb
 }
 
 /**
- * Returns the operation types with fewer than 10 requests per second after the fault. The mean latency check averages
- * `MIN_REQUESTS` requests at a time, which is too coarse at such a rate. Returns none if the load was raised, because
- * the normal latency is then higher.
+ * Returns the operation types whose requests must be examined one by one: those with fewer than 10 requests per second
+ * after the fault. At such a rate, the batches that the mean latency check averages span more than a second and can
+ * hide a short slowdown.
+ *
+ * Returns an empty map if the load was raised permanently. The higher load alone can make requests slower, so slow
+ * requests would prove nothing.
  */
 function sparseOperations(
   group: ClientGroupEvidence,
@@ -420,11 +438,11 @@ function baselineLag(system: SystemEvidence, evidence: RecoveryEvidence): Normal
 }
 
 /**
- * Derives message latencies from a system's lag samples, which give the age of its oldest pending message.
+ * Estimates message latencies from a system's lag samples, which give the age of its oldest unprocessed message.
  *
- * Returns one latency for each sampling interval in which the oldest message completed. The latency is that message's
- * age in the previous sample, or 0 if the message came and went between two samples. Messages that arrived before
- * `fromUs` are skipped.
+ * For example, if that message is 300 ms old in one sample and gone in the next, it yields a latency of 300 ms. If a
+ * sample shows no lag but messages complete before the next sample, they yield one latency of 0. Messages that arrived
+ * before `fromUs` are skipped.
  */
 function observeMessages(
   { lag, completed }: SystemEvidence,
@@ -445,9 +463,12 @@ function observeMessages(
 }
 
 /**
- * Summarizes how long messages stay pending in a system when there is no fault. Periodic samples miss short-lived
- * messages, so "slow" cannot be defined relative to a mean. Instead, a message counts as slow only if it is pending for
- * far longer than the longest sampled time, and for longer than `MIN_LAG_US`.
+ * Determines the normal message latency of a queue or stream from its fault-free lag samples, which give the age of its
+ * oldest unprocessed message.
+ *
+ * Most fast messages come and go between two samples, so their latencies are unknown and no mean can be computed. The
+ * highest sampled lag is used instead. A message counts as slow if its latency exceeds both `MIN_LAG_US` and
+ * `MAX_LATENCY_FACTOR` times that lag.
  */
 function summarizeLag(
   system: SystemEvidence,
@@ -465,9 +486,10 @@ function summarizeLag(
 }
 
 /**
- * Computes the mean latency of each operation type, the fraction of slow requests and the highest latency. The mean of
- * a type with few requests can be too low by chance, which would make ordinary requests look slow. Such a mean is
- * raised to the mean of all types if that is higher.
+ * Computes the mean latency of each operation type, the fraction of slow requests and the highest latency.
+ *
+ * With fewer than `SMALL_BASELINE` observations, a type's mean can be too low by chance, which would make ordinary
+ * requests look slow. Such a type gets the larger of its own mean and the mean of all types.
  */
 function summarize(observations: readonly Observation[]): NormalLatency {
   const latenciesOf = (some: readonly Observation[]): number[] => some.map(({ latencyUs }) => latencyUs);

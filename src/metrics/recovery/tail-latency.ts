@@ -24,8 +24,9 @@ const MAX_TAIL_FACTOR = 3;
 /** The high percentiles are checked only if there are at least this many fault-free requests to compare with. */
 const MIN_REFERENCE_REQUESTS = 20;
 /**
- * Slow requests count as having stopped if, at their earlier frequency, at least this many more would have occurred
- * since the last one. The probability of seeing none by chance is then about 1 in 1000.
+ * Determines how many fast requests it takes to conclude that a slowdown is over. The run of fast requests must be long
+ * enough that this many slow ones would be expected in it. For example, if 1% of the requests were slow, it takes 700
+ * fast requests in a row. The probability of such a run by chance is about 1 in 1000.
  */
 const MIN_MISSING_SLOW = 7;
 /**
@@ -33,12 +34,16 @@ const MIN_MISSING_SLOW = 7;
  * the longest gap between bursts.
  */
 const QUIET_TIME_FACTOR = 2;
-/** Fewer slow requests than this can be a coincidence. */
+/**
+ * The minimum number of slow requests in the examined time span for the tail latency to be reported as too high. A
+ * smaller number can be a coincidence.
+ */
 const MIN_SLOW_REQUESTS = 10;
 /**
- * Slow requests are blamed on the fault only if, at the same frequency, at least this many would have appeared among
- * the fault-free requests used for comparison. With fewer, their absence there can be a coincidence (with a probability
- * of 5% or more).
+ * Ensures that there is enough fault-free data to blame slow requests on the fault. For example, suppose that 1% of the
+ * requests are slow after the fault. If that were normal, 300 fault-free requests would be expected to include 3 slow
+ * ones, so finding none is meaningful. If the expected number is below this constant, finding none can be a coincidence
+ * (with a probability of 5% or more).
  */
 const MIN_EXPECTED_SLOW = 3;
 /**
@@ -56,9 +61,11 @@ interface Observation {
 }
 
 /**
- * Checks that the high latency percentiles in `observed` are at most 3 times those in `reference`, which holds requests
- * that no fault affected. Higher percentiles count only if the slow requests are spread over the whole time span,
- * because the slow requests of one busy period are not independent.
+ * Checks the p95 and p99 latency of `observed` against `reference`, which holds requests that no fault affected. A
+ * percentile is too high if it is more than 3 times the same percentile of `reference`.
+ *
+ * A percentile that is too high is reported only if the slow requests are spread over the whole time span. A single
+ * busy moment can delay many requests at once, so it does not show a lasting problem.
  *
  * @param compare - Formats the comparison that ends the description. For example, it turns "about 5 ms" into "against
  *   about 5 ms without the faults".
@@ -79,11 +86,13 @@ export function checkTail(
 }
 
 /**
- * If the time span in `observed` begins with more slow requests than is normal, finds the time at which they stop.
+ * Finds the time at which the tail latency returns to normal, if it is too high at the start of `observed`. The
+ * `reference` samples are from requests that no fault affected.
  *
  * @param compare - See `checkTail`.
- * @param isLasting - Whether the fault or load change persists. If so, a short time without slow requests may be only a
- *   gap between bursts, and the whole time span is checked instead.
+ * @param isLasting - Whether the fault or load change is permanent. If so, slow requests may come in recurring bursts,
+ *   and a short quiet time does not prove a recovery. In that case, `checkTail` decides whether the tail latency is too
+ *   high over the time span as a whole.
  */
 export function checkEndOfTail(
   label: string,
@@ -107,12 +116,13 @@ export function checkEndOfTail(
 }
 
 /**
- * Finds a period, starting at `fromUs`, in which a larger fraction of the requests is slow than is normal. Returns the
- * start time of the period's last slow request, and the longest gap between its bursts of slow requests, µs.
+ * Finds a period of high tail latency that begins at `fromUs`. Returns the time at which the period ends and the
+ * longest gap between its bursts of slow requests, µs, or undefined if there is no such period.
  *
- * The function keeps a running sum of slow requests minus the number that would be normal. That sum peaks where the
- * fraction returns to normal, so healthy time afterward does not move the end. If there are several peaks, it uses the
- * last one up to which the slow requests were sustained (see `isSustained`).
+ * The function goes through the requests in order of start time and tracks the excess of slow requests. For example, 30
+ * slow requests out of 1000, where 1% is normal, are an excess of 20. The excess grows during the slowdown and shrinks
+ * afterward, so the period ends where the excess peaks. A peak counts only if the excess built up steadily rather than
+ * in separate bursts (see `isSustained`). The last such peak is used.
  */
 function findInitialExcess(
   percent: number,
@@ -130,8 +140,8 @@ function findInitialExcess(
   const peaks: { atUs: number; maxGapUs: number }[] = [];
   let [count, slow, largest, peakUs, maxGapUs] = [0, 0, 0, fromUs, 0];
   for (const { startUs, latencyUs, requests } of byStart) {
-    // If slow requests have not exceeded their normal fraction within `AFTERMATH_US` of the start, stop. Any that come
-    // later are a new problem, not the direct effect of the fault.
+    // Give up the search if the fraction of slow requests has stayed normal for the first `AFTERMATH_US` after
+    // `fromUs`. Slow requests that come later are a new problem, not the direct effect of the fault.
     if (largest === 0 && startUs > fromUs + AFTERMATH_US) break;
     count += requests;
     if (latencyUs > slowUs) slow += requests;
@@ -148,11 +158,12 @@ function findInitialExcess(
 }
 
 /**
- * Returns whether slow requests occur steadily or fade gradually, rather than in separate bursts. `excesses` holds, for
- * consecutive time intervals, the number of slow requests beyond the normal number.
+ * Returns true if slow requests occur steadily or fade gradually, and false if they come in separate bursts. `excesses`
+ * holds, for consecutive time intervals, the number of slow requests beyond the normal number.
  *
- * The noise is estimated only from the increases between intervals. Decreases are expected while a slowdown fades, so
- * they would overstate the noise.
+ * Most intervals must have an excess, and the mean excess must be large compared with the variation from one interval
+ * to the next. Bursts fail this test because they cause a large variation. Only increases count as variation, because
+ * decreases are expected while a slowdown fades.
  */
 function isSustained(excesses: readonly number[]): boolean {
   const variance = mean(differences(excesses).map((step) => (step > 0 ? step * step : 0)));
@@ -163,21 +174,23 @@ function isSustained(excesses: readonly number[]): boolean {
 }
 
 /**
- * Whether `slow` slow requests out of `count` are statistically significant. Both of these must hold:
- * - They are too many to be a coincidence.
- * - At the same frequency, several would have appeared among the `referenceCount` fault-free requests used for
- *   comparison.
+ * Returns whether there is enough data to treat `slow` slow requests out of `count` as a real slowdown. Both of these
+ * must hold:
+ * - There are at least `MIN_SLOW_REQUESTS` slow requests.
+ * - The `referenceCount` fault-free requests are enough to show whether that rate of slow requests is normal. For
+ *   example, a rate of 1% takes 300 fault-free requests (see `MIN_EXPECTED_SLOW`).
  */
 function isSignificant(slow: number, count: number, referenceCount: number): boolean {
   return slow >= MIN_SLOW_REQUESTS && (slow / count) * referenceCount >= MIN_EXPECTED_SLOW;
 }
 
 /**
- * Returns the latency above which a request is slow, and the largest fraction of slow requests that is normal.
+ * Returns the latency above which a request is slow (`slowUs`), and the largest fraction of slow requests that is
+ * normal (`maxFraction`).
  *
- * That fraction is the larger of `tail` and the slow fraction in `reference` plus three binomial standard errors. The
- * margin matters near a step in the distribution: with a cache that misses about 5% of the time, chance decides whether
- * the p95 is a hit or a miss.
+ * `maxFraction` is the fraction of slow requests in `reference`, with a margin of three binomial standard errors added.
+ * It is never less than `tail`. The margin matters near a step in the distribution: with a cache that misses about 5%
+ * of the time, chance decides whether the p95 is a hit or a miss.
  *
  * @param reference - The latencies of requests that no fault affected.
  * @param tail - The fraction of requests above the checked percentile, such as 0.01 for the p99.
@@ -194,10 +207,10 @@ function tailLimit(
 
 /**
  * Tests whether too many requests are slow throughout a time span. It splits the span into `BLOCKS` equal intervals and
- * computes the fraction of slow requests in each. Their mean must exceed the fraction that `tailLimit` allows by three
- * standard errors.
+ * computes the fraction of slow requests in each. The mean of these fractions must be more than three standard errors
+ * above the largest normal fraction (see `tailLimit`).
  *
- * If it does, returns the slow requests, their overall fraction and the fraction in each interval.
+ * If it is, returns the slow requests, their overall fraction and the fraction in each interval.
  */
 function findSteadyExcess(
   tail: number,
@@ -264,7 +277,10 @@ function describeTail(
   return `${formatPercent(fraction, 1)} of the ${label} that succeeded ${formatSpan(fromUs, toUs)} are slow: the p${quoted} latency is ${format(samples)}, ${compare(format(reference))}`;
 }
 
-/** Returns the latency that a fraction of the requests exceeds, µs; 0 without samples. */
+/**
+ * Returns a latency percentile, µs, or 0 without samples. `tail` is the fraction of requests above the percentile, such
+ * as 0.01 for the p99.
+ */
 function tailLatencyUs(samples: readonly LatencySample[], tail: number): number {
   let above = tail * countOf(samples);
   const descending = samples.toSorted((a, b) => b.latencyUs - a.latencyUs);

@@ -19,9 +19,9 @@ export function nextBinUs(timeUs: number): number {
 }
 
 /**
- * Formats the time span over which a request count or mean was computed, such as "from 2.5 s to 10 s". The start is
- * moved to the 100 ms boundary at which the counting really starts. The user can therefore pass both times to a metric
- * as `from` and `to` and select the same requests.
+ * Formats the time span over which a request count or mean was computed, such as "from 2.5 s to 10 s". Requests are
+ * counted in 100 ms bins, so the start is rounded up to the first bin that was counted. A user who copies the two times
+ * into a metric's `from` and `to` then measures the same requests that the analysis did.
  */
 export function formatSpan(fromUs: number, toUs: number): string {
   return `from ${Math.min(nextBinUs(fromUs), Math.round(toUs)) / 1e6} s to ${Math.round(toUs) / 1e6} s`;
@@ -41,7 +41,10 @@ export function maximum(values: readonly number[]): number {
   return values.reduce((largest, value) => Math.max(largest, value), 0);
 }
 
-/** A step this many median absolute deviations above the median is a jump, not noise. */
+/**
+ * A change between two consecutive gauge samples counts as a one-time jump, rather than noise, if it exceeds the median
+ * change by more than this many median absolute deviations.
+ */
 const JUMP_DEVIATIONS = 5;
 
 /**
@@ -80,7 +83,9 @@ const SETTLED_VALUES = 10;
 /** A peak in a backlog or in latency within this time after a fault is attributed to the fault, µs. */
 export const AFTERMATH_US = 5_000_000;
 
-/** The values with which `settlingIndex` compares a backlog or a latency to decide when it is back to normal. */
+/**
+ * The fault-free levels and other inputs used to decide when a backlog or a latency is back to normal after a fault.
+ */
 interface Reference {
   /** The highest backlog or latency that counts as normal. */
   readonly normal: number;
@@ -89,26 +94,26 @@ interface Reference {
    * samples from that time.
    */
   readonly baselineMax: number | undefined;
-  /** The number of leading samples of the backlog or latency that lie within `AFTERMATH_US` after the fault. */
+  /**
+   * The number of samples taken in the first `AFTERMATH_US` after the fault. A peak among these samples is more readily
+   * blamed on the fault than a later peak.
+   */
   readonly aftermath: number;
 }
 
 /**
- * Returns the index at which `values`, the samples of a backlog or a latency after a fault, settle at or below
- * `normal`. Returns `values.length` if they do not.
+ * Finds the point at which a backlog or a latency is back to normal after a fault. Returns an index into its samples
+ * (`values`), or `values.length` if it never is.
  *
- * Values fluctuate even in a healthy system, so only a spike (an "excursion") delays the result. A spike is a value
- * over three times the highest ordinary value.
+ * The result is the first sample after the last spike that is at or below `normal` and is not closely followed by
+ * another spike. Smaller fluctuations are ignored, because a healthy system has them too. A spike (an "excursion") is a
+ * sample over three times the healthy maximum. That maximum depends on the fault:
+ * - After a temporary fault, it is taken from before the fault, so the result does not depend on the length of the run.
+ * - A permanent fault changes what is healthy, so the maximum is taken from the last quarter of `values`.
  *
- * After a temporary fault:
- * - The highest ordinary value is taken from before the fault, so the result does not depend on the length of the run.
- * - The result is the first normal value that is not closely followed by a spike.
- * - A later value over twice the spike threshold restarts the search. If it comes more than `AFTERMATH_US` after the
- *   fault, it must also exceed six times the maximum of the last quarter of `values`.
- *
- * A permanent fault changes which values are ordinary, and can take effect late. Under such a fault:
- * - The highest ordinary value is taken from the last quarter of `values`.
- * - The result is the first normal value after the last spike.
+ * Once the samples have settled after a temporary fault, it takes a larger spike to count as a relapse: six times the
+ * healthy maximum. More than `AFTERMATH_US` after the fault, the spike must also exceed six times the maximum of the
+ * last quarter.
  */
 export function settlingIndex(
   values: readonly number[],

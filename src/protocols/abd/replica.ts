@@ -31,7 +31,10 @@ export function adopt(state: AbdState, key: string, version: Version, ctx: Conte
   ctx.disk.write(`${KEY_CELL}${key}`, version);
 }
 
-/** Defers an acknowledgment until all disk writes so far are durable, including those of other calls. */
+/**
+ * Defers the acknowledgment of the request with ID `call` until all of this node's disk writes so far are durable,
+ * including writes made for other requests.
+ */
 export function awaitSync(state: AbdState, call: number, to: NodeId, ctx: Context): void {
   state.syncs++;
   state.syncing.push({ sync: state.syncs, call, to });

@@ -59,12 +59,14 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
       neverFired,
     ) => ({
       dependencyTimeout: neverFired("wait-timeout"),
-      // Report that the `dependencies` option had no effect only if there was no conflict either. With
-      // `dependencies: false`, a write is applied twice (on arrival and when durable), which can change the winner of a
-      // conflict.
+      // The `dependencies` option can matter even if no write arrived early, so a conflict between writes also
+      // suppresses the "no effect" report. With `dependencies: false`, a write is applied on arrival and again when it
+      // is durable. The second application can overwrite a conflicting write that arrived in between.
       dependencies:
         hasEarlyWrite !== true && hasConflict !== true && "no write arrived before its dependencies",
-      // With `conflicts: arrival`, a session's write is dropped if a later write of the same session has overtaken it.
+      // Report that the `conflicts` option had no effect only if writes neither conflicted nor could have been
+      // reordered within a session. Reordering matters because, with `conflicts: arrival`, a replica drops a write that
+      // arrives after a later write of the same session.
       conflicts:
         !(hasEarlyWrite && hasSessionWrite) &&
         hasConflict !== true &&

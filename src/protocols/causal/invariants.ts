@@ -34,13 +34,13 @@ export const causalOrder: Invariant<CausalState, CausalOrderGhost> = {
 
 interface LogMatchingGhost {
   /**
-   * The reference copy of each write, against which all replicas are compared. It is the first copy that became durable
-   * on any replica. There is one list for each replica that accepted writes from clients.
+   * The first copy of each write that became durable on any replica. All other copies must match it. `first[i]` lists,
+   * in order, the writes that clients sent to replica i.
    */
   readonly first: readonly AppendList<Write>[];
   /**
-   * The number of writes that have already been compared with their reference copies in `first`. It is indexed by the
-   * node that stores the writes, then by the replica that accepted them from clients.
+   * The progress of the check. `seen[node][i]` is the number of replica i's writes on the disk of `node` that have
+   * already been checked.
    */
   readonly seen: number[][];
 }

@@ -15,9 +15,9 @@ export function onRequest(state: CausalState, from: NodeId, request: ClientReque
   if (requestError !== undefined) {
     ctx.respond(from, { session, id, outcome: "fail", error: requestError });
   } else if (request.token === null && request.f === "write") {
-    // A new session has no token yet, but needs one before its first write. Send it a token in a redirect that points
-    // back to this replica, so that the client resends the write with the token. The write's timestamp comes from the
-    // token, so a retry on another replica then creates an identical write (see `Token`).
+    // This is the first write of a session that has no token yet. A write takes its timestamp from the session's token,
+    // so that a retry on another replica creates an identical write (see `Token`). Give the client a token and have it
+    // resend the write here, by redirecting it to this same replica.
     ctx.respond(from, { session, id, outcome: "redirect", leader: ctx.self, token: tokenForVisible(state) });
   } else if (firstMissing(state, seenBy(request)) === undefined) {
     execute(state, from, request, ctx);
@@ -77,7 +77,8 @@ function toWrite(state: CausalState, request: ClientRequest, number: number, ctx
     const stamp = { counter: tickLamport(state.clock), node: index };
     return { ...common, dependencies: state.visible.slice(), stamp };
   }
-  // In timestamps, sessions count as separate nodes, numbered after the replicas.
+  // The timestamp must be the same on any replica that accepts this write, so its tie-breaking `node` identifies the
+  // session instead of the replica. Adding the replica count keeps it distinct from the replicas' own IDs.
   const stamp = { counter: tickLamport(token.clock), node: ctx.replicas.length + session };
   return { ...common, dependencies: token.seen, stamp };
 }
@@ -127,7 +128,8 @@ export function serveWaiting(state: CausalState, ctx: Context): void {
 }
 
 /**
- * Redirects a request that has exceeded `dependencyTimeout` to the origin of the missing write, which has that write
+ * Handles a request that has waited `dependencyTimeout` for a write that its session has seen but that is not yet
+ * visible here. Redirects the client to the replica that first accepted that write, because that replica has the write
  * and all of its dependencies.
  */
 export function onDependencyTimeout(state: CausalState, timer: number, ctx: Context): void {
@@ -143,10 +145,10 @@ export function onDependencyTimeout(state: CausalState, timer: number, ctx: Cont
  * The session token that a client carries between replicas. Ladin et al. 1992 call it the label, or `prev` when it is
  * sent with a request.
  *
- * The token includes a clock because of retries. A client that times out retries on another replica, so two replicas
- * may accept the same write. If each used its own clock, the copy with the greater timestamp could appear after a
- * client had read and overwritten the other copy, which would resurrect the old value. Because the timestamp and
- * dependencies come from the token, both replicas create the same write, and the duplicate has no effect.
+ * A write takes its timestamp and dependencies from the token, which makes retries safe. Suppose that a client writes x
+ * = 1 to replica A, times out, retries on B, and then writes x = 2. If A stamped its copy of x = 1 with its own clock,
+ * that copy could later overwrite x = 2. With the token, A and B create the same write, and the duplicate has no
+ * effect.
  */
 export type Token = {
   /** The number of writes that the session has seen from each replica. */

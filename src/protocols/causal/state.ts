@@ -44,10 +44,11 @@ export interface CausalState {
   /** Flags that record what happened during the run. They are used only to report options that had no effect. */
   readonly observed: {
     /**
-     * Whether holding back received writes, as the `dependencies` option does, could have made a difference. That
-     * happens in two cases:
+     * Whether the `dependencies` option, which delays the visibility of received writes, could have changed what
+     * clients read. It is set in two cases:
      * - A write arrived before one of its dependencies.
-     * - A read was served while a received write was not yet visible, for example because it was not yet durable.
+     * - A read was served while a received write was still hidden, for example because it was not yet durable. With
+     *   `dependencies: false`, that write would already have been visible.
      */
     hasEarlyWrite?: true;
     hasConflict?: true;
@@ -81,8 +82,8 @@ export interface CausalState {
   clock: number;
   readonly store: PersistentMap<string, Version>;
   /**
-   * The request ID of the latest applied write, by session. It covers only clients that carry their causal context
-   * between replicas (`session: token`), and is maintained only with `conflicts: arrival`.
+   * The request ID of each session's latest applied write. With `conflicts: arrival`, it is used to skip duplicates of
+   * writes from clients with `session: token`. Otherwise it stays empty.
    */
   readonly applied: PersistentMap<number, number>;
   /** The latest write that this replica accepted from each session, used to deduplicate requests. */

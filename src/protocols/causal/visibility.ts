@@ -53,15 +53,18 @@ export function apply(state: CausalState, write: Write, ctx?: Context): void {
   if (!isSuperseded) state.store.set(key, { value, operationId, stamp });
   if (ctx === undefined || stored === undefined || state.options.conflicts !== "lww") return;
   if (isSuperseded && stored.stamp !== stamp) ctx.noteDiscard(key, write, stored);
-  // A local write may lose to a concurrent write that was not yet visible here when the local write was made.
+  // Also record a discard when a write from elsewhere overwrites one of this replica's own writes. The two may have
+  // been concurrent, in which case the local write is lost.
   else if (stored.stamp.node === state.index && stamp.node !== state.index)
     ctx.noteDiscard(key, stored, write);
 }
 
 /**
- * Returns whether a write is a duplicate, and records its ID if not. Every replica applies the writes of a session with
- * a token in order. An ID that is not newer than the last one must therefore be a retry that another replica also
- * accepted.
+ * Returns whether a write duplicates one that is already applied, and records its request ID if it does not.
+ *
+ * A duplicate arises when a client times out and retries on a second replica, and both replicas accept the write. Only
+ * clients that use session tokens are checked. Their writes are applied in request order, so a request ID at or below
+ * the session's last applied ID marks a duplicate.
  */
 function isDuplicate({ applied, logs }: CausalState, { session, id, stamp }: Write): boolean {
   if (stamp.node < logs.length) return false;

@@ -12,7 +12,7 @@ import {
 import { entryAt, epochAt, type Entry } from "../replicated-log/log.ts";
 import type { ChainState, ServerState } from "./state.ts";
 
-/** The role of a server at the previous check. */
+/** A server's place in the chain when the `update-propagation` invariant last examined that server. */
 interface Seen {
   /**
    * The server's configuration number and its position in the chain. The position is −1 until the server has copied the
@@ -106,8 +106,9 @@ const logMatching = createLogMatching<ChainState, Entry>(
 
 interface DurabilityGhost {
   /**
-   * For each acknowledged update: its epoch, and the number of the configuration in which it was first seen to be
-   * acknowledged. Update i is at index i − 1.
+   * The updates that have been acknowledged so far. Update i is at index i − 1. Each has two configuration numbers:
+   * - `epoch`: the configuration in which the head created the update.
+   * - `inChain`: the configuration of the first server that marked the update as acknowledged.
    */
   readonly acknowledged: AppendList<{ readonly epoch: number; readonly inChain: number }>;
   /**

@@ -43,22 +43,25 @@ export function onChainIs(state: ServerState, message: ChainIs, ctx: Context): v
 }
 
 /**
- * An upper bound on the number of heartbeats in flight. Heartbeat numbers start at a random value after each restart,
- * so numbers from before a restart almost certainly differ by more than this.
+ * An upper bound on the number of heartbeats in flight. A reply counts only if it answers one of the last this many
+ * heartbeats. Numbering starts at a random value after each restart, so a heartbeat from before the restart is almost
+ * certainly outside that range.
  */
 const MAX_HEARTBEATS_IN_FLIGHT = 1_000;
 
 /**
- * Returns whether a heartbeat was sent since the last restart. A lease granted for an earlier heartbeat would have no
- * timer to expire it.
+ * Returns whether the heartbeat numbered `round` was sent since this server last restarted. A lease is ended by a timer
+ * that starts when the heartbeat is sent. A restart clears all timers, so a lease granted for an older heartbeat would
+ * never expire.
  */
 function isFromThisIncarnation({ lastHeartbeat }: ServerState, round: number): boolean {
   return round <= lastHeartbeat && round > lastHeartbeat - MAX_HEARTBEATS_IN_FLIGHT;
 }
 
 /**
- * Extends the lease so that it ends when this heartbeat's lease timer fires, and cancels the lease timers of earlier
- * heartbeats.
+ * Renews this server's lease after the master has answered the heartbeat numbered `beat`. Sending a heartbeat starts a
+ * timer for the length of a lease. The lease now lasts until the timer of `beat` fires, so the timers of earlier
+ * heartbeats are canceled.
  */
 function renewLease(state: ServerState, beat: number, ctx: Context): void {
   if (state.leaseHeartbeat > 0)

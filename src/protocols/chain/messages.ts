@@ -26,11 +26,11 @@ export interface ChainIs {
   readonly kind: "ChainIs";
   readonly configuration: Configuration;
   /**
-   * If this message answers a heartbeat, it grants the server a lease, during which the master will not remove it from
-   * the chain.
-   * - `round` is the number of that heartbeat, or 0 if the message answers none.
-   * - `leaseSince` is the number of the configuration in which the server joined. The lease is invalid if the server
-   *   has since left the chain, even if it has rejoined.
+   * These two fields grant the server a lease, during which the master will not remove it from the chain. Only a reply
+   * to a heartbeat grants a lease.
+   * - `round` is the number of the heartbeat being answered, or 0 if this message is not such a reply.
+   * - `leaseSince` is the number of the configuration in which the server joined the chain. The server ignores the
+   *   lease if its own record differs, for example because it has since left and rejoined.
    */
   readonly round: number;
   readonly leaseSince: number;
@@ -42,8 +42,8 @@ export interface Update extends Batch {
   readonly configuration: number;
   readonly round: number;
   /**
-   * The sender's last log index. A successor that has just joined the chain may serve clients only once it has stored
-   * all entries up to the first such index that it receives.
+   * The sender's last log index. A successor that has just joined the chain takes this value from the first `Update`
+   * that it receives as its catch-up target. It serves clients only after it has stored all entries up to that index.
    */
   readonly lastIndex: number;
 }

@@ -51,8 +51,9 @@ export interface MasterState {
   /** The latest durable configuration. Only this one is sent to servers. */
   published: Configuration;
   /**
-   * The members that have reported holding every update from before they joined the chain. The master never removes the
-   * last of them, because the other members may lack acknowledged updates.
+   * The members that have reported that they are caught up, meaning that they have copied the chain's existing updates
+   * after joining. The master always keeps at least one such member in the chain, because the other members may lack
+   * acknowledged updates.
    */
   caughtUp: NodeId[];
 }
@@ -72,8 +73,8 @@ export interface ServerState {
    */
   isCurrent: boolean;
   /**
-   * The log index up to which a server that has just joined must copy its predecessor's log. It is the predecessor's
-   * last index, as reported in its first `Update`, or −1 until then.
+   * The log index that this server must reach to be caught up after joining the chain. It is set to the predecessor's
+   * last log index when the first `Update` message arrives from the predecessor, and is −1 before that.
    */
   catchUpIndex: number;
   /**
@@ -103,9 +104,9 @@ export interface ServerState {
    */
   leaseHeartbeat: number;
   /**
-   * The number of the latest heartbeat whose lease period has run out. The master grants this server a lease by
-   * replying to a heartbeat, and the period counts from when that heartbeat was sent. A late reply to this heartbeat or
-   * an earlier one therefore grants no lease.
+   * The sequence number of the newest heartbeat that is too old to grant a lease. A lease comes with the master's reply
+   * to a heartbeat, but runs from the time at which the heartbeat was sent. If the reply to this heartbeat or an
+   * earlier one arrives now, its lease has already expired.
    */
   expiredHeartbeat: number;
 }

@@ -118,9 +118,11 @@ export interface ClocksState {
   physicalUs: number;
   maxPhysicalUs: number;
   /**
-   * When a message arrives, its send event is compared with this node's previous event. These fields count the cases in
-   * which the two events are concurrent. `ordered` counts those in which the timestamps put one event before the other
-   * anyway, and `unordered` counts the rest.
+   * Statistics on whether the chosen clock can recognize concurrent events. Each received message provides one pair of
+   * events: the send, and this node's last event before the receipt. If the two are truly concurrent, the pair is
+   * counted in one of these fields:
+   * - `ordered`, if their timestamps claim that one came first.
+   * - `unordered`, otherwise.
    */
   ordered: number;
   unordered: number;

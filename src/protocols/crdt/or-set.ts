@@ -21,8 +21,10 @@ export interface Member {
   readonly element: Value;
   readonly text: string;
   /**
-   * The element's live tags. For each replica, this is the counter of its addition of the element, or 0 if there is
-   * none or it was removed. The array is never empty and never ends in 0.
+   * Identifies the additions that keep this element in the set. Each replica numbers its additions, and `tags[i]` is
+   * the number of replica i's latest addition of this element. It is 0 if replica i never added the element or its
+   * addition was removed. For example, `[0, 3]` stands for replica 1's third addition. Trailing zeros are trimmed, and
+   * at least one entry is nonzero.
    */
   readonly tags: VectorClock;
 }

@@ -39,19 +39,15 @@ export function receiveStamp(kind: ClockKind, clock: HybridStamp, stamp: Stamp, 
 }
 
 /**
- * Returns the clock report to attach to gossip, which is how `maxSkew` is enforced.
+ * Returns the clock measurements to attach to a gossip message for the peer `to`:
+ * - `localUs`: this replica's clock reading.
+ * - `leadUs`: how far the peer's clock was ahead of this replica's when the peer's last report arrived. Message delay
+ *   makes this an underestimate, so a correct clock never appears to be ahead.
  *
- * A write with a future timestamp would win over all later writes. A replica whose clock is more than `maxSkew` ahead
- * of most of its peers therefore redirects writes to one of them. For comparison, CockroachDB nodes shut down
- * (`--max-offset`), and Cassandra rejects individual writes by timestamp (`maximum_timestamp_fail_threshold`).
- *
- * A report contains:
- *
- * - The sender's clock reading.
- * - How far ahead the receiver's clock was, as measured from the receiver's previous report. Message delay can only
- *   make this look smaller, so there are no false positives.
- *
- * A partitioned replica uses the last reports that it received.
+ * The measurements enforce `maxSkew`. A write with a future timestamp would win over all later writes, so a replica
+ * that is more than `maxSkew` ahead of most of its peers redirects writes to one of them. During a partition, it uses
+ * the last reports that it received. For comparison, CockroachDB nodes shut down (`--max-offset`), and Cassandra
+ * rejects individual writes by timestamp (`maximum_timestamp_fail_threshold`).
  */
 export function clockReport({ leads }: MultiLeaderState, to: NodeId, ctx: Context): Pick<Summary, "clock"> {
   if (leads === undefined) return {};
@@ -70,7 +66,10 @@ export function onClockReport(state: MultiLeaderState, from: NodeId, { clock }: 
     );
 }
 
-/** Returns a replica to redirect writes to, or undefined if this replica's clock is within `maxSkew`. */
+/**
+ * If this replica's clock is more than `maxSkew` ahead of most of its peers' clocks, returns one of those peers to
+ * redirect writes to. Otherwise returns undefined.
+ */
 export function skewRedirectTarget(state: MultiLeaderState, ctx: Context): NodeId | undefined {
   return slowerMajority(state, ctx)[0];
 }
@@ -80,8 +79,8 @@ function isTooFarAhead(state: MultiLeaderState, ctx: Context): boolean {
 }
 
 /**
- * Returns the peers whose clocks are more than `maxSkew` behind this replica's. Returns an empty list unless they are a
- * majority of its peers.
+ * If this replica's clock is more than `maxSkew` ahead of the clocks of a majority of its peers, returns those peers.
+ * Otherwise returns an empty list.
  */
 function slowerMajority({ options, leads }: MultiLeaderState, ctx: Context): readonly NodeId[] {
   if (leads === undefined) return [];

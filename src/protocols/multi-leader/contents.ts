@@ -39,7 +39,10 @@ export function observeWriter(state: MultiLeaderState, key: string, incoming: un
   if (compareHybrid(stored, other) === 0) triggersBug(state, "tie-by-arrival");
 }
 
-/** Records an assignment that was discarded because of its timestamp. Does nothing for types without timestamps. */
+/**
+ * Records in the trace that last-write-wins dropped the register write `loser` in favor of the key's current value.
+ * Does nothing if both are the same write, or if the data type has no timestamps.
+ */
 export function noteLoser(state: MultiLeaderState, key: string, loser: unknown, ctx: Context): void {
   const { stampOf } = typeOf(state);
   const winner = contentOf(state, key);

@@ -76,8 +76,8 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
         maxSkew: singleNodeReason,
         gossipInterval: singleNodeReason,
         bug:
-          // Most injected bugs need several nodes. The bug `tie-by-arrival` (equal timestamps are resolved by arrival
-          // order) does not, because two writes at one node can have the same timestamp.
+          // Most injected bugs can take effect only in a system with several nodes. The exception is `tie-by-arrival`,
+          // which resolves equal timestamps by arrival order: even two writes on one node can have the same timestamp.
           (bug !== "tie-by-arrival" && singleNodeReason) ||
           (required !== replication && `it applies only to \`replication: ${required}\``) ||
           noWrites ||

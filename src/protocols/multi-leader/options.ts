@@ -58,7 +58,10 @@ function sum(a: GCounter, b: GCounter): GCounter {
   );
 }
 
-/** Incorrect effect that also removes additions that the remover has not observed. */
+/**
+ * Applies a set operation with the injected bug `remove-by-value`. A removal deletes the element outright, whereas a
+ * correct observed-remove set keeps it if another replica added it concurrently.
+ */
 function removeByValue(set: OrSet, effect: SetEffect): OrSet {
   if (effect.do === "add") return DATA_TYPES["or-set"].effect(set, effect) as OrSet;
   const text = toCanonicalJson(effect.element);

@@ -54,8 +54,8 @@ export function onContents(state: MultiLeaderState, from: NodeId, message: Conte
       continue;
     }
     change(state, key, merged, ctx);
-    // Record in the trace that this replica's own write lost to a later timestamp, for the count of discarded writes.
-    // If no peer has seen that write yet, no other replica can record the loss.
+    // If the merge overwrote a write made on this replica, record that write as discarded. This must happen here
+    // because the write may never have reached a peer, in which case no other replica could record it.
     if (typeOf(state).stampOf?.(stored)?.node === state.self) noteLoser(state, key, stored, ctx);
     observeKeyStamp(state, key, ctx);
   }

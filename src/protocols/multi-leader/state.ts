@@ -29,11 +29,13 @@ export interface MultiLeaderState {
 }
 
 /**
- * The offset between this replica's clock and a peer's, measured once in each direction, in microseconds. A value is
- * negative if the clock in question is behind. Each value is too low by one message delay.
+ * Two measurements of the offset between this replica's clock and a peer's, in microseconds: one made by each side.
+ * Each is the sender's clock reading in a message minus the receiver's clock on arrival, so it is negative if the
+ * sender is behind. The receiver's clock advances while the message travels, so each value is too low by the message
+ * delay.
  */
 export interface Lead {
-  /** The peer's lead over this replica, as measured here. */
+  /** How far the peer's clock is ahead of this replica's clock, as measured by this replica. */
   readonly theirsUs: number;
   /** How far this replica's clock is ahead of the peer's clock, as measured by the peer. */
   readonly oursUs: number;

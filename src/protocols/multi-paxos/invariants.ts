@@ -46,8 +46,9 @@ const promiseDurability: Invariant<PaxosState, { readonly sentPromises: Ballot[]
   source: "Lamport, Paxos Made Simple, §2.2, P1a",
   ghost: (nodes) => ({ sentPromises: new Array<Ballot>(nodes).fill(NO_BALLOT) }),
   check({ sentPromises }, state, node, names) {
-    // A node may forget a promise that it never sent, so the check covers only sent promises. The current promise is
-    // known to have been sent once the outbox is empty, which means that no message is still waiting for an fsync.
+    // Compare the node's current promise with the highest one that it has sent. It is harmless to lose an unsent
+    // promise in a crash. A promise is known to have been sent once the outbox, which holds the messages that wait for
+    // an fsync, is empty.
     if (isLower(state.promised, sentPromises[node]!))
       return `${names(node)} has promised ballot ${sentPromises[node]!.round}, but remembers only ballot ${state.promised.round}`;
     if (state.outbox.length === 0) sentPromises[node] = state.promised;

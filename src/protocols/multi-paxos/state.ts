@@ -26,7 +26,10 @@ export interface PaxosState {
   // Learner state.
   /** The gapless prefix of chosen commands, all of which have been executed. Slot i + 1 is at index i. */
   readonly log: AppendList<Command>;
-  /** Commands chosen for slots after a gap. */
+  /**
+   * Chosen commands that cannot be executed yet because this node has not learned the command of an earlier slot, by
+   * slot.
+   */
   readonly outOfOrder: Map<number, Command>;
   readonly machine: SessionStore;
 

@@ -45,10 +45,11 @@ export function unsupported({ session, id }: ClientRequest): ClientResponse {
 }
 
 /**
- * The outcome of each session's latest finished request.
+ * The outcome of each session's latest finished request, kept so that a duplicate of the request gets the same
+ * response.
  *
- * Every duplicate of a request gets the same response, even if it is an abort. A client that receives an abort must be
- * sure that no other copy of the request will be executed.
+ * Aborts are kept too. Otherwise a delayed duplicate could commit after the client was told that the request had
+ * aborted.
  */
 export type FinishedRequests = PersistentMap<number, RequestOutcome>;
 

@@ -58,15 +58,17 @@ interface DurabilityGhost {
   readonly epoch: number[];
   readonly compared: number[];
   /**
-   * For each node, how far the invariant has processed the writes that the node confirmed to clients as primary. The
-   * value is a log index, and the entries up to it are in the `acknowledged` list.
+   * For each node, the highest log index that it has acknowledged as primary, as of the previous check. The next check
+   * resumes after this index.
    */
   readonly own: number[];
 }
 
 /**
- * Checks each primary's log against all entries acknowledged in earlier epochs, including those that a deposed primary
- * acknowledges later. Also checks that no two primaries acknowledge different entries at the same index.
+ * Checks that no acknowledged write is lost in a failover:
+ * - A primary's log must contain every entry that was acknowledged in an earlier epoch. This includes entries that the
+ *   old primary acknowledges after the new one has taken over.
+ * - Two primaries must never acknowledge different entries at the same index.
  */
 const durability: Invariant<PrimaryBackupState, DurabilityGhost, PrimaryBackupOptions> = {
   name: "durability",

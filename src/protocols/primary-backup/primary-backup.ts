@@ -113,7 +113,8 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
           !hasLongSilence(state, nowUs) &&
           "no backup went `failoverTimeout` without a primary",
         unreachable: unreachable === "skip" && hasSkipped !== true && "no backup skipped",
-        // The `failover` timer is set only with automatic failover.
+        // Report `failoverTimeout` as unused if it never caused a failover or made the primary skip a backup. Do so
+        // only with automatic failover, because with manual failover, backups do not normally set the `failover` timer.
         failoverTimeout: failover === "automatic" && hasSkipped !== true && neverFired("failover"),
       };
     },
@@ -289,8 +290,9 @@ function createState(
 function onAppend(state: PrimaryBackupState, from: NodeId, message: Append, ctx: Context): void {
   if (message.epoch < state.epoch && !acceptsEarlierEpoch(state)) {
     ctx.annotate("fenced", `rejects ${ctx.nameOf(from)} of epoch ${message.epoch}`, message.epoch);
-    // Reply with round 0, so that this reply cannot confirm any read. The sender may have become primary of the current
-    // epoch in the meantime, and would then mistake its old round number for a current one.
+    // Reject this message from an old epoch, and do not echo its round number. A primary treats an echoed round as
+    // confirmation that it still leads and may serve reads. By the time the reply arrives, the sender may be primary
+    // again in the current epoch, where round numbers start over. Round 0 confirms nothing.
     reply(state, from, { ...message, round: 0 }, { epoch: state.epoch, success: false, index: 0 }, ctx);
     return;
   }
@@ -308,8 +310,8 @@ function onAppend(state: PrimaryBackupState, from: NodeId, message: Append, ctx:
 }
 
 /**
- * Returns whether this node accepts entries from an earlier epoch. With fencing, no node does. Without it, a backup
- * follows any primary that it hears from.
+ * Returns whether this node accepts log entries from a primary whose epoch is older than this node's. Only a backup
+ * accepts them, and only if fencing is off or the `ignore-epoch` bug is injected.
  */
 function acceptsEarlierEpoch(state: PrimaryBackupState): boolean {
   return state.role === "backup" && (!state.options.fencing || triggersBug(state, "ignore-epoch"));

@@ -77,7 +77,10 @@ export function neededAcks({ options, replicas }: PrimaryBackupState): number {
   return acksOf(options, replicas.length);
 }
 
-/** Computes `neededAcks` from the options alone, for use before a run. */
+/**
+ * Returns the number of backups that a write waits for, given the options and the number of replicas. It needs no node
+ * state, so it can be called before a run.
+ */
 export function acksOf({ mode, acks }: PrimaryBackupOptions, replicas: number): number {
   if (mode === "async") return 0;
   return mode === "sync" ? replicas - 1 : Math.min(replicas - 1, acks ?? Math.floor(replicas / 2));

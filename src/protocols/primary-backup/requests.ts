@@ -30,8 +30,8 @@ export function onRequest(
 }
 
 /**
- * Returns the epoch and log index in a session token, which are the latest that the session has seen. With fencing, a
- * node that receives a token from a later epoch adopts that epoch and becomes a backup.
+ * Returns the epoch and log index in a session token, which are the latest that the session has seen. Returns `[0, 0]`
+ * if there is no token.
  */
 function positionOf(token: Value | undefined): readonly [epoch: number, index: number] {
   return Array.isArray(token) ? (token as [number, number]) : [0, 0];
@@ -114,8 +114,8 @@ function mustConfirm({ options, replicas }: PrimaryBackupState): boolean {
 }
 
 /**
- * The primary numbers the batches of `Append` messages that it sends (`round`). Returns the highest such number that a
- * majority of the replicas, including this node, has accepted.
+ * Returns the latest round that a majority of the replicas, including this primary, has accepted. A round is the
+ * sequence number of a batch of `Append` messages from the primary.
  */
 function confirmedRound(state: PrimaryBackupState, ctx: Context): number {
   const rounds = ctx.peers.map((peer) => state.progress[peer]!.acceptedRound).sort((a, b) => b - a);

@@ -117,8 +117,9 @@ export function hasLongSilence({ observed, options }: PrimaryBackupState, nowUs:
 }
 
 /**
- * Sets the timer after which this node tries to become primary. The further the node comes after the last primary in
- * the replica list, the longer the timeout.
+ * Sets the timer after which this node tries to become primary. Timeouts are staggered in the order of the replica
+ * list, starting after the most recent primary. For example, if that was B in the list A, B, C, then C waits 1 times
+ * `failoverTimeout`, A 1.5 times and B 2 times.
  *
  * The timer is also used with manual failover, so that a candidate can retry a failed takeover and a restarted primary
  * can resume leading.

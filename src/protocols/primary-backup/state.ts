@@ -22,8 +22,9 @@ export interface PrimaryBackupState {
     /** Monotonic time at which this node last became a backup or heard from its primary, in microseconds. */
     heardUs?: number;
     /**
-     * Whether this backup has ever gone `failoverTimeout` without hearing from a primary, not counting the wait in
-     * progress. If it never has, the `failover` option had no effect.
+     * Whether this backup has ever gone `failoverTimeout` without hearing from a primary, which is when the `failover`
+     * option matters. The flag is set only when the silence ends. Use the function `hasLongSilence` to include an
+     * ongoing silence.
      */
     hasLongSilence?: true;
   };

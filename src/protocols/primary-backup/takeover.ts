@@ -39,8 +39,9 @@ export function startTakeover(state: PrimaryBackupState, ctx: Context): void {
  * candidate's, it refuses and keeps its current role and epoch.
  */
 export function onTakeover(state: PrimaryBackupState, from: NodeId, message: Takeover, ctx: Context): void {
-  // Ignore a competing request for an earlier epoch during this node's first attempt. Otherwise, two backups promoted
-  // at the same time would each withdraw in favor of the other.
+  // If an operator promotes two backups at the same time, each asks the other for support. Granting a request ends a
+  // node's own candidacy, so both would give up. To break the tie, a promoted node on its first takeover attempt
+  // ignores a rival that requests a lower epoch than its own.
   if (state.promotion === "first" && message.epoch < state.requestedEpoch) return;
   if (
     message.epoch < state.epoch ||

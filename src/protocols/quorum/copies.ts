@@ -38,7 +38,9 @@ export interface Version extends WrittenValue {
    */
   readonly coordinator: number;
   /**
-   * The second half of the dot: the coordinator's write counter for this key. 0 if versions are ordered by timestamp.
+   * The coordinator's write counter for this key: 1 for its first write of the key, 2 for its second, and so on. With
+   * `coordinator`, it forms the version's unique ID. It is 0 if versions are ordered by timestamp instead of by version
+   * vector.
    */
   readonly dot: number;
 }

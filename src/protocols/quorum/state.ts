@@ -15,7 +15,10 @@ export interface QuorumState {
   readonly placement: Placement;
   /** The number of restarts. It is persisted before the node coordinates another write. */
   readonly incarnation: number;
-  /** The Lamport clock with `versions: lamport`, otherwise the timestamp of the last version created here. */
+  /**
+   * The timestamp of the last version that this node created. If the `versions` option is `lamport`, this is a Lamport
+   * clock, so it also advances when the node receives a version with a higher timestamp.
+   */
   clock: number;
 
   /** Copies of the keys for which this node is a home replica. */

@@ -9,10 +9,8 @@ import { armHandoff, armTombstone } from "./timers.ts";
 import { isHome } from "./placement.ts";
 
 /**
- * Names of the disk cells. There is one cell per replicated key and one per hint.
- *
- * A copy is readable as soon as it is in memory, but is acknowledged only once it is on disk. Writes that arrive during
- * an fsync are batched into the next one.
+ * Names and name prefixes of the values that a node stores on disk: its restart count, its copy of each key that it
+ * replicates, and each hint that it holds for another node.
  */
 export const INCARNATION_CELL = "incarnation";
 const COPY_CELL = "copy ";
@@ -54,9 +52,10 @@ export function dropCopy(state: QuorumState, key: string, ctx: Context): void {
 }
 
 /**
- * Records a version that last-write-wins discarded. An incoming version that loses is always recorded. A stored version
- * is recorded only if a repair overwrote it, because it may have been the only copy of a write that really happened
- * later.
+ * Records in the trace that last-write-wins discarded a write:
+ * - An incoming write that loses to the stored one is always recorded.
+ * - A stored write that loses is recorded only if a repair replaced it. Being replaced by a client's new write is
+ *   normal. A repair, however, may erase the only copy of a write that happened later but has a lower timestamp.
  */
 function noteLoser(
   held: Copy,

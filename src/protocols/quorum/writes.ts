@@ -21,8 +21,9 @@ import { acknowledgeLater, isDurable, storeCopy, storeHint, syncWrites } from ".
 /**
  * Maximum number of siblings of a key. It is bounded because every message about the key carries all of them.
  *
- * A write that would exceed the limit gets a redirect that names no node, which makes the client retry. A failure
- * response would claim that the write had no effect, but a duplicate of the same request may already have succeeded.
+ * A write that would exceed the limit gets a redirect that names no node, which makes the client retry. The coordinator
+ * cannot respond with a failure instead. A failure promises that the write had no effect, and a duplicate of the same
+ * request may already have succeeded.
  */
 const MAX_SIBLINGS = 100;
 
@@ -72,7 +73,8 @@ export function onWriteReply(
   const slot = slotOf(pending, from);
   if (slot < 0) return;
   if (pending.homes[slot] !== from && !state.options.sloppy) {
-    // The fallback stores the hint, but only home replicas count toward a strict quorum.
+    // The reply is from a fallback node, which stored the write as a hint for an unreachable replica. Do not count it,
+    // because a strict quorum counts only the key's own replicas.
     pending.fallbacks[slot] = NO_NODE;
     return;
   }
@@ -164,11 +166,11 @@ function redirect(
 }
 
 /**
- * Separates clock readings that merely repeat from a clock that was stepped back, in microseconds.
- * - If the clock is behind the last timestamp that this node assigned by less than this, the next write gets that last
- *   timestamp plus one. Timestamps thus keep increasing.
- * - If the clock is further behind, it was stepped back. The next write gets the clock reading, so timestamps go
- *   backward too.
+ * How far the clock can be behind this node's last write timestamp before it counts as having been stepped back, in
+ * microseconds.
+ * - If it is behind by less, as after several writes in the same microsecond, the next write gets the last timestamp
+ *   plus one. Timestamps thus keep increasing.
+ * - Otherwise, the next write gets the clock reading, so timestamps go backward along with the clock.
  */
 const CLOCK_TOLERANCE_US = 1_000;
 

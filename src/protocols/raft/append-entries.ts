@@ -14,8 +14,9 @@ import { executeOnce, toResponse } from "../state-machine.ts";
 /** Handles the AppendEntries RPC on a follower (Figure 2). */
 export function onAppendEntries(state: RaftState, from: NodeId, message: AppendEntries, ctx: Context): void {
   if (message.term < state.currentTerm) {
-    // Reply with heartbeat round 0, which confirms no reads. The sender may since have become leader of the current
-    // term, and would otherwise mistake the old round number for a current one.
+    // Reject this request from an old term, and do not echo its heartbeat round. A leader treats an echoed round as
+    // confirmation that it still leads and may serve reads. By the time the reply arrives, the sender may have been
+    // elected in the current term, and would mistake the old round for a new one. Round 0 confirms nothing.
     reject(state, from, { ...message, round: 0 }, 0, 0, ctx);
     return;
   }
@@ -241,8 +242,9 @@ function majorityMatch(state: RaftState, ctx: Context): number {
 }
 
 /**
- * Returns the most frequent match index, preferring the highest on a tie. This models a bug in real implementations,
- * which sort the match indexes and pick the wrong one.
+ * Implements the injected bug `commit-most-frequent`, which models real implementations that pick the wrong match index
+ * to commit. Returns the match index that the most voters share, preferring the highest on a tie. For the match indexes
+ * 1, 2 and 3, it returns 3, although a majority has only reached 2.
  */
 function mostFrequentMatch(state: RaftState, ctx: Context): number {
   const indexes = votersOf(ctx).map((voter) => state.progress[voter]!.matchIndex);

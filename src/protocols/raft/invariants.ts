@@ -109,8 +109,9 @@ interface LeaderCompletenessGhost {
 }
 
 /**
- * Checks that a new leader's log contains the last entry committed in an earlier term. Log Matching covers all entries
- * before it. Entries that earlier leaders commit afterward are checked against the new leader's log too.
+ * Checks that a leader's log contains every entry that was committed in an earlier term. When the leader is elected,
+ * only the last such entry is compared, because Log Matching covers all entries before it. If an old leader commits
+ * more entries after that election, those are compared too.
  */
 const leaderCompleteness: Invariant<RaftState, LeaderCompletenessGhost> = {
   name: "leader-completeness",
@@ -149,7 +150,10 @@ function lastOfEarlierTerm(committed: AppendList<Committed>, term: number): numb
 }
 
 interface StateMachineSafetyGhost {
-  /** The first entry that any node applied at each log index. Entry i is at index i − 1. */
+  /**
+   * For each log index, the first entry that any node applied there. Log indexes start at 1, so `applied[0]` is for log
+   * index 1.
+   */
   readonly applied: AppendList<Entry>;
   /** Each node's `lastApplied` at the previous check. */
   readonly compared: number[];
@@ -179,7 +183,10 @@ const stateMachineSafety: Invariant<RaftState, StateMachineSafetyGhost> = {
   },
 };
 
-/** The last vote that each node sent. */
+/**
+ * The term and candidate of the last vote that each node sent, indexed by node. The `vote-durability` invariant keeps
+ * this record outside the nodes, so that it can detect a node that forgets its vote in a crash.
+ */
 interface VoteDurabilityGhost {
   readonly term: number[];
   readonly candidate: number[];

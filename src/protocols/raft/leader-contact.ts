@@ -37,11 +37,12 @@ export function onCheckQuorum(state: RaftState, ctx: Context): void {
 }
 
 /**
- * Handles a closed or refused connection to the leader. With `disconnectTimeout`, a follower replaces its election
- * timeout with that one and may vote immediately. ZooKeeper also reacts to a lost connection in this way.
+ * Handles a closed or refused connection to the leader. If `disconnectTimeout` is set, a follower starts an election
+ * after that time instead of after the usual election timeout. It may also vote for another candidate immediately.
+ * ZooKeeper reacts to a lost connection in the same way.
  *
- * With leases, the follower waits as usual. It has promised not to vote for any node, including itself, and a leader
- * that closed the connection may still be serving reads (thesis §6.4.1).
+ * With lease reads, the follower ignores the disconnect. The leader may still be serving reads, and its lease relies on
+ * followers not voting until the usual election timeout has passed (thesis §6.4.1).
  */
 export function onDisconnect(state: RaftState, peer: NodeId, reason: DisconnectReason, ctx: Context): void {
   const { disconnectTimeoutUs, reads } = state.options;

@@ -79,8 +79,8 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
     ineffectiveOptions: ({ reads, bug }, { hasConnections, hasReads, replicas, restarts }) => {
       const isAlone = replicas === 1 && "the system has only one node";
       return {
-        // Do not warn that `reads: lease` is useless when no client reads. It also makes followers withhold their votes
-        // while a lease may be valid, which changes elections.
+        // Warn that the `reads` option has no effect if no client reads, except for `reads: lease`. That setting
+        // affects elections even without reads, because followers withhold their votes while a lease may be valid.
         reads: reads !== "lease" && !hasReads && "no client reads",
         heartbeatInterval: isAlone,
         preVote: isAlone,

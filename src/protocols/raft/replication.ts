@@ -77,10 +77,10 @@ function createAppendEntries(state: RaftState, nextIndex: number, count: number)
 }
 
 /**
- * Starts a heartbeat round.
+ * Starts a heartbeat round, which checks that this node is still the leader.
  *
- * A round is confirmed when a majority has replied to AppendEntries sent after it began. No later leader can have been
- * elected before that start, so reads that arrived earlier can be served (thesis §6.4).
+ * If a majority replies to AppendEntries messages sent in this round or a later one, no other leader had been elected
+ * when the round started. The reads that were waiting at that time can then be served (thesis §6.4).
  */
 function beginRound(state: RaftState, ctx: Context): void {
   const { readState } = state;
@@ -127,10 +127,12 @@ function isConfirmed(state: RaftState, round: number, ctx: Context): boolean {
 }
 
 /**
- * Extends the lease after a majority has answered the heartbeats that were first sent at `leaseRoundStartUs`. The lease
- * ends one minimum election timeout after that time, scaled down by `clockDriftBound`. A follower that has replied
- * withholds its vote for that timeout (thesis §6.4.1). With tick-based timers, the follower's first tick may come
- * immediately, so the lease is one tick shorter.
+ * Extends the leader's lease after a majority has answered a round of heartbeats.
+ *
+ * A follower that receives a heartbeat refuses to vote for the minimum election timeout (thesis §6.4.1). The lease
+ * therefore runs for that long from the start of the round, with two safety margins:
+ * - One tick is subtracted if timers count ticks, because the follower's first tick may come immediately.
+ * - The duration is divided by `clockDriftBound`, because the follower's clock may run faster than the leader's.
  */
 function extendLease({ readState, options }: RaftState): void {
   const { electionTimeoutUs, tickUs = 0, clockDriftBound } = options;

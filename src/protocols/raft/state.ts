@@ -68,7 +68,10 @@ export interface Progress {
    * time.
    */
   isProbing: boolean;
-  /** Whether a probe is in flight. */
+  /**
+   * Whether the leader is waiting for the reply to an AppendEntries that it sent to find where the two logs match. It
+   * sends this follower no further entries while it waits.
+   */
   isWaiting: boolean;
   /** The latest heartbeat round that the follower has replied to. Never exceeds `readState.round`. */
   ackedRound: number;
@@ -83,8 +86,9 @@ export interface ReadState {
   /** The number of heartbeat rounds started in this term. */
   round: number;
   /**
-   * The number of the heartbeat broadcast that will extend the lease once a majority has answered it (0 for none), and
-   * the time at which it was sent, on this node's clock, in microseconds.
+   * The lease renewal in progress. `leaseRound` is the heartbeat round that a majority must answer to extend the lease,
+   * or 0 if no renewal is in progress. `leaseRoundStartUs` is the time at which that round started, on this node's
+   * clock, in microseconds.
    */
   leaseRound: number;
   leaseRoundStartUs: number;
@@ -121,7 +125,10 @@ export interface Storage extends SyncQueue {
   durableIndex: number;
   /** The value of `durableIndex` once the fsync in flight completes. A truncation in the meantime lowers it. */
   syncingIndex: number;
-  /** Latency of the next fsync, if it overrides the default. */
+  /**
+   * The latency distribution for the next fsync, or null to use the disk's normal latency. It is set when a vote is
+   * written, from the `voteSync` or `candidateSync` option.
+   */
   nextLatency: Distribution | null;
   /** Messages that are waiting for an fsync. */
   outbox: Deferred[];

@@ -8,12 +8,12 @@ import { resetElectionTimer } from "./timers.ts";
  * Persistence (Figure 2: "updated on stable storage before responding to RPCs").
  *
  * A handler changes the term, vote or log through the functions in this file, then requests one fsync. A message that
- * depends on a write waits in the outbox for the fsync that covers it. Other messages are sent immediately and need no
- * fsync.
+ * depends on a write waits in the outbox until that write is durable. Other messages are sent immediately.
  *
- * The state may change while an fsync is in flight. A truncation reduces the part of the log that the fsync covers.
- * Deferred messages from an earlier term are dropped, because a node must not acknowledge a deposed leader's entries
- * that it may already have deleted.
+ * The state may change while an fsync is in flight:
+ * - If the log is truncated, the fsync makes only the entries before the truncation point durable.
+ * - If the term changes, the waiting messages from the old term are dropped. They could acknowledge entries that the
+ *   new leader has since overwritten.
  */
 export const VOTE_CELL = "vote";
 export const LOG_FILE = "log";

@@ -24,8 +24,9 @@ export interface LogMatchingGhost<E> {
   /** The first entry observed at each log index. Entry i is at index i − 1. */
   readonly first: AppendList<Seen<E>>;
   /**
-   * The first entry observed for each index and term, where that term differs from the term of the entry in `first` at
-   * the same index. The key is "index/term".
+   * Further entries for log indexes at which different logs have held entries from different terms. The list `first`
+   * has room for only one entry per index, so the first entry seen from each other term is stored here. The key is
+   * "index/term", such as "7/3".
    */
   readonly others: Map<string, Seen<E>>;
 }

@@ -29,11 +29,14 @@ export interface Entry {
 }
 
 /**
- * A command log backed by the disk. Indexes start at 1. Every log is preceded by index 0 with epoch 0.
+ * A command log backed by the disk. Indexes start at 1. Index 0 stands for the position before the first entry, and has
+ * epoch 0.
  *
  * At most one fsync is in flight, and writes issued in the meantime are batched into the next. A message that depends
- * on a write waits for the fsync that covers it. A truncation reduces the part of the log that the pending fsync
- * covers, and drops the waiting messages because they may refer to removed entries.
+ * on a write waits in `outbox` until that write is durable.
+ *
+ * Truncating the log drops all messages in `outbox`, because they may refer to removed entries. An fsync that is
+ * already in flight then makes only the entries before the truncation point durable.
  */
 export interface DurableLog extends SyncQueue {
   readonly entries: AppendList<Entry>;
@@ -126,7 +129,8 @@ export function writeCell(log: DurableLog, cell: string, value: unknown, ctx: Co
 }
 
 /** Sends a message once all writes so far are durable, or immediately if they already are. */
-// The type parameter allows a message literal as the argument, as in `Context.send`.
+// `message` has the generic type `M` because TypeScript would reject an object literal with fields that `Message`
+// lacks.
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters
 export function sendDurably<M extends Message>(log: DurableLog, to: NodeId, message: M, ctx: Context): void {
   const sync = coveringSync(log);

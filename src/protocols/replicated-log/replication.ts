@@ -31,8 +31,8 @@ export interface ReplicationProgress {
   /** The next index to send. */
   next: number;
   /**
-   * The sender numbers its batches with an increasing `round`. This is the round in which it last began resending
-   * entries after a rejection. A rejection of a batch from an earlier round is stale and is ignored.
+   * The number of the batch with which the sender last began resending entries after a rejection. Batches are numbered
+   * in the order sent. A rejection of a lower-numbered batch is ignored, because the resend already covers it.
    */
   rewindRound: number;
 }
@@ -55,12 +55,15 @@ export function advanceProgress(progress: ReplicationProgress, index: number): v
 }
 
 /**
- * Handles the receiver's rejection of the batch numbered `round`. Returns false if the rejection is stale, because the
- * sender has already begun resending since that batch. Otherwise makes `index` the next entry to send and returns true.
- * The caller must then resend in a batch numbered `nextRound`.
+ * Handles a rejected batch by moving the send position back to `index`, the entry that the receiver asked for. Returns
+ * true if the caller should resend from there. Returns false and changes nothing if the rejected batch was sent before
+ * the latest resend, which already covers it.
  *
- * The last index known to match the receiver's log (`progress.match`) may decrease, because the receiver may have
- * dropped entries to follow another leader in the meantime.
+ * This can also lower the last index known to match (`progress.match`), because the receiver may have dropped entries
+ * to follow another leader.
+ *
+ * @param round - The sequence number of the rejected batch.
+ * @param nextRound - The sequence number that the caller will give to the resent batch.
  */
 export function rewindProgress(
   progress: ReplicationProgress,

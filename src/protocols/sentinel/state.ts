@@ -13,8 +13,8 @@ export interface SentinelState {
   readonly options: SentinelOptions;
   readonly self: NodeId;
   /**
-   * Flags that record what happened during the run. They are used only to warn about options that had no effect, such
-   * as `quorum` if the primary never went down.
+   * Flags that record what happened during the run. They are used only to warn about options that had no effect. For
+   * example, the `quorum` option has no effect in a run in which the primary never goes down.
    */
   readonly observed: { hasPrimaryDown?: true; hasFailover?: true; hasMisconfiguredReplica?: true };
   /** The nodes of the monitored system. */
@@ -48,7 +48,7 @@ export interface MonitoredNode {
   reportedUs: number;
   /** The primary that the node last reported, which is the node itself if it is a primary. */
   primary: NodeId;
-  /** The time at which the node's reported primary last changed, to the current value of the `primary` field. */
+  /** The time at which this sentinel last saw the node change its role or start following a different primary. */
   roleSinceUs: number;
   offset: number;
 }

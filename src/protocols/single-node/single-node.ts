@@ -80,9 +80,9 @@ export interface SingleNodeState {
     readonly untilUs: number;
     readonly durationUs: number;
     /**
-     * The monotonic time since which the node has not ignored any message, µs. The node ignores messages while it
-     * replays its log, so this is 1 µs after the last such message. `readySince` reports it as the time since which the
-     * node has accepted every request.
+     * The monotonic time just after the last message that the node dropped during its log replay, µs, or 0 if it
+     * dropped none. Once the replay is over, this is reported as the time since which the node has been accepting
+     * requests.
      */
     ignoredUntilUs: number;
   };
@@ -288,12 +288,11 @@ function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest,
 }
 
 /**
- * Returns whether a different request has already carried the same write within the idempotency window. A
- * compare-and-set is never a duplicate, because the window does not store its result.
+ * Returns whether this request repeats a write that a different request has already made within the idempotency window.
+ * A compare-and-set is never a duplicate, because the window does not store its result.
  *
- * If the write is new, also records its idempotency key. The exception is a request whose ID is no higher than the last
- * one logged for its session, such as a retry. Each session's requests are executed only once and in ID order, so such
- * a request will be skipped anyway.
+ * As a side effect, adds the idempotency key of a new write to the window. No key is added if the session has already
+ * logged this request ID or a higher one, because such a request will not be executed.
  */
 function isDuplicate(
   { window, loggedIds, machine }: SingleNodeState,

@@ -34,7 +34,10 @@ export const monotonicTimestamps: Invariant<SpannerState, MonotonicTimestampsGho
   },
 };
 
-/** The last timestamp that each node had assigned at the previous check. Every prepare assigns a new one. */
+/**
+ * Each node's latest timestamp when the `one-prepared-writer` invariant last examined that node. Preparing a
+ * transaction always advances the timestamp, so the invariant can skip a node whose timestamp is unchanged.
+ */
 interface OnePreparedWriterGhost {
   readonly lastAssigned: number[];
 }
@@ -61,8 +64,8 @@ export const onePreparedWriter: Invariant<SpannerState, OnePreparedWriterGhost> 
 
 /**
  * Two timestamps per node, as of the last time that the invariant ran on that node:
- * - `promised`: the highest timestamp at which the node had accepted a snapshot read.
- * - `lastAssigned`: the highest prepare or commit timestamp that it had assigned or seen (`shard.lastTimestamp`).
+ * - `promised`: the highest read timestamp of any snapshot read that the node had accepted.
+ * - `lastAssigned`: the highest prepare or commit timestamp that the node had assigned or seen.
  */
 interface PreparedAfterPromiseGhost {
   readonly promised: number[];
@@ -70,8 +73,9 @@ interface PreparedAfterPromiseGhost {
 }
 
 /**
- * Checks prepare timestamps only when they are assigned, because a restart may legitimately recover older ones from
- * disk.
+ * Checks that a shard gives each newly prepared transaction a timestamp above that of every snapshot read that it has
+ * accepted. Transactions that a restarted shard recovers from disk are exempt, because they may have been prepared
+ * before those reads.
  */
 export const preparedAfterPromise: Invariant<SpannerState, PreparedAfterPromiseGhost> = {
   name: "prepared-after-promise",

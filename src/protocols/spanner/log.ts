@@ -52,8 +52,9 @@ export type LogRecord =
 /**
  * Appends a record to the write-ahead log.
  *
- * @param due - The action to take once the record is durable, such as voting after a prepare record. If it is
- *   undefined, no fsync is issued, because losing such a record only causes extra messages.
+ * @param due - The action to take once the record is durable, such as voting after a prepare record. Pass undefined to
+ *   skip the fsync. That is safe for the `drop` and `finish` records: if a crash loses one, the node just asks for the
+ *   outcome again or resends the commit.
  */
 export function append(log: LogState, record: LogRecord, due: DeferredStep | undefined, ctx: Context): void {
   ctx.disk.append(LOG_FILE, record);

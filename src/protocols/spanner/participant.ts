@@ -154,11 +154,12 @@ export function sendPrepared(
 const RETENTION_US = 10_000_000;
 
 /**
- * Handles phase 2 (commit) on a shard.
+ * Handles phase 2 (commit) on a shard: applies the transaction's writes, logs an apply record and releases the locks. A
+ * repeated commit message is only acknowledged.
  *
- * If the shard no longer knows the transaction, the commit has already been applied. The shard then acknowledges only
- * once the apply record is durable, because the acknowledgment lets the coordinator forget the transaction. If a crash
- * lost the record after that, the shard would query the outcome and be told to abort.
+ * In both cases, the acknowledgment must wait until the apply record is durable, because it lets the coordinator forget
+ * the transaction. A shard that lost the record in a crash would ask for the outcome again, and a coordinator that has
+ * forgotten the transaction answers "abort".
  */
 export function onCommit(state: SpannerState, from: NodeId, { id, timestamp }: Commit, ctx: Context): void {
   const { shard, log } = state;

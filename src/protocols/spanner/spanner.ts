@@ -143,11 +143,10 @@ export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
       const isAlone = replicas === 1 && "the system has only one node";
       const noWrites = !hasWrites && "no client writes";
       return {
-        // Without commit wait, `clockUncertainty` normally has no effect, because it shifts all timestamps equally.
-        // There are two exceptions:
-        // - A restarted shard uses the uncertainty to bound the timestamps of the reads that it served before the
-        //   crash, and prepares new transactions only above that bound.
-        // - A new shard starts at timestamp 0, which is not shifted.
+        // Without commit wait, `clockUncertainty` normally has no effect. Every node adds it to its clock reading to
+        // get a timestamp, so the order of the timestamps stays the same. There are two exceptions:
+        // - A restarted shard moves its timestamps ahead by a further twice the uncertainty (see `restoreReadPromise`).
+        // - A new shard starts at timestamp 0 regardless of the uncertainty.
         clockUncertainty:
           noWrites ||
           (!(commitWait || restarts || hasNodeOptions || hasClockBehind) &&

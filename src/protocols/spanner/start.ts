@@ -56,13 +56,12 @@ export function restart(durable: Durable, ctx: Context, options: SpannerOptions)
 }
 
 /**
- * Restores `shard.promised`, the highest timestamp at which this shard may have served a read. No new transaction may
- * prepare at or below it. The value is not persisted, so a restarted shard uses an upper bound: its own
- * `TT.now().latest` plus twice the clock uncertainty.
+ * Restores `shard.promised`, the highest timestamp at which this shard may have served a read. New transactions must
+ * get a higher timestamp. The value is lost in a crash, so it is replaced by a safe upper bound.
  *
- * A read's timestamp is the `TT.now().latest` of the node that received the read, which is at most twice the
- * uncertainty ahead of true time. The bound therefore covers all earlier reads, as long as clock errors stay within the
- * uncertainty.
+ * A read's timestamp is some node's clock reading plus the clock uncertainty ε. That clock can itself be ε ahead, so
+ * the timestamp is at most true time plus 2ε. This shard's `TT.now().latest` is at least true time, so adding 2ε to it
+ * covers all earlier reads. This assumes that clock errors stay within ε.
  */
 function restoreReadPromise(state: SpannerState, ctx: Context): void {
   state.shard.promised = timeAt(state, ctx).latest + 2 * state.options.clockUncertaintyUs;

@@ -101,7 +101,10 @@ export interface Shard {
   readonly locks: LockTable;
   /** Transactions that hold or are waiting for locks on this shard, by ID. */
   readonly participations: Map<number, Participation>;
-  /** The highest timestamp that this shard has assigned or seen. The next one must be higher (§4.2.1). */
+  /**
+   * The highest timestamp that this shard has assigned or seen. The next timestamp that it assigns must be higher
+   * (Spanner paper, §4.2.1).
+   */
   lastTimestamp: number;
   /** The highest read timestamp. No new transaction may prepare at or below it (§4.1.3, §4.2.4). */
   promised: number;

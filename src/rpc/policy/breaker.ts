@@ -29,13 +29,16 @@ export interface BreakerPolicy extends RollingWindow {
   readonly minCalls: number;
   /** Whether the failure rate is also evaluated after a success. */
   readonly evaluateOnSuccess: boolean;
-  /** Whether calls that the breaker rejects count toward the calls in the window. */
+  /**
+   * Whether calls that the breaker rejects are included in the total number of calls in a time-based window. They never
+   * count as failures, so including them lowers the failure rate.
+   */
   readonly countShortCircuited: boolean;
   /** Whether rejections by a rate limit, bulkhead or throttle layered inside the breaker count as failures. */
   readonly countLocalRejections: boolean;
   /**
-   * The open duration for each successive opening without a success in between, in microseconds. The last value
-   * repeats.
+   * How long the breaker stays open, in microseconds. The first value applies when it first opens, the second if it
+   * reopens before any call succeeds, and so on. The last value repeats.
    */
   readonly openDurationUs: readonly number[];
   readonly openTimerStart: "opening" | "failure";
@@ -55,9 +58,10 @@ export interface BreakerPolicy extends RollingWindow {
   readonly retainOnClose: "nothing" | "try" | "all";
   /**
    * How to handle a late result, meaning one whose call started before the breaker's last state change:
-   * - `decides`: treat it like any other result.
-   * - `counts`: add it to the window, but not as a half-open trial.
-   * - `good-counts`: like `counts` for a success, but ignore a failure.
+   * - `decides`: treat it like any other result. If the breaker is half-open, the result counts as a trial call and can
+   *   close or reopen it.
+   * - `counts`: include it in the failure statistics, but do not count it as a trial call.
+   * - `good-counts`: handle a success as with `counts`, and ignore a failure.
    */
   readonly lateResults: "decides" | "counts" | "good-counts";
   /** Whether an open breaker closes when a call that started before it opened succeeds. */
@@ -97,9 +101,12 @@ export interface Breaker {
   recentFailures: number;
   readonly timeWindow: RollingCounts;
   /**
-   * Whether the minimum number of calls may have affected a decision to open. Set when the failure threshold is reached
-   * while the window holds too few calls, by either the configured `minCalls` or the preset or default value that it
-   * overrides. If false, configuring `minCalls` had no effect.
+   * Whether the `minCalls` setting may have changed when the breaker opened. Used only to report settings that had no
+   * effect.
+   *
+   * It is set if the failure threshold is reached with fewer calls than the larger of the configured and the default
+   * (or preset) `minCalls`. For example, with `minCalls: 5` and a default of 10, reaching the threshold after 7 calls
+   * sets it.
    */
   hadFewCalls: boolean;
 }
@@ -203,18 +210,22 @@ export function breakerFailureRate(
 }
 
 /**
- * `remainingUntilOpen` ignores a run of consecutive failures that is shorter than this, because such a run can occur by
- * chance. This affects only the recovery analysis, not when the breaker opens.
+ * The number of consecutive failures at which the recovery analysis starts to treat a breaker as being on its way to
+ * opening. Fewer failures in a row can occur by chance, so they count as none. This constant does not affect when the
+ * breaker opens.
  */
 const MIN_FAILURE_RUN = 10;
 
 /**
- * Returns how far a closed breaker is from opening:
- * - If it opens at a failure count that it has not reached, the number of additional failures needed.
- * - If it has enough failures but fewer than `minCalls` calls, the number of additional calls needed.
- * - Otherwise 0, for example if its failure rate is below the threshold.
+ * Returns a countdown to the opening of a closed breaker, which the recovery analysis uses to see an opening coming. It
+ * is the number of:
+ * - Further failures needed, if the threshold is a failure count that has not been reached.
+ * - Further calls needed, if there are enough failures but fewer than `minCalls` calls.
  *
- * Also returns 0 if the breaker is not closed, or if its window of the last `size` calls is already full.
+ * A result of 0 means that there is no countdown, not that the breaker is about to open. That is the case if:
+ * - The breaker is open or half-open.
+ * - Its failure rate is below the threshold.
+ * - Its window of the last `size` calls is full, so that new results only replace old ones.
  */
 export function remainingUntilOpen(
   { state, consecutiveFailures, recentResults, recentFailures, timeWindow }: Breaker,

@@ -210,8 +210,10 @@ export const policyFields = z
           path: ["consecutiveFailures"],
         },
       )
-      // Flatten the result, so that a policy can override individual `compat` keys of its preset, and so that either
-      // kind of threshold replaces the other.
+      // A policy overrides its preset key by key, so reshape the options to suit that:
+      // - Move the `compat` keys to the top level, so that each can be overridden separately.
+      // - Store `failureRateThreshold` and `consecutiveFailures` under the same key, `threshold`, so that setting one
+      //   replaces the preset's value for the other.
       .transform(({ failureRateThreshold, consecutiveFailures, compat, ...rest }) => {
         const threshold = failureRateThreshold ?? consecutiveFailures;
         const isRate = failureRateThreshold !== undefined;

@@ -21,7 +21,8 @@ export interface GuardedCall extends Call {
   permit: Permit | undefined;
   /**
    * The time at which the call gives up waiting in the bulkhead's queue, or Infinity if the call is not queued. Used
-   * only if the bulkhead admits whole calls rather than individual attempts.
+   * only if the bulkhead wraps the retry loop, so that a call queues once and keeps its place for all retries.
+   * Otherwise each attempt queues separately and has its own deadline.
    */
   queueDeadlineUs: number;
   /** The number of rounds so far. A round is the first attempt or a retry, together with any hedges that follow it. */
@@ -47,8 +48,9 @@ export interface GuardedCall extends Call {
   /** Whether the call is waiting for its `backoff` timer. */
   isBackingOff: boolean;
   /**
-   * The error with which the call will end when its timer fires. Ending is deferred to the timer when the result cannot
-   * be returned immediately: a handler returns at most one result, and `beginCall` returns none.
+   * The error of a call that has failed but whose result has not been delivered yet. A zero-delay timer delivers it.
+   * This is needed when a call fails inside `beginCall`, which cannot return a result, or while an event of another
+   * call is being handled.
    */
   deferredError: string | undefined;
 }
@@ -66,7 +68,10 @@ export interface Attempt extends Permit {
   next: Attempt | undefined;
 }
 
-/** Returns false if the call inherited its deadline from the upstream request. */
+/**
+ * Returns true if the call's deadline comes from its own policy, and false if it was inherited from the upstream
+ * request.
+ */
 export function hasOwnDeadline({ untilUs, origin }: GuardedCall, { propagateDeadline }: CallPolicy): boolean {
   return !propagateDeadline || untilUs !== origin?.untilUs;
 }
@@ -89,12 +94,13 @@ export function unlink(call: GuardedCall, attempt: Attempt): void {
 }
 
 /**
- * Returns the unfinished attempt that a response belongs to, or undefined if that attempt was abandoned.
+ * Returns the unfinished attempt that a response answers, or undefined if the response should be ignored.
  *
- * - If the response includes an attempt number, it belongs to the attempt with that number.
- * - A data store omits the number. Its response belongs to the newest attempt that was sent to the responding node.
- * - If a store's `ok` matches no attempt, it is assigned to the newest attempt in flight. A store executes a call at
- *   most once, so any `ok` from it completes the call.
+ * A service echoes the attempt number, so its response is matched by that number. A data store does not, so its
+ * response is matched to the newest unfinished attempt that was sent to the responding node.
+ *
+ * A store's `ok` is accepted even if no such attempt remains, and is credited to the newest attempt in flight to any
+ * node. A store executes a call at most once, so any `ok` from it completes the call.
  */
 export function findAttemptForResponse(
   { open }: GuardedCall,

@@ -139,8 +139,8 @@ export function changePolicy(caller: RpcClient, policy: CallPolicy, route: Route
 }
 
 /**
- * After a policy change, requests admission again from the new policy's bulkhead, circuit breaker and other layers. A
- * call that has sent nothing starts over. For any other call, only the attempts that are still queued need admission.
+ * Passes a waiting call through the layers of a new policy, such as its bulkhead and circuit breaker. A call that has
+ * sent nothing starts over. For any other call, only the attempts that are still queued go through the new layers.
  */
 function reenter(caller: RpcClient, slot: number, call: GuardedCall, route: Route, nowUs: number): void {
   if (call.attempts === 0) {
@@ -430,9 +430,9 @@ function succeed(
   attributeResponse(call, attempt, arrivalUs(response, route.ctx.monotonicTime()));
   call.timing = response;
   call.isStateless = isStateless === true;
-  // A failed `cas` is ambiguous if the server does not deduplicate attempts, because an earlier attempt of the same
-  // call may have changed the value. Most data stores deduplicate, but services do not. A response comes from a service
-  // if it has the field `spent`.
+  // A failed `cas` does not always mean that the call had no effect: an earlier attempt of the same call may have
+  // succeeded and changed the value. Most data stores rule this out by deduplicating attempts. Services, which are
+  // recognized by the `spent` field, do not. Neither do stores that set `executesRetries`.
   const isAmbiguous =
     outcome === "fail" && (spent !== undefined || executesRetries === true) && !call.isReadOnly;
   if (isAmbiguous && (call.isUncertain || openAttempts(call).some(({ number }) => number > 0)))
@@ -451,11 +451,11 @@ function succeed(
 }
 
 /**
- * Copies the timing of the attempt that a response belongs to into the call.
+ * Copies the timing of the answered attempt into the call, for the latency breakdown.
  *
- * A data store does not echo the attempt number, so the attempt `matched` is only a guess. The guess is wrong if that
- * attempt was sent after the response reached the caller's node, where a response can wait in a queue. In that case,
- * the latest attempt sent before `arrivedUs` is used instead.
+ * A data store does not say which attempt it is answering, so `matched` is only a guess. The response may have reached
+ * this node at `arrivedUs` and then waited, for example during a pause. If `matched` was sent during that wait, it
+ * cannot be the answered attempt. The latest attempt sent before `arrivedUs` is used instead.
  */
 function attributeResponse(call: GuardedCall, matched: Attempt, arrivedUs: number): void {
   const attempt =
@@ -666,8 +666,9 @@ function resumeAdmitted(
 }
 
 /**
- * Returns the waiting attempt that was added to the bulkhead's queue at time `queuedUs`. Attempts that began later do
- * not match, so a retry does not inherit the queue position of an earlier attempt.
+ * Returns the attempt that a bulkhead queue entry from time `queuedUs` stands for, or undefined if that attempt is no
+ * longer waiting. An attempt that timed out leaves its entry in the queue. Attempts that began after `queuedUs` are
+ * excluded, so that a retry cannot use that old entry to jump the queue.
  */
 function findWaiting({ open }: GuardedCall, queuedUs: number): Attempt | undefined {
   for (let attempt = open; attempt !== undefined; attempt = attempt.next)

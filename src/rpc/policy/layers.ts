@@ -22,14 +22,18 @@ import type { RpcClient } from "../rpc-client.ts";
 /** The state of a policy, shared by all calls of a caller. Plain data. */
 export interface PolicyState {
   readonly counts: LayerCounts;
-  /** The settings that may have affected the run. Used to report the settings that had no effect. */
+  /**
+   * For each policy setting, whether a situation arose in which its value could matter. For example, `timeout` is set
+   * when an attempt times out. Configured settings that are never flagged here are reported to the user as having had
+   * no effect.
+   */
   readonly triggered: Partial<Record<Trigger, boolean>>;
   readonly budget: Budget;
   readonly breaker: Breaker | undefined;
   /**
-   * A second circuit breaker that sees the same calls but never affects them. It has `countShortCircuited` turned off,
-   * so it does not count rejected calls in its window. If the two breakers ever decide differently, that setting had an
-   * effect.
+   * A second circuit breaker, used only to find out whether the `countShortCircuited` setting had an effect. It exists
+   * only if the real breaker has that setting on. It sees the same calls with the setting off, and never rejects a real
+   * call. The setting had an effect if the two breakers ever decide differently.
    */
   readonly shadow: { readonly breaker: Breaker; readonly policy: BreakerPolicy } | undefined;
   readonly limit: RateLimitState | undefined;
@@ -173,8 +177,9 @@ export function enterLayers(
 }
 
 /**
- * Releases a permit and reports the result to the circuit breaker. `unused` means that the caller abandoned the
- * attempt.
+ * Releases what a finished call or attempt holds (`permit`): its place in the bulkhead or the bulkhead's queue, and its
+ * admission by the circuit breaker. Also reports `result` to the breaker. The result `unused` means that the caller
+ * abandoned the attempt, which counts as neither a success nor a failure.
  */
 export function leaveLayers(
   layers: PolicyState,
@@ -221,13 +226,14 @@ function reportResult(
       ? breaker.recentResults.length === policy.size
       : nowUs - breaker.timeWindow.createdUs >= Math.floor(policy.buckets * policy.bucketUs);
   if (slides) triggered["circuitBreaker.buckets"] = triggered["circuitBreaker.compat.windowAdvance"] = true;
-  // The `window` setting can also have an effect before any result leaves the window:
-  // - If the threshold is a failure count, `window` determines whether the failures must be consecutive.
-  // - `countShortCircuited` (counting rejected calls) applies only if the window is time-based.
+  // Record whether the `window` setting could have affected the run. It normally matters only once old results start to
+  // drop out of the sliding window (`slides`). In two cases it matters from the start:
+  // - The threshold is a failure count. With a window, any failures in it count; without one, they must be consecutive.
+  // - `countShortCircuited` is on. Rejected calls are counted only if the window is a duration.
   if (slides || !policy.isRate || policy.countShortCircuited) triggered["circuitBreaker.window"] = true;
   observeOpenDuration(layers, policy, nowUs);
-  // As long as every call fails, the failure rate is 100%, and the breaker opens at the same moment whatever its rate
-  // threshold is. So the threshold counts as having affected the run only after a success.
+  // Record that `failureRateThreshold` could have affected the run once a call has succeeded. Until then, the failure
+  // rate is normally 100%, so the exact threshold makes no difference.
   triggered["circuitBreaker.failureRateThreshold"] ||=
     succeeded || !policy.isRate || policy.countShortCircuited;
   recordResult(breaker, policy, breakerPermit, succeeded, nowUs);
@@ -237,9 +243,9 @@ function reportResult(
   observeTrials(layers, policy);
   if (breaker.state === "open") {
     triggered["circuitBreaker.compat.evaluateOnSuccess"] ||= succeeded;
-    // `inclusiveThreshold` affects the run only if the breaker opens at exactly the threshold. If
-    // `halfOpenFailureThreshold` is set, opening has already cleared the breaker's window, so the failure rate is
-    // unknown. In that case, assume that `inclusiveThreshold` had an effect.
+    // `inclusiveThreshold` affects the run only if the failure rate was exactly at the threshold when the breaker
+    // opened. If `halfOpenFailureThreshold` is set, `recordResult` above erased the breaker's statistics as it opened,
+    // so that rate can no longer be computed. In that case, assume that `inclusiveThreshold` had an effect.
     triggered["circuitBreaker.compat.inclusiveThreshold"] ||=
       policy.halfOpenFailureThreshold > 0 || breakerFailureRate(breaker, policy) === policy.threshold;
   } else if (breaker.state === "closed") {

@@ -73,7 +73,12 @@ const serverFields = limitFields.extend({
     .describe("Scope of the limit: `all` requests together, or each `tenant` separately. Default: all."),
 });
 
-/** A rate such as `100/s`, or the same options as a call policy's `rateLimit` plus `per`. */
+/**
+ * Schema of a server's rate limit in a scenario. It accepts either of these:
+ * - A rate, such as `100/s`.
+ * - An object with `rate` and optionally `algorithm`, `burst`, `blockDuration` and `per`. The `per` key selects one
+ *   limit for all requests or one for each tenant.
+ */
 export const rateLimitSchema = z
   .union([callRate.transform((rate): z.output<typeof serverFields> => ({ rate })), serverFields])
   .transform((config, context): RateLimit => {

@@ -15,7 +15,8 @@ export interface RateLimitPolicy {
    * The rate limiting algorithm.
    *
    * - Token bucket: refills tokens at a constant rate.
-   * - Fixed window: restarts with the first request after it ends, so twice the limit can pass around a boundary.
+   * - Fixed window: counts requests for `perUs`. Once that time is up, the next request opens a new window with a count
+   *   of zero. Twice the limit can therefore pass around a window boundary.
    * - Sliding window: adds the previous window's count, assumed to be evenly spread, to the current one (Cloudflare
    *   2017, "How we built rate limiting capable of scaling to millions of domains").
    * - Sliding log: enforces the limit exactly over every interval of length `perUs`.
@@ -90,9 +91,10 @@ function algorithmAllows(
   }
   if (algorithm === "sliding-window") {
     slideTo(limit, perUs, nowUs);
-    // The estimated count includes a fraction of the previous window's requests, which shrinks to 0 only at the end of
-    // the current window. Admit the request if any capacity is left, even less than one request. Requiring room for a
-    // whole request would lower the sustained rate by one request per window.
+    // Admit the request as long as the estimated count is below the limit, even by less than one request: with a limit
+    // of 10, admit at 9.5. The estimate includes a share of the previous window's requests until the very end of the
+    // current window. If it had to be at most 9, the tenth request would never fit, and sustained traffic would get
+    // only 9 per window.
     if (scaledWindowCount(limit, perUs, nowUs) >= calls * perUs) return false;
     limit.currentCount++;
     return true;
@@ -131,7 +133,8 @@ export function borrowedRequests(
 }
 
 /**
- * Whether the current and previous windows together have used up the allowance. Always false for a token bucket, which
+ * Returns whether a window-based rate limit has about used up its quota of `calls` requests. For a sliding window, this
+ * adds the previous window's full count to the current one, without weighting. Always false for a token bucket, which
  * has no window.
  */
 export function isWindowFull(
@@ -173,7 +176,10 @@ function slideTo(limit: RateLimitState, perUs: number, nowUs: number): void {
   limit.currentCount = 0;
 }
 
-/** Returns the estimated number of requests in the last `perUs`, scaled by `perUs`. */
+/**
+ * Estimates the number of requests in the sliding window, which covers the last `perUs` microseconds. Returns that
+ * number multiplied by `perUs`, which avoids a division and its rounding errors.
+ */
 function scaledWindowCount(
   { previousCount, currentCount, sinceUs }: RateLimitState,
   perUs: number,

@@ -44,7 +44,8 @@ export function planRetry(
   const waitUs =
     retryAfterUs === undefined ? backoffUs : applyRetryAfter(retry.retryAfter, backoffUs, retryAfterUs);
   if (waitUs >= 0 && retryBudget !== undefined) {
-    // `retryCost` is also the default of `throttledRetryCost`.
+    // Record that the `retryCost` setting had an effect if it is the price of this retry. That includes a retry after a
+    // `throttled` response if `throttledRetryCost` was left at its default, which is `retryCost`.
     triggered["retryBudget.retryCost"] ||= retryCostOf(retryBudget, wasThrottled) === retryBudget.retryCost;
     if (!tryChargeRetry(layers.budget, retryBudget, wasThrottled)) {
       layers.counts.retryBudget++;
@@ -76,7 +77,8 @@ export function planRetry(
 
 /**
  * Records which of the policy's Retry-After settings affected this retry, for the report of settings that had no
- * effect. The limits `max` and `maxExtra` are each tested as if the other were not set.
+ * effect. If the server's Retry-After exceeds both `max` and `maxExtra`, both can count as having had an effect,
+ * although only the stricter one determines the wait.
  */
 function observeRetryAfter(
   { triggered }: PolicyState,
@@ -93,9 +95,12 @@ function observeRetryAfter(
 }
 
 /**
- * Returns a call's n-th pseudorandom number in [0, 1). It is a hash of the arguments, of which `jitter` is a random
- * number that was drawn once, when the call started. Retries therefore do not advance the run's random streams, so
- * variants of a scenario see the same random numbers.
+ * Returns a call's n-th pseudorandom number in [0, 1), computed as a hash of the arguments.
+ *
+ * Drawing from the run's random number generator instead would let an extra retry shift all later random numbers. With
+ * a hash, two runs that differ only in their retry policy stay comparable.
+ *
+ * @param jitter - A random number that was drawn once, when the call started. It serves as the seed.
  */
 export function callRandom(jitter: number, caller: number, id: number, n: number): number {
   let word =

@@ -104,8 +104,9 @@ export function retryBackoffUs(
 function grow(us: number, factor: number, times: number, capUs: number): number {
   let grown = us;
   for (let n = 0; n < times; n++) {
-    // With `capAfterJitter`, jitter can bring a backoff back below the cap. The chance of that is negligible once the
-    // backoff is a million times the cap.
+    // Stop growing the backoff once it cannot change or is a million times the cap. Stopping at the cap itself would be
+    // too early, because with `capAfterJitter`, jitter can bring a larger backoff below the cap. At a million times the
+    // cap, the chance of that is negligible.
     if (factor === 1 || grown === 0 || grown > capUs * 1e6) return grown;
     grown *= factor;
   }

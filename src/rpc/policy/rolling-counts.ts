@@ -15,8 +15,10 @@ export interface RollingCounts {
   sumAll: number;
   sumMarked: number;
   /**
-   * When the window last advanced, relative to `createdUs`. With `windowAdvance: clock`, this is a number of buckets.
-   * With `calls`, it is the start of the current bucket in microseconds.
+   * Marks the current bucket, so that the window can tell when to move on to the next one. It is −1 before the first
+   * use. The unit depends on the window's `windowAdvance` setting:
+   * - `clock`: the bucket's sequence number, which is the number of whole bucket lengths since `createdUs`.
+   * - `calls`: the bucket's start time, in microseconds since `createdUs`.
    */
   advancedAt: number;
   readonly createdUs: number;

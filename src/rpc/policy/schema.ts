@@ -125,7 +125,10 @@ const resolveHedging = ({ delay, maxAttempts, onFailure }: LayerConfig<"hedging"
   onFailure: onFailure ?? true,
 });
 
-/** Uses 12 buckets, so the default 2-minute window expires 10 seconds at a time. */
+/**
+ * Applies the defaults for adaptive throttling. Its sliding window is split into 12 buckets, which are 10 seconds long
+ * with the default window of 2 minutes.
+ */
 const resolveThrottle = ({
   multiplier,
   window: windowSize,
@@ -188,8 +191,10 @@ export interface PolicyError {
 
 /**
  * Finds settings that can never take effect. `own` holds the keys that the scenario sets, and `all` adds those of its
- * presets. Some checks apply only to `own`, because it is not an error for the scenario's settings to make a preset's
- * value ineffective.
+ * presets.
+ *
+ * Some checks look only at `own`, because a scenario may deliberately make a preset's value irrelevant. For example, it
+ * may set a `deadline` that is shorter than the preset's `timeout`.
  */
 function validatePolicy(own: PolicyConfig, all: PolicyConfig): PolicyError[] {
   const { retry, retryBudget, circuitBreaker, hedging, rateLimit, bulkhead, deadlineUs, timeoutUs } =

@@ -9,9 +9,9 @@ const EVIDENCE = {
   timeout: "never expired",
   deadline: "never expired",
   propagateDeadline: "no service acted on an expired deadline",
-  // The next two entries are not settings. A run sets them in `PolicyState.triggered` when it propagates a timeout or
-  // deadline to a server, where it may have taken effect. As for the other entries, the text describes the case in
-  // which that never happened.
+  // The next two entries describe events, not settings: a request told the server how much time was left until its
+  // `timeout` or `deadline`. The server may act on that value, so the setting can matter even if it never expires at
+  // the caller.
   "timeout.sent": "never sent",
   "deadline.sent": "never sent",
   timeoutMultipliers: "every attempt had the initial timeout",
@@ -57,11 +57,12 @@ const EVIDENCE = {
 } as const;
 
 /**
- * The name of a flag that records that a policy setting affected the run. Flags exist for the settings whose effect
- * cannot be inferred from the counts of retries, hedges and rejections. Most names are the setting's dotted path, but
- * these two record events:
- * - `retry`: a read-modify-write update was retried after its compare-and-set failed.
- * - `bulkhead`: a call was queued for the bulkhead.
+ * A key of `PolicyState.triggered`, which records the policy settings that affected the run. Most keys are the path of
+ * a setting in the scenario, such as `retry.maxBackoff`. Two more keys have a special meaning:
+ * - `retry` is set when a read-modify-write update is retried after its compare-and-set failed.
+ * - `bulkhead` is set when a call has to queue for the bulkhead.
+ *
+ * Settings whose effect is evident from the counts of retries, hedges and rejections need no key.
  */
 export type Trigger = keyof typeof EVIDENCE | "retry" | "bulkhead";
 
@@ -77,8 +78,9 @@ export function untriggeredLayers(path: string, all: readonly PolicyState[]): In
     ...Object.fromEntries(
       Object.entries(EVIDENCE).map(([key, text]) => [
         key,
-        // When a client retries an update after a failed compare-and-set, it uses the retry policy without recording
-        // which settings took effect. After such a retry, no `retry.*` setting is reported as having had no effect.
+        // If a client has retried an update after a failed compare-and-set (the flag `retry`), assume that all
+        // `retry.*` settings had an effect. Such retries follow the retry policy but do not track which of its settings
+        // mattered.
         isUntriggered(key) && (isUntriggered("retry") || !key.startsWith("retry.")) && text,
       ]),
     ),

@@ -192,8 +192,8 @@ function startLinkFault(cluster: Cluster, fault: LinkFault, id: number): Impact 
   if (isEmpty(links)) return { undoEffects, nodes: [], missed: explainNoLink(cluster, fault) };
   const nodes = endsOf(links);
   if ("from" in fault) {
-    // A fault with `from` and `to` links every sender to the same receivers, so the first sender's links are enough to
-    // list the receivers.
+    // A fault with `from` and `to` affects the link from every sender to every receiver. The receivers can therefore be
+    // listed by looking at the first sender alone.
     const senders = nodes.filter((node) => links[node] !== undefined);
     return {
       undoEffects,
@@ -337,8 +337,8 @@ function startOutage(cluster: Cluster, selector: readonly string[], outage: Outa
     isRedundant &&= node.status === "down";
     return addOutage(cluster, node, outage);
   });
-  // A crash of nodes that are already down is provisionally marked as having no effect. It does take effect if it
-  // outlasts the earlier crash.
+  // If all selected nodes are already down, mark this crash fault as having had no effect for now. The mark is removed
+  // later if the earlier crash fault ends first, so that this one keeps a node down.
   if (isRedundant) cluster.recorder.unusedFaults.set(outage.id, "the node was already down");
   const undoEffects = impact.nodes.map((node): Effect => ({ do: "release", node, outage: outage.id }));
   return { ...impact, undoEffects };
@@ -354,7 +354,8 @@ function endOutagesOfKind(cluster: Cluster, selector: readonly string[], kind: O
 }
 
 /**
- * Reconfigures a node. A node that is down restarts with the new settings. Returns false if it accepts none of them.
+ * Changes a node's settings. If the node is down or paused, the change takes effect when it later restarts or resumes.
+ * Returns false if the node's program supports none of the settings.
  */
 function reconfigureNode(node: Node, settings: Readonly<Record<string, unknown>>, id: number): boolean {
   const to = acceptedSettings(node, settings);

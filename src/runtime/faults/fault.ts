@@ -94,8 +94,10 @@ export interface Operation {
   readonly value: Value;
   /**
    * A unique ID for the operation: the number of operations that all clients invoked before it. It stays the same
-   * across retries and in every system that the operation reaches, so it also serves as the idempotency key. Undefined
-   * before a client starts the operation, and for health checks.
+   * across retries and in every system that the operation reaches, so it also serves as the idempotency key.
+   *
+   * The ID is assigned when a client invokes the operation, so it is undefined for one that is only planned, such as in
+   * an `operation` fault. Health checks have no ID either.
    */
   readonly operationId?: number | undefined;
 }
@@ -129,7 +131,9 @@ export type StepFault =
       readonly do: "deliver";
       readonly from: Selector;
       readonly to: Selector;
-      /** If set, only a message of this kind is delivered. */
+      /**
+       * Restricts the `deliver` fault to messages of this kind, such as `AppendEntries`. Other messages stay in flight.
+       */
       readonly type?: string;
       /** The position among the matching messages, starting at 1 for the oldest. Default: 1. */
       readonly nth?: number;
@@ -243,7 +247,10 @@ export function describeOperation({ f, key, value }: Operation): string {
   return `${f} ${key} ${toCanonicalJson(value)}`;
 }
 
-/** Formats the inserted value or the deleted length, followed by the position. */
+/**
+ * Formats an edit of a text document: `"a" at 0` for inserting "a" at position 0, or `2 at 5` for deleting 2 characters
+ * at position 5.
+ */
 function formatEdit(value: Value): string {
   const [position, what] = value as readonly Value[];
   return `${toCanonicalJson(what!)} at ${toCanonicalJson(position!)}`;

@@ -45,12 +45,13 @@ export function addOutage(cluster: Cluster, node: Node, outage: Outage): boolean
   if (outage.kind === "drift" && outage.ppm !== node.clock.driftPpm) node.unreadClockFaults.push(outage.id);
   const wasNormal = hasNormalSpeed(node, outage.kind);
   node.outages.push(outage);
-  // A fault is reported as having had no effect unless it is removed from `unusedFaults`. Two kinds of fault have an
-  // effect without slowing anything down:
+  // Most faults count as having had an effect once they delay or change something that the node does. Two kinds count
+  // as soon as the node runs with them:
   // - A `load` fault.
   // - A fault that restores normal speed by canceling out another slowdown.
   //
-  // Remove these immediately if the node is running, and otherwise when it resumes or restarts.
+  // If the node is running, take such a fault off the list of faults to report as ineffective (`unusedFaults`) now.
+  // Otherwise, wait until the node resumes or restarts.
   if (outage.kind === "load" || (!wasNormal && hasNormalSpeed(node, outage.kind))) {
     if (node.status === "up") cluster.recorder.unusedFaults.delete(outage.id);
     else node.unapplied = [...node.unapplied, { id: outage.id }];
@@ -83,8 +84,8 @@ function hasNormalSpeed(node: Node, kind: Outage["kind"]): boolean {
 /** Removes the outages that match `shouldEnd`, and updates the node to reflect the remaining ones. */
 export function endOutages(cluster: Cluster, node: Node, shouldEnd: (outage: Outage) => boolean): void {
   const kinds = new Set(node.outages.filter(shouldEnd).map((outage) => outage.kind));
-  // A `disk-lose-writes` fault may end while another one remains active. The writes that were not persisted during the
-  // first fault can then still be lost, so do not report the first fault as having had no effect.
+  // If a `disk-lose-writes` fault ends while another one is still active, count the ending fault as having had an
+  // effect. The writes that it kept from being persisted can still be lost in a later crash.
   if (
     kinds.has("lie") &&
     node.status !== "down" &&
@@ -93,8 +94,9 @@ export function endOutages(cluster: Cluster, node: Node, shouldEnd: (outage: Out
     for (const outage of node.outages)
       if (outage.kind === "lie" && shouldEnd(outage)) cluster.recorder.unusedFaults.delete(outage.id);
   }
-  // When one of two overlapping crashes or pauses ends, the other is marked as having had an effect, because it keeps
-  // the node stopped. Undo that mark if the other ends at the same instant.
+  // Suppose that two crashes (or pauses), A and B, overlap on this node. When A ends, B is credited with an effect,
+  // because it now keeps the node stopped. If B then ends at the same instant, it made no difference after all, so put
+  // it back on the list of faults that had no effect.
   for (const outage of node.outages)
     if ("takeover" in outage && outage.takeover.timeUs === cluster.nowUs && shouldEnd(outage))
       cluster.recorder.unusedFaults.set(outage.id, outage.takeover.reason);
@@ -130,8 +132,8 @@ function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
     }
     case "load": {
       const load = node.outages.findLast((outage) => outage.kind === "load");
-      // If the client is paused, its new request rate applies only when it resumes. The pause has then affected the
-      // run, so it must not be reported as having had no effect.
+      // Pass the changed request rate to the client. If a `pause` fault is active, it delays that change until the
+      // client resumes, so record that the pause had an effect.
       markUsed(cluster, node, "paused");
       execute(node, { kind: "load", load });
       return;
@@ -143,8 +145,8 @@ function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
 }
 
 /**
- * Called when a crash or pause of a node ends while another one of the same kind is still active. The oldest remaining
- * fault now keeps the node stopped, so it is removed from the faults to report as having had no effect.
+ * Handles the end of a crash or pause while another fault of the same kind is still active on the node. The oldest
+ * remaining fault is now what keeps the node stopped, so this records that it has had an effect.
  */
 function takeOver(cluster: Cluster, node: Node, kind: "down" | "paused"): void {
   const { id } = node.outages.find((outage) => outage.kind === kind)!;

@@ -9,8 +9,10 @@ import type { Message } from "../program/program.ts";
 
 /**
  * Drops or delays messages in flight. A dropped message is lost at the time it would have arrived. A delayed message
- * arrives later by the given duration, even on a FIFO link. The fault consumes no random numbers and preserves a
- * message's order among simultaneous events, so it does not change any other random sample.
+ * arrives later by the given duration, and later messages can overtake it even on a FIFO link.
+ *
+ * The fault disturbs the rest of the run as little as possible. It draws no random numbers, and the message keeps its
+ * rank for ordering events that occur at the same time.
  *
  * On a connection, a dropped message is retransmitted, and a delayed message holds up all others that have not yet
  * arrived (head-of-line blocking).

@@ -71,13 +71,15 @@ export interface UnappliedFault {
 }
 
 /**
- * Processes the faults that were deferred while a node was down or paused. Marks those that the node applies on restart
- * or resume as having had an effect, and drops the others.
+ * Decides, when a node restarts or resumes, whether the faults that it missed while down or paused have had an effect.
+ * These are `reconfigure` and `load` faults, and faults that cancel out a slowdown. Those that apply now are recorded
+ * as having had an effect. The rest are marked as dropped.
  */
 export function settleUnapplied({ recorder }: Cluster, node: Node, event: "restart" | "resume"): void {
-  // Decide which of the faults that started while the node was stopped apply now:
-  // - A node that resumes from a pause applies every `reconfigure` change, in order.
-  // - A node that restarts gets only the latest value of each setting, and no `load` fault.
+  // Decide which of the faults that started while the node was down or paused apply now:
+  // - A node that resumes from a pause processes the events that it missed, so every `reconfigure` change applies.
+  // - A node that restarts begins with only the latest value of each setting. It misses `load` faults, because the
+  //   crash discarded the event that carried the new rate.
   const applies = ({ id, change }: UnappliedFault): boolean =>
     change === undefined
       ? node.outages.some((outage) => outage.id === id && (event === "resume" || outage.kind !== "load"))

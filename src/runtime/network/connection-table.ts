@@ -24,14 +24,18 @@ export interface ConnectionEnd {
   unacknowledged: number;
   silentSinceUs: number;
   /**
-   * Two events in which this end sent a message. `lastCause` sent the latest message. `silentCause` is recorded as the
-   * cause of a timeout: its message has been waiting for an acknowledgment since `silentSinceUs`.
+   * Event indexes that link a connection timeout to its cause in the trace. `silentCause` is the event that sent the
+   * message that has been unacknowledged since `silentSinceUs`; a timeout names it as its cause. `lastCause` is the
+   * event that sent this endpoint's most recent message.
    */
   silentCause: number;
   lastCause: number;
   /** Whether a timeout check is in the event queue. */
   isTimeoutCheckQueued: boolean;
-  /** The arrival time of this end's latest packet, in microseconds. No later packet arrives before it. */
+  /**
+   * The time at which the last packet that this endpoint sent arrives at the peer, in microseconds. Packets sent
+   * afterward arrive no earlier, which keeps the connection in order.
+   */
   lastArrivalUs: number;
   /**
    * The time of the pending retransmission of a lost packet, in microseconds. Later packets that arrive before this
@@ -177,8 +181,8 @@ export function peerEnd({ ends }: Connection, node: NodeId): ConnectionEnd {
 }
 
 /**
- * Records and returns the arrival time of an end's next packet: `timeUs`, or later if an earlier packet is still in
- * flight.
+ * Returns the arrival time for a packet sent from the connection endpoint `end`, and records it there. The result is
+ * `timeUs`, unless that would overtake the previous packet. In that case it is the previous packet's arrival time.
  */
 export function arriveInOrder(end: ConnectionEnd, timeUs: number): number {
   end.lastArrivalUs = Math.max(timeUs, end.lastArrivalUs);

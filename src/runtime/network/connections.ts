@@ -97,10 +97,11 @@ export function receivePacket(cluster: Cluster, table: ConnectionTable, packet: 
 }
 
 /**
- * Handles a disconnect event by closing the node's end of the connection, and returns true. Returns false instead if:
+ * Tries to close a node's end of a connection for a disconnect event, and returns whether it did. Nothing is closed if:
  * - The end is already closed.
  * - The event is a timeout check, and the connection has not timed out.
- * - The event is a close notification that did not get through.
+ * - The event is the peer's close notification, and it must wait for a retransmission because of packet loss or a
+ *   blocked link. The event is then requeued.
  */
 function tryDisconnect(cluster: Cluster, table: ConnectionTable, packet: ConnectionEvent): boolean {
   const connection = table.at(packet.node, packet.peer);
@@ -144,8 +145,8 @@ function tryAccept(cluster: Cluster, table: ConnectionTable, packet: ConnectionE
 }
 
 /**
- * Returns true if either direction between two nodes drops every packet. A packet does not count as delivered without
- * its acknowledgment.
+ * Returns true if the link between two nodes drops every packet in at least one direction. That is enough to block a
+ * connection, because packets travel in one direction and their acknowledgments in the other.
  */
 function isCut({ network }: Cluster, one: NodeId, other: NodeId): boolean {
   return network.dropsEverything(one, other) || network.dropsEverything(other, one);
@@ -160,9 +161,9 @@ function deferPacket(cluster: Cluster, connection: Connection, packet: Connectio
   const { nowUs, network } = cluster;
   const end = endOf(connection, from);
   const sinceUs = cluster.kernel.queue.scheduledAtUs[packet.slot]!;
-  // A retransmission resends every packet that is waiting at the time. So if this packet was dropped but a successful
-  // retransmission included it, it needs no retransmission of its own. On a slow link, the retransmission may have left
-  // before this packet was first sent, in which case it did not include this packet.
+  // A retransmission resends all packets that are outstanding when it leaves. `isCarried` is true if this packet was
+  // dropped, but a successful retransmission already includes it. On a slow link, also check that the packet was first
+  // sent before that retransmission left.
   const isCarried =
     dropReasonOf(extra) !== DropReason.none &&
     end.resends === 0 &&
@@ -173,7 +174,8 @@ function deferPacket(cluster: Cluster, connection: Connection, packet: Connectio
     requeuePacket(cluster, packet, end.resendUs, reason);
     return true;
   }
-  // The loss of a first transmission was sampled when it was sent. The loss of a retransmission is sampled now.
+  // Decide whether this transmission is lost. For a packet's first transmission, use the outcome that was drawn when
+  // the packet was sent (`reason`). For a retransmission, draw the outcome from the link's current state.
   const isLost = (end.resends > 0 ? network.samplePacketDrop(from, to) : reason) !== DropReason.none;
   if (isLost || isCut(cluster, from, to)) {
     // RFC 6298, section 5.5: the timeout doubles after each failure.
@@ -184,8 +186,8 @@ function deferPacket(cluster: Cluster, connection: Connection, packet: Connectio
   } else {
     if (end.resends === 0) return false;
     end.resends = 0;
-    // Compute when the retransmission arrives. It left `backoffUs` after the first transmission, and under a
-    // `slow-link` fault it needs additional time to cross the link.
+    // Compute when the retransmission arrives. Its send time is that of the first transmission plus the accumulated
+    // backoff (`backoffUs`). Under a `slow-link` fault, add the time to cross the link.
     end.resendUs = Math.max(nowUs, sinceUs + end.backoffUs + network.sampleSlowDelayUs(from, to));
     if (end.resendUs === nowUs) return false;
   }

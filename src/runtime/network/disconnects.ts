@@ -72,8 +72,8 @@ export function scheduleTimeoutCheck(
 }
 
 /**
- * Runs a timeout check. Returns false if nothing has been acknowledged within the timeout, so that the process now
- * closes the connection.
+ * Checks a connection for a timeout. Returns false if the node has unacknowledged messages and the peer has
+ * acknowledged none within the connection's timeout. The caller must then close the node's end of the connection.
  */
 export function isPeerResponsive(cluster: Cluster, connection: Connection, check: ConnectionEvent): boolean {
   const node = cluster.nodes[check.node]!;
@@ -90,8 +90,8 @@ export function isPeerResponsive(cluster: Cluster, connection: Connection, check
 }
 
 /**
- * Notifies a process that a connection has closed. If the process itself timed out, its operating system also notifies
- * the peer.
+ * Notifies a process that a connection has closed. If this process closed the connection because the peer stopped
+ * acknowledging messages (reason `silent`), also sends the peer a close notification.
  */
 export function deliverDisconnect(
   cluster: Cluster,

@@ -38,8 +38,8 @@ export function callsInDoubt(
     if (from === callee && to === caller) ids.add(id);
   for (const { from, to, payload } of pendingMessages(cluster)) {
     const { kind, id, process } = payload as ClientRequest;
-    // A request with `process` set is executed only by that incarnation of the callee. It cannot take effect after the
-    // callee restarts, so it is left out of the result.
+    // A request in flight may still take effect, so its call is in doubt. Skip requests with `process` set. They are
+    // addressed to one incarnation of the callee, and any later incarnation ignores them.
     const isDeliverable = from === caller && to === callee && kind === "Request" && process === undefined;
     if (isDeliverable || (from === callee && to === caller && isSuccess(payload))) ids.add(id);
   }
@@ -51,7 +51,10 @@ export function callsInDoubt(
   return ids;
 }
 
-/** A message that has been sent but not yet handled or dropped. The trace has no record of it. */
+/**
+ * A message that has been sent but not yet handled or dropped. It is not in the trace yet, because the trace records a
+ * message only on delivery or when it is dropped.
+ */
 export interface PendingMessage {
   readonly from: NodeId;
   readonly to: NodeId;
@@ -104,8 +107,9 @@ export function pendingMessages({ kernel: { queue }, nodes }: Cluster): PendingM
   return pending.sort((a, b) => a.cause - b.cause || a.to - b.to || a.dueUs - b.dueUs || a.tag - b.tag);
 }
 
-// Keeps histories sound when the network duplicates a request. A `fail` in a history means that the operation had no effect, but a
-// server that rejects one copy cannot know whether the other copy is executed.
+// The two copies of a duplicated request are marked, so that a server that rejects one copy can report `info`
+// (indeterminate) instead of `fail`. In a history, `fail` means that the operation had no effect, but the other copy
+// may still be executed.
 
 /** Returns the message to deliver as one copy of a duplicated message. */
 export function markCopy(message: Message, copy: 1 | 2): Message | ClientRequest {

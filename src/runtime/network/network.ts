@@ -79,8 +79,9 @@ interface Link {
   /** The default latency. `spec.latencyByMessage` can override it. */
   readonly latency: Distribution;
   /**
-   * Whether routing only needs to sample a delay. This requires a link without loss, duplication, reordering, FIFO
-   * ordering, a bandwidth limit, an active fault or per-message latencies.
+   * True if every message on this link simply arrives after a random delay, which enables the fast path in `route`.
+   * False if the link has loss, duplication, reordering, FIFO ordering, a bandwidth limit, an active fault or
+   * per-message latencies.
    */
   plain: boolean;
   /**
@@ -156,7 +157,10 @@ export class Network {
    * lookup.
    */
   readonly #latency: Distribution | undefined;
-  /** The random stream for the delays of each sender, if `#latency` is set. */
+  /**
+   * The random stream from which each sender's message delays are drawn, indexed by sender. Used only on the fast path
+   * for a large cluster in which all links have the same latency distribution (`#latency`).
+   */
   readonly #delays: (RandomStream | undefined)[] = [];
   /** Incremented whenever a network fault starts or ends, which invalidates the cached copies of links. */
   #version = 0;
@@ -350,14 +354,22 @@ export class Network {
     return (link.lossStream ??= this.#streams.get(`chance:${link.name}`));
   }
 
-  /** Returns a `DropReason`. A blocked link also consumes a random number, so that later samples do not shift. */
+  /**
+   * Decides whether the link drops a message. Returns the reason, or `DropReason.none` if the message gets through.
+   *
+   * The random number for packet loss is drawn even if the link is blocked. Later messages thus get the same random
+   * numbers with and without a partition.
+   */
   #sampleDrop(link: Link): number {
     const isLost = link.loss > 0 && this.#lossStreamOf(link)() < link.loss;
     if (link.blocked) return DropReason.cut;
     return isLost ? DropReason.loss : DropReason.none;
   }
 
-  /** On a FIFO link, extends a delay until all earlier messages have arrived. No message waits for a dropped one. */
+  /**
+   * Returns a message's delay, extended on a FIFO link so that the message cannot overtake earlier ones. Earlier
+   * messages that were dropped do not hold it up.
+   */
   #inOrder(spec: LinkSpec, pair: number, nowUs: number, delayUs: number): number {
     if (!spec.fifo) return delayUs;
     const arrivalUs = Math.max(nowUs + delayUs, this.#lastArrivalUs.get(pair) ?? 0);
@@ -415,9 +427,9 @@ export class Network {
       if (hasLink(condition.links, from, to)) current = variantOf(current, condition);
     if (this.unusedConditions.size > 0) {
       const applied = this.conditions.filter(({ links }) => hasLink(links, from, to));
-      // Remove the faults that affect this link from those to report as having had no effect. If several faults drop
-      // every message on the link, remove only one of them. A cut or partition takes precedence over total loss,
-      // because it also drops messages in flight.
+      // Mark the faults on this link as having had an effect, so that they are not reported as unused. If a fault drops
+      // every message on the link, it makes the others irrelevant, so mark only that fault. Prefer a cut or partition
+      // to 100% packet loss, because a cut or partition also drops messages in flight.
       const all = applied.filter(isBlocking);
       const blocking = all.find(({ kind }) => kind !== "packet-loss") ?? all[0];
       for (const condition of blocking === undefined ? applied : [blocking])

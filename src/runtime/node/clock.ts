@@ -53,9 +53,15 @@ function rate(clock: Clock): number {
 export interface WorkClock {
   /** Virtual time of the last change of speed, µs. */
   readonly sinceUs: number;
-  /** This clock's reading at virtual time `sinceUs`, in microseconds of work. */
+  /**
+   * This clock's reading at virtual time `sinceUs`: how many microseconds a healthy node would have needed for the
+   * processing that this node could do until then.
+   */
   readonly workUs: number;
-  /** Virtual time per unit of work; Infinity while the node is paused. */
+  /**
+   * How many times slower than normal the node runs. With a value of 3, a task that normally takes 1 ms takes 3 ms.
+   * Infinity while the node is paused.
+   */
   readonly slowdown: number;
   /**
    * While the node is paused, its timers that run on this clock (those that model service time), in the order in which

@@ -50,8 +50,8 @@ export function suspendCpu(cluster: Cluster, node: Node): WaitingEvent[] {
 }
 
 /**
- * Puts waiting events back into the kernel's queue. For an event that was taken off the CPU queue by a pause or a
- * change of speed, the remaining CPU time is recomputed at the node's current speed.
+ * Puts events back into the kernel's queue after a node resumes or its CPU speed changes. If an event was already
+ * queued for the CPU, its completion time is recomputed for the node's current speed.
  */
 export function requeue(cluster: Cluster, node: Node, events: readonly WaitingEvent[]): void {
   if (events.length === 0) return;
@@ -88,9 +88,9 @@ export function requeue(cluster: Cluster, node: Node, events: readonly WaitingEv
  */
 function addWait(message: Message, kind: number, waitUs: number, cpuUs: number): Message | ClientRequest {
   const timed = addReceiverTime(message, waitUs, cpuUs);
-  // Set the request's `pausedUs` only if the request arrived during the pause, because the field means that the node's
-  // metrics already include the request (see `holdRequest`). They do not include a request that was already queued for
-  // the CPU when the pause began.
+  // Set `pausedUs` only on requests that arrived during the pause. The field tells the program that the simulator has
+  // already counted the request in the node's metrics (see `holdRequest`), and only those requests were counted. A
+  // request that was queued for the CPU before the pause has the flag `PROCESSED`.
   if (timed.kind !== "Request" || (kind & PROCESSED) !== 0) return timed;
   const request = timed as ClientRequest;
   return { ...request, pausedUs: (request.pausedUs ?? 0) + waitUs };

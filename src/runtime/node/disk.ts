@@ -59,8 +59,8 @@ export interface DiskState {
   isLosingWrites: boolean;
   falselyAcknowledged: DiskWrite[];
   /**
-   * Writes that a sync has acknowledged, but that become durable only at the next periodic flush. They are newer than
-   * any writes that a `disk-lose-writes` fault is holding back.
+   * Writes that a sync has acknowledged, but that become durable only at the next periodic flush. They are all newer
+   * than the writes in `falselyAcknowledged`.
    */
   unflushed: DiskWrite[];
   /**
@@ -117,11 +117,13 @@ export function issueSync(
 }
 
 /**
- * Completes the oldest sync, which makes its writes durable.
+ * Completes the oldest sync, which normally makes its writes durable.
  *
- * For a disk with periodic flushes, `interval` is the index of the current flush interval, and the writes become
- * durable only when the next interval starts. The exception is a sync with `isForced` (one issued with an explicit
- * latency), which persists its cell writes immediately.
+ * On a disk with periodic flushes, the writes wait for the next flush instead. A program can bypass that wait by giving
+ * a sync its own latency, which sets `isForced`. Such a sync immediately persists writes of named values (cells), but
+ * not changes to files.
+ *
+ * @param interval - The index of the current period between two flushes. Undefined for a disk without periodic flushes.
  */
 export function completeSync(disk: DiskState, interval?: number): void {
   const completed = disk.syncs.shift();
@@ -242,7 +244,8 @@ export function flushInterval(cluster: Cluster, node: Node): number | undefined 
   const { stalledSinceUs, stalledUntilUs, stalledBy, unflushed } = node.disk;
   const current = intervalAt(cluster.nowUs);
   if (cluster.nowUs >= stalledUntilUs) return current;
-  // A stalled disk skips its periodic flushes, so it stays in the flush period in which the stall began.
+  // Writes are flushed when the returned index changes. A stalled disk must not flush, so keep returning the index that
+  // was current when the stall began.
   const stalled = intervalAt(stalledSinceUs!);
   if (stalled !== current && node.disk.interval === stalled && unflushed.length > 0)
     cluster.recorder.unusedFaults.delete(stalledBy!);

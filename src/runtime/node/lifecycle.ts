@@ -105,8 +105,8 @@ export function pause(cluster: Cluster, node: Node): void {
 }
 
 /**
- * Resumes a paused node. The CPU continues where it stopped, followed by the events that became due during the pause,
- * in order.
+ * Resumes a paused node. The node first finishes the events that were queued for its CPU before the pause. It then
+ * handles the events that became due during the pause, in order.
  */
 export function resume(cluster: Cluster, node: Node): void {
   if (node.status !== "paused") return;

@@ -14,15 +14,16 @@ import type { UnappliedFault } from "../faults/unused-faults.ts";
 /** An event that is deferred until its paused node resumes. */
 export interface WaitingEvent extends EventFields {
   /**
-   * The time at which this event started to wait for the pause to end, in microseconds. If the event was queued for the
-   * CPU when the pause began, this is the start of the pause. Otherwise, it is the time at which the event became due.
+   * The time since which the pause has delayed this event, in microseconds: the later of the event's arrival and the
+   * start of the pause.
    */
   readonly dueUs: number;
   /** The time at which the event reached the node, in microseconds. */
   readonly arrivalUs: number;
   /**
-   * Set for an event that was queued for the CPU: the time that the CPU still needs for this event and those ahead of
-   * it. The unit is the CPU time of one event, so the value stays valid if the CPU's speed changes.
+   * The CPU work that remains until this event is finished, measured in events. For example, 2.5 means this event, one
+   * ahead of it, and half of the event in progress. Unlike a duration, this value stays valid if the CPU's speed
+   * changes. Set only if the event was queued for the CPU.
    */
   readonly remainingCpuUnits?: number;
 }
@@ -68,7 +69,7 @@ export interface NodeState {
   status: NodeStatus;
   /** The program's state; undefined before the start and while the node is down. */
   state: unknown;
-  /** When its latest process started, µs. */
+  /** The virtual time at which the node last started or restarted, in microseconds. */
   startedUs: number;
   clock: Clock;
   workClock: WorkClock;
@@ -107,19 +108,23 @@ export interface NodeState {
    */
   unapplied: readonly UnappliedFault[];
   /**
-   * Offsets to add to the counters that the node's program reports, in the order of `Program.metrics.measures`. The
-   * offsets include:
-   * - The values that the counters had reached before earlier crashes, because a restart resets them to 0.
-   * - For a counter of waiting time, the time that requests waited during past pauses.
+   * Corrections to add to the counters that the node's program reports, in the order of `Program.metrics.measures`.
+   * They cover what the program cannot count itself, such as:
+   * - The counts from before a crash, because a restart resets the program's counters to 0.
+   * - The time that requests waited while the node was paused and the program was not running.
    *
    * The entries for gauges are 0.
    */
   pastTotals: readonly number[] | undefined;
-  /** The result of `Program.metrics.saveAccounting` at the last crash; immutable. */
+  /**
+   * Data that the program saved at its last crash to keep its metrics exact, such as which messages it had already
+   * delivered (see `Program.metrics.saveAccounting`). Immutable.
+   */
   accounting: unknown;
   /**
-   * The options that had not affected the run by the node's last crash, each with the reason. An option that is missing
-   * here has already had an effect, so it is not reported even if it has none after the restart. Immutable.
+   * The options that were still without effect when the node last crashed, each with the reason. This carries the
+   * report of unused options across restarts: an option is reported only if it is listed here and also stays unused
+   * after the restart. Immutable.
    */
   untriggered: Ineffective | undefined;
   /** One bit for each of `Program.timers` that has ever fired on this node, including before a restart. */

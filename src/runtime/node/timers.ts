@@ -95,8 +95,8 @@ export function updateWorkClock(cluster: Cluster, node: Node): void {
 }
 
 /**
- * Removes a node's timers that model service time from the event queue, and returns them with their remaining work. A
- * timer that has fired and is waiting for the CPU stays in the queue.
+ * Suspends a node's work timers, which model service time. Takes each timer out of the kernel's event queue and returns
+ * it with its remaining work. Skips timers that have already fired and are only waiting for the CPU.
  */
 function suspendTimers(cluster: Cluster, node: Node): SuspendedTimer[] {
   const { queue } = cluster.kernel;

@@ -14,7 +14,7 @@ import type {
   PendingUpdate,
 } from "./program.ts";
 
-/** Uses the node's disk. */
+/** Optional hooks for a program that stores data on its node's disk. */
 export interface DiskCapability<S, O> {
   /** Returns the initial content of the node's disk. Default: empty. */
   formatDisk?(options: O, ctx: Context): Durable;
@@ -91,8 +91,8 @@ export interface AdminCapability<S> {
    */
   readonly undoCommands?: Readonly<Record<string, string>>;
   /**
-   * The number of nodes that a command's `target` can name. With `many`, `onCommand` is called once for each. Default:
-   * none.
+   * Whether a command's `target` can name one node or several. With `many`, `onCommand` is called once for each target
+   * node. If omitted, the program's commands accept no `target`.
    */
   readonly commandTargets?: "one" | "many";
 }
@@ -130,11 +130,11 @@ export interface ConfigCapability<S, O> {
     hasClockSteppedBack: boolean,
   ): Readonly<Record<string, string | false>>;
   /**
-   * The options reported by `untriggeredOptions` whose effect does not depend on a timer firing.
+   * The options that can still be reported as unused (see `untriggeredOptions`) after a timer of the node has had to
+   * wait for a busy CPU. List only options whose effect does not depend on a timer.
    *
-   * A timer that expires while the CPU is busy uses CPU time even if it is canceled before the program sees it. Once
-   * any timer of a node has had to wait for the CPU, only the options listed here can be reported as having had no
-   * effect.
+   * A waiting timer uses CPU time even if it is canceled before the program sees it. So an option that sets a timeout
+   * may have affected the run, although the program never saw the timeout expire.
    */
   readonly timerlessOptions?: readonly string[];
 }
@@ -167,8 +167,8 @@ export interface StoreCapability<S, O> {
    */
   contents?(state: S): ReadonlyMap<string, Value> | undefined;
   /**
-   * Returns this node's log: the client commands from which its state is or will be derived. It is used to count
-   * acknowledged updates that a later leader discarded. Returns undefined for a node without a log.
+   * Returns this node's log of client commands, including those that the node has yet to apply. Metrics use the log to
+   * count acknowledged updates that a later leader discarded. Returns undefined for a node without a log.
    */
   log?(state: S): readonly (ClientRequest | null)[] | undefined;
   /**
@@ -184,9 +184,12 @@ export interface StoreCapability<S, O> {
    */
   ownsKey?(state: S, key: string): boolean;
   /**
-   * For a store in which every replica applies every update: returns the updates that this replica has applied, as
-   * ordered lists. There is one list for each source that orders updates: a single list if a leader does, or one list
-   * per writing replica. Returns undefined if the node keeps no such list. Called at every sample.
+   * Returns the updates that this replica has applied, in order, for a store in which every replica applies every
+   * update. Called at every sample.
+   * - If a leader orders all updates, the result has a single list.
+   * - If each replica orders its own writes, the result has one list per writing replica.
+   *
+   * Returns undefined if the node keeps no such list.
    */
   appliedLogs?(state: S): readonly AppliedLog[] | undefined;
   /**
@@ -209,7 +212,10 @@ export interface StoreCapability<S, O> {
  * many replicas the program needs.
  */
 export interface ReplicationCapability<S, O> {
-  /** Every role that `roleOf` returns and that notes report. Default: none. */
+  /**
+   * All roles that a node of this program can have, such as `leader` and `follower`. Must include every role that the
+   * program returns from `roleOf` or records in a `role` annotation. Default: none.
+   */
   readonly roles?: readonly string[];
   /**
    * Returns the node's role (such as `leader` or `follower`) and term. It must be cheap, because the `leader` selector
@@ -231,7 +237,9 @@ export interface ReplicationCapability<S, O> {
 
 /** Declares which requests the program serves, and how. */
 export interface ServerCapability<S, O> {
-  /** Returns the workload kinds that it supports. Default: those that read and write keys. */
+  /**
+   * Returns the kinds of client workload that the program can serve. Default: the workloads that read and write keys.
+   */
   workloads?(options: O): readonly string[];
   /** Client operations to which the program always responds with `unsupported`. Default: none. */
   readonly unsupportedOperations?: readonly string[];
@@ -289,8 +297,8 @@ export interface ForwardingCapability<S, O> {
    */
   readonly isProxy?: true;
   /**
-   * Set if the program responds before it calls another system, as a queue does. The call graph may then have a cycle
-   * through it.
+   * Set if the program acknowledges a request first and forwards it later, as a queue does. Its callers never wait for
+   * the downstream system, so a scenario may have a call cycle through this program, such as service → queue → service.
    */
   readonly isAsync?: true;
   /**
@@ -316,11 +324,10 @@ export interface ForwardingCapability<S, O> {
   /**
    * Counts the acknowledged messages or writes that the node has yet to deliver. Called at the end of a run.
    *
-   * In the result, `sinceUs` is the time since which the oldest of them has been ready for delivery, for example after
-   * a queue's delivery delay. It is Infinity if none is ready.
-   *
-   * @param missing - The IDs of at-most-once deliveries that are lost: the node still awaits a response, but the
-   *   message is neither in flight nor held by a consumer.
+   * @param missing - The IDs of at-most-once deliveries to exclude from the count, because they were lost on the way to
+   *   or at the consumer.
+   * @returns The count, and the earliest time at which one of the messages became ready for delivery (`sinceUs`). For a
+   *   queue, that is the enqueue time plus the delivery delay. `sinceUs` is Infinity if no message is ready.
    */
   undelivered?(
     state: S,
@@ -391,16 +398,16 @@ export type ContextField = "tenant" | "priority" | "deadline" | "cancellation";
 export type Ineffective = Readonly<Record<string, string | false>>;
 
 /**
- * A prefix for the text that explains why an option has no effect. It means that the option's value is never used.
- * Merely setting the option may still change the run, for example by replacing a default or by causing messages to be
- * sent.
+ * A prefix for the text that explains why an option has no effect. It makes a weaker statement than usual: the
+ * configured behavior never occurs, but deleting the option could still change the run. For example, a default could
+ * then apply instead, or fewer messages could be sent.
  */
 export const NEVER_APPLIES = "never applies: ";
 
 /** How a scenario uses a system, as far as that is known before a run. */
 export interface Usage {
   readonly replicas: number;
-  /** The number of nodes in the system that this system calls. 0 if it calls no system or more than one. */
+  /** The number of nodes in the downstream system, if this system calls exactly one other system. Otherwise 0. */
   readonly calleeReplicas: number;
   /**
    * The maximum number of requests that callers have in flight at one node of this system, or Infinity if no bound is
@@ -438,10 +445,13 @@ export interface Usage {
    */
   readonly tenantProblem: string | false;
   /**
-   * The reason why scheduling by priority has no effect on this system, namely that all of its requests have the same
-   * priority. The text is used in a warning. False if the priorities can differ.
+   * Warning text if all requests to this system have the same priority, so that priority scheduling has no effect.
+   * False if the priorities can differ.
    */
   readonly priorityProblem: string | false;
-  /** The reason why no cancellation can arrive, or false if one can. */
+  /**
+   * Warning text if this system's callers never cancel the requests that they abandon, so that handling cancellations
+   * has no effect. False if a cancellation can reach this system.
+   */
   readonly cancellationProblem: string | false;
 }

@@ -1,4 +1,5 @@
-// Queues and streams send heartbeats to their consumers. The simulator responds for every program, so that any system can be a consumer.
+// Queues and streams send heartbeats to their consumers. The simulator answers these heartbeats on the consumer's
+// behalf, so any program can be a consumer without implementing them.
 import { isExclusiveLeadingRole } from "../../base/index.ts";
 import type { Operation } from "../faults/fault.ts";
 import type { Node } from "../node/node.ts";
@@ -7,9 +8,10 @@ import type { ClientReply, ClientRequest, Message, NodeId } from "./program.ts";
 /**
  * A request that probes whether a process is running.
  *
- * The response waits for the CPU and for a pause to end, but not for the program's work. The response's value is the
- * time in microseconds at which the process started to accept requests, so a changed value means a restart. A process
- * that does not accept requests yet does not respond.
+ * - A busy CPU or a pause delays the response. Requests that are queued inside the program do not.
+ * - The response's value is the time at which the process started to accept requests, in microseconds. A changed value
+ *   therefore reveals a restart.
+ * - A process that is still starting up does not respond.
  */
 export const HEARTBEAT: Operation = { f: "heartbeat", key: "", value: null };
 

@@ -14,7 +14,8 @@ import type { ClientEntry } from "../recording/recorder.ts";
 /** The implementation of `Context` for one node. */
 export class NodeContext implements Context {
   // The fields that every event reads come first, for cache locality: with a thousand nodes, memory access dominates
-  // the cost of an event. The first four belong to `Node`.
+  // the cost of an event. For the same reason, `status`, `state`, `program` and `costUs` are stored here, although they
+  // are properties of the `Node`.
   status: NodeStatus = "up";
   state: unknown = undefined;
   readonly program: Program;
@@ -65,8 +66,8 @@ export class NodeContext implements Context {
 
   isStoppedSpare(id: NodeId): boolean {
     const { spec, status } = this.#cluster.nodes[id]!;
-    // A spare is a replica that starts out down. It is stopped by a crash at time 0, which occurs only after all nodes
-    // are initialized. So at time 0, treat a spare as stopped even if it is still up.
+    // A spare is a replica that starts out down, which is implemented as a crash at time 0. Programs build their member
+    // lists in `init`, before that crash. So at time 0, report a spare as stopped even if it is still up.
     return spec.isSpare === true && (status === "down" || this.#cluster.nowUs === 0);
   }
 

@@ -33,22 +33,33 @@ export interface SystemCall {
   /** The path of the option that names the called system, relative to the program's options. */
   readonly at: readonly (string | number)[];
   readonly system: string;
-  /** The only kind of request that leads to this call. Default: all requests that the program accepts. */
+  /**
+   * Set if the program makes this downstream call only when it serves reads, or only when it serves writes. By default,
+   * it makes the call for both.
+   */
   readonly only?: "reads" | "writes" | undefined;
   /**
    * The fraction of incoming requests that lead to this call. If `only` is set, it is the fraction of that kind of
    * request. Default: 1.
    */
   readonly probability?: number | undefined;
-  /** Whether a call without a policy is retried after a default timeout. */
+  /** True if the program retries this downstream call even when the scenario configures no `policy` for it. */
   readonly retriesByDefault?: true;
   /** Whether a failed call is retried without limit. */
   readonly retriesForever?: boolean;
   /** The relative weight of each of the callee's nodes, by name, if they differ. Default for a node: 1. */
   readonly weights?: Readonly<Record<string, number>> | undefined;
-  /** The nodes that a load balancer selects from: those that pass health checks, fixed shards, or all. */
+  /**
+   * If the caller is a load balancer, how it determines the backends that it can choose from:
+   * - `checked`: it uses the backends that pass health checks.
+   * - `sharded`: it uses a fixed subset of the backends for each tenant (shuffle sharding).
+   * - `static`: it always uses all backends.
+   */
   readonly membership?: "checked" | "sharded" | "static";
-  /** Set if an option other than `policy` limits the number of these calls in flight. */
+  /**
+   * Set if an option other than `policy` limits how many requests the program has in flight to the called system. An
+   * example is a queue's `prefetch`.
+   */
   readonly concurrency?: { readonly option: string; readonly bound?: InFlightBound | undefined } | undefined;
   /** The path of the call's policy relative to the options, if it has one. */
   readonly policyAt?: readonly (string | number)[];
@@ -62,8 +73,8 @@ export interface SystemCall {
    */
   readonly accepts?: (callee: Program) => boolean;
   /**
-   * Validates the caller's options that refer to nodes of the called system. `nodes` lists the node names of that
-   * system.
+   * Validates the caller's options against the names of the called system's nodes (`nodes`). For example, a load
+   * balancer's `weights` must name backends that exist.
    */
   readonly problems?: (nodes: readonly string[]) => readonly OptionProblem[];
   /**
@@ -80,7 +91,7 @@ export interface InFlightBound {
 }
 
 export interface OptionProblem {
-  /** The option's name. */
+  /** The name of the option that failed validation. */
   readonly option: string;
   /** If the value of the invalid option is a map, the key in that map that is invalid. */
   readonly key?: string;

@@ -36,23 +36,25 @@ export interface MetricsCapability<S> {
    */
   measure(state: S, nowUs: number): readonly number[];
   /**
-   * Returns the values of the program's counters and gauges while the node is down. `accounting` is the data that
-   * `saveAccounting` returned at the crash.
-   * - Gauges describe the work that is stored on the node's disk.
-   * - Counters describe the work that was lost in the crash or has expired since. After the restart, the program's own
-   *   counters must include that work, or the totals would decrease.
+   * Returns the values of the program's counters and gauges while the node is down. A program that has `saveAccounting`
+   * must implement this method. For other programs, the values are 0 while the node is down.
    *
-   * Required if the program has `saveAccounting`. By default, all values are 0.
+   * - Gauges report what is on the node's disk, such as the stored messages of a queue.
+   * - Counters report what the crash lost or what has expired since. After the restart, the program's counters must
+   *   start from these counts, or the totals would decrease.
+   *
+   * @param accounting - The data that `saveAccounting` returned at the crash.
    */
   measureDown?(accounting: unknown, nowUs: number): readonly number[];
   /**
-   * Called at a crash. Returns plain data that keeps the program's counters and gauges exact across the crash, such as
-   * which messages were already delivered. `measureDown` and the restarted process receive the data. `durable` is the
-   * disk content after the crash, and `ctx` is read-only.
+   * Called at a crash. Returns plain data that keeps the program's metrics exact across the crash, such as which
+   * messages were already delivered. The data is passed to `measureDown` and `onRestart`.
    *
-   * A real process would have lost this data, so it must not influence behavior. There is one exception: if the model
-   * assumes that some write is durable immediately, without a sync, this data may carry that write across the crash.
-   * The program must list such an assumption in `display.assumptions`.
+   * A real process would have lost this data, so it must not influence behavior. The only exception is a write that the
+   * model treats as durable without a sync. List such a simplification in `display.assumptions`.
+   *
+   * @param durable - The disk content after the crash.
+   * @param ctx - The node's context, for reading only.
    */
   saveAccounting?(state: S, durable: Durable, ctx: Context): unknown;
 }
@@ -63,8 +65,9 @@ export interface MetricsCapability<S> {
  */
 export interface RecoveryCapability<S, O> {
   /**
-   * Returns the temporary states in which the node restricts traffic at `nowUs`, such as an open circuit breaker. A run
-   * that is short compared with the duration of such a state cannot prove that the system never recovers.
+   * Returns the temporary states in which the node restricts traffic at `nowUs`, such as an open circuit breaker. The
+   * system might recover once such a state ends, so the recovery analysis withholds the verdict "not recovered" if the
+   * run is too short compared with the state's duration.
    *
    * @param workUs - The current reading of the node's work clock (`Context.workTime`), which falls behind `nowUs` while
    *   the node is slowed down or paused.
@@ -77,8 +80,12 @@ export interface RecoveryCapability<S, O> {
    */
   reactions?(state: S): readonly Reaction[];
   /**
-   * Returns the node's progress toward changes of behavior that have no pending timer, such as a circuit breaker
-   * opening. `localUs` is the node's wall clock, and `nowUs` is virtual time.
+   * Returns how close the node is to each threshold at which it changes its behavior, such as the number of failures
+   * left until a circuit breaker opens. The recovery analysis needs this because no pending timer announces such a
+   * change.
+   *
+   * @param localUs - The node's wall clock.
+   * @param nowUs - The virtual time.
    */
   countdowns?(state: S, localUs: number, nowUs: number): readonly Countdown[];
   /**
@@ -100,9 +107,9 @@ export interface RecoveryCapability<S, O> {
    */
   spentReserve?(state: S): string | undefined;
   /**
-   * For each system that the node calls, returns two counts since the node started: all requests to that system, and
-   * the requests that the node's concurrency limit rejected or put in a long queue. The entries are in the order of
-   * `ProgramEntry.calls`.
+   * Reports whether the node's concurrency limits, such as bulkheads, hold back its outgoing requests. Returns one
+   * entry for each system that the node calls, in the order of `ProgramEntry.calls`. The counts cover the time since
+   * the node started.
    */
   saturation?(state: S): readonly (Saturation | undefined)[];
   /**
@@ -111,11 +118,10 @@ export interface RecoveryCapability<S, O> {
    */
   outstanding?(state: S): readonly number[];
   /**
-   * Lists the enabled mechanisms that can make an overload worse, because under load they reduce capacity or add work.
-   * Retries and hedging of a call policy are not included.
+   * Lists the enabled mechanisms that can make an overload worse, such as ejecting backends. Omit retries and hedging,
+   * which the caller of this method finds in the call policies.
    *
-   * Each entry is the start of a phrase, to which a report appends the system's name. For example, `ejection by`
-   * becomes `ejection by "lb"`.
+   * A report appends the system's name to each entry. For example, the entry `ejection by` becomes `ejection by "lb"`.
    */
   feedback?(options: O): readonly string[];
 }
@@ -135,12 +141,13 @@ export interface Measure {
    * How the recovery analysis interprets the measure, if at all.
    *
    * - `backlog`: a gauge of queued work. It must return to its baseline.
-   * - `lag`: the time for which the oldest unfinished work has been due, in microseconds. It reveals a stuck backlog,
-   *   even a short one.
+   * - `lag`: how long the oldest unfinished item has been ready for processing, in microseconds. It reveals a stuck
+   *   queue even if the queue holds only a few items.
    * - `in-flight`: a gauge of accepted work. Only its trend matters, because lost requests can stay in it forever.
-   * - `warmth`: a gauge whose growth reduces the load on other systems, such as the number of cache entries.
-   * - `burst`: a gauge of how much of a finite allowance, such as a token bucket, is in use. While it grows, the system
-   *   may be healthy only temporarily.
+   * - `warmth`: how warm the node is, such as the number of entries in a cache. As it grows, the load on other systems
+   *   falls.
+   * - `burst`: how much of a burst allowance is used up, such as the tokens taken from a token bucket. While it grows,
+   *   the system may be healthy only until the allowance runs out.
    * - `completed`: a counter of finished work.
    * - `dropped`: a counter of work that was rejected or discarded.
    */
@@ -198,52 +205,57 @@ export interface Cooldown {
   /** A noun phrase, such as "open circuit breaker". */
   readonly name: string;
   /**
-   * The total duration of the cooldown, in microseconds. Infinity if the passage of time alone does not end the
-   * cooldown.
+   * How long the node's temporary state lasts from start to end, such as the time for which a circuit breaker stays
+   * open, in microseconds. Infinity if waiting alone does not end the state.
    */
   readonly durationUs: number;
   /**
-   * True if this cooldown postpones the harm that a fault causes, as a queue's delivery delay does. An ordinary
-   * cooldown postpones the recovery instead.
+   * True if this temporary state of the node hides a fault's harm until the state ends. For example, a queue's delivery
+   * delay postpones the moment at which messages reach the consumers.
    *
-   * The harm may be yet to come, so such a cooldown rules out the verdict "recovered". It still allows "not recovered".
+   * The harm may be yet to come, so such a state rules out the verdict "recovered". It still allows "not recovered".
    */
   readonly isLatent?: true;
   /**
-   * True if this cooldown repeats, like a rate limit window. Under a steady overload, periods of successes then
-   * alternate with periods of failures.
+   * True if the node's traffic restriction recurs, as when a rate limit is exhausted in every window. Under a steady
+   * overload, periods of successes then alternate with periods of failures.
    */
   readonly isPeriodic?: true;
 }
 
 /**
- * A node's progress toward a threshold at which its behavior changes. Examples are the failures left until a load
- * balancer ejects a backend, and the time that a peer has been silent before a failover. While a countdown advances,
- * the node has not reached a steady state.
+ * How close a node is to a threshold at which its behavior changes. Examples:
+ * - The number of failures left until a load balancer ejects a backend.
+ * - The time for which a peer has been silent, which eventually triggers a failover.
+ *
+ * If a countdown is still advancing at the end of a run, a longer run could get a different recovery verdict.
  */
 export type Countdown = {
   /**
-   * The name of the threshold that the node is approaching, as a noun phrase for reports, such as "circuit breaker
+   * A noun phrase for reports that names the limit at which the node will change its behavior, such as "circuit breaker
    * threshold".
    */
   readonly name: string;
 } & (
   | {
       /**
-       * The number of events (such as failures) or tokens left until the threshold is reached, or 0 if none are being
-       * counted.
+       * How much is left until the node changes its behavior. For example, 3 if a circuit breaker opens after three
+       * more failures. The value can also count tokens. It is 0 if nothing is being counted.
        *
-       * To detect progress, the lists that `countdowns` returns at two different times are compared index by index, so
-       * a countdown must keep its index.
+       * An entry must keep its index in the result of `countdowns`, because results from different times are compared
+       * by index.
        */
       readonly remaining: number;
-      /** The length of the sliding window in which events are counted, in microseconds. Default: unlimited. */
+      /**
+       * How long an event, such as a failed call, keeps counting toward the threshold, in microseconds. An example is
+       * the sliding window of a circuit breaker. Default: forever.
+       */
       readonly windowUs?: number;
     }
   | {
       /**
-       * For a threshold that is a duration, such as a timeout for a silent peer: the time that has counted toward it so
-       * far, in microseconds. It is 0 if no time is being counted, or if the threshold has already been reached.
+       * How much of a timeout has elapsed, in microseconds, such as the time for which a peer has been silent. It is 0
+       * if the timeout is not running or has already expired.
        */
       readonly elapsedUs: number;
     }
@@ -303,7 +315,7 @@ export interface LogCell {
  * occurred.
  */
 export interface Reaction {
-  /** The name of the change of behavior, as a noun phrase for reports, such as "a cold start". */
+  /** A noun phrase for reports that names what the node did on its own, such as "a cold start". */
   readonly name: string;
   readonly count: number;
   /**
@@ -312,8 +324,8 @@ export interface Reaction {
    */
   readonly outageUs?: number;
   /**
-   * True if nothing has happened that could trigger this change of behavior. For a circuit breaker, this means that no
-   * call has failed.
+   * True if the node has seen nothing that could trigger this reaction. For the opening of a circuit breaker, this
+   * means that no call has failed.
    */
   readonly hasNoCause?: boolean;
 }
@@ -322,8 +334,8 @@ export interface Reaction {
 export interface Saturation {
   requests: number;
   /**
-   * The number of requests that the concurrency limit rejected, or that found at least 10 requests (`LONG_QUEUE`)
-   * already waiting for it.
+   * The number of requests that the concurrency limit rejected, plus the number that had to queue behind at least 10
+   * other requests (`LONG_QUEUE`).
    */
   heldBack: number;
 }

@@ -50,8 +50,8 @@ export interface MessageStyle {
 export interface Program<S = unknown, M extends Message = Message, O = unknown> {
   readonly name: string;
   /**
-   * Every kind of message that the program sends, with its display style. A program without `Response` does not serve
-   * clients.
+   * Every kind of message that the program sends, with its display style. A program counts as serving clients only if
+   * it lists the message kind `Response` here.
    */
   readonly messages: Readonly<Record<string, MessageStyle>>;
   /** The name of every timer that the program sets. */
@@ -106,16 +106,17 @@ export interface Load {
 /** An operation that a node has yet to forward. */
 export interface PendingUpdate extends Operation {
   /**
-   * The `session` and `id` of the incoming request. Set only if the node still holds that original request, as a
-   * service does while it processes one.
+   * The `session` and `id` of the `ClientRequest` in which the node received this operation. Set only if the node still
+   * has that request, as a service does while processing it.
    */
   readonly session?: number;
   readonly id?: number;
   /** The systems that may still receive this operation. Default: every system that the node calls. */
   readonly to?: readonly string[];
   /**
-   * Set if the operation has been sent to a single receiver, as in an at-most-once delivery. `node` is the receiver,
-   * and `atUs` is the send time. If the receiver restarts after that time, the operation no longer counts as pending.
+   * Set if the node has handed its only copy of the operation to one receiver, as in an at-most-once delivery. `node`
+   * is the receiver, and `atUs` is the send time. If the receiver has restarted since, delivery checks no longer expect
+   * the operation to reach a store.
    */
   readonly sentTo?: { readonly node: NodeId; readonly atUs: number };
 }
@@ -146,7 +147,10 @@ export interface Context {
    * must find the node that serves requests.
    */
   hasRoles(group: string): boolean;
-  /** Returns true if the group's program handles `Cancel`. */
+  /**
+   * Returns true if the nodes of the system named `group` accept `Cancel` messages, which tell them to stop working on
+   * a request that its caller has abandoned.
+   */
   cancels(group: string): boolean;
   /**
    * True for a spare (a replica that starts out down) that is not running, which a service registry would not list. Use
@@ -154,13 +158,13 @@ export interface Context {
    */
   isStoppedSpare(id: NodeId): boolean;
   /**
-   * Returns the IDs of this node's calls to `callee` that have taken effect, or still may, without this node knowing. A
-   * call qualifies in either of these cases:
+   * Returns the IDs of this node's calls to `callee` that may have succeeded although this node has received no
+   * response. These are the calls for which:
    * - The request is in flight, or `callee` is processing it.
    * - A successful response is in flight or was dropped.
    *
-   * A restart of `callee` does not rule out such a call. A real node cannot have this information, so use it only to
-   * count losses. This method scans all pending events.
+   * Such calls are returned even if `callee` has restarted since. A real node cannot have this information, so use it
+   * only to count losses. This method scans all pending events.
    *
    * @param isOwn - Returns whether a session belongs to this node.
    */
@@ -173,8 +177,8 @@ export interface Context {
    */
   readonly traced: boolean;
   /**
-   * Whether the run records its history. If not, a program may compact data that it retains only for display. It must
-   * never affect behavior.
+   * Whether the run records its history. If not, a program may compact data that it retains only for display. The
+   * program must behave the same for both values of this flag.
    */
   readonly recordsHistory: boolean;
 
@@ -201,11 +205,10 @@ export interface Context {
    */
   localTime(): number;
   /**
-   * Reads the wall clock in order to measure an elapsed time. Use the value only to compare it with a later
-   * `localTime()`.
+   * Reads the wall clock at the start of an interval. Use the value only to compare it with a later `localTime()`.
    *
-   * A clock fault is reported as having had no effect unless the node calls `localTime()` afterward. A call to this
-   * method does not count for that purpose.
+   * This method returns the same value as `localTime`. The difference is in the report of faults that had no effect:
+   * calling `localTime` marks earlier clock faults as effective, and calling this method does not.
    */
   intervalStart(): number;
   /**
@@ -261,8 +264,8 @@ export interface Durable {
 }
 
 /**
- * The time that a request or response spent at its receiver before the program handled it. Set by the simulator. Only
- * measurements, queue timeouts and deadlines may use it.
+ * The time that a request or response spent at its receiver before the program handled it. Set by the simulator. A
+ * program may use it for metrics and to check queue timeouts and deadlines, but not for any other decision.
  */
 export interface ReceiverTime {
   /**
@@ -289,13 +292,13 @@ export interface ClientRequest extends Message, ReceiverTime, Pick<Operation, "o
    */
   readonly attempt?: number;
   /**
-   * Set if this request repeats an earlier one, although `attempt` may not show it. This applies to:
+   * Marks a request as a repetition that `attempt` does not count. It is set on:
    * - A load balancer's retry.
    * - A queue's redelivery.
    * - A retried publish from an outbox, or a retried flush from a write-behind cache.
    *
-   * A load balancer leaves `attempt` at the value that its caller set, because responses and cancellations refer to
-   * that value.
+   * A load balancer cannot increment `attempt`, because its caller uses that number to match responses and
+   * cancellations.
    */
   readonly isResent?: true;
   readonly f: string;
@@ -312,9 +315,11 @@ export interface ClientRequest extends Message, ReceiverTime, Pick<Operation, "o
    */
   readonly token?: Value;
   /**
-   * How long the caller will wait for the response, in microseconds from the send time. Unknown if omitted. Like gRPC's
-   * `grpc-timeout`, it is a remaining duration and not a timestamp, because the clocks of two nodes differ. No caller
-   * waits for work that a server starts after the deadline.
+   * How long the caller will wait for the response, in microseconds from the send time. Unknown if omitted. Work that a
+   * server starts after this deadline is wasted, because the caller has stopped waiting.
+   *
+   * Like gRPC's `grpc-timeout`, the value is a remaining duration and not a timestamp, because the clocks of two nodes
+   * differ.
    */
   readonly deadlineUs?: number;
   /**
@@ -336,9 +341,11 @@ export interface ClientRequest extends Message, ReceiverTime, Pick<Operation, "o
    */
   readonly copy?: 1 | 2;
   /**
-   * The part of `queuedUs` that the request spent waiting for a paused receiver, in microseconds. The simulator has
-   * already added this time to the receiver's counters of waiting time, so the program must not add it to those
-   * counters again.
+   * How long the request waited because its receiver was paused, in microseconds. This is part of the total wait at the
+   * receiver, `queuedUs`.
+   *
+   * A program that reports a metric of request waiting time must leave this part out, because the simulator has already
+   * added it to that metric.
    */
   readonly pausedUs?: number;
 }
@@ -382,7 +389,8 @@ export interface ClientResponse extends ReceiverTime {
   readonly retryAfterUs?: number;
   /**
    * The request's `attempt`, if the server echoes it. A caller can then distinguish a late response to an abandoned
-   * attempt from the response to the next one. Stores omit it, because one response from a store settles all attempts.
+   * attempt from the response to the next one. Stores omit it, so a store's response to any attempt counts as the
+   * response to the whole request.
    */
   readonly attempt?: number;
   /**
@@ -391,13 +399,13 @@ export interface ClientResponse extends ReceiverTime {
    */
   readonly spent?: readonly number[] | undefined;
   /**
-   * Set if the request was served without reaching any system that stores data. The response then has no value, and no
-   * data was changed.
+   * Set if the response does not come from a data store, for example because a service with no downstream calls handled
+   * the request by itself. The response then has no value, and no data was changed.
    */
   readonly isStateless?: true;
   /**
-   * Set by a store that executes every attempt of a request instead of deduplicating them. Another attempt of the same
-   * request may therefore have had a different outcome.
+   * Set on the responses of a store that executes retries instead of deduplicating them. The response then describes
+   * only one attempt. For example, this attempt may have failed although an earlier attempt succeeded.
    */
   readonly executesRetries?: true;
   /**

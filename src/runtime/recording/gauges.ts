@@ -5,18 +5,21 @@ import type { NodeId } from "../program/program.ts";
 /** A gauge that is tracked at every event, because periodic samples would miss the values between them. */
 export interface TrackedGauge {
   /**
-   * The name of the gauge, as in `SampleColumn.name`. The gauge is read only around its node's events, so its value
-   * must not rise between them, or a maximum could be missed. The exception is an age (see `isAge`).
+   * The name of the gauge, as in `SampleColumn.name`.
+   *
+   * The gauge is read only when its node handles an event. To get an exact maximum, choose a gauge that rises only at
+   * events, such as a queue length. For a gauge that rises with time, set `isAge`.
    */
   readonly measure: string;
   /**
-   * True if the gauge is an age in microseconds, such as the age of the oldest message, and so rises with time. Between
-   * events, an age may drop only because the oldest item expires at a fixed age, such as a retention period.
+   * True if the gauge is an age in microseconds, such as the age of the oldest message, and so rises with time. The
+   * tracker assumes that, between events, such a gauge drops only when the oldest item reaches a fixed maximum age,
+   * such as a retention period.
    */
   readonly isAge?: boolean | undefined;
   /**
-   * Selects what is recorded for the gauge. If set, it is the first time at which the gauge's value is in this
-   * inclusive range. Otherwise, it is the gauge's maximum.
+   * If set, the tracker records the first time at which the gauge's value is in this inclusive range. If omitted, the
+   * tracker records the gauge's maximum.
    */
   readonly range?: { readonly atLeast: number; readonly atMost: number } | undefined;
 }
@@ -50,11 +53,12 @@ export interface SavedGauges {
 }
 
 /**
- * Records the exact maxima and first-crossing times of gauges for each interval between two samples.
+ * Tracks gauges exactly between two samples. For each gauge, it records either the maximum or the first time at which a
+ * condition holds, such as "queue length at least 40" or "queue length at most 0".
  *
- * Maxima and `atLeast` bounds are evaluated after every event. An `atMost` bound is evaluated only after the last event
- * at each virtual time, because intermediate values can be transient. For example, a resumed node moves the requests
- * that waited for it into its own queue one event at a time.
+ * Maxima and "at least" conditions are evaluated after every event. An "at most" condition is evaluated only after all
+ * events at the same virtual time have run, because a gauge can dip between them. For example, the queue of a resumed
+ * node can look empty until the requests that waited during the pause are delivered, one event at a time.
  */
 export class GaugeTracker {
   readonly probes: readonly Probe[];
@@ -124,8 +128,9 @@ export class GaugeTracker {
   }
 
   /**
-   * Returns each gauge's maximum, or the first time at which it was in its `range`, for the unfinished sampling
-   * interval. Covers the time up to and including `nowUs`.
+   * Returns the results so far for the unfinished sampling interval, up to and including `nowUs`. For a gauge with a
+   * `range`, the result is the first time at which it was in that range. For any other gauge, the result is its
+   * maximum.
    */
   openResults(nowUs: number): Float64Array {
     return this.#results.map((_, index) => this.#resultUntil(index, nowUs, nowUs));
@@ -157,12 +162,12 @@ export class GaugeTracker {
   }
 
   /**
-   * Returns one gauge's maximum, or the first time at which it was in its `range`, updated to cover the time since the
-   * gauge was last read.
+   * Returns one gauge's result, updated for the time since the gauge was last read. For a gauge with a `range`, the
+   * result is the first time at which it was in that range. For any other gauge, the result is its maximum.
    *
-   * @param nowUs - The current time, up to which an age keeps growing.
-   * @param lastUs - The last instant at which the node's state is known to be unchanged since that reading. Before an
-   *   event, this is `nowUs - 1`.
+   * @param nowUs - The current time. Used for the maximum of a gauge that rises with time, such as a message's age.
+   * @param lastUs - The end of the period in which the node has had no event, inclusive. Just before an event, this is
+   *   `nowUs - 1`.
    */
   #resultUntil(index: number, nowUs: number, lastUs: number): number {
     const probe = this.probes[index]!;
@@ -178,9 +183,11 @@ export class GaugeTracker {
 }
 
 /**
- * Returns the new maximum of an age gauge, given its previous maximum `max`. The gauge is the age of an item, such as
- * the oldest queued message, that was created at `originUs`. That age grows until `nowUs`, unless the item expires
- * earlier, for example at the end of a retention period.
+ * Returns the highest age that an item, such as the oldest queued message, reached by `nowUs`, or `max` if that is
+ * higher. If the item expired before `nowUs`, a binary search finds its age at that moment.
+ *
+ * @param max - The gauge's maximum so far.
+ * @param originUs - The time at which the item's age was 0.
  */
 function maxAge({ read }: Probe, max: number, originUs: number, nowUs: number): number {
   const isPresent = (timeUs: number): boolean => read(timeUs) === timeUs - originUs;
@@ -192,8 +199,10 @@ function maxAge({ read }: Probe, max: number, originUs: number, nowUs: number): 
 
 /**
  * Returns the first time up to `lastUs` at which a gauge's value is between `range.atLeast` and `range.atMost`, or
- * Infinity if there is none. The gauge had `value` at `sinceUs`. Its node has had no event since, and a gauge can only
- * fall between events.
+ * Infinity if there is none.
+ *
+ * The gauge had `value` at `sinceUs`, and its node has had no event since. Without an event, a gauge stays constant or
+ * falls, so a binary search can find the time.
  */
 function firstTimeInRange(
   { node, range, read }: Probe,

@@ -22,7 +22,10 @@ import type { NodeId } from "../program/program.ts";
 export interface Recording {
   /**
    * The kinds of notes (annotations on events, such as `role` or `commit`) to record. The start of a fault is always
-   * recorded. Client operations are not stored in a history. They are passed to `observer`, which only counts them.
+   * recorded.
+   *
+   * A run that uses this configuration also keeps no history. It passes client operations to `observer` instead, which
+   * only counts them.
    */
   readonly notes: ReadonlySet<string>;
   readonly observer: Observer;
@@ -139,19 +142,20 @@ export class Recorder {
   /** Message counts by outcome (delivered, or the cause of the drop), indexed by `EventKind`. */
   readonly arrivals: number[] = NO_ARRIVALS.slice();
   /**
-   * The successful responses that were dropped on their way from a consumer back to a queue or stream. Those calls took
-   * effect without the caller knowing, which `Context.callsInDoubt` reports.
+   * The successful responses that a queue or stream never received. A queue or stream delivers a message by calling a
+   * consumer, so each entry is a message that was processed without the sender's knowledge. Used by
+   * `Context.callsInDoubt`.
    */
   droppedReplies: AppendList<{ readonly from: NodeId; readonly to: NodeId; readonly id: number }> =
     createAppendList();
   /** The number of operations that clients have invoked. */
   started = 0;
   /**
-   * Faults that have started but have not affected anything yet. Maps each fault's ID to the reason to report if the
-   * fault never has an effect. The same ID is stored in `Note.value` when the fault starts.
+   * The faults that have started but have had no effect so far. Maps each fault's ID to the explanation to report if
+   * that is still so at the end of the run. The ID is also the `value` of the fault's note.
    *
-   * The code that applies a fault to a sync, timer or event deletes the fault's entry. Network faults are tracked in
-   * `Network.unusedConditions`.
+   * An entry is deleted as soon as the fault changes something, as when a disk stall delays a sync. Network faults are
+   * tracked separately, in `Network.unusedConditions`.
    */
   unusedFaults = new Map<number, string>();
   /** Aggregates metrics when the history is not recorded. Undefined if it is. */
@@ -203,8 +207,8 @@ export class Recorder {
   #appendToHistory(node: NodeId, entry: ClientEntry, timeUs: number): void {
     const { type, process, f, key, value, error, update, spent } = entry;
     const event = this.#kernel.current;
-    // Explicit literals, because a spread followed by more fields is slow, and a field added later needs a separate
-    // allocation.
+    // For speed, create the entry with its common fields in one object literal. Spreading `entry` and appending fields
+    // is slow, and fields that are assigned after an object's creation need a separate allocation.
     const recorded: { -readonly [field in keyof RecordedEntry]: RecordedEntry[field] } =
       key === undefined
         ? { type, process, f, value, timeUs, event, node }

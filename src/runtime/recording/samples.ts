@@ -17,7 +17,10 @@ export interface Sample {
    * exclude their end.
    */
   readonly before: Float64Array;
-  /** Events in the kernel's queue. This includes work that waits for a CPU, a disk or a link, which no program measures. */
+  /**
+   * The number of events in the kernel's queue. It reveals backlogs that the nodes' own gauges miss, such as work that
+   * waits for a CPU, a disk or a link.
+   */
   readonly pendingEvents: number;
   /** The resources that have at least `MIN_WAIT_US` of queued work. */
   readonly waits: readonly ResourceWait[];
@@ -93,8 +96,9 @@ export interface SampleColumn {
 export class Samples {
   readonly columns: readonly SampleColumn[];
   /**
-   * The indexes of the columns that are also read once between two regular samples (see `OffGridSample`). These are the
-   * gauges of queued work and of work in flight.
+   * The indexes of the columns that hold gauges of queued work and of work in flight. These gauges are also read at a
+   * varying time between two regular samples, which could otherwise always hit the same phase of a periodic workload
+   * (see `OffGridSample`).
    */
   readonly offGridColumns: readonly number[];
   /** The node IDs of the replicas of each replicated store, in the same order as the stores in `Sample.stores`. */
@@ -102,14 +106,14 @@ export class Samples {
   /** Undefined if no gauge is tracked. */
   readonly gauges: GaugeTracker | undefined;
   /**
-   * The time of the next sample, in microseconds. Infinity if the run takes no samples, because it has no clients and
-   * does not sample all counters and gauges.
+   * The time of the next sample, in microseconds, or Infinity if sampling is off. A run without clients takes samples
+   * only in the sampling mode `all`.
    */
   nextUs: number;
   #taken: AppendList<Sample> = createAppendList();
   /**
-   * The counters and gauges as read just before the events at the next sample's time. They are held here while those
-   * events run, and then become `Sample.before`.
+   * A sample at time T reads the counters and gauges twice: before and after the events at T run. This field holds the
+   * first reading until the sample is complete, and is then stored as `Sample.before`.
    */
   #before: Float64Array | undefined;
   /**
@@ -117,19 +121,24 @@ export class Samples {
    * workload cannot cause aliasing. Undefined until the reading for the next sample is taken.
    */
   #offGrid: OffGridSample | undefined;
-  /** The time at which the extra reading of the backlogs (`#offGrid`) is due, in microseconds. */
+  /**
+   * The time of the next `OffGridSample`, in microseconds. That sample reads the backlogs at a varying time between two
+   * regular samples, to avoid aliasing with a periodic workload.
+   */
   #offGridUs: number;
   readonly #offGridReaders: readonly ((nowUs: number) => number)[];
   /** For each node, the indexes of its sampled measures. */
   readonly #sampled: readonly (readonly number[])[];
   /**
-   * The nodes for which the requests and retries sent to them are sampled. In a sample's `values`, these counters
-   * follow the values that the programs report.
+   * The nodes for which the offered load is sampled, as two counters: requests sent to the node, and retries among
+   * them. In a sample's `values`, these counters follow the values that the programs report.
    */
   readonly #offered: readonly NodeId[];
   /**
-   * The nodes for which the total number of waiting requests is sampled, under the name `queued`. `waiting` is the
-   * index in a sample's `values` of the program's own `queue-length` gauge, if it has one.
+   * The nodes for which the gauge `queued` is sampled. It counts all requests that wait at the node: in the program's
+   * own queue, for a pause to end, or for the CPU.
+   *
+   * If the program has a `queue-length` gauge, `waiting` is that gauge's index in `Sample.values`.
    */
   readonly #queued: readonly { readonly id: NodeId; readonly waiting: number | undefined }[];
   /**
@@ -198,8 +207,8 @@ export class Samples {
   }
 
   /**
-   * The time of the next reading of the nodes, in microseconds. The simulation may run all events up to and including
-   * this time, and must then take the reading.
+   * The next time at which the nodes' counters or gauges must be read, in microseconds. The simulation may run all
+   * events up to and including this time. It must then call `takeOffGrid`, `takeBefore` or `take`, whichever is due.
    */
   get horizonUs(): number {
     if (this.#offGrid === undefined) return this.#offGridUs;
@@ -207,16 +216,17 @@ export class Samples {
   }
 
   /**
-   * Whether the next reading is the extra reading of the backlogs between two regular samples, rather than a regular
-   * sample.
+   * Whether `takeOffGrid` is due next. It must be called once before each regular sample, to read the backlogs at a
+   * varying time and so avoid aliasing with a periodic workload.
    */
   get needsOffGrid(): boolean {
     return this.#offGrid === undefined;
   }
 
   /**
-   * Takes the extra reading between two regular samples, which records the nodes' backlogs, CPU queues and replication
-   * progress. Call it after all events up to that reading's time (`horizonUs`) have run.
+   * Records the nodes' backlogs, CPU queues and replication progress at a varying time between two regular samples.
+   * Regular samples alone could always hit the same phase of a periodic workload. Call this once per sampling interval,
+   * after all events up to `horizonUs` have run.
    */
   takeOffGrid(nodes: readonly Node[]): void {
     this.#offGrid = {
@@ -227,8 +237,8 @@ export class Samples {
   }
 
   /**
-   * Reads the counters and gauges of all nodes just before the events at the next sample's time run. If there are no
-   * events at exactly that time, this call can be skipped, because the values would equal those of the sample itself.
+   * Reads the counters and gauges of all nodes for `Sample.before`. Call it when the next sample is due, before running
+   * the events that are scheduled for exactly that time. If there are no such events, the call can be skipped.
    */
   takeBefore(nodes: readonly Node[]): void {
     this.gauges?.closeInterval(this.nextUs);
@@ -270,8 +280,8 @@ export class Samples {
     }
     for (const { id, waiting } of this.#queued) {
       const node = nodes[id]!;
-      // Add the requests that wait for a pause to end only if the program has no `queue-length` gauge, because that
-      // gauge already includes them.
+      // Compute `queued`: the requests in the program's queue, those that are blocked by a pause, and those that wait
+      // for the CPU. The program's `queue-length` gauge, if it has one, already covers the first two.
       values[at++] =
         (waiting === undefined ? (node.held?.count ?? 0) : values[waiting]!) + cpuQueueLength(node);
     }
@@ -487,7 +497,8 @@ export function addReceiverTime(message: Message, waitUs: number, workUs: number
 export function holdRequest(node: Node, message: Message, nowUs: number): void {
   if (!isLoad(message)) return;
   node.held = { count: (node.held?.count ?? 0) + 1, waitedUs: heldTimeUs(node, nowUs), sinceUs: nowUs };
-  // A request that waits through several pauses counts as only one arrival.
+  // If `pausedUs` is set, the request already waited during an earlier pause of this node, and its arrival was counted
+  // then.
   if (message.pausedUs !== undefined) return;
   const retries = isRetry(message) ? 1 : 0;
   addToTotals(node, ({ whilePaused }) =>
@@ -524,8 +535,8 @@ function addToTotals(node: Node, amountOf: (measure: Measure, index: number) => 
 }
 
 /**
- * Called when a node resumes. Adds the total time that requests waited for the pause to end to the node's counters of
- * waiting time, and clears `Node.held`.
+ * Called when a node resumes. Sums the time that requests spent waiting during the pause, and adds the sum to the
+ * node's counters of waiting time. Then clears `Node.held`.
  */
 export function releaseRequests(node: Node, nowUs: number): void {
   if (node.held === undefined) return;

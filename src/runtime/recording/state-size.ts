@@ -44,9 +44,9 @@ export function stateBytes(cluster: Cluster): number {
 }
 
 /**
- * Estimates the size of plain data in bytes from the length of each list and map, without visiting their elements.
- * Several lists share the same log entries, so the estimate per entry is less than an entry's full size, to avoid
- * counting it several times.
+ * Estimates the size of plain data in bytes from the length of each list and map, without visiting their elements. The
+ * size assumed for a log entry is deliberately low, because the same entry object is referenced by several lists and
+ * each list is counted.
  */
 function estimateBytes(value: unknown): number {
   if (typeof value !== "object" || value === null) return 0;

@@ -54,10 +54,11 @@ export interface ClaimResult {
   /** For a false claim, the comparisons that make it false (or else the whole expression), with the observed values. */
   readonly failed?: string;
   /**
-   * Set only in a parameter search, such as `threshold` or `optimize`. Means that the verdict is unknown for one of
-   * these reasons:
+   * Set if the verdict is unknown, but a longer run might decide it. That is the case if:
    * - The run ended before the system reached a steady state.
    * - The verdict depends on requests that are still in flight.
+   *
+   * Only parameter searches, such as `threshold` or `optimize`, detect these cases.
    */
   readonly isUnconfirmed?: true;
   /**

@@ -17,9 +17,9 @@ export function delayClaim(claim: Claim, delayUs: number): Claim {
 }
 
 /**
- * Returns whether a claim can be tested again later in a longer run, by moving the start of its metrics' time spans.
- * Both of these must hold:
- * - At least one of its metrics has a time span that can be moved (see `delayClaim`).
+ * Returns whether a claim can be retested in a longer run by measuring a later period, such as 30s to 60s instead of 0s
+ * to 30s. Both of these must hold:
+ * - At least one of its metrics covers a time span without an explicit end, which `delayClaim` can shift.
  * - The claim uses no total over the whole run, because such a total would grow with the duration.
  */
 export function isOpenEnded({ expression }: Claim): boolean {
@@ -30,8 +30,9 @@ export function isOpenEnded({ expression }: Claim): boolean {
 }
 
 /**
- * Returns whether a claim puts a positive upper limit on a count, such as "at most 5". A longer run can exceed such a
- * limit without any change in the rate.
+ * Returns whether a claim allows some events but limits their number, as in "at most 5 failures". Such a claim depends
+ * on the run's length: at one failure per second, it holds for 5 seconds but not for 10. A limit of 0 does not have
+ * this problem, so it returns false.
  */
 export function limitsCount(expression: Expression<Call>, isNegated = false): boolean {
   if (expression.is === "not") return limitsCount(expression.of, !isNegated);
@@ -42,8 +43,8 @@ export function limitsCount(expression: Expression<Call>, isNegated = false): bo
   const difference = toLinear({ ...expression, operator: "-" });
   if (difference === undefined) return false;
   const signs = operator.startsWith("<") ? [1] : operator.startsWith(">") ? [-1] : [1, -1];
-  // Test whether the limit allows a count above 0, as "at most 5" does but "at most 0" does not. It does if the
-  // comparison holds when one of the counted metrics is 1 and all others are 0.
+  // Distinguish "at most 5 failures" from "at most 0 failures" by testing whether the comparison tolerates a single
+  // event. For each metric in the comparison, evaluate it with that metric set to 1 and all others set to 0.
   return signs.some((sign) => {
     const { weights, constant } = scale(difference, sign);
     return weights.some(
@@ -52,7 +53,10 @@ export function limitsCount(expression: Expression<Call>, isNegated = false): bo
   });
 }
 
-/** A weighted sum of counts, plus a constant. */
+/**
+ * A linear expression over metrics that count events, such as `2 * metric(reads-fail) + metric(writes-fail) - 5`. This
+ * example has the weights [2, 1] and the constant -5.
+ */
 interface Linear {
   readonly weights: readonly number[];
   readonly constant: number;
@@ -102,7 +106,10 @@ const NEGATED: Readonly<Record<string, string>> = {
   "!=": "==",
 };
 
-/** Matches the unitless metrics that are gauges and so do not accumulate. */
+/**
+ * Matches unitless metrics that are levels, such as a queue length, rather than counts of events. `isCount` excludes
+ * them, because they do not accumulate over a longer run.
+ */
 const GAUGE_METRIC =
   /^(in-flight mean|queue-length max|consumer-lag max|operations-in-flight|staleness-versions .*)$/;
 

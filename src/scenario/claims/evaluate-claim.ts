@@ -29,9 +29,9 @@ export function evaluateClaim({ description, expect, expression }: Claim, run: C
         .find((one) => one !== undefined);
       const [cause, advice] = UNCERTAINTIES[discards ?? "in-flight"];
       const text = `${result.found}, but ${cause} at best ${joinDistinct(best)}. ${advice}`;
-      // Set `isUnconfirmed` only if the verdict depends on requests in flight, which a longer run would resolve. If it
-      // depends on messages that a queue or stream may have discarded, a longer run would not reveal their outcome. It
-      // would only make them a smaller fraction of all requests.
+      // `isUnconfirmed` means that a longer run could decide the verdict. That is true for requests in flight, which
+      // would complete. It is false for possibly discarded messages, whose outcome stays unknown however long the run
+      // is. A longer run would only dilute those messages among more requests.
       return {
         ...result,
         verdict: "unknown",
@@ -58,9 +58,11 @@ export function evaluateClaim({ description, expect, expression }: Claim, run: C
 }
 
 /**
- * In a parameter search, a metric assumes the worst about requests whose outcome is uncertain. If assuming the best
- * would change a claim's verdict, the verdict is unknown. This table has the explanation and the advice to show for
- * each cause of such uncertainty.
+ * The explanation and the advice to show when a claim's verdict is unknown because some requests have an uncertain
+ * outcome, by cause of the uncertainty.
+ *
+ * This occurs only if the claim is the condition of a parameter search. The claim is then evaluated twice, assuming the
+ * worst and the best outcome for those requests. The verdict is unknown if the two results differ.
  */
 const UNCERTAINTIES = {
   "in-flight": ["if the remaining requests complete,", "Use a longer run.until, or a client `deadline`"],
@@ -101,8 +103,10 @@ function explain(
 
 /**
  * Returns the callbacks through which `evaluate` obtains the results of a claim's function calls. The callbacks also
- * collect the explanations in `found` and `failed`.
+ * collect text that explains the claim's verdict.
  *
+ * @param found - Receives the result of each function call, such as `metric(max-term) is 2`.
+ * @param failed - Receives the comparisons that make the claim false.
  * @param parent - The operator node, such as a comparison, whose operands these callbacks evaluate.
  */
 function environmentOf(
@@ -153,7 +157,10 @@ function evaluateCall(call: Call, run: ClaimContext): ClaimCallResult {
   return unknown === undefined ? claimEvaluators[call.name as ClaimFunctionName](call, run) : { unknown };
 }
 
-/** Returns the metrics that have a lower bound whenever the expression is true. */
+/**
+ * Returns the metrics for which the expression requires a minimum value, such as `availability` in
+ * `metric(availability) > 0.99 and …`.
+ */
 function boundedBelow(expression: Expression<Call>): MetricRequest[] {
   if (expression.is !== "binary") return [];
   const { operator, left, right } = expression;
@@ -163,8 +170,8 @@ function boundedBelow(expression: Expression<Call>): MetricRequest[] {
       ...([">", ">=", "=="].includes(operator) ? [first] : []),
       ...(["<", "<=", "=="].includes(operator) ? [second] : []),
     ].flatMap((side) => (side.is === "reference" ? (side.target.metric ?? []) : []));
-  // An upper bound on the error rate is a lower bound on the availability, so also return `availability` for a
-  // condition such as `metric(error-rate) < 0.01`.
+  // `metric(error-rate) < 0.01` is equivalent to `metric(availability) > 0.99`. So treat a maximum error rate as a
+  // minimum availability.
   const implied = metricsOnLargerSide(right, left)
     .filter(({ name }) => name === "error-rate")
     .map((request) => ({ ...request, name: "availability" }));

@@ -20,17 +20,19 @@ import type { Call, ClaimFunctionName } from "./functions.ts";
 /** A finished run against which claims are evaluated. */
 export interface ClaimContext {
   /**
-   * The metrics for which the surrounding condition sets a minimum, such as `availability` in
-   * `metric(availability) > 0.99 and …`. A minimum availability already limits failures, so a latency metric in the
-   * same condition then excludes failed requests (see `objectiveValue`).
+   * The metrics for which the claim also requires a minimum value, through `and`. For example, in `metric(availability)
+   * > 0.99 and metric(latency p99) < 50ms`, the list contains `availability`.
+   *
+   * Failed requests normally count as infinitely slow in a search. In this example, the latency ignores them, because
+   * the first comparison already limits their number (see `objectiveValue`).
    *
    * Set only if the claim is the condition of a parameter search, such as `threshold` or `optimize`.
    */
   readonly bounded?: readonly MetricRequest[];
   /**
-   * Explains that the run is too short to average over a slow cycle in the scenario, such as periodic pauses or a TTL.
-   * Metrics whose time span has no explicit end are then unknown. Set only in a parameter search, and only if the run
-   * is too short.
+   * In a parameter search, a message that is set if the run is too short to average over something periodic in the
+   * scenario, such as recurring pauses or the expiry of a TTL. Metrics whose time span has no explicit end are then
+   * reported as unknown, with this message as the reason.
    */
   readonly shortRun?: string | undefined;
   /**
@@ -39,8 +41,8 @@ export interface ClaimContext {
    */
   readonly rejectsTransients?: true;
   /**
-   * If true, metrics assume the best outcome for requests that never completed, even though the run was extended past
-   * its end to let them finish. Used only in a parameter search.
+   * If true, metrics assume the best possible outcome for requests whose outcome is unknown, instead of the worst. A
+   * parameter search evaluates a claim both ways to see whether those requests can change the verdict.
    */
   readonly assumesBestCase?: true;
   readonly view: RunView;
@@ -83,10 +85,9 @@ export const claimEvaluators: Readonly<
   metric({ metric }, { view, bounded, shortRun, rejectsTransients, assumesBestCase }) {
     if (view.counted !== undefined && requiresHistory(metric!)) return { unknown: NO_HISTORY };
     const objective = bounded && objectiveValue(metric!, bounded, view);
-    // Decide whether to check that the run determines the metric's value, which requests still in flight can prevent.
-    // In a parameter search, a latency or availability value (one that has a `coverage`) needs no such check, because
-    // it already includes the eventual outcomes of those requests. Any other value is checked as it is outside a
-    // search.
+    // Requests that are still in flight at the end can leave a metric's value uncertain. `isOpen` is true if that must
+    // be checked. A parameter search skips the check for latency and availability values (those with a `coverage`),
+    // because it has already simulated the outcomes of those requests.
     const isOpen =
       objective?.unknown === undefined && (objective?.coverage === undefined || objective.value === null);
     const unknown = isOpen ? whyUnknown(metric!, view) : undefined;
@@ -94,8 +95,8 @@ export const claimEvaluators: Readonly<
     // If the run is too short to average over a slow cycle, such as periodic pauses or a TTL, the metric is unknown.
     // The exceptions are:
     // - The metric's time span has an explicit end.
-    // - The value is unbounded, and would stay so in a longer run.
-    // - The metric is `recovered`.
+    // - The value is already Infinity, which a longer run would not change.
+    // - The requested metric is the one named `recovered`, which reports the recovery verdict.
     if (
       shortRun !== undefined &&
       metric!.toUs === undefined &&

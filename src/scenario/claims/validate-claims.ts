@@ -13,8 +13,11 @@ interface ValidatedClaims {
 }
 
 /**
- * Parses all claims and selects those that apply to this run. A claim matches if the run has every setting in the
- * claim's `with`. Of the matching claims, only the most specific apply: those that list the most settings.
+ * Parses all claims and selects those that apply to this run.
+ *
+ * Under its `with` key, a claim can list the scenario settings that it was written for. It is a candidate if this run
+ * has all of those settings. Only the candidates that list the most settings are selected. For example, a candidate
+ * that lists one setting displaces all claims without `with`.
  */
 export function validateClaims(
   { claims: written = [] }: Sections,
@@ -69,10 +72,11 @@ const MODEL_SECTIONS = [
 ] as const;
 
 /**
- * Returns whether a claim was written for settings other than those of this run. Both of these must hold:
- * - The claim was already in the scenario before any edits or `--set` overrides.
- * - Those edits or overrides changed the simulated system or the run's duration. Changes to the settings that the claim
- *   itself requires, under its `with` key, do not count.
+ * Returns whether a claim may be outdated, because edits or `--set` overrides changed the simulated system or the run's
+ * duration after the claim was written.
+ *
+ * A claim that those edits added or modified is up to date. Settings that the claim lists under its `with` key are
+ * ignored, because the claim was written for their new values.
  */
 function isForOtherSettings(
   { description, expect }: Claim,

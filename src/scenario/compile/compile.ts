@@ -122,8 +122,8 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
 }
 
 /**
- * The recovery analysis combines the requests of client groups with similar workloads. For that purpose, all request
- * rates up to this value (10 per second) count as equal.
+ * The recovery analysis pools client groups whose workloads are the same. Groups with request rates up to this value
+ * (10 per second) are pooled even if their rates differ.
  */
 const MAX_SMALL_RATE_PER_US = 1e-5;
 
@@ -159,7 +159,7 @@ function timeLimitRounding(groups: readonly ClientGroup[]): (policy: CallPolicy)
 /**
  * Returns a key that is equal for client groups with similar workloads. The key ignores:
  * - The number of clients.
- * - Differences between request rates of up to 10 per second.
+ * - The exact request rate, if it is at most 10 per second.
  * - Small differences (at most 1%) between timeouts or deadlines.
  */
 function workloadKey(

@@ -8,8 +8,9 @@ const DEFAULT_QUIET_PERIOD_US = 5_000_000;
 /** The maximum expected number of faults that a nemesis may generate. */
 export const MAX_NEMESIS_FAULTS = 10_000;
 /**
- * A hard limit on the number of generated faults. It guards against an `every` distribution whose mean is a poor
- * predictor of the count. Other valid distributions never approach the limit.
+ * A hard limit on the number of generated faults. Validation limits only the expected number, which is based on the
+ * mean gap between faults (`every`). This limit is reached only if the sampled gaps are mostly far shorter than their
+ * mean.
  */
 const HARD_FAULT_LIMIT = 2 * MAX_NEMESIS_FAULTS;
 

@@ -84,9 +84,9 @@ export function requiresSamples(scenario: Scenario): boolean {
 }
 
 /**
- * Returns `all` (sample every counter and gauge of every node) if any requested metric is computed from samples. By
- * default, a run without services samples only what the recovery analysis needs, which would omit data such as that of
- * a data store's clients.
+ * Returns `all` (sample every counter and gauge of every node) if any requested metric is computed from samples.
+ * Otherwise, returns undefined to select the default. The default would not be enough for such a metric: a run without
+ * services samples only what the recovery analysis needs.
  */
 export function samplingOf(scenario: Scenario): "all" | undefined {
   return requiresSamples(scenario) ? "all" : undefined;

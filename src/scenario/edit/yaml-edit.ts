@@ -51,9 +51,10 @@ export function parsesTo(text: string, data: unknown): boolean {
 }
 
 /**
- * Returns the splices that change a map's data to `after`, leaving unchanged values untouched. The first removed key is
- * renamed to the first added key, and so on, so changing `crash: n1` to `pause: n1` preserves the entry's position and
- * comments.
+ * Returns the splices that change a map's data to `after`, leaving unchanged values untouched.
+ *
+ * If some keys are removed and others are added, they are paired in order and treated as renames. So changing
+ * `crash: n1` to `pause: n1` preserves the entry's position and comments.
  */
 export function changeMap(yaml: YamlText, map: YAMLMap, before: Entry, after: Entry): Splice[] {
   const oldKeys = Object.keys(before).filter((key) => !Object.hasOwn(after, key));
@@ -201,7 +202,10 @@ export function lineEnd(text: string, at: number): number {
   return end > at && text[end - 1] === "\r" ? end - 1 : end;
 }
 
-/** Returns the start of the line with a list item's dash. This is an earlier line if the item starts below its dash. */
+/**
+ * Returns the offset of the start of the line that holds a list item's dash. The item's content starts at offset `at`,
+ * which can be on a later line than the dash.
+ */
 export function dashLine(text: string, at: number, column: number): number {
   let start = lineStart(text, at);
   while (start > 0 && text.slice(start, start + column).trim() !== "-") start = lineStart(text, start - 1);

@@ -52,8 +52,9 @@ export interface CheckResult {
   /** Set if the scenario expects this check to fail. */
   readonly expected?: "invalid";
   /**
-   * Set for an invariant that tests the simulator's own bookkeeping rather than the simulated system, unless the
-   * scenario lists it by name.
+   * Set if this check tests the simulator's own bookkeeping rather than the simulated system. Reports omit such a check
+   * unless it fails. The flag is left unset if the scenario lists the check by name, so that the check is always
+   * reported.
    */
   readonly isSelfCheck?: true;
   /**
@@ -97,7 +98,10 @@ export function isSelfCheck(check: string): boolean {
 
 /** The checks that apply to the history of one kind of workload. */
 interface WorkloadChecks {
-  /** The family of consistency levels, or undefined if the workload has none. */
+  /**
+   * Selects the consistency levels that apply: those for single objects, such as `linearizable`, or those for
+   * transactions, such as `strict-serializable`. Undefined if none apply.
+   */
   readonly family: Family | undefined;
   /** The model of the object stored under each key. */
   readonly model: string;
@@ -199,8 +203,9 @@ export function expandChecks(
 }
 
 /**
- * Returns a more specific error message than "unknown check" if `name` is an invariant of a program that no system
- * runs. If a running program has an invariant of the same name, the message suggests it.
+ * Improves the "unknown check" error for an invariant that exists but belongs to a program that the scenario does not
+ * use. An example is `raft/election-safety` in a scenario without Raft. If one of the scenario's programs has an
+ * invariant with the same name after the slash, the error suggests it.
  */
 function foreignInvariant(name: string, accepted: readonly string[]): Partial<Diagnostic> {
   const [program = "", property = ""] = name.split("/");

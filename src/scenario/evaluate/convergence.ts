@@ -89,8 +89,8 @@ function isPersistent(
 ): boolean {
   const { cluster } = run;
   const copy = copyOf(run, run.untilUs + SETTLE_US);
-  // Limit the copy to three times the events of the run that it continues. That run lasted at least as long as this
-  // extension, so the copy reaches the limit only if its event rate rises sharply.
+  // Continue the copy of the run for `SETTLE_US`, with a budget of three times the original run's number of events. The
+  // original run lasted at least `SETTLE_US`, so the budget runs out only if the event rate rises sharply.
   const isFinished = copy.run(copy.spec.untilUs, 3 * cluster.events);
   return isFinished && findDifference(copiesOf(copy, replicaIds), isPending) === difference;
 }

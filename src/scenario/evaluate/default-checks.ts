@@ -3,8 +3,9 @@ import { callersOf, type ClientGroup, type System } from "../topology/systems.ts
 
 /**
  * Returns the client groups that get a default consistency check: those that call a store or a proxy for a store.
- * Excludes stores that are also written through a queue, because the queue's acknowledgment does not make a write
- * visible.
+ *
+ * Excludes the clients of a store that is also written through a queue. A queue acknowledges a write before the store
+ * has it, so a read could miss an acknowledged write and fail the check although the store is correct.
  */
 export function groupsWithDefaultChecks(
   systems: readonly System[],

@@ -33,8 +33,8 @@ export interface Delivery {
    */
   readonly isRequired: boolean;
   /**
-   * Whether any update that can be routed to this store was acknowledged to its client or was received by this or any
-   * other store. If not, there is nothing to check.
+   * Whether there is anything to check for this store. True if at least one update that can be routed to it was
+   * acknowledged to a client or has reached some store.
    */
   readonly hasUpdates: boolean;
   /**
@@ -55,8 +55,9 @@ export interface Delivery {
    */
   readonly pending: readonly Operation[];
   /**
-   * The kinds of anomaly that appear only if the uncommitted tail of a log is included. They are uncertain: the tail
-   * may still be discarded, or may have been committed before a crash.
+   * The kinds of anomaly that appear only if log entries that are not known to be committed are included. Such an
+   * anomaly may or may not be real. The entries could still be discarded, but they could also be committed already, if
+   * a crash erased the knowledge of the commit.
    */
   readonly uncommitted: readonly Anomaly[];
   /**
@@ -163,8 +164,10 @@ export function whyUninspected(
 export const MAX_TRANSIT_US = 1_000_000;
 
 /**
- * Returns the largest number of updates that any one store has yet to apply at `endUs`. Considers only stores that have
- * a stuck update: one that is still pending more than `MAX_TRANSIT_US` after it was acknowledged.
+ * Returns the largest number of updates that any one store has yet to apply at `endUs`.
+ *
+ * A store is considered only if one of its pending updates was acknowledged more than `MAX_TRANSIT_US` ago. All of its
+ * pending updates then count, including recent ones.
  */
 export function countUndelivered(deliveries: readonly Delivery[], endUs: number): number {
   const isStuck = ({ type, completeUs }: Operation): boolean =>

@@ -83,8 +83,8 @@ export interface RunReport {
   /**
    * For each metric whose value is null, the reason, if known.
    *
-   * If the run is unfinished or is part of a parameter search (`EvaluateOptions.isObjective`), only one reason is
-   * reported: that the run did not reach a time that the metric needs.
+   * In an unfinished run or a parameter search, this covers only metrics that are null because the run stopped too
+   * early for them. Other null metrics have no entry.
    */
   readonly whyUnknown?: Readonly<Record<string, string>>;
   /**
@@ -92,15 +92,18 @@ export interface RunReport {
    * (`EvaluateOptions.isObjective`).
    */
   readonly metricNotes?: Readonly<Record<string, string>>;
-  /** The reason why a value is infinite, by metric. Set only with `EvaluateOptions.isObjective`. */
+  /**
+   * For each metric whose value is Infinity, the reason, such as a backlog that keeps growing. Set only if the run is
+   * part of a parameter search (`EvaluateOptions.isObjective`).
+   */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
   /** See `RunResult.metricBounds`. */
   readonly metricBounds?: Readonly<Record<string, readonly [low: number, high: number]>>;
   /** The outcomes of all client requests. Set only with `EvaluateOptions.isObjective`. */
   readonly requests?: Outcomes;
   /**
-   * The queues, streams and caches that discarded messages or lost writes. Set only if the run is part of a parameter
-   * search (`EvaluateOptions.isObjective`).
+   * The queues, streams and caches that discarded messages or lost writes. Set only if the run is one of the trials of
+   * a search for the best configuration, such as `optimize` (see `EvaluateOptions.isObjective`).
    */
   readonly discards?: readonly Discards[];
   /**
@@ -113,13 +116,16 @@ export interface RunReport {
 export interface EvaluateOptions {
   /**
    * Whether the run is part of a parameter search, which uses the claims as its constraint and the metrics as its cost.
-   * In this mode, a configuration cannot get a better result by leaving requests unserved. See `objectiveValue`.
+   *
+   * In this mode, requests that fail or never complete count as infinitely slow. A configuration could otherwise
+   * improve its latency by dropping slow requests. See `objectiveValue`.
    */
   readonly isObjective?: boolean;
   /**
-   * Whether to count the acknowledged updates that the store discarded, because a run can lose updates and still pass
-   * every check. The count is reported in `RunReport.discarded`. If the scenario requests the metric
-   * `discarded-writes`, the count is reported as that metric instead.
+   * Whether to count the acknowledged updates that the store discarded. The count is useful because a run can lose
+   * updates and still pass every check.
+   *
+   * It is reported in `RunReport.discarded`, unless the scenario already reports it as the metric `discarded-writes`.
    */
   readonly countsDiscarded?: boolean;
   /**
@@ -149,9 +155,9 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   const untilUs = done ? cluster.spec.untilUs : cluster.nowUs;
   const run = { cluster, counted, stores, operations: named, untilUs, ...options };
   // Select the stores that each check runs on:
-  // - If the scenario lists no `checks`, each store gets the default checks for its clients' workload. A default check
-  //   may then cover only some stores.
-  // - A check that the scenario lists, or that one of its claims refers to, runs on all stores.
+  // - A check that the scenario names, in `checks` or in a claim, runs on all stores.
+  // - A default check runs only on the stores whose workload calls for it. For example, `linearizable` runs on a store
+  //   with a key-value workload, but not on one with transactions.
   const storesFor = (name: string) =>
     scenario.document.checks !== undefined || name.includes("/")
       ? stores
@@ -165,7 +171,9 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
         : withScope(runChecks([name], { ...run, stores: storesFor(name) })[0]!, storesFor(name), stores),
     )
     .map((check) => {
-      // In an unfinished run, the expected violation may still occur.
+      // A scenario can declare that a check is expected to fail. If the check has not failed, waive that expectation in
+      // two cases: the run is unfinished, so the violation may still occur, or the run overrides the scenario's
+      // settings.
       const isWaived = (options.isVariant === true || !done) && check.verdict !== "invalid";
       if (scenario.violations.includes(check.name) && !isWaived) return withExpectation(check);
       // Flag the invariants that test the simulator's own bookkeeping, so that reports omit them unless they fail. If
@@ -209,8 +217,8 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   const hasSubject = claims.length > 0 || checks.some(({ name }) => name.includes("/"));
   const isIdle =
     done && requests.started === 0 && (!hasSubject || cluster.nodes.some(({ isReplica }) => !isReplica));
-  // A default check may cover only some of the stores. Ignore such a check if none of those stores received a request
-  // but other systems did.
+  // Leave out a default check whose stores received no requests, because it tested nothing and should not affect the
+  // verdict or the summary. Keep it if the whole run was idle or recorded no history.
   const relevant = checks.filter(
     ({ name }) =>
       complete.includes(name) ||
@@ -227,8 +235,8 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   const lost = countsLoss ? discardedWritesMetric.compute(view) : null;
   const recovery = done ? recoveryOfView(view) : undefined;
   const unreached = scenario.metrics.map((metric) => {
-    // A recovery metric without a `to` clause measures the run's last fault. In an unfinished run, that fault may not
-    // have started yet.
+    // A recovery metric without a `to` clause measures the run's last fault. In an unfinished run, more faults may
+    // follow, so the metric has no value yet.
     const needsEnd = knownMetric(metric.name)!.readsRecovery && metric.toUs === undefined;
     return whyUnreached(metric, view) ?? (needsEnd && !done ? RUN_UNFINISHED : undefined);
   });
@@ -258,9 +266,9 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
       ? deliveriesOf(cluster, view.notes, view.operations)
       : [];
   const inFlight = requests.started - requests.succeeded - requests.failed;
-  // A request is overdue if it has been in flight much longer than similar requests took. Counting such requests takes
-  // a pass over the history. Single runs, which set `countsDiscarded`, always count them. The many runs of an
-  // experiment count them only if the system did not recover.
+  // Decide whether to count overdue requests: those that have been in flight much longer than similar requests took.
+  // Counting takes a pass over the history. That is affordable in a standalone run, which is recognized here by
+  // `countsDiscarded`. An experiment has many runs, so it counts only in those that did not recover.
   const countsOverdue = done && (options.countsDiscarded === true || recovery?.kind === "not-recovered");
   const hasAcknowledged = countsLoss && view.operations.some((one) => isUpdate(one) && one.type === "ok");
   const growth =
@@ -288,9 +296,10 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     lostUpdates: countsLoss ? (lost ?? lostUpdates.compute(view) ?? undefined) : undefined,
     lossKind: lost !== null ? "discarded" : countsLoss && hasSizedUpdates(view) ? "amount" : "updates",
     whyLossIsUnknown: hasAcknowledged && lost === null ? discardedWritesMetric.whyUnknown!(view) : undefined,
-    // Undelivered updates are a backlog, which a recovery verdict already reports, so they are normally omitted if
-    // there is such a verdict. Count them anyway if there is a delivery check. Otherwise, the summary could lead with a
-    // passed check, such as "No update lost", while updates are still stuck.
+    // A recovery verdict already reports backlogs, so report undelivered updates only in these cases:
+    // - The run has no recovery verdict.
+    // - The run has a delivery check. Its title, such as "No update lost", would be misleading alone while updates are
+    //   stuck.
     undelivered: recovery === undefined || hasDeliveryCheck ? countUndelivered(deliveries, view.untilUs) : 0,
     skippedChecks,
     discards: done ? withMissingDeliveries(discards, cluster) : discards,
@@ -307,8 +316,9 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   });
   const metricBounds = scenario.metrics.flatMap((metric, index) => {
     const value = metrics[index]![1];
-    // Report lower and upper bounds for a metric whose exact value the run does not determine. A latency metric needs
-    // none, because the report's `coverage` field already says which requests the metric excludes.
+    // If the run ended too early to determine a metric's exact value, report the range that the value lies in. Skip
+    // metrics that are reported with request counts (`coverage`), such as latencies. Those counts already show how many
+    // requests the value leaves out.
     const needsBounds =
       done && !costs && unreached[index] === undefined && !coverage.some(([text]) => text === metric.text);
     const bounds = needsBounds ? computeBounds(metric, value, view) : costs?.[index]?.bounds;
@@ -356,11 +366,12 @@ function countMismatches({ counted, operations }: RunView): number {
 }
 
 /**
- * Returns whether a run has checks, but all of them have the verdict `inapplicable`, so that nothing was verified.
+ * Returns whether a run verified nothing because all of its checks have the verdict `inapplicable`.
  *
- * - If there are checks other than invariants, only those are considered. Invariants hold even in a total outage or an
- *   idle system, so a passed invariant does not show that anything was tested.
- * - Returns false if a check was skipped because the run records no history. Such a run is not meant to be checked.
+ * Invariants are ignored unless they are the only checks, because they hold even in an idle system or a total outage.
+ *
+ * Returns false for a run without checks, and for a run that skipped a check because it deliberately records no
+ * history.
  */
 function hasOnlyInapplicableChecks(all: readonly CheckResult[]): boolean {
   const historyChecks = all.filter(({ name }) => !name.includes("/"));

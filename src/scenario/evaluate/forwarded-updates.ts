@@ -20,23 +20,24 @@ export interface ForwardedUpdate {
   /** A replica of the store that the update was forwarded to. */
   readonly to: NodeId;
   /**
-   * The client's operation, as it appears in the history of the store that it was forwarded to. The client's result may
-   * not reveal what happened in that store. In that case, the operation is marked as indeterminate (`info`) and gets
-   * its own history process.
+   * The client's operation, as it appears in the history of the store that it was forwarded to.
+   *
+   * Its outcome in that store is unknown if only some updates are forwarded, or if it is a compare-and-set on a key
+   * with other writers. The operation then has the type `info` (indeterminate) and, as in Jepsen, a new process ID.
    */
   readonly update: Operation;
   /**
-   * If `update` is marked as indeterminate (`info`) because its outcome in the second store is unknown, the reason why
-   * it is unknown.
+   * Explains why the update's outcome is unknown in the store that it was forwarded to. Undefined if the outcome is
+   * known.
    */
   readonly whyUncertain?: string;
 }
 
 /**
- * Returns the updates that were sent to one store but are also visible to the clients of another. They are in order of
- * invocation, and their keys have no system prefix.
+ * Returns the updates that were sent to one store but are also visible to the clients of another, in order of
+ * invocation. The returned updates have plain keys, such as `x`.
  *
- * @param operations - All operations, with keys qualified by `withKeyNames`.
+ * @param operations - All operations, with each key prefixed by its system, as in `orders/x` (see `withKeyNames`).
  */
 export function forwardedUpdates(operations: readonly Operation[], cluster: Run): ForwardedUpdate[] {
   const routes = findRoutes(cluster);
@@ -130,16 +131,17 @@ function merge(own: readonly Operation[], added: readonly Operation[]): readonly
 
 interface Route {
   /**
-   * Identifies the store whose data this system's clients see. The value is the prefix that distinguishes that store's
-   * keys from those of other stores, such as `orders/` (see `keyNames`).
+   * The store that clients read and write when they call the system at the start of this route. It is identified by the
+   * prefix of its keys, such as `orders/` (see `keyNames`).
    */
   readonly store: string;
   readonly targets: readonly { readonly store: string; readonly to: NodeId; readonly isMandatory: boolean }[];
 }
 
 /**
- * For each system that clients call, returns the store whose data those clients see, and the further stores to which
- * their updates can be forwarded. A further store is included only if some clients see its data too.
+ * Returns a route for each system that clients call. A route names the store that those clients read and write
+ * (`store`), and the other stores to which their updates can be forwarded, for example by an outbox (`targets`). A
+ * target is listed only if it has clients of its own, which could observe the forwarded updates.
  */
 function findRoutes(cluster: Run): ReadonlyMap<string | undefined, Route> {
   const entrySystems = entrySystemsOf(cluster);

@@ -18,11 +18,13 @@ import { entrySystemsOf, reachableStores } from "../topology/stores.ts";
 export interface StoreTrace {
   /** The first replica of the store. */
   readonly store: Node;
-  /** All updates from the clients whose requests the scenario's call graph can route to the store. */
+  /**
+   * The updates that could end up in this store: those of all clients that call it, directly or through other systems.
+   */
   readonly updates: readonly Operation[];
   /**
-   * Whether there is a client whose updates are all routed to the store. If not, the store is not expected to have any
-   * particular update.
+   * Whether the scenario routes every update of at least one client to this store. If false, any update may
+   * legitimately bypass the store, so none counts as lost.
    */
   readonly isRequired: boolean;
   /**
@@ -32,8 +34,8 @@ export interface StoreTrace {
   readonly mustReceive: (update: Operation) => boolean;
   readonly received: Receipts;
   /**
-   * The updates that may still reach the store, because a client, a message in flight or an upstream component holds
-   * them. See {@link pendingUpdates}.
+   * The updates that are still on their way to this store, and could arrive if the run continued. Each is held by a
+   * client, a message in flight, or a system in front of the store, such as a queue. See {@link pendingUpdates}.
    */
   readonly pending: UpdateKeys;
   /**
@@ -42,13 +44,13 @@ export interface StoreTrace {
    */
   readonly coalesced: ReadonlyMap<number, number>;
   /**
-   * The compare-and-sets that a service did not forward to this store. The service calls several systems in sequence,
-   * and the comparison had already failed in one that it calls before this store.
+   * The IDs of the compare-and-sets that a service deliberately did not send to this store. For example, a service
+   * writes to store A and then to this store. If the comparison fails in A, the service skips the second call.
    */
   readonly skipped: ReadonlySet<number>;
   /**
-   * For each store that can be reached from the same clients as this store, the operations that it executed. Includes
-   * this store.
+   * The operations that each related store has executed, with one entry per store. Two stores are related if some
+   * client's updates can reach both. Includes this store.
    */
   readonly related: readonly Receipts[];
 }
@@ -115,11 +117,12 @@ export function traceUpdates(
 }
 
 /**
- * Returns the updates that this store should have applied but never will. The store should have applied an update in
- * either of these cases:
- * - The update took effect in another store that the same clients can reach.
- * - The update was acknowledged. This case excludes a compare-and-set whose comparison failed in this store or in an
- *   upstream call.
+ * Returns the updates that this store should have applied but never will. The store should have applied an update if:
+ * - The update took effect in another store that the same clients can reach, or
+ * - The client received an acknowledgment.
+ *
+ * An acknowledgment alone is not enough for a compare-and-set whose comparison failed, in this store or in a system
+ * that was called before it.
  *
  * @param isFinal - Selects the executions of an update that cannot be rolled back. If this store's execution of an
  *   update can still be rolled back, the update is undecided, not missing.
@@ -165,9 +168,9 @@ export function pendingUpdates(
     if (state === undefined) continue;
     for (const update of program.forwarding?.pendingWrites?.(state, cluster.nowUs) ?? []) {
       const { to, sentTo } = update;
-      // An update with `sentTo` was handed to a single consumer, and is gone if that consumer has restarted since. The
-      // exception is if a response from that consumer is still in flight, because the response can cause the sender to
-      // deliver the update again.
+      // In an at-most-once delivery, only the consumer (`sentTo.node`) has the update, so a restart of that consumer
+      // loses it. But keep the update pending while a response from that consumer is in flight, because the response
+      // can make the sender deliver the update again.
       const isGone =
         sentTo &&
         cluster.nodes[sentTo.node]!.startedUs > sentTo.atUs &&
@@ -197,11 +200,11 @@ export function acknowledgedAt({ type, completeEntry }: Operation): number {
 }
 
 /**
- * Returns the writes that a write-behind cache coalesced, as a map from the ID of each dropped write to the ID of its
- * replacement. The store need not apply a dropped write if its replacement:
+ * Returns the writes that a write-behind cache legitimately coalesced, so that they do not count as lost. Maps the ID
+ * of each dropped write to the ID of the write that replaced it. A dropped write is included only if its replacement:
  *
- * - is a later or concurrent write, not a duplicate of an earlier one, and
- * - has reached the store or still can.
+ * - Is newer than the dropped write or concurrent with it. A late duplicate of an older write does not qualify.
+ * - Has reached the store or still can.
  *
  * @param operations - All operations.
  * @param store - The name of the store. Only caches upstream of it are considered.
@@ -225,9 +228,13 @@ function coalescedUpdates(
     .filter(([system]) => writtenStores(system, cluster).includes(store))
     .flatMap(([, own]) => findReplacements(own))
     .reverse();
-  // A cache can replace write A with B, and then B with C, which forms a chain. A dropped write is accounted for if one
-  // of its chains ends in a write that the store has received or still can. If there are several such chains, keep the
-  // most recent: find the earliest acknowledgment in each chain, and keep the chain in which that is latest.
+  // A cache can replace write A with B, and then B with C, which forms a chain. The chain justifies dropping A if:
+  // - Its last write has reached the store or still can.
+  // - Every write that follows A in the chain was acknowledged after A was invoked, if at all. An earlier
+  //   acknowledgment would mean that an older write overwrote A.
+  //
+  // If A has several chains, keep the one that meets the second condition by the widest margin (`firstAcknowledged`).
+  // That chain is the most likely to also justify dropping the writes that A replaced.
   const chains = new Map<number, { readonly last: number; readonly firstAcknowledged: number }>();
   for (let hasChanged = true; hasChanged;) {
     hasChanged = false;
@@ -250,8 +257,8 @@ function coalescedUpdates(
  * A write-behind cache drops a buffered write when another write of the same key arrives. Returns the ID of each
  * dropped write, paired with the ID of the write that replaced it.
  *
- * Omits a pair if the replacement first arrived before the dropped write did. In that case, a duplicate of an older
- * write overwrote a newer write, so the newer write was lost.
+ * Omits the cases in which a duplicate of an older write replaced a newer write. For example, A arrives, then B, then A
+ * again, which replaces B. B is then lost rather than coalesced.
  */
 function findReplacements(notes: readonly Note[]): (readonly [dropped: number, kept: number])[] {
   const firstArrival = new Map<number, number>();

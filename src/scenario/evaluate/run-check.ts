@@ -180,8 +180,8 @@ function toCheckOutcome({ verdict, why, witness }: LevelResult, cluster: Cluster
 /**
  * Returns the operation at whose completion a violation becomes evident.
  *
- * A witness lists the operations that show the violation, and ordering edges (`relations`) between them. Of the
- * operations that an edge points to, this returns the last to complete.
+ * A witness is a graph of the operations that show the violation, with ordering edges (`relations`) between them. This
+ * function takes all operations that have an incoming edge, and returns the one that completed last.
  */
 function lastWitnessOperation({ operations, relations }: LevelWitness): Operation {
   const targets = relations.map(({ to }) => operations[to]!);
@@ -242,12 +242,13 @@ export function findSkippedChecks({ document }: Scenario, stores: readonly Store
 const REAL_TIME_LEVELS = ["linearizable", "strict-serializable"];
 
 /**
- * Returns the scripted clients whose operations overlapped in time. A script looks like a single session, but an
- * operation that overlaps another runs in a separate session.
+ * Returns the scripted clients that need a warning because their operations overlapped in time. A script looks like a
+ * single session, but overlapping operations run in separate sessions.
  *
- * A client is returned only if this split can mislead the user, which is in either of these cases:
+ * That can mislead the user in two cases:
  * - The client uses session tokens, which separate sessions do not share.
- * - A check passed that tests the order of operations only within each session.
+ * - A per-session guarantee, such as read-your-writes, passed its check. The check did not compare the operations of
+ *   different sessions, so it proves less than the script suggests.
  */
 export function findSplitSessions(
   { document }: Scenario,

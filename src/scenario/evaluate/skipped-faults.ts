@@ -26,11 +26,14 @@ export interface SkippedFault {
   readonly isPartial?: true;
 }
 
-/** The first entry of the scenario's `faults` list that never had an effect in a run, however often it was injected. */
+/**
+ * The first entry of the scenario's `faults` list that had no effect in one particular run, such as `crash leader` at a
+ * time without a leader. A repeating entry qualifies only if none of its repetitions had an effect.
+ */
 export interface SkippedFaultEntry extends Pick<SkippedFault, "text" | "why"> {
   /**
-   * Whether none of the run's faults had an effect. A repair, such as `resume`, counts as part of the fault that it
-   * ends.
+   * True if all other faults of the run had no effect either. A repair, such as the `resume` after a `pause`, is not
+   * counted as a separate fault.
    */
   readonly areAllMissed: boolean;
 }
@@ -90,9 +93,12 @@ export function findSkippedFaults(scenario: Scenario, seed: string, cluster: Clu
 }
 
 /**
- * Returns a constant-size summary of the faults that had no effect in a finished run. The summary describes the first
- * fault in `skipped` that never had an effect, and says whether any fault of the run had one. Returns undefined if
- * every entry of the scenario's `faults` had an effect at least once.
+ * Returns a constant-size summary of the ineffective faults of a finished run. The summary names the first entry of the
+ * scenario's `faults` that had no effect at all, and says whether the same is true of every fault in the run. Returns
+ * undefined if each entry had an effect at least once.
+ *
+ * @param skipped - The result of `findSkippedFaults`. It also lists repeating entries that had an effect only some of
+ *   the time, which are ignored here.
  */
 export function firstSkippedEntry(
   cluster: Cluster,

@@ -40,8 +40,8 @@ export function findStalledDeliveries(cluster: Cluster): StalledDeliveries[] {
     const missing = findMissingDeliveries(cluster.nodes[id]!, cluster);
     const { count, sinceUs } = program.forwarding!.undelivered!(nodes[id]!.state, untilUs, missing);
     if (count === 0) continue;
-    // A crashed or paused node delivers nothing, so its messages count as waiting for delivery at least since the node
-    // stopped.
+    // If the node is crashed or paused, find the time at which it stopped. It has delivered nothing since, so the wait
+    // is counted from that time, or from when the oldest message became ready if that is earlier.
     const stoppedUs =
       status === "up"
         ? Infinity
@@ -56,9 +56,11 @@ export function findStalledDeliveries(cluster: Cluster): StalledDeliveries[] {
 }
 
 /**
- * Adds the lost at-most-once deliveries to each system's `unconfirmed` count, which counts deliveries that got no
- * response and cannot be repeated. A lost delivery is one whose sender is still waiting for a response, although no
- * consumer holds the message. The sender has therefore not counted it yet.
+ * Completes each queue's or stream's count of unconfirmed deliveries, which are at-most-once deliveries that got no
+ * response.
+ *
+ * The system's own count omits deliveries for which it is still waiting for a response. This function adds those that
+ * can never get one, because the message is neither in flight nor held by a consumer.
  */
 export function withMissingDeliveries(discards: readonly Discards[], cluster: Cluster): Discards[] {
   const missing = new Map<string, number>();

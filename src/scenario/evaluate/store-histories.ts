@@ -21,12 +21,16 @@ export interface Store {
   readonly defaultChecks: readonly string[];
   /** The kind of its clients' workload. */
   readonly kind: string;
-  /** The nodes that store the data visible to its clients: its own nodes, or those of the systems that it calls. */
+  /**
+   * The nodes that hold the data. If clients call a database directly, these are its replicas. If clients call a
+   * service or a cache, these are the replicas of the databases behind it.
+   */
   readonly replicas: ReadonlySet<NodeId>;
   readonly operations: readonly Operation[];
   /**
-   * If set, a passing consistency check of these operations is reported as `unknown`, for this reason. A violation is
-   * still reported.
+   * Set if this store's history is too uncertain to confirm a consistency level, for example because only some updates
+   * are forwarded to the store. A check that would pass is then reported as `unknown`, with this text as the reason. A
+   * violation is still reported.
    */
   readonly whyUncertain?: string | undefined;
 }
@@ -66,8 +70,9 @@ export function callerOf({ invokeEntry }: Operation, { history }: Pick<Cluster, 
 export function keyNames(cluster: Nodes): (key: string, node: NodeId) => string {
   const called = Array.from(calledSystems(cluster));
   if (called.length < 2) return (key) => key;
-  // A key's prefix is the name of a system that clients call to reach the data. If several systems expose the same
-  // data, such as a cache and the database behind it, they all use the same prefix.
+  // Choose a prefix for each system, so that key `x` of the system `orders` becomes `orders/x`. Systems that expose the
+  // same data, such as a cache and the database behind it, must give a key the same name. They all use the name of one
+  // of the systems that clients call, the first in the merged group.
   const prefixes = new Map<string | undefined, string>();
   const visible = called.map((entrySystem) => ({
     systems: [entrySystem],

@@ -91,13 +91,15 @@ export function executedEntries(
 }
 
 /**
- * Returns the log that is expected to prevail in a store:
+ * Returns the log that a store's replicas are expected to converge to:
  *
- * - If the latest leader still leads, its log.
+ * - If the most recent leader is still running as the leader, its log.
  * - Otherwise, the log that shares the longest prefix with that leader's log. Ties go to the longer log.
  *
- * The logs of paused nodes and on the disks of crashed nodes are candidates too. `hasRival` is true if another replica
- * may have committed entries that the returned log lacks, so that either log may prevail.
+ * The logs of paused nodes and on the disks of crashed nodes are candidates too.
+ *
+ * `hasRival` reports a possible split brain: another replica has different entries that may be committed, so its log
+ * could win instead.
  */
 function findFinalLog(
   members: readonly Node[],
@@ -120,8 +122,9 @@ function findFinalLog(
     .map((one) => ({ ...one, common: commonLength(one.log, log) }))
     .filter((one) => one.log.length > one.common);
   const alive = diverged.filter(({ node }) => node.status !== "down");
-  // If a replica whose log has diverged has ever crashed, assume that its extra entries may be committed. The crash
-  // erased that replica's commit index, and the other replicas may never have learned that index.
+  // A diverged replica has entries that the chosen log lacks. Its commit index normally shows whether they are
+  // committed. But a crash erases that index, and the other replicas may never have learned it. So if the replica has
+  // ever crashed, assume that those entries may be committed.
   const mayBeCommitted = diverged.some(({ node }) =>
     notes.some((note) => note.node === node.id && isCrash(note)),
   );

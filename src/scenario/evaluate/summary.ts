@@ -96,8 +96,8 @@ interface RunFacts {
   /** The reason why lost updates cannot be counted, although some updates were acknowledged. */
   readonly whyLossIsUnknown?: string | undefined;
   /**
-   * The number of updates that a queue, stream or cache has yet to deliver. Counted only if at least one of them was
-   * acknowledged more than a second (`MAX_TRANSIT_US`) before the end of the run.
+   * The number of updates that a queue, stream or cache has yet to deliver. It is 0 if all such updates were
+   * acknowledged in the last second of the run (`MAX_TRANSIT_US`), because that delay is normal.
    */
   readonly undelivered?: number;
   /**
@@ -121,8 +121,11 @@ const MIN_OK_AVAILABILITY = 0.99;
 const MIN_DEGRADED_AVAILABILITY = 0.5;
 
 /**
- * Summarizes a run. Problems rank first: a violated check, lost data, no recovery, an unfinished run, an outage. Claims
- * and expectations describe the scenario rather than the simulated system, so they rank last.
+ * Summarizes a run by ranking its findings. The first finding becomes the headline, and the rest go into `others`.
+ *
+ * Problems of the simulated system rank first: a violated check, lost data, no recovery, an unfinished run, an outage.
+ * Failed assertions (`claims`) and unmet expectations of the scenario rank last, because they describe the scenario
+ * rather than the system.
  */
 export function summarizeRun(facts: RunFacts): Summary {
   const checks = concludeChecks(facts.checks);
@@ -162,14 +165,15 @@ export function summarizeRun(facts: RunFacts): Summary {
         },
     concludeDiscards(facts),
     concludeUndelivered(facts),
-    // In the summary, list a large backlog before every finding with the status `ok`, but after failed requests. Skip
-    // it here if the recovery verdict is not `ok`, because that verdict already reports the backlog.
+    // If the run otherwise looks healthy, rank a remaining backlog here, ahead of all good news. If too many requests
+    // failed, the backlog ranks lower, after that finding. A recovery verdict other than `ok` already describes the
+    // backlog.
     isHealthy && (recovery?.status ?? "ok") === "ok" ? backlog : undefined,
     isHealthy ? unconfirmed : undefined,
     concludeSessions(facts),
     checksLead ? checks : undefined,
-    // A permanent fault can keep causing duplicate updates, which the recovery verdict ignores. In that case, list the
-    // duplicates before the recovery verdict in the summary.
+    // If the system recovered although a fault is still active, rank duplicate updates above that good news. The fault
+    // can keep causing duplicates, and the recovery verdict ignores them.
     recovery?.status === "ok" && facts.recovery?.kind === "recovered" && facts.recovery.hasLastingFault
       ? duplicates
       : undefined,
@@ -188,10 +192,9 @@ export function summarizeRun(facts: RunFacts): Summary {
           title: facts.lostUpdates ? "More updates may be lost" : "Number of lost updates unknown",
           detail: facts.whyLossIsUnknown,
         },
-    // Mention a skipped consistency check in two cases:
-    // - The run did not count lost updates either, so the user would otherwise not learn that the stored data was never
-    //   verified.
-    // - The same check ran for another store, so the user could assume that it covers this store too.
+    // Mention a skipped consistency check if the user could otherwise assume that the store's data was verified:
+    // - Nothing else verified the data. The count of lost updates would have done so, but it is not available.
+    // - The same check ran for another store, and could appear to cover this store too.
     concludeChecks(
       (facts.skippedChecks ?? []).filter(
         ({ name }) => facts.lostUpdates === undefined || facts.checks.some((check) => check.name === name),
@@ -200,8 +203,8 @@ export function summarizeRun(facts: RunFacts): Summary {
     ...concludeExpectations(facts),
   ].filter((one) => one !== undefined);
   const [main = COMPLETED, ...others] = new Set(ranked);
-  // A check that passes says nothing about the requests that got no response. If too few requests succeeded, add that
-  // finding to the headline and lower its status.
+  // A passed check, such as "Linearizable", would be a misleading headline if too few requests succeeded. Append the
+  // finding about the requests to the headline, and downgrade the summary's status from `ok`.
   if (main === checks && main.status === "ok" && !isHealthy)
     return {
       status: requests.status === "unknown" ? "unknown" : "degraded",
@@ -304,9 +307,9 @@ function concludeChecks(all: readonly CheckResult[]): Conclusion | undefined {
  */
 function strongestPassed(name: string, passed: readonly CheckResult[]): string {
   let strongest = name;
-  // `LEVEL_NAMES` has one list of consistency models for single objects and one for transactions. Each list is ordered
-  // strongest first, so the first model in it that passed is the strongest. `causal` is in both lists, so both may be
-  // searched.
+  // `LEVEL_NAMES` has two lists of consistency models, for single objects and for transactions, each ordered strongest
+  // first. In each list that contains the model, move up to the first model that passed. Only `causal` is in both
+  // lists.
   for (const levels of Object.values(LEVEL_NAMES))
     if (levels.includes(strongest))
       strongest = levels.find((level) => passed.some((check) => check.name === level))!;
@@ -415,9 +418,10 @@ function concludeUnflushed({ discards = [] }: RunFacts): Conclusion | undefined 
 }
 
 /**
- * Reports deliveries from a queue or stream that never got a successful response. If lost updates were counted, skips
- * each queue or stream whose consumers write to a store, because the count of lost updates already covers its
- * deliveries.
+ * Reports deliveries from a queue or stream that never got a successful response, so that their work may be lost.
+ *
+ * A queue or stream is left out if the answer is already known: its consumers write to a store, and the updates that
+ * are missing from that store were counted.
  */
 function concludeUnconfirmed({ discards = [], lostUpdates }: RunFacts): Conclusion | undefined {
   const senders = discards.filter(
@@ -463,8 +467,9 @@ function concludeDiscards({ discards = [], lostUpdates, lossKind }: RunFacts): C
   const losing = discards.filter(({ discarded }) => discarded > 0);
   const isFailureOnly = ({ discarded, outcomes, hasStore, consumerGroups }: Discards): boolean =>
     hasStore && consumerGroups === 1 && outcomes.lost === discarded;
-  // A consumer's writes can reach the store even if the consumer then times out or crashes. So if no update was lost,
-  // report the discarded messages as abandoned rather than lost.
+  // A queue or stream counts a message as lost if its consumer times out or crashes. The consumer may have written the
+  // update to the store before that. If the store is missing no update, "lost" would be wrong, so report the messages
+  // as abandoned.
   if (lostUpdates === 0 && lossKind === "discarded" && losing.every(isFailureOnly)) {
     const failed = losing.map(({ name, discarded }): SystemCount => [discarded, `in "${name}"`]);
     const conclusion = concludeCounts(failed, "message", "abandoned without a successful response");
@@ -549,12 +554,13 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
       detail,
     };
   const completed = succeeded + failed;
-  // This fraction determines whether the finding is `ok`, `degraded` or `failed`. If unusually many requests are still
-  // in flight, they count as unsuccessful here. The availability shown to the user always excludes requests in flight.
+  // The success rate that selects the status to return: `ok` from 99%, `degraded` from 50%, and `failed` below that. If
+  // unusually many requests are still in flight, they count as unsuccessful here. The percentage shown to the user
+  // always excludes requests in flight.
   const fraction = succeeded / (hasBacklog ? started : completed);
-  // Do not report `ok` if any request is overdue, meaning that it has waited much longer than any similar completed request.
-  // Such a request may never complete. The availability would not show this, because a blocked client sends no further
-  // requests that could fail.
+  // A high success rate can hide a hang, because a client that is blocked on a request sends no further requests that
+  // could fail. So withhold the status `ok` if any request is overdue, meaning that it has waited much longer than any
+  // similar completed request.
   const mayBeStuck = fraction >= MIN_OK_AVAILABILITY && overdue > 0;
   const isOk = fraction >= MIN_OK_AVAILABILITY && !mayBeStuck;
   // Requests in flight need not mean overload: the run may just be short relative to the latency.

@@ -8,13 +8,14 @@ export type Value = boolean | number | string | Interval | null | undefined;
 export interface Environment<Target> {
   read(reference: Reference<Target>): Value;
   /**
-   * Called before the operands of an operator, such as `and` or `<`, are evaluated. Returns the callbacks (an
-   * `Environment`) to use for those operands. Default: this object.
+   * Called before the operands of an operator, such as `and` or `<`, are evaluated. The returned `Environment` is used
+   * to read those operands and receives the operator's result in `onResult`. This lets the caller keep separate state
+   * for each operator, such as the values that made one comparison false. Default: this object.
    */
   enter?(operation: Operation<Target>): Environment<Target>;
   /**
-   * Receives the result and the operands of a binary operator, for example to explain why a claim is false. Called on
-   * the object that `enter` returned for that operator.
+   * Receives the result and the operands of a binary operator, for example to explain why a claim is false. If `enter`
+   * created a separate `Environment` for the operator, this method is called on that one.
    */
   onResult?(value: Value, operands: readonly Value[]): void;
 }
@@ -122,8 +123,9 @@ function calculate(operator: Arithmetic, left: Interval, right: Interval): Inter
   const corners = [left.low, left.high].flatMap((a) =>
     [right.low, right.high].map((b) => ARITHMETIC[operator](a, b)),
   );
-  // Each value in `corners` combines an endpoint of `left` with an endpoint of `right`. A combination such as ∞ / ∞ is
-  // NaN. It can be ignored, because its possible limits lie between the other combinations.
+  // The extremes of the result are among `corners`, the four combinations of the intervals' endpoints. Ignore
+  // combinations that are NaN, because the others already span the range. For example, [1, ∞] / [1, ∞] has the corners
+  // 1, 0, ∞ and NaN, and the result is [0, ∞].
   const values = corners.filter((value) => !Number.isNaN(value));
   const crossesZero = operator === "/" && right.low < right.high && right.low <= 0 && right.high >= 0;
   const isUnbounded = crossesZero || values.length === 0;

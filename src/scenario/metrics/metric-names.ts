@@ -8,7 +8,10 @@ interface KnownMetric {
   readonly scope: Scope | undefined;
   /** Whether the metric requires a fully recorded run. */
   readonly needsHistory: boolean;
-  /** Whether the metric's span must start and end at sample times. */
+  /**
+   * Whether the metric is computed from periodic samples of the nodes' counters and gauges, initially taken every 100
+   * ms. Its time span must then start and end at times when a sample is taken.
+   */
   readonly isSampled: boolean;
   /** Whether the metric is derived from the recovery verdict. */
   readonly readsRecovery: boolean;
@@ -20,8 +23,8 @@ interface KnownMetric {
   /** Whether a run without a history must keep a tally (aggregated operation counters) to compute the metric. */
   readonly usesTally: boolean;
   /**
-   * Whether the metric's value is only an estimate in a run without a history, where it is computed from aggregated
-   * counters.
+   * Whether the metric's value is approximate in a run that only counts operations instead of recording each one
+   * (`run.record: metrics`). For example, such a run estimates percentiles from a histogram.
    */
   readonly isEstimated: boolean;
 }

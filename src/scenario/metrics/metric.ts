@@ -57,14 +57,17 @@ export interface Metric {
   /** Returns the reason why the run does not determine the metric, if any. A claim about the metric is then unknown. */
   whyUnknown?(view: RunView, tally?: Tally): string | undefined;
   /**
-   * Explains why the metric has no value when that is itself the answer, as in "did not happen within 10s". A condition
-   * on the metric can then still be true or false. Used only if `whyUnknown` gives no reason.
+   * Explains a null value that means "the event never occurred", as in "did not happen within 10s". Such a result is
+   * still informative: it makes the condition `< 5s` false rather than unknown. Used only if `whyUnknown` gives no
+   * reason.
    */
   whyNone?(view: RunView): string | undefined;
   /**
-   * Returns bounds on the true value if `value` is censored, meaning that the observation ended too early to determine
-   * it. Returns undefined if `value` is exact, or if it is null and nothing is known. A comparison in a claim is
-   * decided only if it has the same result for all values within the bounds.
+   * Returns the range that contains the true value if the run ended too early to determine that value. For example, if
+   * no leader was elected in 10s, the election time is between 10s and Infinity. A comparison in a claim is decided
+   * only if it has the same result for the whole range.
+   *
+   * Returns undefined if `value` is exact, or if the run provides neither a value nor any bound.
    */
   bounds?(value: number | null, view: RunView, tally?: Tally): Bounds | undefined;
   /**
@@ -157,7 +160,9 @@ export interface RunView {
    * those metrics.
    */
   readonly level?: GaugeRange | undefined;
-  /** The view of the whole run. Undefined if this view is the whole run. */
+  /**
+   * If this object covers only part of a run, the unfiltered `RunView` that it was derived from. Otherwise undefined.
+   */
   readonly whole?: RunView;
   /**
    * The filter, such as a time span or a set of nodes, that selected this part of the run. Undefined for a whole run.
@@ -219,7 +224,8 @@ interface NamedTimes {
  */
 export function whyUnreached({ atUs, fromUs, toUs }: NamedTimes, run: RunView): string | undefined {
   const lastUs = toUs === undefined ? atUs : toUs - 1;
-  // An unfinished run can still have pending events at its current time.
+  // A time counts as reached only once all events at that time have run. Check the event queue too, because an
+  // unfinished run can stop between two events with the same time.
   const isPending =
     lastUs !== undefined && (lastUs > run.untilUs || lastUs >= run.cluster.kernel.queue.earliestUs());
   return isPending || (fromUs !== undefined && fromUs >= run.untilUs)

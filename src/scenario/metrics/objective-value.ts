@@ -38,22 +38,24 @@ interface ObjectiveValue {
   /** The metric's value, in the metric's unit. */
   readonly value: number | null;
   /**
-   * The metric's value if every request with an unknown outcome has the best possible outcome. In contrast, `value` is
-   * pessimistic in two ways:
+   * The metric's value under optimistic assumptions, whereas `value` uses pessimistic ones. The two differ in how they
+   * treat:
    *
-   * - It assumes that those requests never complete.
-   * - It counts one lost request for each message that a queue or stream discarded, although several of those messages
-   *   may come from the same request.
+   * - Requests that have not completed. `value` assumes that they never do, and `bestCase` assumes the best outcome
+   *   that is still possible.
+   * - Messages that a queue or stream discarded. The number of requests that they belong to can be uncertain, because
+   *   one request can produce several messages. `value` uses the highest possible number, and `bestCase` the lowest.
    */
   readonly bestCase?: number | null;
   /**
-   * The counts of the requests that the value is computed from. If set, the counts include the eventual outcomes of the
-   * requests that were in flight at the end of the run. Those outcomes come from simulating a copy of the run past its
-   * end.
+   * The counts of the requests that the value is computed from. Set only for metrics of request latency or success.
+   *
+   * Requests that were in flight at the end of the run are counted with their eventual outcomes. Those outcomes come
+   * from simulating a copy of the run past its end.
    */
   readonly coverage?: Coverage;
   /**
-   * Explains why `value` is worse than the completed requests alone would give, such as "3 acknowledged messages
+   * Describes the penalty that is included in `value` for work that was not served, such as "3 acknowledged messages
    * discarded". Undefined if there is nothing to explain.
    */
   readonly note?: string;
@@ -80,7 +82,8 @@ const UNBOUNDED_METRICS: ReadonlySet<string> = new Set([
   "in-flight mean",
 ]);
 /**
- * Matches the metrics that describe only client requests. A backlog changes these metrics only if it affects client
+ * Matches the metrics that are measured at the clients. A backlog can grow without changing them, for example in a
+ * queue that acknowledges messages immediately. `findBacklog` therefore checks whether the backlog affects client
  * requests.
  */
 const CLIENT_METRIC =
@@ -95,19 +98,18 @@ function isClientMetric(name: string): boolean {
 }
 
 /**
- * Returns the value of a metric as a parameter search uses it, either in the condition that a configuration must meet
- * or as the cost to minimize. Latency and availability metrics normally exclude some requests, so a configuration could
- * improve them by serving fewer requests. To prevent that:
+ * Returns a metric's value for a parameter search, adjusted so that a configuration cannot look better by serving fewer
+ * requests:
  *
  * - A request in flight at the end of the run counts with its eventual outcome (see `followUp`).
  * - A request that fails or never completes counts as infinitely slow, as in a latency SLO.
+ * - A discarded message counts as infinitely old in `queue-age max` and `message-age max`.
  *
  * Trends at the end of the run, such as a growing backlog, do not affect the value (see `findTransient`).
  *
  * @param bounded - The metrics for which the search's condition sets a minimum, such as `availability > 0.99`. A
- *   minimum availability already limits the number of failures. In that case, a latency metric of the same requests
- *   excludes failed requests. If the minimum applies to all clients, message age metrics also exclude discarded
- *   messages.
+ *   minimum availability already limits failures, so it turns off the penalty for failed requests in the latency of the
+ *   same clients. A minimum for all clients also turns off the penalty for discarded messages.
  */
 export function objectiveValue(
   request: MetricRequest,
@@ -161,8 +163,8 @@ function worstErrorBudget(bounded: readonly MetricRequest[], run: RunView): Obje
   const { max: discards } = countDiscarded({ name: AVAILABILITY }, run);
   const budgets = groups.map((group) => {
     const request = { name: AVAILABILITY, of: group.nodes.map(({ name }) => name) };
-    // Discarded messages cannot be traced to a client group. For this group's worst availability, assume that all of
-    // them came from its requests. For its best availability, assume that none did.
+    // It is not known which client group sent the discarded messages. So compute the availability of `group` twice: the
+    // worst case assumes that the group sent all of them, and the best case assumes that it sent none.
     const [worst, best] = [discards, 0].map((count) =>
       groups.length === 1 ? all : valueOfRequests(request, bounded, run, count),
     );
@@ -171,8 +173,9 @@ function worstErrorBudget(bounded: readonly MetricRequest[], run: RunView): Obje
       best: errorBudgetAt(best!.bestCase ?? best!.value ?? 1, group, run),
     };
   });
-  // Some group's availability must be at or below the overall availability. So even in the best case, the result is at
-  // least the smallest budget consumption that any group would have at the overall availability.
+  // The best cases above are too optimistic together, because each group assumes that another group sent the discarded
+  // messages. At least one group must have an availability no higher than that of all clients combined. So compute each
+  // group's budget consumption at that overall availability, and use the smallest as a floor for `bestCase`.
   const overall = all.bestCase ?? all.value;
   const atLeast = Math.min(...groups.map((group) => errorBudgetAt(overall, group, run)));
   const value = Math.max(...budgets.map(({ worst }) => worst));
@@ -183,8 +186,8 @@ function worstErrorBudget(bounded: readonly MetricRequest[], run: RunView): Obje
 /**
  * Returns the value of a latency or availability metric.
  *
- * @param discards - The number of requests to treat as lost although they succeeded, because a queue or stream
- *   acknowledged their message and later discarded it.
+ * @param discards - The number of requests whose message a queue or stream acknowledged and later discarded. Their
+ *   clients saw a success, but they count as lost here.
  */
 function valueOfRequests(
   request: MetricRequest,
@@ -197,9 +200,9 @@ function valueOfRequests(
   const isLatency = isLatencyMetric(request.name);
   const { view, endUs } = followUp(run, request);
 
-  // `view` may come from a copy of the run that continued past the end, with clients still sending. Exclude the
-  // requests that started after the original end. A run that keeps only counters instead of a history needs no filter,
-  // because it does not count those requests.
+  // `view` may come from a copy of the run that continued past the end, with clients still sending. Filter out the
+  // requests that started after the original end. If the run keeps only counters instead of a history, the counters
+  // already omit those requests.
   const started = run.counted === undefined ? { toUs: run.untilUs + 1, ...request } : request;
   const tail = { ...started, name: `${family} p99` };
   const coverage = computeCoverage(tail, view)!;
@@ -207,8 +210,9 @@ function valueOfRequests(
   const failed = requests - covered - inFlight;
   const unsent = countUnsent(request, isLatency, run);
   if (requests + unsent === 0) return { value: null, unknown: "no request started in its time span" };
-  // Count the successful requests whose message a queue or stream acknowledged but never processed. Messages that it
-  // rejected are not part of this count, because they are either retried or counted as failed requests.
+  // Count the requests that succeeded for the client, but whose message a queue or stream later discarded. Sends that a
+  // full queue or stream rejected are not included, because they are either retried or already counted as failed
+  // requests.
   const discarded = Math.min(covered, discards);
   const notes = [
     ...(unsent === 0 ? [] : [`blocked clients did not send about ${unsent} requests`]),
@@ -225,9 +229,9 @@ function valueOfRequests(
     const completed = { ...coverage, covered: requests - inFlight };
     if (inFlight === 0) return { value, coverage: completed, ...explain() };
     const overdue = countOverdue({ ...viewOf(started, view), whole: { ...view, untilUs: endUs } });
-    // A request that has been in flight unusually long is not necessarily lost. Its service time can exceed the extra
-    // time that `followUp` simulated. Let the system finish its pending work, and count the requests that still
-    // succeed.
+    // Some requests are still in flight even though the simulation was continued past the end of the run. They may just
+    // be very slow rather than lost. For the best case, let the system finish all pending work, and count how many of
+    // them succeed (`late`).
     const late = overdue + unsent === 0 ? 0 : computeCoverage(tail, drain(view))!.covered - covered;
     const blocked = unsent * (1 - late / inFlight);
     const bestCase = (covered - discarded + Math.max(late, inFlight - overdue)) / (requests + blocked);
@@ -256,9 +260,11 @@ function valueOfRequests(
     ),
   };
   if (exceedsUnserved(statistic, covered + censored, lost)) return unbounded;
-  // Compute an optimistic latency by assuming that every unfinished or unsent request takes `ageMs`. If requests are in
-  // flight, that is the minimum time that any of them has already waited. Otherwise it is half the run, because the
-  // clients that did not send have been blocked for at least that long.
+  // For the best case, give the lowest plausible latency (`ageMs`) to each request that is unfinished or that a blocked
+  // client never sent:
+  // - If requests are in flight, use the time that all of them have already waited.
+  // - Otherwise, use half the run's duration. A client counts as blocked only if it has waited at least that long (see
+  //   `countUnsent`).
   const ageMs =
     (inFlight > 0 ? endUs - Math.min(run.untilUs, request.toUs ?? Infinity) : run.untilUs / 2) / 1000;
   const bestCase =
@@ -284,9 +290,9 @@ export function findTransient(
 ): string | undefined {
   if (!canChange(request) || value === Infinity) return undefined;
   const { measured, unmeasured } = findBacklog(request, run);
-  // Choose the systems to check for calls that never get a response. `unmeasured` is set if a backlog is growing but
-  // has not affected the requested metric. In that case, skip queues and streams, whose deliveries may simply be
-  // waiting behind that backlog.
+  // Choose the systems to check for calls that never get a response. If there is a growing backlog that does not affect
+  // the metric (`unmeasured`), leave out queues and streams. Their deliveries may simply be waiting behind that
+  // backlog.
   const suspects = run.cluster.nodes.filter(
     ({ program }) => unmeasured === undefined || program.forwarding?.isAsync !== true,
   );
@@ -294,8 +300,8 @@ export function findTransient(
     measured ??
     followUp(run, request).trend ??
     spentReserve(run.cluster, 0, new Set(suspects.map(({ spec }) => spec.group ?? ""))) ??
-    // A cache that is still warming up can change a metric of client requests, such as latency, only if some read has
-    // missed a cache.
+    // A cache that is still filling can improve the clients' metrics, such as latency, by turning misses into hits. If
+    // no read has missed so far, there is nothing to improve, so ignore the cache for those metrics.
     (isClientMetric(request.name) && !hasCacheMisses(run) ? undefined : fillingCache(run.cluster))
   );
 }
@@ -336,8 +342,8 @@ export function costValue(
 ): ObjectiveValue & { readonly bounds?: Bounds | undefined } {
   const objective = objectiveValue(request, [], run);
   if (findTransient(request, objective, run) === undefined) {
-    // If `coverage` is set, the value already includes the eventual outcomes of the requests that were in flight at the
-    // end. It then needs no uncertainty range (`bounds`) for those requests.
+    // Latency and availability values, which are those with request counts (`coverage`), need no uncertainty range. For
+    // them, `objectiveValue` has already simulated the outcomes of the requests that were in flight at the end.
     if (objective.coverage !== undefined || objective.value === Infinity) return objective;
     return whyUnknown(request, run) === undefined
       ? { ...objective, bounds: computeBounds(request, objective.value, run) }
@@ -361,9 +367,11 @@ function allowsDiscards(request: MetricRequest, bounded: readonly MetricRequest[
 }
 
 /**
- * Returns the text that tells the user why discarded messages fail any limit on a metric such as `message-age max`.
- * Returns undefined if no message was discarded or rejected. Also returns undefined if the user's condition tolerates
- * some losses by requiring a minimum availability (see `allowsDiscards`).
+ * A discarded or rejected message counts as infinitely late, so it violates any limit on a metric such as
+ * `message-age max`. Returns the text that explains this to the user.
+ *
+ * Returns undefined if there is no such message. Also returns undefined if the search's condition explicitly allows
+ * some loss, as `metric(availability) > 0.99` does (see `allowsDiscards`).
  */
 function describeDiscards(
   request: MetricRequest,
@@ -384,13 +392,15 @@ function describeDiscards(
 }
 
 /**
- * Returns lower and upper bounds on the number of requests, in the metric's time span, whose message a queue or stream
- * discarded. Discards cannot be traced to a client group, so both bounds are 0 if the metric is restricted to certain
- * nodes (`of`). The bounds differ in any of these cases:
+ * Estimates how many requests in the metric's time span had their message discarded by a queue or stream. The result is
+ * a range, because:
  *
- * - It is not known whether a delivered message was processed.
- * - Messages were queued or discarded near the start or end of the time span.
- * - One request can reach several of the systems or consumer groups that discarded messages.
+ * - It may be unknown whether a delivered message was processed.
+ * - A message near the start or end of the time span may belong to a request outside it.
+ * - Messages that several systems or consumer groups discarded may belong to the same request.
+ *
+ * If the metric covers only certain clients (`of`), no discards are charged to it and the result is 0, because a
+ * discarded message cannot be traced to its client.
  */
 function countDiscarded(
   { of, fromUs = 0, toUs = Infinity }: MetricRequest,
@@ -402,9 +412,10 @@ function countDiscarded(
     const [beforeStart, afterStart] = samplesAround(fromUs, view).map(countAt);
     const [beforeEnd, afterEnd] = samplesAround(toUs, view).map(countAt);
     const final = countAt(Infinity);
-    // A message can be discarded long after its request. Messages pending at the start of the metric's time span come
-    // from earlier requests, so subtract them from the lower bound. Messages pending at its end may be discarded later,
-    // so add them to the upper bound.
+    // Bound the number of discarded messages that were sent during the metric's time span. A message can be discarded
+    // long after it was sent, so the discards counted during the span need two corrections:
+    // - Messages pending when the span starts were sent earlier. Subtract them for the lower bound.
+    // - Messages pending when the span ends may be discarded later. Add them for the upper bound.
     const pending = ({ unconfirmed, queued }: MessageCounts): number => unconfirmed + queued;
     const min = Math.max(0, beforeEnd!.distinct - afterStart!.distinct - pending(afterStart!));
     const upTo = Math.min(final.total + final.unconfirmed, afterEnd!.total + pending(afterEnd!));
@@ -453,7 +464,7 @@ function brokerDiscards(view: RunView): Discards[] {
 interface MessageCounts {
   /**
    * The number of discarded messages. With several consumer groups, `total` is the sum over the groups, and `distinct`
-   * is the count of the group that lost the most.
+   * is the maximum. For example, if two groups lost 3 and 5 messages, `total` is 8 and `distinct` is 5.
    */
   total: number;
   distinct: number;
@@ -490,8 +501,9 @@ function countMessages(system: string, timeUs: number, { cluster, untilUs }: Run
   const feeding = new Set<string | undefined>(
     Array.from(isEnd ? [] : groups).filter((group) => canReach(group, system, cluster)),
   );
-  // The periodic gauge samples do not include writes that wait for the next flush of a write-behind cache or an outbox.
-  // If an upstream system can hold such writes, the number of pending messages has no known upper bound.
+  // A write-behind cache or an outbox in front of this queue or stream can hold writes that will reach it later. The
+  // samples do not show how many. So if there is such a system, treat the number of messages that may still arrive
+  // (`queued`) as unlimited.
   const holdsWrites = ({ program, spec }: Node): boolean =>
     !program.forwarding?.isAsync &&
     (program.forwarding?.defersWrites?.(spec.options) ?? program.forwarding?.undelivered !== undefined);

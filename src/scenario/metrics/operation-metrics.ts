@@ -25,7 +25,10 @@ const NAMES = ["read", "write", "cas"] as const;
 const PLURALS = { read: "reads", write: "writes", cas: "cas" };
 const TYPES = ["ok", "fail", "info"] as const;
 
-/** Returns the number of operations with each outcome in a tally. Operations that never completed count as `info`. */
+/**
+ * For each outcome, a function that reads the number of operations with that outcome from a run's counters. Operations
+ * that never completed count as `info`.
+ */
 const COUNT_BY_OUTCOME = {
   ok: ({ ok }: OperationCounts) => ok,
   fail: ({ fail }: OperationCounts) => fail,
@@ -260,8 +263,10 @@ function latencyMetric(f: string | undefined, statistic: string): Metric {
 
 /**
  * Counts the requests that started, those that succeeded and those still in flight. A latency metric is computed only
- * from the successful ones. If `f` is set, such as "read", counts individual operations of that type instead of
- * requests. One `update` request consists of several operations.
+ * from the successful ones.
+ *
+ * @param f - An operation type, such as "read". If set, operations of that type are counted instead of requests. The
+ *   two differ for a read-modify-write (`update`), which is one request made of reads and compare-and-sets.
  */
 function latencyCoverage(view: RunView, tally?: Tally, f?: string): Coverage {
   const { started, succeeded, failed } =
@@ -279,9 +284,10 @@ function withOverdue(coverage: Coverage, view: RunView, f?: string): Coverage {
 }
 
 /**
- * Returns the range of the true value for one part of the mean latency, such as `queue-time`. The measured value leaves
- * out the requests in flight at the end. Those can raise it, because they may have spent all of their time in that
- * part.
+ * Returns lower and upper bounds for a component of the mean latency, such as `queue-time`.
+ *
+ * The lower bound is the measured value, which omits the requests still in flight at the end. The upper bound assumes
+ * that the unusually slow ones among those requests spent all of their time in this component.
  */
 function latencyPartBounds(value: number | null, view: RunView, tally?: Tally): Bounds | undefined {
   const coverage = latencyCoverage(view, tally);
@@ -292,8 +298,8 @@ function latencyPartBounds(value: number | null, view: RunView, tally?: Tally): 
     tally === undefined
       ? (summarize(latenciesMs(view, undefined), "max") ?? 0)
       : tally.requests.latency.max / 1000;
-  // Count only the in-flight requests that have already taken longer than the highest latency of any successful
-  // request. Assume that the others leave the mean unchanged.
+  // For the upper bound, add up the ages of the in-flight requests that are already slower than the slowest successful
+  // request. Treat younger in-flight requests as average requests, which add nothing to the mean.
   const excessMs = inFlightAgesMs(inFlight, view, tally).reduce(
     (sum, ageMs) => sum + (ageMs > maxMs ? ageMs : 0),
     0,

@@ -77,13 +77,14 @@ export function inFlightStarts(byStart: RequestSeries["byStart"], fromUs: number
 }
 
 /**
- * Returns whether a latency statistic, such as p99, counts as infinite, given `served` requests with a finite latency
- * and `unserved` requests with an infinite one.
+ * Returns whether so many requests went unserved that a latency statistic is infinite. A request that failed or never
+ * completed counts as infinitely slow. So p90 is infinite if more than 10% are unserved. For a statistic that is not a
+ * percentile, such as the mean, the limit is 1%.
  */
 export function exceedsUnserved(statistic: string, served: number, unserved: number): boolean {
   const fraction = STATISTICS[statistic]?.fraction ?? 1 - MAX_UNSERVED;
-  // Subtract 1e-9 so that floating-point error cannot make the statistic infinite exactly at its threshold, such as p99
-  // with 1 of 100 requests unserved.
+  // A percentile is infinite if its rank falls beyond the served requests. With 99 of 100 requests served, the rank of
+  // p99 is exactly 99, so p99 is finite. Subtract 1e-9 so that floating-point error cannot tip such a case.
   return served === 0 || fraction * (served + unserved) - 1e-9 > served;
 }
 
@@ -95,8 +96,10 @@ function seriesOf({ cluster, clients }: RunView, f: string | undefined): Request
 }
 
 /**
- * Returns a message that a metric is unknown because too many requests may still succeed or fail. Returns undefined if
- * those requests could at most double the number of failures, which is accepted as accurate enough.
+ * Explains why a metric such as availability is unknown: too many requests may still succeed or fail.
+ *
+ * Returns undefined if there are no more such requests than failures. The measured failure count is then off by at most
+ * a factor of 2, which is considered accurate enough.
  *
  * @param undecided - The number of requests that have been in flight unusually long at the end of the run.
  * @param failed - The number of requests that have failed.

@@ -90,8 +90,9 @@ function resultOf(view: RunView, measure: string): number | null {
 const RISING_AGE = { minOfMax: 0.9, minOfFirstHalf: 1.5 };
 
 /**
- * Returns bounds for the maximum message age if the age is still rising when the run ends. The upper bound is then
- * infinite. A metric with an explicit end time (`to`) covers only its span, so it is exact and has no bounds.
+ * If the maximum message age is still rising when the run ends, the measured value is only a lower bound. Returns the
+ * range from that value to infinity in this case, and undefined otherwise. A metric with an explicit end time (`to`) is
+ * always exact.
  */
 function risingAgeBounds(valueMs: number | null, view: RunView, measure: string): Bounds | undefined {
   if (valueMs === null || view.part?.toUs !== undefined) return undefined;

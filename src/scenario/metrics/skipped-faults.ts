@@ -22,8 +22,9 @@ export function skippedFaultReasons(cluster: Cluster): Map<number, string> {
     );
     return { id, clients, isSame };
   });
-  // A `load` fault whose rate equals the rate in the clients' workload can still have an effect, by ending or
-  // overriding another `load` fault.
+  // Find the `load` faults that do nothing because they set the rate that the clients already have. Such a fault does
+  // have an effect if another `load` fault changes the rate of the same clients, because it can restore the original
+  // rate.
   const changed = new Set(loads.flatMap(({ clients, isSame }) => (isSame ? [] : clients)));
   const same = new Set(
     loads.filter(({ clients }) => !clients.some((one) => changed.has(one))).map(({ id }) => id),

@@ -72,8 +72,8 @@ export const sloMetrics: readonly Metric[] = [
       return `counted from the fault at ${formatInstant(found.triggerUs)}, not from an earlier fault or load change; ${rates}`;
     },
     ...rightCensored((view) => {
-      // If the alert has not fired, the time to detect has only a lower bound. Any of the faults could turn out to be
-      // the one that makes it fire, so that bound is the time since the last fault started.
+      // If the alert has not fired yet, report a lower bound on the time to detect. It is not known which fault will
+      // trigger the alert, so measure from the start of the last fault, which gives the shortest time.
       const last = faultsOf(view).at(-1);
       const sampledUs = valuesOf(view.cluster.samples.taken).at(-1)?.timeUs;
       const isAwaited = groupsOf(view.cluster).length > 0 && detectionOf(name, view) === undefined;
@@ -81,8 +81,8 @@ export const sloMetrics: readonly Metric[] = [
     }),
     whyUnknown(view) {
       const found = detectionOf(name, view);
-      // Requests in flight at the end of the run may still fail, but that cannot change when the burn-rate alert first
-      // fired. They matter only if it has not fired yet.
+      // If the alert has not fired, requests that are still in flight could fail and fire it, so the result may be
+      // unknown. If it has fired, those requests no longer matter.
       if (found === undefined) return whyBudgetIsUnknown(view);
       if ("advice" in found) return `${found.reason}. ${found.advice}`;
       if (found.delayUs === -Infinity) return "the alert fires without a fault or load change";
@@ -99,8 +99,11 @@ export const sloMetrics: readonly Metric[] = [
 
 interface Detection {
   /**
-   * The time from the start of the fault that caused the alert until the alert fires. Negative if the alert was firing
-   * before the first fault, and -Infinity if it also fires without faults.
+   * The time to detect: from the start of the fault that caused the alert until the alert fires. A negative value means
+   * that no fault caused the alert:
+   *
+   * - A finite value: the alert was already firing when the first fault started.
+   * - -Infinity: the alert also fires in a run without faults.
    */
   readonly delayUs: number;
   /** The time at which the alert fires. */
@@ -147,12 +150,13 @@ function findDetection(alertName: string, view: RunView): Detection | Stop | und
   while (low < high) {
     const middle = (low + high) >> 1;
     const startUs = startsUs[Math.max(0, middle)]!;
-    // Give the rerun twice as long to fire the alert as the original run took, counted from this fault's start.
-    // Otherwise, a later fault that makes the alert fire only slightly earlier would be reported as its cause.
+    // Rerun with only the faults up to `startUs`, and allow twice the original time for the alert to fire. For example,
+    // if the fault starts at 10s and the alert fired at 14s, run until 18s. Without this margin, a later fault that
+    // only slightly sped up the alert would be reported as its cause.
     const untilUs = startUs + 2 * (atUs - startUs);
-    // The rerun tests whether the faults up to `startUs` are enough to fire the alert, so it must omit all later ones.
-    // That includes faults that had no effect in the original run or that start after its end. In the rerun, those
-    // could take effect and be what fires the alert.
+    // To test whether the faults up to `startUs` are enough to fire the alert, rerun without any later fault. Also
+    // remove faults that did nothing in the original run or were scheduled after its end. The rerun differs from the
+    // original and may be longer, so they could take effect in it.
     const later = disturbancesOf(cluster, view.untilUs).filter(
       ({ fromUs }) => middle < 0 || fromUs > startUs,
     );
@@ -212,8 +216,9 @@ function whyBudgetIsUnknown(view: RunView): string | undefined {
     .map((group) => {
       const clients = new Set(group.nodes.map(({ id }) => id));
       const undecided = isCensored(group) ? group.inFlight : countOverdue({ ...view, clients });
-      // The metric reports the group with the highest burn rate. Compute how many failures this group would have at
-      // that burn rate. Its requests that are still in flight make the metric unknown only if they exceed that number.
+      // The metric is the value of the worst client group, so a group's in-flight requests matter only if their failure
+      // could change that value substantially. Compare them with the number of failures that this group would need to
+      // match the worst burn rate.
       return describeUndecided(undecided, Math.round(burnRate * (1 - group.slo) * group.covered));
     })
     .find((why) => why !== undefined);
@@ -237,8 +242,9 @@ function describePriorRates({ cluster }: RunView, atUs = Infinity): string {
 }
 
 /**
- * Returns the fraction of the monthly error budget that a group consumes if its `requests` have this availability. The
- * month ends with the run.
+ * Returns the fraction of its monthly error budget that a client group uses up if it sends `requests` requests with the
+ * given availability. The month ends when the run ends. Requests in the part of the month before the run are assumed to
+ * have succeeded.
  */
 export function errorBudgetAt(
   availability: number,

@@ -71,8 +71,8 @@ function messagesLost(): Metric {
 }
 
 /**
- * Counts the messages that a queue or stream sent to a consumer and no longer holds, but that are not known to have
- * been processed or lost by the end of the run.
+ * Counts the at-most-once deliveries whose outcome is unknown at the end of the run. The queue or stream has sent the
+ * message and removed it, but the consumer may or may not have processed it.
  */
 function countUnconfirmed(view: RunView): number {
   const { cluster, replicas, whole = view } = view;
@@ -89,9 +89,12 @@ function countUnconfirmed(view: RunView): number {
 }
 
 /**
- * Returns the IDs of the at-most-once deliveries for which a queue or stream node still awaits the consumer's response,
- * but that seem to have vanished. Neither the request nor a successful response is in the network, and the consumer
- * does not hold the request.
+ * Returns the IDs of the at-most-once deliveries from a queue or stream node that seem to have vanished. A delivery has
+ * vanished if all of these hold:
+ *
+ * - The node is still waiting for the consumer's response.
+ * - Neither the request nor a successful response is in the network.
+ * - The consumer does not hold the request.
  */
 export function findMissingDeliveries(
   { id: sender, program, state }: Node,

@@ -12,7 +12,10 @@ import {
 export interface Statistic {
   of(sorted: readonly number[]): number;
   ofHistogram(histogram: Histogram): number;
-  /** Whether `of` and `ofHistogram` give bit-identical results. */
+  /**
+   * Whether computing the statistic from a histogram gives exactly the same result as computing it from the raw values.
+   * True for the minimum and the maximum.
+   */
   readonly isExact?: true;
   /**
    * The statistic's quantile, such as 0.99 for p99. It is 0 for the minimum, 1 for the maximum, and undefined for the

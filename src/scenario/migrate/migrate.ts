@@ -80,8 +80,8 @@ export function migrateScenario(yaml: YamlText): Result<Migration, readonly Inpu
  * Converts the path and value of a setting, such as `services.api.slots=4`, from version 1 of the scenario format to
  * version 2. Version 2 settings are returned unchanged.
  *
- * Metric names and claim expressions are never converted. A setting does not state its version, and a name such as
- * `throughput` is valid in both versions with different meanings.
+ * Metric names and claim expressions are left as they are. The setting may already be in version 2, and converting it
+ * could then change its meaning: version 1's `throughput` becomes `goodput`, but version 2 has its own `throughput`.
  *
  * @param data - The scenario as plain data, in either version.
  */
@@ -95,7 +95,7 @@ export function migrateSetting([name, value]: SettingText, data: unknown): Setti
  * with one that gives the new name.
  */
 export function explainOldNames(errors: readonly InputError[], { text, file }: YamlText): InputError[] {
-  // Settings have modified the parsed document, so parse the original text again.
+  // Parse the original text again, because `--set` overrides may have modified the parsed document.
   const parsed = parseYaml(text, file);
   if (!parsed.ok) return [...errors];
   const yaml = parsed.value;
@@ -120,7 +120,10 @@ export function explainOldNames(errors: readonly InputError[], { text, file }: Y
   return Array.from(new Set(replaced));
 }
 
-/** Undoes the conversion of `throughput` to `goodput`, because `throughput` is a valid metric in a version 2 scenario. */
+/**
+ * Restores `throughput` in a rename suggestion for a version 2 scenario. The version 1 conversion turns `throughput`
+ * into `goodput`, but `throughput` is also a valid version 2 metric, so it must not be reported as renamed.
+ */
 function keepThroughput(old: string, converted: string): string {
   const written = old.match(/\b(?:throughput|goodput)\b/g) ?? [];
   return converted.replaceAll(/\bgoodput\b/g, (name) => written.shift() ?? name);
@@ -344,7 +347,7 @@ function nestInBlockMap(parent: string, pairs: readonly Pair[], map: YAMLMap, pa
   const newline = text.includes("\r\n") ? "\r\n" : "\n";
   const lineStart = (offset: number): number => text.lastIndexOf("\n", offset - 1) + 1;
   const nextLine = (pair: Pair): number => text.indexOf("\n", rangeOf(pair)[1] - 1) + 1 || text.length;
-  // The map starts before its first key if that key is explicit (`? key`).
+  // Use the start of the map rather than of its first key, to include the `?` of an explicit key (`? key`).
   const [mapStart] = map.range!;
   const ranges = pairs.map((pair): [number, number] => {
     const previous = map.items[map.items.indexOf(pair) - 1];

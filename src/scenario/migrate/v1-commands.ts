@@ -1,4 +1,7 @@
-/** Converts a command line from version 0.6. Its command and flag names still work, but do not appear in help text. */
+/**
+ * Converts the command and flag names of Lightcone 0.6 to the current ones. The old names still work, but do not appear
+ * in help text.
+ */
 import { migrateExpression, migrateGaugeSum, migrateMetricName } from "./v1-names.ts";
 
 const COMMANDS = new Map([
@@ -64,10 +67,11 @@ const VALUES = new Map([
 ]);
 
 /**
- * Converts the arguments that follow `lightcone`. Arguments after `--` are unchanged.
+ * Converts the arguments that follow `lightcone` from version 0.6 to the current syntax. Arguments after `--` are
+ * unchanged.
  *
- * Metric names are converted only if an old command or flag shows that the line was written for version 0.6, because
- * `throughput` is valid in both versions with different meanings.
+ * The metric name `throughput` is valid in both versions, with different meanings. So metric names are converted only
+ * if the command line also has an old command or flag name.
  */
 export function migrateArguments(args: readonly string[]): readonly string[] {
   const end = args.includes("--") ? args.indexOf("--") : args.length;

@@ -1,6 +1,9 @@
 /** Resolves the version 1 names of the gallery's parameters, which old links and command lines still use. */
 
-/** The current names for each old name. No gallery scenario has more than one of them. */
+/**
+ * Maps each old parameter name to its current names. An old name such as `wait` was renamed differently in different
+ * gallery scenarios. Each scenario has at most one of the new names, so the lookup is unambiguous.
+ */
 const RENAMED_PARAMS: ReadonlyMap<string, readonly string[]> = new Map(
   Object.entries({
     after: ["thinkTime"],

@@ -8,7 +8,7 @@ export interface Rule {
   readonly key?: string | ((value: unknown) => string);
   /** Rules for the entries of a map, by old key. A string is short for `{ key }`. */
   readonly keys?: Readonly<Record<string, Rule | string>>;
-  /** The rule for every entry of a map whose keys the user chooses. */
+  /** How to convert each value of a map whose keys are user-defined names, such as `services`. */
   readonly each?: Rule;
   /** New scalar values, by the text of the old value. */
   readonly values?: Readonly<Record<string, string>>;
@@ -20,10 +20,11 @@ export interface Rule {
    */
   readonly text?: (text: string) => string;
   /**
-   * Marks a map whose values are meant for other paths in the scenario. Each value is converted as if it were written
-   * at its target path.
+   * Marks a map that holds values for other places in the scenario. Each value is converted to version 2 by the rule
+   * for the path that it sets.
    *
-   * - `param`: a named parameter, such as `{ path: network.loss, choices: [0, 0.1] }`.
+   * - `param`: a parameter definition. In `{ path: network.loss, choices: [0, 0.1] }`, the choices are converted like
+   *   values of `network.loss`.
    * - `settings`: a map from paths or parameter names to values, such as the overrides in a claim's `with`.
    */
   readonly kind?: "param" | "settings";
@@ -353,7 +354,7 @@ const FAULT: Rule = {
 const migrateCheckPrefix = (text: string): string =>
   text.replaceAll(/(?<![\w-])two-phase\//g, "two-phase-commit/");
 
-/** The rule for a whole scenario. */
+/** Describes how to convert a whole scenario from format version 1 to version 2. */
 export const SCENARIO: Rule = {
   keys: {
     also: "keywords",

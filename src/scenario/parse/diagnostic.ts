@@ -32,7 +32,7 @@ export interface TextDiagnostic {
   readonly offset: number;
   readonly found?: string;
   readonly accepted?: readonly string[];
-  /** See `Diagnostic.nearest`. */
+  /** The name to suggest in place of `found`, if it is known for certain. */
   readonly nearest?: string | undefined;
 }
 

@@ -79,9 +79,9 @@ export function migrateSource(
   const { text, variantClaims, params } = parsed.value;
   const original = readYaml(source, file);
   if (original.ok && original.value.text === text) return ok(undefined);
-  // The version 2 name of a key can depend on a value, such as the system's `program`. If a claim's overrides (`with`)
-  // or a parameter's choice changes that value, the converted key may be wrong for it. So validate the converted
-  // scenario with each claim's overrides and with each parameter choice.
+  // How a key is renamed in format version 2 can depend on another value, such as the system's `program`. A claim's
+  // overrides (`with`) or a parameter choice can change that value and make the renamed key invalid. So validate the
+  // converted scenario with each claim's overrides and each parameter choice.
   const variants = [
     ...variantClaims.map(({ set }) => set),
     ...params.flatMap(({ name, choices = [] }) => choices.map((choice) => [[name, choice] as const])),

@@ -129,9 +129,10 @@ export function unknownKey(path: Path, data: unknown): Diagnostic {
 }
 
 /**
- * Returns the names of the services or client groups (`section`) that a `reconfigure` fault targets. `map` must be the
- * path of the fault's `to` key. Returns undefined for any other path, or if the fault also targets something outside
- * `section`.
+ * If `map` is the path of the new settings of a `reconfigure` fault, such as `faults[0].to`, returns the names of the
+ * services or client groups that the fault targets. Returns undefined for other paths.
+ *
+ * @param section - The section in which to look up the targets. The result is undefined if any target is not in it.
  */
 function reconfigureTargets(section: "services" | "clients", map: Path, data: unknown): string[] | undefined {
   if (map.length !== 3 || map[0] !== "faults" || map[2] !== "to") return undefined;
@@ -174,8 +175,8 @@ function misplacedKeyHint(path: Path, data: unknown): string | undefined {
 /** Names the programs that have this option, such as `single-node` for `cdc` on a service. */
 function otherProgramHint(path: Path): string | undefined {
   const key = String(path.at(-1));
-  // Suggest another program only if the key is written directly among a system's options. Do not do so for a key nested
-  // inside an option, such as a key of `healthCheck`.
+  // Give this hint only if the unknown key is a top-level option of a system, not a key nested inside an option such as
+  // `healthCheck`.
   const map = path.slice(0, path.at(-2) === "options" ? -2 : -1);
   if (map.length !== (path[0] === "services" ? 2 : path[0] === "cluster" ? 1 : -1)) return undefined;
   const owners = programsWith(key);
@@ -279,7 +280,8 @@ function wrongUnion(
   const { discriminator, options } = issue as { discriminator?: string; options?: readonly unknown[] };
   if (discriminator !== undefined) {
     const at = path.at(-1) === discriminator ? path : [...path, discriminator];
-    // Zod lists `undefined` as an option for a member whose discriminator is optional.
+    // Leave `undefined` out of the accepted values in the error message. Zod includes it if the key that selects the
+    // union member may be omitted.
     const known = (options ?? constants(at, data)).filter((option) => option !== undefined);
     return [wrongValue(at, known.map(String), data)];
   }
@@ -288,8 +290,8 @@ function wrongUnion(
   const forms = issue.errors.map((issues) => ({ issues, depth: depthOf(issues) }));
   const best = forms.reduce((a, b) => (b.depth > a.depth ? b : a));
   const examples = schemasAt(path, data).flatMap((form) => (form.type === "array" && form.examples) || []);
-  // For a list, show complete examples as the accepted values. They explain a nested list's shape better than the
-  // expected type at one level.
+  // If a list is expected, show complete examples of valid lists in the error message. For a nested list, an example is
+  // more helpful than "a list is expected here".
   const explain = (one: Issue): Diagnostic[] =>
     toProblems([one], path, data).map((problem) =>
       examples.length === 0 || one.code === "custom"

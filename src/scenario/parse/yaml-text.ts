@@ -28,8 +28,8 @@ export interface ScenarioData {
 export type ValueParser = (text: string) => unknown;
 
 /**
- * Scenario data, together with a function that parses the values in the overrides that claims can specify (`with`),
- * such as `"{ timeout: 1s }"`.
+ * Scenario data, plus the parser that validation needs for override values. A claim can override settings (`with`)
+ * using YAML strings such as `"{ timeout: 1s }"`.
  */
 export interface DataToValidate extends ScenarioData {
   readonly parseValue: ValueParser;

@@ -12,10 +12,10 @@ export interface SeededScenario {
 
 /**
  * Returns the earliest virtual time at which two runs may differ, in microseconds. This is the time of the first fault
- * that is not in both plans. Returns 0 if the seeds or any other inputs differ, and Infinity if nothing differs.
+ * that only one of the runs has. Returns 0 if the seeds or any other inputs differ, and Infinity if nothing differs.
  *
- * Before that time, the runs have identical events. Faults have their own tie-breaking rank among simultaneous events,
- * so scheduling one does not reorder earlier events (docs/decisions.md, 8).
+ * Before that time, the runs have identical events. Merely scheduling a fault does not change the order of other
+ * events, because faults are ordered separately from other simultaneous events (docs/decisions.md, 8).
  */
 export function divergeUs(before: SeededScenario, after: SeededScenario): number {
   if (before.seed !== after.seed || hashInputs(before) !== hashInputs(after)) return 0;

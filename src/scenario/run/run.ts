@@ -114,8 +114,8 @@ export interface RunResult {
   /**
    * For each metric whose value is null, the reason, if known.
    *
-   * If the run is unfinished or is part of a parameter search, the only reason ever given is that the run did not reach
-   * a time that the metric needs.
+   * Unfinished runs and parameter searches report only one kind of reason: the metric refers to a time that the run did
+   * not reach.
    */
   readonly whyUnknown?: Readonly<Record<string, string>>;
   /** Caveats by metric, such as an assumption behind the value. */
@@ -126,11 +126,11 @@ export interface RunResult {
    */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
   /**
-   * Bounds for each metric whose exact value the run does not determine. `high` may be Infinity. A time-to-event metric
-   * whose event did not occur is null in `metrics`, but can still have bounds.
+   * Bounds for each metric whose exact value the run does not determine. For example, if no leader has been elected
+   * after 5s, `time-to-leader` is null in `metrics` and has the bounds [5000, Infinity].
    *
-   * Latency and availability metrics normally have no bounds, because the `coverage` field already reports the requests
-   * that they exclude. They can have bounds only if the run is part of a parameter search.
+   * Latency and availability metrics report their uncounted requests in `coverage` instead. They get bounds only in a
+   * parameter search, where leaving requests unserved must not improve a result.
    */
   readonly metricBounds?: Readonly<Record<string, readonly [low: number, high: number]>>;
   /**
@@ -162,7 +162,10 @@ export interface Run {
   /** The limit that stopped the run, such as `20000000 events`. */
   readonly exceededLimit: string | undefined;
   advance(limits?: AdvanceLimits): Advance;
-  /** Evaluates the run so far. `countsDiscarded` defaults to true, except with `record: "least"`. */
+  /**
+   * Evaluates the run so far. By default, also counts the acknowledged updates that the store discarded
+   * (`options.countsDiscarded`), unless the run was created with minimal recording (`record: "least"`).
+   */
   result(options?: EvaluateOptions): RunResult;
 }
 
@@ -221,12 +224,15 @@ export function createRunWithFaults(
 function shouldRecordHistory(scenario: Scenario, record: RunOptions["record"]): boolean {
   if (record === "full") return true;
   if (scenario.document.run.record === "metrics") return false;
-  // Without clients the history is empty, so omitting it saves nothing.
+  // Record the history by default, or if the scenario needs it. Also record it if there are no clients, because it is
+  // then empty and costs nothing.
   return record === undefined || scenario.clients.length === 0 || needsHistory(scenario);
 }
 
 /**
- * Enables tracing if a claim counts notes, because programs skip some notes in untraced runs (see `Context.traced`).
+ * Returns the trace level to use. Raises `off` to `summary` if one of the scenario's assertions (`claims`) uses
+ * `count(…)` to count trace annotations, such as elections. Programs skip some annotations when tracing is off (see
+ * `Context.traced`).
  */
 function traceLevel({ claims }: Scenario, requested: TraceLevel = "off"): TraceLevel {
   const countsNotes = claims.some(({ expression }) =>
@@ -235,7 +241,10 @@ function traceLevel({ claims }: Scenario, requested: TraceLevel = "off"): TraceL
   return requested === "off" && countsNotes ? "summary" : requested;
 }
 
-/** Reuses the spec of another run of the scenario, with the fault plan for this seed. */
+/**
+ * Adapts the compiled `spec` of an earlier run of the same scenario to a new seed, by replacing its fault schedule.
+ * This avoids compiling the scenario again.
+ */
 function replan(spec: ClusterSpec, scenario: Scenario, seed: string): ClusterSpec {
   const isSame = isPlanEmpty(scenario) && spec.untilUs === scenario.untilUs;
   return isSame ? spec : withPlan(spec, scenario, seed);
@@ -276,7 +285,8 @@ class ScenarioRun implements Run {
       const nextCheckAt = Math.min(nextLimitCheck(cluster.events), this.scenario.limits.events);
       const isAtTime = this.#execute(untilUs, Math.min(maxEvents, nextCheckAt));
       if (isAtTime && untilUs >= cluster.spec.untilUs) return "done";
-      // Check the scenario's limits at fixed event counts, so that the arguments of `advance` do not affect the result.
+      // Check the scenario's resource limits only at predetermined event counts (`nextCheckAt`), not whenever this call
+      // returns. That way, a run stops at the same event whether the caller advances it in one step or in many.
       if (!isAtTime && cluster.events >= nextCheckAt)
         this.#exceededLimit = findExceededLimit(this.scenario, cluster);
       if (shouldStop?.() === true) this.#exceededLimit ??= WALL_TIME;

@@ -23,7 +23,7 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   timeout: ["visibilityTimeout", "policy.timeout"],
   pertrytimeout: ["timeout"],
   requesttimeout: ["timeout"],
-  // Terms for kinds of systems and their options.
+  // Other tools' terms for kinds of systems and their options, such as `kafka` for `stream`.
   outlierdetection: ["passiveHealthCheck"],
   server: ["service", "services"],
   servers: ["services", "replicas", "nodes", "count"],

@@ -30,11 +30,10 @@ import { formatFlowYaml } from "../edit/flow-text.ts";
  * Applies `--set` overrides to a scenario in order. This happens before validation, so the new values are validated
  * like those in the file.
  *
- * Each override must name a parameter, a path that exists in the scenario, or a path that the scenario schema allows.
- * Otherwise, the result is an error.
+ * Returns an error if an override names neither a parameter nor a path that the scenario has or the schema allows.
  *
- * The exception is a scenario file that has errors of its own, which can make a valid path look invalid. In that case,
- * overrides that cannot be applied are skipped, so that validation reports the errors in the file.
+ * A mistake in the scenario file can make a valid override look invalid. So if the file has errors of its own, failed
+ * overrides are skipped instead, and validation reports the errors in the file.
  */
 export function applySettings(
   yaml: YamlText,

@@ -71,9 +71,9 @@ export function findSettingConflicts(
 }
 
 /**
- * Returns a warning for each key in a map passed to `--set` that the running CLI command sets itself (see
- * `LaterSettings.reserved`). This is not an error, because the user may have had to include the key. For example,
- * `--set workload={…}` needs a `rate` to pass validation, even if the command then replaces that rate.
+ * Warns if the CLI command will overwrite part of a `--set` value. For example, the user passes `--set workload={…}`
+ * with a `rate`, but the command sets the rate itself (see `LaterSettings.reserved`). This is not an error, because the
+ * map may need that key to pass validation.
  */
 export function findIgnoredParts({ text, set }: Source, { reserved = {} }: LaterSettings): string[] {
   const data = set.length === 0 ? undefined : dataOf(text);

@@ -138,8 +138,8 @@ function systemPaths(data: unknown): string[] {
 }
 
 /**
- * Returns the path of each key in the scenario's faults, such as `faults[0].at`. Paths into other lists are not
- * suggested, because users override them less often.
+ * Returns the path of each key in the scenario's faults, such as `faults[0].at`. `settablePaths` includes these paths
+ * but leaves out the items of other lists, which users override less often.
  */
 function faultPaths(data: unknown): string[] {
   const faults = isRecord(data) ? data["faults"] : undefined;

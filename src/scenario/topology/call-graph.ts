@@ -58,8 +58,8 @@ function reachableVia(calls: readonly Call[]): (names: readonly Name[]) => Reado
   };
 }
 
-// The functions below work on the nodes of a run, and find the systems that its requests can reach. Some of them follow
-// only writes.
+// The functions below find the systems that a client's reads or writes can reach. Unlike those above, they take the
+// nodes of a running simulation instead of the scenario document.
 
 /** Returns the names of the stores that a write to a system can reach, including the system itself. */
 export function writtenStores(group: string | undefined, { nodes }: Nodes): (string | undefined)[] {

@@ -42,8 +42,8 @@ interface ArrivalOptions {
 }
 
 /**
- * Something that happens at a constant rate: a client group's requests, or a system's pauses. `systems` lists the
- * systems that it affects directly.
+ * A source of evenly spaced events: a client group that sends requests at a constant rate, or a system that pauses at a
+ * fixed interval. `systems` lists the systems that receive the requests or that pause.
  */
 interface Source {
   readonly name: string;
@@ -59,15 +59,15 @@ interface Source {
  */
 const MIN_CYCLES = 10;
 /**
- * If two constant rates have a simple ratio, their timing repeats. For example, at 2/s and 3/s it repeats after every 2
- * events of the slower rate. This is the largest such number of events to consider. Beyond it, the slower events are
- * spread almost evenly between the faster ones, so their relative timing hardly matters.
+ * The longest repeating pattern to look for between two periodic event streams, measured in events of the slower
+ * stream. For example, streams at 2/s and 3/s line up once a second, so their pattern is 2 events long. In longer
+ * patterns, the slower events fall almost evenly between the faster ones, so the phase hardly matters.
  */
 const MAX_PATTERN_EVENTS = 10;
 /**
- * If two constant rates of requests or pauses are close to a simple ratio, such as 2:3, their timing nearly repeats,
- * but slowly drifts in and out of phase (a beat). The drift is reported only if one beat spans at least this many
- * repetitions.
+ * How slowly two periodic event streams must drift in and out of phase for the drift to be reported. For example,
+ * requests at 2/s and 3.001/s nearly repeat the same timing pattern every second, but the pattern slowly shifts. One
+ * full cycle of that shift (a beat) must span at least this many repetitions of the pattern.
  */
 const MIN_PATTERNS_PER_BEAT = 100;
 /** Two rates count as equal if their relative difference is below this, which allows for floating-point error. */
@@ -97,8 +97,9 @@ export function cyclesOf(systems: readonly System[]): DeclaredCycle[] {
 }
 
 /**
- * Returns the slowest cycle that requests can encounter, such as periodic pauses or a TTL. Returns undefined if
- * `windowUs` is long enough to average over it.
+ * Looks for a periodic behavior, such as recurring pauses or TTL expiration, that occurs fewer than `MIN_CYCLES` times
+ * in `windowUs`. A measurement over that window would not reflect its average effect. Returns the behavior with the
+ * longest period, or undefined if there is none.
  */
 export function findSlowCycle(scenario: Scenario, windowUs: number): Cycle | undefined {
   return [...cyclesOf(systemsInUse(scenario.document)), ...beatsOf(scenario)]
@@ -200,15 +201,21 @@ function overlap(document: Scenario["document"], a: Source, b: Source): boolean 
 }
 
 /**
- * Returns the beat period of two rates, given per microsecond. If their ratio is close but not equal to a simple
- * fraction p / q, the period is 1 / |q × fast − p × slow|. Otherwise, returns undefined.
+ * Returns how long two periodic event streams take to drift out of phase and back (the beat period). For example, rates
+ * of 100/s and 100.1/s give 10s.
+ *
+ * The period is 1 / |q × fast − p × slow|, where p / q is a simple fraction close to the ratio of the rates. Returns
+ * undefined if there is no such fraction, or if the ratio equals it exactly.
+ *
+ * @param slow - The lower rate, in events per microsecond.
+ * @param fast - The higher rate, in events per microsecond.
  */
 function beatPeriodUs(slow: number, fast: number): number | undefined {
   for (let q = 1; q <= MAX_PATTERN_EVENTS; q++) {
     const drift = Math.abs(q * fast - Math.round((q * fast) / slow) * slow);
     if (drift <= RATE_EPSILON * q * fast) return undefined;
-    // Round the period to three significant digits. `drift` is the difference of two nearly equal numbers, so it has
-    // few accurate digits.
+    // The beat period is 1 / `drift`. Round it to three significant digits, because `drift` comes from subtracting
+    // nearly equal numbers and has few accurate digits.
     if (drift * MIN_PATTERNS_PER_BEAT <= slow / q) return Math.round(Number((1 / drift).toPrecision(3)));
   }
   return undefined;

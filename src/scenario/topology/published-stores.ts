@@ -22,9 +22,9 @@ export function publishedTo(stores: readonly Node[], cluster: Nodes): (readonly 
 }
 
 /**
- * Returns the sets of replicas that must converge. Stores that share clients, or that publish changes to each other,
- * form one set if they receive the same writes. Stores that receive different writes may differ by design, so each of
- * them forms its own set.
+ * Groups the replicas of the given stores into sets that must end up with the same data. A set can span several stores,
+ * such as a database and a copy that it updates through an outbox. Replicas are in the same set only if they receive
+ * the same writes, because they may otherwise differ by design.
  *
  * @param writers - The systems that clients send writes to.
  */
@@ -55,9 +55,11 @@ export function replicaSetsOf(
 }
 
 /**
- * Returns a function that splits replicas into groups that should end up with the same data, because they receive the
- * writes of the same client-facing systems. The function first adds the replicas of any downstream stores that the
- * given replicas send their changes to, for example through an outbox.
+ * Returns a function that splits replicas into groups that receive the same writes and should therefore end up with the
+ * same data. The groups also include the replicas of downstream stores that receive changes from the given replicas,
+ * for example through an outbox.
+ *
+ * @param writers - The systems that clients send writes to.
  */
 export function replicaSplitter(
   writers: readonly (string | undefined)[],
@@ -77,7 +79,8 @@ export function replicaSplitter(
     Array.from(groupBy(new Set([replicas, ...publishedTo(replicas, cluster)].flat()), writesOf).values());
 }
 
-// Only the checks need this module. It is separate from `store-histories.ts` so that the web app can load it on demand.
+// This module groups replicas and client operations by data store, as input to the correctness checks, such as
+// convergence. It is separate from `store-histories.ts` so that the web app can load it on demand.
 
 /** Returns the stores that clients call. Systems that expose the same data are merged into one store. */
 export function storesOf(

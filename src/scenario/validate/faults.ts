@@ -88,8 +88,8 @@ function checkTiming({ at, every, until }: FaultEntry, untilUs: number, path: Pa
 
 function checkNode(named: NamedNode, nodes: Nodes, path: Path): Diagnostic[] {
   const { name, at, onlyClients } = named;
-  // Region names are replaced by their members before validation. A region name remains only if the region has no
-  // member of the kind that this fault requires (clients or replicas).
+  // Report a region that has no nodes of the kind that this fault requires (clients or replicas). All other region
+  // names were replaced by their members before validation.
   if (nodes.regions.includes(name) && !nodes.replicas.includes(name) && (onlyClients || named.onlyReplicas)) {
     const problem = `the region "${name}" has no ${onlyClients ? "clients" : "replicas"}`;
     return nodes.areClientsKnown ? [{ path: [...path, ...at], problem, found: name }] : [];
@@ -236,7 +236,10 @@ function wrongOperation(requested: object, kinds: readonly WorkloadKind[], path:
   return { ...unknownAt(errorPath, "operation", name, known), atKey: true };
 }
 
-/** Reports settings that cannot be changed at run time, and a new policy for clients that have none. */
+/**
+ * Validates a `reconfigure` fault. It is an error to change a setting that is fixed at run time, or to set the call
+ * policy (`policy`: timeouts, retries and so on) of clients that started without one.
+ */
 function checkReconfigure(
   { reconfigure, to }: Extract<FaultEntry, { reconfigure: readonly string[] }>,
   nodes: Nodes,

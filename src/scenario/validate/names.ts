@@ -232,7 +232,7 @@ function validateModelCheck({ modelCheck }: Sections, { systems }: Nodes): Diagn
 /** Reports clients that send session tokens to a store that ignores them and can return stale data. */
 function checkTokens({ systems, groups, replicas }: Nodes, replicaOptions: readonly unknown[]): Diagnostic[] {
   return systems.flatMap((system) => {
-    // The options of a node are undefined if they are invalid, which is reported elsewhere.
+    // Skip replicas whose options failed to parse and are therefore undefined. `checkOptions` reports those errors.
     const options = system.replicas.flatMap((name) => replicaOptions[replicas.indexOf(name)] ?? []);
     return callersOf(system, groups).flatMap((group) => checkGroup(group, system, options));
   });

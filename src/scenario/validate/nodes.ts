@@ -90,8 +90,8 @@ function checkOptionsOf(
 }
 
 /**
- * Checks that a node's own options (`nodeOptions`) call only systems that are also called in the options shared by its
- * whole system. The call graph is defined between systems, not nodes.
+ * Reports per-node options (`nodeOptions`) that make a node call an additional system. Calls are defined between
+ * systems, so a node may call only the systems that its system-level options name.
  */
 function checkSameCallees({ calls }: ProgramEntry, common: unknown, own: unknown, path: Path): Diagnostic[] {
   const callees = calls(common).map(({ system }) => system);

@@ -30,7 +30,8 @@ export function parseStateCondition(
       if (roles.includes(token.text)) return token.text;
       throw parseError(`unknown role "${token.text}"`, token, roles, token.text);
     },
-    // A division by zero would leave the condition neither true nor false in some states.
+    // Reject a division unless the divisor is a nonzero constant. Dividing by zero would make the condition neither
+    // true nor false.
     validateArithmetic: (operation) =>
       operation.is === "binary" && operation.operator === "/" && (literalNumber(operation.right) ?? 0) === 0
         ? "the divisor must be a nonzero constant, because the number of nodes in a role can be 0"

@@ -22,8 +22,8 @@ export function ineffectiveFaults(topology: Topology): string[] {
 function whyNeutral(fault: FaultEntry): string | false {
   if ("probability" in fault && fault.probability === 0) return "its `probability` is 0";
   if ("clock-step" in fault && fault.by === 0) return "it steps the clock by 0";
-  // A `load` fault of zero duration still changes the random arrival times, so its warning must not claim that it "has
-  // no effect".
+  // For a `load` fault, word the warning as "never applies" instead of "has no effect". Even with a duration of 0, the
+  // fault changes the random arrival times, and therefore the run.
   const reason = `${"load" in fault ? NEVER_APPLIES : ""}its duration is 0`;
   return "for" in fault && fault.for === 0 && !("crash" in fault) && reason;
 }
@@ -41,9 +41,8 @@ function whyInapplicable(fault: FaultEntry, topology: Topology): string | false 
   if ("disk-lose-writes" in fault) return all(fault["disk-lose-writes"], noDisk);
   if ("disk-slow" in fault) return all(fault["disk-slow"], noDisk);
   if ("clock-step" in fault) {
-    // Normally, there is a warning if a fault steps a clock that no program reads. Omit that warning if a claim uses
-    // the `skipped-faults` metric. The run counts such a step as skipped, and the scenario may demonstrate that on
-    // purpose.
+    // If the scenario makes a claim about the `skipped-faults` metric, do not warn about stepping a clock that the
+    // program, as configured, never reads. The scenario may do that on purpose, to show that the fault is skipped.
     const isClaimed = topology.scenario.claims.some(({ expect }) => expect.includes("skipped-faults"));
     return all(fault["clock-step"], (owner) => (isClaimed ? whyNoClock(owner) : whyNoStep(owner, topology)));
   }
@@ -120,8 +119,9 @@ function whyNoLoad(
   const { at, every, for: forUs = Infinity } = fault;
   const firstUs = at.kind === "constant" ? earliestUs(at) : at.kind === "uniform" ? at.highUs : Infinity;
   const lastUs = every === undefined ? firstUs : (fault.until ?? Infinity);
-  // A `load` fault that ends before the clients start normally has no effect. It can have one if another `load` fault
-  // has a ramp, because that ramp may start from the rate that this fault set.
+  // Warn about a `load` fault that ends before the clients start, unless another `load` fault has a ramp. A ramp that
+  // begins while this fault is active starts from this fault's rate, and may still be in progress when the clients
+  // start.
   const startsRamp = topology.faults.some((other) => other !== fault && "load" in other && other.ramp > 0);
   return (
     lastUs + forUs <= from &&

@@ -91,8 +91,8 @@ export function describeReason(reason: string): string {
 
 /** Returns whether a value is absent or disables its feature, so that no effect is expected. */
 export function isNeutral(option: string, value: unknown): boolean {
-  // For most options, `false` just leaves a feature off. These options default to true, so a user who sets one to
-  // `false` expects an effect.
+  // `false` normally just leaves a feature off. The options in this pattern default to true, so setting one to `false`
+  // is a real change and is not neutral.
   if (value === false)
     return !/^(blocking|dependencies|fencing|commitWait|durable|retry|(.*\.)?onFailure)$/.test(option);
   if (value === "all") return option.endsWith("retryMethods");
@@ -119,11 +119,13 @@ function systemFindings(
     "queueDiscipline",
     "rateLimit",
   );
-  // On a protocol node without peers, an option such as a heartbeat interval has no useful effect. But its timer still
-  // fires and consumes CPU time, which can change the run. In that case, the warning must not say "has no effect".
+  // On a protocol node without peers, an option such as a heartbeat interval does nothing useful. But if the node's
+  // timers compete for CPU time, the option can still change the run. The warning then says "never applies" instead of
+  // "has no effect".
   const timersUseCpu = !isService(system) && system.replicas.length === 1 && mayDelayTimers(system, topology);
-  // `cores` or `concurrency` that the load never uses does not change the run, but it lowers the reported utilization.
-  // So do not warn about these options if the scenario requests a utilization metric that depends on them.
+  // Setting `cores` or `concurrency` higher than the load needs does not change the run, but it lowers the reported
+  // utilization. So do not warn that these options have no effect if the scenario requests a utilization metric that
+  // depends on them.
   const isMeasured = (option: string): boolean =>
     isService(system) &&
     requestedMetrics(topology.scenario).some(({ name }) =>
@@ -146,8 +148,8 @@ function systemFindings(
       common.map(([option, reason]) => [option, reason && (timersUseCpu ? NEVER_APPLIES + reason : reason)]),
     );
   };
-  // A crash without a restart still makes `disk.flushInterval` matter, because the contents of the crashed node's disk
-  // determine which updates count as lost.
+  // `disk.flushInterval` matters if any node crashes, even one that never restarts. The contents of the crashed node's
+  // disk determine which updates count as lost.
   const crashes =
     usage.restarts ||
     topology.faults.some((fault) => "crash" in fault && topology.ownersOf(fault.crash).includes(system));
@@ -205,12 +207,13 @@ function overriddenOnAllNodes({ replicas, settings: { nodeOptions } }: System): 
 }
 
 /**
- * Finds the per-node overrides (`nodeOptions`) that have no effect. It is not enough that the new value does nothing on
- * its node. Both of these must also hold:
+ * Finds the per-node overrides (`nodeOptions`) that have no effect. An override is reported if all of these hold:
  *
- * - The system-level value that it replaces would do nothing there either. Otherwise, the override changes behavior by
- *   turning that value off.
- * - If the system runs a protocol, the option does nothing on any node, because the nodes depend on each other.
+ * - The new value does nothing on its node.
+ * - The system-level value that it replaces would also do nothing there. Otherwise, the override has the effect of
+ *   disabling a feature on that node.
+ * - If the system runs a protocol, the option does nothing on the other nodes either, because the nodes depend on each
+ *   other.
  *
  * @param ineffectiveInAll - Returns the options that have no effect in every one of the given sets of options.
  */
@@ -296,8 +299,9 @@ function createChangeCheck(
   usage: Usage,
 ): (to: Change) => Ineffective {
   const states = [initial, ...all];
-  // Assume the worst case for queueing: the lowest `concurrency` of any reconfiguration, and no `maxInFlight` or
-  // `queueSize` bound if a reconfiguration changes that bound.
+  // A queue setting matters if requests can queue at any point in the run, so check it against the configuration with
+  // the most queueing. Use the lowest `concurrency` that the system ever has. Treat `maxInFlight` and `queueSize` as
+  // unlimited if a fault changes them, since they may be raised.
   const slots = states.reduce((min, state) => Math.min(min, state.concurrency ?? Infinity), Infinity);
   const isMaxInFlightFixed = all.every((change) => change.maxInFlight === undefined);
   const isQueueSizeFixed = all.every((change) => change.queueSize === undefined);
@@ -316,9 +320,10 @@ function createChangeCheck(
     const values = states
       .map((state) => state[key])
       .filter((value, index) => index === 0 || value !== undefined);
-    // If any value that this option ever takes has an effect, then changing the option also has one, even if the new
-    // value does nothing. `fifo` counts as having an effect with `loadShedding`, because only a FIFO queue can switch
-    // to adaptive LIFO.
+    // A change can matter even if the new value does nothing, because it may switch off an earlier value that did
+    // something. So check every value that the option takes during the run.
+    //
+    // `fifo` does something only if `loadShedding` is set: it allows the switch to adaptive LIFO.
     const replacesEffect = values.some((value) =>
       value === "fifo"
         ? "loadShedding" in initial && initial.loadShedding !== undefined
@@ -466,8 +471,8 @@ function unusableConcurrencyWarnings(
 }
 
 /**
- * Finds the client settings that cannot affect any run. A setting of the whole group is reported only if that is true
- * for every client that does not override it.
+ * Finds the client settings that cannot affect any run. A group-level setting is reported only if it has no effect on
+ * any of the clients that inherit it.
  */
 function clientFindings(group: ClientGroup, topology: Topology, addsFaults: boolean): Findings[] {
   const settings = settingsOf(group);
@@ -591,8 +596,8 @@ function firstRetryFindings(policy: CallPolicy): Ineffective {
 
 /**
  * Suppresses the "has no effect" warnings about `retry` settings for clients that send `update` operations. An update
- * is a read followed by a compare-and-set, and is retried after a conflict regardless of `retry.retryOn` and
- * `deadline`.
+ * is a read followed by a compare-and-set. After a conflict, the client uses the `retry` settings to try again, even if
+ * `retry.retryOn` or `deadline` rules out all ordinary retries.
  */
 function conflictRetryFindings(from: Owner, { retry }: CallPolicy, topology: Topology): Ineffective {
   if (

@@ -11,8 +11,9 @@ type Pairs = Pick<LinkOverride, "from" | "to">;
 const NOT_SETTINGS = ["within", "between", "from", "to", "clients", "regions", "links"];
 
 /**
- * Returns a function that finds the overridden settings of one link section (`network`, `network.clients` or an entry
- * of `network.links`). A setting is overridden if later sections replace it for every pair of nodes that communicates.
+ * Returns a function that finds the settings of a network section that are never used, because later sections override
+ * them on every link that carries messages. The sections are, in order: `network`, `network.clients` and the entries of
+ * `network.links`.
  */
 export function findOverridden(topology: Topology): (link: Link) => Ineffective {
   const { document, replicas, clients } = topology.scenario;
@@ -33,7 +34,7 @@ export function findOverridden(topology: Topology): (link: Link) => Ineffective 
     const later = overrides.slice(overrides.indexOf(own.at(-1)!) + 1);
     const pairs = own.flatMap((override) => used.flatMap((one) => intersect(one, override)));
     if (pairs.length === 0) return {};
-    // An override of `latencyByMessage` replaces only the message types that it names.
+    // `latencyByMessage` is overridden one message type at a time, so check each of its entries separately.
     const paths = Object.keys(link).flatMap((key) => {
       if (NOT_SETTINGS.includes(key)) return [];
       return key === "latencyByMessage"
@@ -62,13 +63,15 @@ function intersect(one: Pairs, other: Pairs): Pairs[] {
 }
 
 /**
- * Returns whether every directed link from a node in `from` to a node in `to` is also in one of `others`. Ignores a
- * link from a node to itself, unless that node is the only one in `to`.
+ * Returns whether `others` together contain every directed link from a node in `from` to a node in `to`.
+ *
+ * Links from a node to itself are normally ignored. If `to` has only one node, its link to itself is checked too,
+ * because there might otherwise be no link left to check.
  */
 function isCovered({ from, to }: Pairs, others: readonly Pairs[]): boolean {
   const senders = others.map((other) => new Set(other.from));
-  // For each sender, find the receivers to which none of the overrides in `others` applies. Senders that appear in the
-  // same overrides have the same result, so cache it.
+  // For each sender, find the receivers that no entry of `others` links it to. The result depends only on which entries
+  // contain the sender, so cache it by that set of entries.
   const uncovered = new Map<string, NodeId[]>();
   return from.every((sender) => {
     const membership = senders.map((set) => Number(set.has(sender))).join("");

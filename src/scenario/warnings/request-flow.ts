@@ -56,8 +56,8 @@ function contextOn(
   topology: Topology,
 ): readonly ContextField[] {
   if (topology.isChanged(from, "policy")) return [...inherited, "deadline", "cancellation"];
-  // A proxy forwards the tenant, priority, deadline and cancellation of a request unchanged. Other callers send a
-  // deadline only if their policy propagates it.
+  // A proxy, such as a load balancer, forwards a request's tenant, priority, deadline and cancellation unchanged. A
+  // client or any other system sends a deadline only if its policy sets `propagateDeadline`.
   if (isSystem(from) && from.program.forwarding?.forwards?.includes("cancellation") === true)
     return inherited;
   const hasDeadline =
@@ -83,8 +83,8 @@ export function whyIgnored(first: System, field: ContextField, topology: Topolog
     const { program } = system;
     if (topology.optionsOf(system).some((options) => program.server?.honors?.(options).includes(field)))
       return false;
-    // Do not call the tenant or priority ignored if a `reconfigure` fault or a scenario parameter can change
-    // `queueDiscipline` or `rateLimit`. The new value may be one that uses them.
+    // Assume that the system uses the tenant and priority if a `reconfigure` fault or a scenario parameter can change
+    // its `queueDiscipline` or `rateLimit`. The new value may depend on them.
     const isSelectable =
       topology.isChanged(system, "queueDiscipline", "rateLimit") ||
       topology.hasParameter(system, "queueDiscipline", "rateLimit");
@@ -108,8 +108,8 @@ const FIELD_REQUIREMENTS: Readonly<Record<ContextField, string>> = {
 };
 
 /**
- * Returns a reason if all requests to a system belong to one tenant, or false otherwise. See also
- * {@link mergedTenants}.
+ * Explains why a system's per-tenant settings have no effect: all of its requests belong to one tenant. Returns false
+ * if they do not. See also {@link mergedTenants}.
  */
 export function tenantProblem(flows: readonly Flow[]): string | false {
   const senders = flows.flatMap((flow) => tenantOf(flow) ?? flow.via?.replicas ?? flow.group.clients);

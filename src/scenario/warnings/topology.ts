@@ -18,7 +18,7 @@ export interface Edge {
   readonly policy: CallPolicy | undefined;
   readonly policyAt: Path;
   readonly concurrency?: SystemCall["concurrency"];
-  /** Whether the call is retried if it has no policy. */
+  /** Whether `from` retries its failed calls to `to` when `policy` is undefined. */
   readonly retriesByDefault: boolean | undefined;
 }
 
@@ -116,9 +116,10 @@ export class Topology {
       ),
     ];
     this.channels = [
-      // A protocol's nodes exchange messages with each other, so pair each such system with itself. A single node that
-      // serves clients has no internal traffic. A single node whose program has no client interface may send messages
-      // to itself, so it gets a pair too.
+      // Add a channel from a system to itself if the system has internal traffic:
+      //
+      // - A protocol with several nodes, such as a Raft cluster, sends messages between its nodes.
+      // - A single node whose program serves no clients may send messages to itself.
       ...this.systems
         .filter(
           (system) =>
@@ -249,8 +250,9 @@ function forwardsTo({ program: { forwarding }, settings }: System, isRead: boole
 }
 
 /**
- * Returns the systems that operation `f` can reach, including those that it reaches after it is acknowledged. The
- * search stops at a system that does not support the operation.
+ * Returns the systems to which a request for operation `f` can be forwarded, starting with `entrySystem`. Includes
+ * systems that receive the request after the client has its response, such as the consumer of a queue. The search stops
+ * at a system that does not support the operation.
  */
 export function eventuallyReached(entrySystem: System, f: string, systems: readonly System[]): System[] {
   const kind = f === "read" ? "reads" : "writes";

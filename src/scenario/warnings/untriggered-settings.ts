@@ -115,8 +115,8 @@ function saturatedLimits(topology: Topology, { nodes }: Cluster): (readonly [cal
     ]),
   );
   return [...topology.groups, ...topology.systems].flatMap((from) => {
-    // Skip callers whose options differ between nodes or change over time. For those, the warning could not name a
-    // single setting as the concurrency limit that held requests back.
+    // The warning must name one setting as the caller's concurrency limit. That is possible only if the caller's
+    // options are the same on all of its nodes and stay the same during the run, so skip other callers.
     const isUniform = isSystem(from)
       ? topology.optionsOf(from).length === 1
       : !topology.isChanged(from, "policy");
@@ -179,9 +179,12 @@ function callersOfExpiredDeadlines(
 }
 
 /**
- * Removes entries from a node's list of unused settings (`findings`): `propagateDeadline`, and each `timeout` or
- * `deadline` that was propagated to a callee as a request's deadline. Those settings may have taken effect in the
- * callee even if they never expired in the caller.
+ * Removes settings that may have taken effect in a callee from a caller's unused settings (`findings`). For example, a
+ * `timeout` that is propagated as the request's deadline can make the callee drop the request, even if it never expires
+ * in the caller. The removed settings are:
+ *
+ * - `propagateDeadline`
+ * - a `timeout` or `deadline` that was sent to the callee
  */
 function withoutPropagated(findings: Ineffective): Ineffective {
   const mayHaveActed = (option: string): boolean =>
@@ -205,8 +208,8 @@ function whyTokensUnused(callee: System, topology: Topology): string | false {
  */
 function findingsOf(node: Node, { nowUs }: Cluster): Ineffective | undefined {
   const findings = untriggeredOptions(node, nowUs);
-  // Report no option as unused if the node cannot tell whether it was used. For example, messages on the disk of a
-  // crashed node can still expire, but the node is not running to record that its TTL applied.
+  // Treat all options as used if this node's record of them may be incomplete. For example, messages on the disk of a
+  // crashed queue still expire, but the queue is not running to record that its `ttl` took effect.
   const isUnobserved = node.state === undefined ? node.accounting !== undefined : findings === undefined;
   return isUnobserved ? {} : findings;
 }
@@ -216,15 +219,16 @@ function findingsOf(node: Node, { nowUs }: Cluster): Ineffective | undefined {
 type Settings = Readonly<Record<string, unknown>>;
 
 /**
- * Adds an entry to a node's list of unused settings (`findings`) for each `preset` none of whose settings came into
- * play during the run. Covers presets in the node's options and in its call policies.
+ * Adds a node's unused presets to its unused settings (`findings`). A preset is a named bundle of settings, and counts
+ * as unused if the run used none of them. Covers presets in the node's options and in its call policies.
  *
  * @param written - The options as written in the scenario.
  * @param parsed - The node's validated options, in which `preset` is expanded into its settings.
  */
 function withPresets(findings: Ineffective, written: unknown, parsed: unknown): Ineffective {
-  // `findings` is keyed by option path, and has a key ending in `policy.retry` for every call policy, whether or not it
-  // retried. Use those keys to find the paths of the policies.
+  // Find the paths of the node's call policies. `findings` maps option paths to whether each option was used, and lists
+  // `retry` for every policy. For example, the key `calls.0.policy.retry` shows that there is a policy at
+  // `calls.0.policy`.
   const policies = Object.keys(findings).flatMap((option) => /^(.*policy\.)retry$/.exec(option)?.[1] ?? []);
   const presets = ["", ...policies].flatMap((prefix) => {
     const option = `${prefix}preset`;
@@ -234,7 +238,8 @@ function withPresets(findings: Ineffective, written: unknown, parsed: unknown): 
     if (!isRecord(preset)) return [];
     return [[option, untriggeredPreset(preset, own, (setting) => findings[prefix + setting])] as const];
   });
-  // If the program already reported whether its preset was used, keep that entry instead of the one computed here.
+  // Some programs, such as the load balancer, decide for themselves whether `preset` affected the run. Their answer is
+  // already in `findings`, and takes precedence over the one computed above.
   return { ...Object.fromEntries(presets), ...findings };
 }
 
@@ -247,12 +252,12 @@ function presetOfPolicy({ preset: names }: Settings): Settings {
 }
 
 /**
- * If none of a preset's settings came into play during the run, returns a short explanation for the warning. Returns
- * false if any of them may have.
+ * Checks whether a preset went unused in the run. If so, returns a short explanation for the warning. Returns false if
+ * the run may have used at least one of the preset's settings.
  *
- * @param own - The settings written next to `preset`, which override it.
- * @param findingOf - Takes a setting's dotted path relative to `own`. Returns a string, such as "never expired", if the
- *   run did not use that setting.
+ * @param own - The settings that the scenario specifies next to the `preset` key. They override the preset's values.
+ * @param findingOf - Looks up a setting by its path within the preset, such as `retry`. Returns an explanation, such as
+ *   "never expired", if the run did not use that setting.
  */
 function untriggeredPreset(
   preset: Settings,

@@ -232,17 +232,18 @@ function idlePartitions(group: ClientGroup, topology: Topology): string[] {
 }
 
 /**
- * Warns about closed-loop clients that start in lockstep, if their simultaneous requests exceed a limit that rejects
- * the excess. Limits that queue the excess are ignored, because queueing desynchronizes the clients. Clients that are
- * rejected together, however, also send their next requests together.
+ * Warns about closed-loop clients that send their requests in lockstep, if the resulting bursts exceed a limit and are
+ * partly rejected. Rejections keep the clients in lockstep, because clients that are rejected together send their next
+ * requests together. A limit that only queues requests spreads the clients out, so it causes no warning.
  */
 function synchronizedClients(group: ClientGroup, topology: Topology, minLatency: MinLatency): string[] {
   const think = settingsOf(group).thinkTime as Distribution | undefined;
   const count = group.clients.length;
   if (think?.kind !== "constant" || count < 2) return [];
   const callee = topology.systemNamed(group.calls);
-  // Do not warn if the think time is no longer than the minimum latency. Such clients spend most of their time waiting
-  // for responses, so their requests would overlap even if they started at different times.
+  // The warning advises a random think time to break up the bursts. That does not help if the think time is at most the
+  // minimum latency: each client then has a request in flight most of the time, so the number of concurrent requests
+  // stays high.
   if (topology.kindsOf(group).every((kind) => think.us <= minLatency(callee, kind))) return [];
   const reached = new Set([callee]);
   for (const system of reached)
@@ -259,8 +260,8 @@ function synchronizedClients(group: ClientGroup, topology: Topology, minLatency:
 }
 
 /**
- * Returns the limits of a system, such as `maxInFlight` or `rateLimit`, that reject the excess when too many requests
- * arrive at once. Each comes with the number of simultaneous requests that all replicas together admit.
+ * Returns the settings of a system, such as `maxInFlight` or `rateLimit`, that can reject part of a burst of requests.
+ * For each setting, `requests` is the largest burst that it admits, summed over all replicas.
  */
 function burstLimits(system: System, topology: Topology): { path: Path; requests: number }[] {
   const {
@@ -305,8 +306,9 @@ function shortTimeouts(group: ClientGroup, topology: Topology, minLatency: MinLa
   );
   if (hasOwnLimits || topology.isChanged(group, "policy")) return [];
   const callee = topology.systemNamed(group.calls);
-  // With retries, a late response to an earlier attempt can still complete the request. The exception is a client that
-  // has a `policy` and calls a service: such a client ignores responses to attempts that have timed out.
+  // Whether a response that arrives after its attempt has timed out can still complete the request. This requires a
+  // client that retries or hedges, so that the request is still open. A client with a `policy` never accepts such a
+  // response from a service.
   const acceptsLate =
     policy === undefined ? retry : !isService(callee) && (policy.retry ?? policy.hedging) !== undefined;
   const attemptUs =
@@ -356,8 +358,9 @@ export function metricWarningsOf(scenario: Scenario): string[] {
 }
 
 /**
- * Warns if `utilization` is reported for a service whose cores can saturate before its `concurrency` is reached. Claims
- * about `utilization` get this caveat from `Metric.note` instead.
+ * Warns that the `utilization` metric can hide a saturated CPU. The metric is the fraction of a service's `concurrency`
+ * slots that are in use, so with 2 cores and 10 slots, the CPU is already saturated at 20%. A claim about `utilization`
+ * gets the same warning from `Metric.note` instead.
  */
 function ignoredCores(system: System, topology: Topology): string[] {
   const isReported = topology.scenario.metrics.some(

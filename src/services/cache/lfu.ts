@@ -80,9 +80,11 @@ function createLfu(retainsCounts: boolean): EvictionPolicy<Groups> {
 }
 
 /**
- * Returns the last slot in the eviction queue whose access count is below `accessCount`, or `NONE`. The queue is sorted
- * by count, and the scan takes one step per distinct lower count. There are few of those, because an inserted key is
- * either new or had a low count when it was evicted.
+ * Finds where to insert a key into the eviction queue, which is sorted by access count. Returns the last slot whose
+ * count is below `accessCount`, or `NONE`.
+ *
+ * The scan takes one step per distinct lower count, so it is short. A new key starts at count 1. In perfect LFU, an
+ * evicted key returns with its old count, which was the lowest in the cache when it was evicted.
  */
 function lastBelow(policyState: Groups, slots: Slots<CacheKey>, accessCount: number): number {
   let older = NONE;
@@ -105,8 +107,10 @@ function recordAccess(policyState: Groups, slots: Slots<CacheKey>, slot: number)
 }
 
 /**
- * Adds a slot to the group with the given access count, creating the group if necessary. `older` is the queue slot just
- * before that group, or `NONE` if the group comes first.
+ * Inserts a cache entry (`slot`) into the eviction queue, as the most recently used member of its group. A group is a
+ * run of entries with the same access count, and is created if necessary.
+ *
+ * @param older - The last entry in the queue with a lower access count, or `NONE` if there is none.
  */
 function joinGroup(
   policyState: Groups,

@@ -107,7 +107,7 @@ export function onFetched(
     const { client, request, readyUs } = pending;
     const time = cacheLatency(pending);
     if (index === 0 && readyUs === callResult.call.sinceUs) addCallLatency(time, callResult.call, nowUs);
-    // A request that joined a fetch already in flight, including a background refresh, counts its wait as queue time.
+    // This request did not start the fetch, but shared one that was already in flight. Count its wait as queue time.
     else time[LATENCY_COMPONENT.queue] = nowUs - readyUs;
     const { type: outcome, error } = callResult;
     const result =
@@ -117,8 +117,9 @@ export function onFetched(
 }
 
 /**
- * Returns whether the cache has a fresh entry that was stored while this fetch was in flight. Such an entry is as
- * recent as the fetched value, so it is not overwritten and keeps its TTL.
+ * Returns whether the key was cached again after the fetch started at `sinceUs`, for example by a concurrent fetch or
+ * write, and that entry is still fresh. If so, the caller keeps that entry and its TTL instead of storing the fetched
+ * value.
  */
 function hasNewer({ entries }: CacheState, key: string, sinceUs: number, nowUs: number): boolean {
   const entry = entries.get(key);

@@ -29,7 +29,7 @@ export interface CacheState {
    * Whether the `leases` option, which protects an entry from races with concurrent writes, has changed the cache's
    * behavior in either of these ways:
    *
-   * - A write invalidated a fetch in flight. Otherwise, later reads could have shared the result of that fetch.
+   * - A write invalidated a fetch in flight, whose result would have served later reads without `leases`.
    * - A write-through update overlapped another write, so the entry was deleted instead of updated.
    */
   hasLeaseConflict: boolean;
@@ -39,8 +39,8 @@ export interface CacheState {
    */
   hasRenewedHit: boolean;
   /**
-   * Whether `negativeTtl` has had an effect: a read hit a negative entry (a cached "key not found") that was older than
-   * `ttl`.
+   * Whether `negativeTtl` has kept a cached "key not found" alive for longer than `ttl` would have. It is set when a
+   * read hits such an entry at an age of `ttl` or more, because that read would have missed without `negativeTtl`.
    */
   hasLateNegativeHit: boolean;
   /** With `leases`: the writes in flight, by key. */
@@ -48,8 +48,9 @@ export interface CacheState {
   /** Acknowledged writes that have not been flushed to the store. */
   readonly unwritten: PersistentMap<string, DirtyEntry>;
   /**
-   * The keys whose write-behind flush to the store has failed or outlasted a flush interval, oldest first. Maps each
-   * key to the time at which that first happened, in microseconds.
+   * The keys for which write-behind is falling behind, oldest first. A key is added when its flush to the store fails
+   * or is still in flight at the next flush interval, and removed when a flush succeeds. The value is the time at which
+   * the key was added, in microseconds.
    */
   readonly overdue: Map<string, number>;
   /** The time of the last successful fetch, in microseconds, or undefined if there has been none. */
@@ -73,15 +74,15 @@ export interface CacheState {
 }
 
 /**
- * Counts of the keys that, when a write-behind cache crashed, had a write that the cache had acknowledged but the store
- * had not confirmed.
+ * The writes that a write-behind cache may have lost in crashes, counted by key. The cache had acknowledged these
+ * writes to its clients, but the store had not confirmed them.
  */
 export interface CrashLosses {
   /** The number of keys whose latest write had not been sent to the store when the cache last crashed. */
   readonly unflushed: number;
   /**
-   * The number of keys whose latest write may have been sent to the store, but had no successful response when the
-   * cache crashed. Each crash adds to this total.
+   * The number of keys whose latest write may or may not have reached the store, because a flush was in flight or had
+   * failed when the cache crashed. Summed over all crashes.
    */
   readonly unconfirmed: number;
 }

@@ -66,10 +66,10 @@ function beginWriting({ writesInFlight }: CacheState, key: string): void {
 function endWriting(state: CacheState, key: string): boolean {
   const { writesInFlight } = state;
   const inFlight = writesInFlight.get(key)!;
-  // Record whether the `leases` option made a difference. With `singleFlight`, `staleWhileRevalidate` or
-  // `refreshAhead`, later reads would have reused a fetch in flight, so invalidating the fetch changes the run. Without
-  // these three options, the only effect is that the fetched value is discarded. `discardedFetches` counts that case
-  // when the fetch succeeds.
+  // With the `leases` option, a write invalidates the key's fetches in flight, so that no later read uses their
+  // results. Record whether that makes a difference, so that `leases` is not reported as unused. Later reads rely on a
+  // fetch in flight only with the three options below. The other effect, that the fetched value is not cached, is
+  // counted in `discardedFetches`.
   const { singleFlight, staleWhileRevalidate, refreshAhead } = state.options;
   state.hasLeaseConflict ||=
     state.fetches.has(key) && (singleFlight || staleWhileRevalidate > 0 || refreshAhead !== undefined);

@@ -93,8 +93,7 @@ function roundRobin(servers: Servers, alive: readonly number[]): number {
  * is none.
  */
 function lowerBound(backends: readonly number[], first: number): number {
-  // Fast path: the array holds distinct backend indices in ascending order. If no backend is missing up to the index
-  // that is searched for (`first`), then that index equals its own position, as in [0, 1, 2, 5] for 2.
+  // Fast path: while all backends are in rotation, the array is [0, 1, 2, ...], so each value equals its position.
   if (backends[first] === first) return first;
   return countLeading(backends.length, (index) => backends[index]! < first);
 }

@@ -77,12 +77,12 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       if ("rateLimit" in to) state.limiter.clear();
     },
     untriggeredOptions: ({ options, throttled, hadFailure, triggered }) => ({
-      // The `preset` option selects the defaults of a real load balancer, such as HAProxy. Report that it had no effect
-      // on the run unless one of its differences from our defaults came into play:
+      // Report `preset` as unused if the run would have been the same without it. A preset, such as `haproxy`, changes
+      // the simulator's default behavior only in these situations:
       //
-      // - the handling of failed attempts
-      // - waiting for a connection
-      // - sampling with replacement in the power-of-two-choices algorithm
+      // - An attempt fails.
+      // - The connection limit delays or diverts a request.
+      // - The power-of-two-choices algorithm samples with replacement.
       preset:
         !hadFailure &&
         !triggered.connections &&

@@ -78,10 +78,14 @@ function forward(state: BalancerState, handle: number, ctx: Context): void {
   if (server === "none") {
     failRequest(state, handle, "rejected", ctx);
   } else if (server === "full" || isFull(state, server)) {
-    // Every backend is at its connection limit, or the chosen one is. If no backend was chosen, the request normally
-    // waits in the shared queue. A retry that must avoid the backend where it failed would block that queue, because
-    // the requests behind it could use that backend. Such a retry is therefore parked in the queue of the backend that
-    // it avoids. The queue does not determine the destination: `admit` chooses a backend again.
+    // Wait for a free connection, in one of these queues:
+    //
+    // - The queue of the chosen backend, if the algorithm chose one that is full.
+    // - The shared queue, if all eligible backends are full.
+    // - For a retry that must avoid backend A, the queue of A instead of the shared queue. At the head of the shared
+    //   queue, the retry would block all other requests even when A has a free connection.
+    //
+    // A queue only determines the waiting order. `admit` chooses the backend again, so that retry is not sent to A.
     const excluded = state.options.retries.to === "another" ? pending.failedBackends.at(-1) : undefined;
     queueForConnection(
       state,
@@ -95,8 +99,9 @@ function forward(state: BalancerState, handle: number, ctx: Context): void {
 }
 
 /**
- * Returns whether the connection limit currently keeps the algorithm from choosing some backend. False for hash
- * algorithms, which wait for their backend instead.
+ * Returns whether the algorithm must skip at least one backend because that backend is at its connection limit. Hash
+ * algorithms never skip a backend: the request waits until the backend for its key has a free connection. Returns false
+ * without checking once `triggered.connections` is set.
  */
 function avoidsFullBackend(state: BalancerState): boolean {
   const {
@@ -267,8 +272,9 @@ export function onDisconnect(
 /** Handles a request's timer: a response timeout, a connection queue timeout or the end of a retry delay. */
 export function onTimeout(state: BalancerState, handle: number, ctx: Context): void {
   const pending = state.pending[handle]!;
-  // Record that the `timeout` option has affected the run, so that it is not reported as unused. This includes a
-  // timeout in the connection queue, because `connections.queueTimeout` defaults to `timeout`.
+  // Unless this timer merely ends the delay before a retry, a timeout has expired. Record that, so that the timeout
+  // option is not reported as unused. A timeout in the connection queue also counts for `timeout`, which is the default
+  // for `connections.queueTimeout`.
   if (pending.waitingFor !== "retry")
     state.triggered[pending.client === undefined ? "healthCheck.timeout" : "timeout"] = true;
   if (pending.waitingFor === undefined) {
@@ -307,9 +313,13 @@ function retry(state: BalancerState, handle: number, failure: Failure, ctx: Cont
   const { most, to, wait, on, onlyIdempotent } = state.options.retries;
   const { f } = pending.request;
   if (!on.includes(failure)) return false;
-  // Record whether the retry limit (`retries.most`) has affected the run. Normally it has only if a request needs a
-  // second retry, or if the limit is 1. With `retries.to: same-then-algorithm`, the limit affects every retry: the last
-  // allowed retry goes to the backend that the algorithm selects, and the earlier ones go to the same backend.
+  // Record whether the exact value of the retry limit (`retries.most`) mattered, so that it is not reported as unused.
+  // The value matters in these cases:
+  //
+  // - The request needs a second retry.
+  // - The limit is 1, so any lower value would disable retries.
+  // - `retries.to` is `same-then-algorithm`, where the limit determines which retry is the last and may switch
+  //   backends.
   if (pending.retries > 0 || most === 1 || to === "same-then-algorithm")
     state.triggered["retries.most"] = true;
   if (pending.retries >= most) return false;

@@ -53,7 +53,8 @@ export const BALANCER_PRESETS: Readonly<Record<string, BalancerPreset>> = {
         on: ["unreachable", "disconnected", "timeout"],
         onlyIdempotent: true,
       },
-      // The ejection lasts 11s, because nginx counts whole seconds and requires more than 10 to elapse.
+      // nginx's `fail_timeout` defaults to 10s, but the ejection lasts 11s. nginx counts whole seconds, and readmits a
+      // backend only after more than `fail_timeout` has elapsed.
       passiveHealthCheck: {
         maxFailures: 1,
         window: "10s",
@@ -164,8 +165,9 @@ export function balancerCalls(config: BalancerConfig): readonly SystemCall[] {
     ...validateWeights(weights, nodes),
     ...validateShardSize(shuffleShardSize, calls, nodes),
   ];
-  // Name the option that limits concurrency, but do not declare a numeric `bound`. A backend can have more requests
-  // than `connections` allows, because health checks and canceled requests hold no connection.
+  // Tell the scenario warnings that `connections` is the option that limits concurrent calls, so that they can name it
+  // as a bottleneck. Omit `bound`, which would promise a maximum number of requests in flight per backend. A backend
+  // can exceed `connections`, because health checks and canceled requests hold no connection.
   const concurrency = connections && { option: "connections" };
   return [{ at: ["calls"], system: calls, weights, membership, concurrency, problems }];
 }
@@ -251,17 +253,18 @@ export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage)
     !usage.hasConnections &&
     on.length > 0 &&
     on.every((failure) => failure === "unreachable" || failure === "disconnected") &&
-    // This text goes into the warning about an `on` list whose failures cannot occur. With a preset, the warning says
-    // "never applies" instead of "has no effect", because the list may override a list in the preset that does have an
-    // effect.
+    // The warning for an `on` list that names only connection failures, in a scenario that does not model connections.
+    // The `NEVER_APPLIES` prefix keeps the warning from claiming that removing the list would leave the run unchanged.
+    // With a preset, removing it would restore the preset's own list.
     `${config.preset === undefined ? "" : NEVER_APPLIES}\`unreachable\` and \`disconnected\` require \`network.connections\``;
   const ignoredWeights = Object.keys(weights).filter(
     (name) => weightValues.includes(0) && weights[name] !== 1,
   );
   return {
     ...Object.fromEntries(ignoredWeights.map((name) => [`weights.${name}`, hasNoChoice || isHashed])),
-    // With only one eligible backend, warn that `algorithm` "never applies" rather than "has no effect". Some
-    // algorithms still draw a random number, which changes the rest of the run.
+    // With only one eligible backend, the algorithm has no choice to make. The `NEVER_APPLIES` prefix keeps the warning
+    // from claiming that the option has no effect at all: some algorithms still draw a random number, which changes the
+    // rest of the run.
     algorithm: hasNoChoice && NEVER_APPLIES + hasNoChoice,
     choiceCount: samplingUnused,
     withReplacement: samplingUnused,
@@ -281,8 +284,9 @@ export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage)
     shuffleShardSize:
       shuffleShardSize !== undefined &&
       shuffleShardSize >= eligible &&
-      // Warn that `shuffleShardSize` "never applies" rather than "has no effect". Setting it still changes the run,
-      // because each tenant gets its own round-robin position.
+      // A shard that contains every backend isolates no tenant, so warn about it. The `NEVER_APPLIES` prefix keeps the
+      // warning from claiming that the option has no effect at all: each tenant still gets its own round-robin
+      // position.
       `${NEVER_APPLIES}every tenant gets all nodes${weightValues.includes(0) ? " with a weight above 0" : ""}`,
     retries: !retriesDisabled && ((retries.to === "another" && hasNoChoice) || neverOccur(retries.on)),
     "retries.most":

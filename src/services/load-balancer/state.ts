@@ -15,8 +15,8 @@ import { createServers, type Servers } from "./servers.ts";
 import { attemptKey } from "../requests.ts";
 
 /**
- * Maps the dotted path of each setting to the explanation that the user sees if the setting had no effect on the run.
- * `BalancerState.triggered` records which settings may have had an effect.
+ * The explanation to show for each load balancer setting if the run never used it. For example, `timeout` is reported
+ * as "never expired". `BalancerState.triggered` records which settings were used.
  */
 export const EVIDENCE = {
   retries: "no retry",
@@ -50,8 +50,9 @@ export interface BalancerState {
    *
    * - A backend's queue holds the requests that must go to that backend, because of their key or a retry.
    * - The shared queue holds the requests that can go to any backend.
-   * - A retry that can go to any backend except one is parked in the queue of that excluded backend, although it is
-   *   sent elsewhere. In the shared queue, it would block requests that can use the excluded backend.
+   *
+   * As a special case, a retry that must avoid backend A waits in A's queue, and is later sent to another backend. At
+   * the head of the shared queue, it would block all other requests even when A has a free connection.
    *
    * Entries are removed lazily, so some may be stale.
    */
@@ -60,8 +61,8 @@ export interface BalancerState {
   /** The number of requests waiting for a connection, excluding the health checks and heartbeats of callers. */
   waitingLoad: number;
   /**
-   * Counts how often the `connections` limit was a bottleneck: all requests, and those that joined a long queue for a
-   * connection or timed out in the queue.
+   * Shows whether the `connections` limit was a bottleneck. `requests` counts all requests to be forwarded. `heldBack`
+   * counts those that found a long queue for a connection or timed out in the queue.
    */
   readonly saturation: Saturation;
   readonly limiter: RateLimiter;
@@ -82,7 +83,10 @@ export interface BalancerState {
   hadFailure: boolean;
   failed: number;
   answered: number;
-  /** Successful responses to attempts that were still pending. */
+  /**
+   * The number of successful responses that arrived before the load balancer abandoned the attempt, for example at its
+   * timeout.
+   */
   timely: number;
   /** Successful responses to attempts that had been abandoned. */
   late: number;
@@ -99,8 +103,8 @@ export function createBalancer(config: BalancerConfig, ctx: Context): BalancerSt
   const options = resolveBalancerOptions(config);
   const nodes = ctx.resolve(options.calls);
   if (options.healthCheck !== undefined) ctx.setTimer("check", options.healthCheck.interval);
-  // An `initiallyDown` backend starts out of rotation, but only if active health checks are configured. Without them,
-  // nothing would add it to the rotation after it starts.
+  // A backend that is not running yet (`initiallyDown`) starts out of rotation only if active health checks are
+  // configured, because only a health check can add it to the rotation later.
   const startsDown = (node: NodeId): boolean => options.healthCheck !== undefined && ctx.isStoppedSpare(node);
   return {
     options,

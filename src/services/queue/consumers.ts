@@ -76,8 +76,8 @@ export function onSlowDelivery(state: QueueState, handle: number, ctx: Context):
 }
 
 /**
- * Sends a heartbeat every `HEARTBEAT_INTERVAL_US` while a consumer has slow deliveries. This detects a consumer restart
- * or failover before the visibility timeouts of those deliveries expire.
+ * Sends a heartbeat to a consumer once per `HEARTBEAT_INTERVAL_US`, as long as a delivery to it has gone unanswered for
+ * at least that interval. This detects a consumer restart or failover before the delivery's visibility timeout expires.
  */
 export function probe(state: QueueState, index: number, ctx: Context): void {
   const consumer = state.consumers[index]!;
@@ -90,8 +90,9 @@ export function probe(state: QueueState, index: number, ctx: Context): void {
 }
 
 /**
- * Marks a delivery as orphaned, because its consumer has probably lost it. This frees its prefetch slot, but the
- * message still waits for a response or the visibility timeout.
+ * Marks a delivery as orphaned, because its consumer has probably lost it. This frees its prefetch slot for another
+ * message. The delivered message is not requeued yet: that happens only after an error response or the visibility
+ * timeout.
  */
 function orphan(state: QueueState, delivery: Delivery, handle: number): void {
   delivery.isOrphaned = true;
@@ -170,12 +171,14 @@ export function expireAllDeliveries(state: QueueState, index: number, ctx: Conte
   });
 }
 
-// A queue can deliver to a replicated store whose nodes have roles, such as leader and follower. The whole store then
-// counts as one consumer, and the queue uses redirects and heartbeats to find the node that accepts writes.
+// The rest of this file handles a consumer that is a replicated store, such as a Raft cluster to which the queue writes
+// its messages. The whole store counts as one consumer. The queue uses redirects and heartbeats to find the node that
+// accepts writes.
 
 /**
- * The initial pause in deliveries while the queue searches for the leader of a store. The pause doubles with each
- * consecutive redirect, up to the maximum below. Both values match the default backoff of a simulated client.
+ * The backoff for a queue whose consumer is a replicated store. If the store's nodes keep redirecting deliveries, for
+ * example during a leader election, the queue pauses before it tries the next node. The pause doubles with each
+ * consecutive redirect, up to the maximum. Both values match the default backoff of a simulated client.
  */
 const INITIAL_BACKOFF_US = 20_000;
 const MAX_BACKOFF_US = 16 * INITIAL_BACKOFF_US;
@@ -186,7 +189,8 @@ const MAX_BACKOFF_US = 16 * INITIAL_BACKOFF_US;
  */
 export function findLeader(state: QueueState, index: number, hint: NodeId | undefined, ctx: Context): void {
   const consumer = state.consumers[index]!;
-  // Several deliveries in flight can be redirected together. Act only on the first of those redirects.
+  // Several deliveries in flight can be redirected together. Ignore this redirect if the queue has already reacted,
+  // either by pausing deliveries or by switching to the leader that the redirect names.
   if (consumer.isSuspended || hint === consumer.node) return;
   consumer.node = hint ?? nodeAfter(state, consumer.node, ctx);
   if (hint !== undefined && hint !== consumer.leader?.node) consumer.isLeaderReplaced = true;
@@ -197,11 +201,15 @@ export function findLeader(state: QueueState, index: number, hint: NodeId | unde
   ctx.setTimer("backoff", Math.min(INITIAL_BACKOFF_US << Math.min(priorRedirects, 8), MAX_BACKOFF_US), index);
 }
 
-/** Suspends deliveries until a node that accepts writes responds to a heartbeat. */
+/**
+ * Suspends deliveries to a consumer that is a replicated store, after a timeout or a lost connection. They resume when
+ * a node of the store that accepts writes responds to a heartbeat.
+ */
 export function suspectStore(state: QueueState, ctx: Context): void {
   const consumer = state.consumers[0]!;
-  // In a leaderless store, switch to the next node now. The current node may be partitioned from its peers, in which
-  // case it would keep responding to heartbeats while its writes time out.
+  // A delivery has timed out or lost its connection. In a leaderless store, switch to the next node without waiting for
+  // a heartbeat to fail. The current node may be partitioned from its peers, in which case it keeps responding to
+  // heartbeats while its writes time out.
   if (!consumer.isSuspected && isLeaderless(consumer)) consumer.node = nodeAfter(state, consumer.node, ctx);
   suspect(state, 0, ctx);
 }
@@ -219,21 +227,21 @@ export function onStoreHeartbeat(
   orphanWhere(state, ({ node, sentUs }) => (anyNodeWrites || node === from) && sentUs < (value as number));
   if (from === consumer.node) consumer.pendingHeartbeats = 0;
   if (term === undefined) {
-    // A response without a term is not from a leader. Deliver to its sender only if the store is leaderless. In a store
-    // with a leader, the sender is a follower, which would only redirect the queue back to the leader.
+    // Only a leader includes a term in its heartbeat response, so `from` is not a leader. The queue may switch its
+    // deliveries to that node only if the store is leaderless. Otherwise, the node is a follower, which would redirect
+    // them.
     if (!anyNodeWrites) return;
     if (isUnresponsive || consumer.pendingHeartbeats > 1) switchTo(state, from);
   } else if (leader === undefined || term > leader.term || from === leader.node || isUnresponsive) {
-    // A new term counts as a failover even if the leader is the same node, because responses to deliveries in flight
-    // may have been lost. In chain replication, for example, this happens when the tail fails and the head stays.
+    // Treat a new term as a failover even if the leader is the same node, because the deliveries in flight may never
+    // get a response. In chain replication, for example, a failure of the tail starts a new term with the same head,
+    // and the tail's pending responses are lost.
     if (from !== consumer.node || term !== (leader?.term ?? term)) {
-      // After a failover, `switchTo` stops counting the deliveries in flight against the prefetch limit. Skip that step
-      // if there was no failover, which requires all of the following:
+      // If the old leader has been the leader all along, just point deliveries back at it. Otherwise, there was a
+      // failover, and `switchTo` also frees the prefetch slots of the deliveries in flight.
       //
-      // - The response is from the previous leader.
-      // - The term is unchanged.
-      // - No redirect has named another leader in the meantime. The first two conditions are not enough, because a
-      //   replaced Redis primary restarts with its old term.
+      // The same node and term do not prove that the leader never changed, because a replaced Redis primary restarts
+      // with its old term. So also check whether a redirect has named another leader in the meantime.
       if (from === leader?.node && term === leader.term && !consumer.isLeaderReplaced) consumer.node = from;
       else switchTo(state, from);
     }

@@ -116,8 +116,9 @@ export function onDeliveryResponse(state: QueueState, reply: ClientReply, ctx: C
  */
 function onLateAck(state: QueueState, handle: number, deliveryId: number, ctx: Context): void {
   const message = state.messages.items[handle];
-  // Message ids and delivery ids come from one counter. If the message's id is greater than the delivery's, the
-  // original message is gone and a newer one has reused its handle.
+  // `handle` is an index into `messages`, and is reused after a message is removed. Messages and deliveries take their
+  // ids from one increasing counter. A message with a greater id than the delivery was therefore created later, and is
+  // not the message that was delivered.
   if (message === undefined || message.id > deliveryId || message.where === "done") return;
   state.triggered.late = true;
   if (state.options.lateAck === "rejected") return;
@@ -164,9 +165,8 @@ export function atMostOnceDeliveries({ options, deliveries, expiredDeliveries }:
 }
 
 /**
- * Reports the queue as temporarily stalled if more than half of the current deliveries are past their visibility
- * timeout. The result tells the analysis of recovery from a fault how long the stall can last, so that the analysis
- * waits before it gives a verdict.
+ * Returns how long the queue can stay stalled, if more than half of its current deliveries are past their visibility
+ * timeout. The recovery analysis waits that long before it decides whether the system has recovered from a fault.
  */
 export function overdueCooldowns({ deliveries, overdue, options }: QueueState): Cooldown[] {
   const isStalled = 2 * overdue > deliveries.items.length - deliveries.free.length;

@@ -36,9 +36,12 @@ export function requeueOrDeadLetter(
   const { rejections, expiries } = state.messages.items[handle]!;
   const failures = maxExpiries === Infinity ? rejections + expiries : rejections;
   state.triggered.deliveries ||= failures >= maxDeliveries;
-  // Record whether the limit on expired deliveries (`maxStalledCount`) has affected the run. It has if the message
-  // reached that limit. It also has if the message would have been dead-lettered without the option, because expired
-  // deliveries would then count toward `maxDeliveries`.
+  // Record whether the limit on expired deliveries (`maxStalledCount`) has affected the run. The option matters in two
+  // cases:
+  //
+  // - The message has reached that limit.
+  // - Its expired and rejected deliveries together have reached `maxDeliveries`. Without the option, both kinds count
+  //   toward `maxDeliveries`, so the message would be dead-lettered now.
   state.triggered.expiries ||=
     expiries >= maxExpiries || (expiries > 0 && rejections + expiries >= maxDeliveries);
   if (failures >= maxDeliveries || expiries >= maxExpiries) {

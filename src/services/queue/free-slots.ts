@@ -8,8 +8,8 @@ import type { QueueState } from "./state.ts";
  */
 export interface FreeSlots {
   /**
-   * The number of slots that have been used at least once. Slots that have never been used are taken before released
-   * ones, in round-robin order across consumers.
+   * The number of prefetch slots, across all consumers, that have been used at least once. Deliveries first take the
+   * unused slots, in round-robin order across consumers. Only then do they reuse the slots in `released`.
    */
   everUsed: number;
   readonly released: Fifo<{ readonly consumer: number; count: number }>;
@@ -24,8 +24,8 @@ export function releaseSlots({ freeSlots }: QueueState, consumer: number, count:
 }
 
 /**
- * Returns the consumer of the first free slot, or undefined if there is none. The slots of suspended consumers are
- * skipped, and set aside in `withheld` until the consumer resumes.
+ * Returns the index of the consumer that gets the next delivery, or undefined if no consumer has a free prefetch slot.
+ * Suspended consumers are skipped, and their free slots are set aside in `withheld` until they resume.
  */
 export function nextConsumer({ freeSlots, consumers, options, triggered }: QueueState): number | undefined {
   for (; freeSlots.everUsed < options.prefetch * consumers.length; freeSlots.everUsed++) {

@@ -146,16 +146,16 @@ export interface QueueAccounting {
   /** The ids of the messages that were acknowledged or dropped, but are still on disk because their removal was not synced. */
   readonly removed: readonly number[];
   /**
-   * The enqueue times of the messages that a restart will restore even though they were already acknowledged or
-   * dropped. A subset of `enqueueTimesUs`.
+   * The enqueue times of the messages that were already acknowledged or dropped, but whose removal had not been synced
+   * to disk at the crash. A restart restores them, so they are also in `enqueueTimesUs`.
    */
   readonly removedUs: readonly number[];
   readonly deadLetters: number;
   /** The number of waiting messages and dead letters that were acknowledged to their producers but were not on disk. */
   readonly lost: number;
   /**
-   * The number of at-most-once deliveries whose outcome was unknown when the queue crashed: those that had already
-   * expired without a response, plus those still in flight.
+   * The number of at-most-once deliveries whose outcome was unknown when the queue crashed. They were either still in
+   * flight, or had reached their visibility timeout without a response.
    */
   readonly unconfirmed: number;
   /** The number of messages that were in flight to a consumer, and not on disk, when the queue crashed. */
@@ -180,8 +180,9 @@ export function saveAccounting(state: QueueState, durable: Durable): QueueAccoun
   const pending = new Set(
     held.filter((one) => one.where !== "done" && one.wasRemoved !== true).map(({ id }) => id),
   );
-  // If a message's move to the dead-letter queue is not on disk yet, the restart returns it to the queue, so it does
-  // not count as removed.
+  // Find the messages that were acknowledged or dropped but are still on disk, so that the metrics do not count their
+  // outcome again after the queue restarts. Exclude dead-lettered messages: the crash undoes their move to the
+  // dead-letter queue, so they become ordinary waiting messages again.
   const deadLettered = new Set(deadLetterQueue.map(({ operationId }) => operationId));
   const removed = new Set(
     onDisk.filter((one) => !pending.has(one.id) && !deadLettered.has(one.operationId)).map(({ id }) => id),
@@ -205,8 +206,8 @@ function timesOf(messages: readonly Message[]): number[] {
 }
 
 /**
- * Returns the measures of a queue that is down. Every message on disk waits until the restart, unless its TTL expires
- * first.
+ * Returns the metrics of a queue that is down. Every message on its disk counts toward the queue length. Once a
+ * message's TTL expires, it counts as dropped instead.
  */
 export function measureDownQueue(accounting: QueueAccounting, nowUs: number): readonly number[] {
   const { options, enqueueTimesUs, removedUs, deadLetters, lost, unconfirmed, interrupted } = accounting;

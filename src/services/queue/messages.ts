@@ -108,8 +108,9 @@ function makeReady(state: QueueState, handle: number): void {
   const message = state.messages.items[handle]!;
   message.where = message.isDelayed ? "later" : "ready";
   if (message.isDelayed) return;
-  // Count the ready messages as held back by `prefetch` only if a delivery is in flight. Otherwise, they are waiting
-  // for a consumer to recover.
+  // Record the backlog that this message joins, to detect whether `prefetch` is a bottleneck. If no delivery is in
+  // flight, record no backlog: the messages are then waiting because all consumers are suspended, and a higher
+  // `prefetch` would not help.
   recordArrival(state.saturation, slabSize(state.deliveries) > 0 ? state.ready.length : 0);
   pushOnHeap(state.ready, handle, deliveryOrder(state));
 }
@@ -241,9 +242,9 @@ export function messagesOnDisk({ cells }: Durable): Message[] {
  * Restores the messages on disk in queue order.
  *
  * @param undelivered - The ids of the messages that were never delivered. All others count as delivered once.
- * @param removed - The ids of the messages that had left the queue, but are still on disk because the crash came before
- *   the next sync. They are restored too, except in an at-most-once queue, where that could deliver them twice. Such a
- *   queue is modeled as if it synced each removal immediately.
+ * @param removed - The ids of the messages whose removal had not been synced to disk at the crash. An at-least-once
+ *   queue restores them. An at-most-once queue skips them, as if each removal had been synced immediately, so that no
+ *   message is delivered twice.
  */
 export function restore(
   state: QueueState,

@@ -119,9 +119,9 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
       const noOverflow =
         refused === 0 && triggered.backpressure !== true && triggered.overflow !== true && "no overflow";
       const noRedelivery = triggered.redelivery !== true && "no unexpired message requeued";
-      // The `requeue` option sets where a failed message reenters the queue. That position can matter in two cases:
-      // when several messages are ready for delivery at once, and when an overflow drops a message based on its
-      // position.
+      // The `requeue` option sets where a failed message reenters the queue. Report it as unused if the order of the
+      // queue never mattered: no delivery chose among several ready messages (`triggered.order`), and no overflow
+      // dropped a message (`triggered.overflow`).
       const noChoice = triggered.order !== true && triggered.overflow !== true;
       const noRejected = noChoice || triggered["requeue.rejected"] !== true;
       const noExpired = noChoice || triggered["requeue.expired"] !== true;
@@ -184,8 +184,8 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
       const { maxDeliveries = Infinity, maxStalledCount = maxDeliveries } = { ...preset, ...own };
       return maxDeliveries > 1 || maxStalledCount > 1 ? ["redelivery by"] : [];
     },
-    // The send times of the deliveries that tie up consumer capacity. A delivery past its visibility timeout is omitted
-    // while the queue has paused deliveries to its consumer, because no other message could use its prefetch slot.
+    // Tells the recovery analysis when each unanswered delivery that ties up a prefetch slot was sent. Omits overdue
+    // deliveries to a suspended consumer: such a consumer would get no new messages even if their slots were free.
     outstanding: ({ deliveries, consumers }) =>
       deliveries.items.flatMap((one) =>
         one === undefined || (one.isOverdue && consumers[one.consumer]!.isSuspended) ? [] : one.sentUs,

@@ -47,8 +47,8 @@ export interface QueueState extends SyncedSteps<Sender> {
    */
   readonly expiredDeliveries: Map<number, number>;
   /**
-   * The network can duplicate a delivery request into copies 1 and 2. If one copy has failed and the other has no
-   * response yet, this maps the delivery id to the number of the failed copy. See `isFinalResponse`.
+   * Tracks deliveries that the network duplicated, so that a message is not counted as lost while its second copy can
+   * still succeed. Maps the delivery id to the copy that has failed so far, 1 or 2. See `isFinalResponse`.
    */
   readonly failedCopies: Map<number, number>;
   readonly consumers: readonly Consumer[];
@@ -61,7 +61,10 @@ export interface QueueState extends SyncedSteps<Sender> {
    * Used only with `deduplicationWindow`.
    */
   readonly blockedCopies: Map<number | undefined, { count: number; isStored: boolean }>;
-  /** Undefined without `deduplicationWindow`. */
+  /**
+   * The recently stored messages, used to detect duplicates from producers. Undefined if `deduplicationWindow` is not
+   * set.
+   */
   readonly window: DeduplicationWindow | undefined;
   readonly deadLetterQueue: StoredMessage[];
   /** Whether a sync of recent acknowledgments is scheduled. */
@@ -76,8 +79,9 @@ export interface QueueState extends SyncedSteps<Sender> {
   lastId: number;
   readonly counts: QueueCounts;
   /**
-   * Counts how often the `prefetch` limit was a bottleneck: all messages that became ready, and those that found a long
-   * backlog of ready messages while a delivery was in flight.
+   * Shows whether the `prefetch` limit was a bottleneck. `requests` counts all messages that became ready for delivery.
+   * `heldBack` counts those that joined a long backlog. A backlog with no delivery in flight does not count, because
+   * its cause is suspended consumers rather than `prefetch`.
    */
   readonly saturation: Saturation;
   /**
@@ -111,7 +115,10 @@ export interface QueueCounts {
   refused: number;
   dropped: number;
   lost: number;
-  /** Carried over from before a restart. See `QueueAccounting`. */
+  /**
+   * The number of at-most-once deliveries whose outcome was unknown when the queue crashed. Restored from
+   * `QueueAccounting` at the restart.
+   */
   unconfirmed: number;
   interrupted: number;
   deduplicated: number;
@@ -129,17 +136,22 @@ export interface Sender {
 
 export interface Message extends Operation {
   /**
-   * The message's id. Messages and deliveries take their ids from one increasing counter, so a response to a delivery
-   * with a smaller id cannot be for this message.
+   * The message's id. Messages and deliveries take their ids from one increasing counter. `onLateAck` relies on this to
+   * tell whether a message is newer than a delivery, and has merely reused the storage slot of the message that was
+   * delivered.
    */
   readonly id: number;
   readonly tenant: string | undefined;
   readonly priority: number;
-  /** Whether the message was redriven from the dead-letter queue, which makes its first delivery a redelivery. */
+  /**
+   * Whether the message was moved back from the dead-letter queue. Its delivery count then restarts at 0, but all of
+   * its deliveries count as redeliveries in the metrics.
+   */
   readonly isRedriven: boolean;
   /**
-   * Whether the message had already left the queue, but a crash brought it back because the removal was not synced. The
-   * metrics have already counted its outcome, so if it is dropped now, the `dropped` counter does not increase.
+   * Whether the message was acknowledged or dropped before a crash, and was restored because its removal had not been
+   * synced. The metrics have already counted such a message, so dropping it after the restart does not increase
+   * `dropped`.
    */
   readonly wasRemoved?: true;
   readonly storedUs: number;
@@ -169,8 +181,8 @@ export interface Delivery {
    */
   isDetached: boolean;
   /**
-   * Whether the delivery's visibility timeout has expired. The delivery may keep its prefetch slot for some time after
-   * that.
+   * Whether the delivery's visibility timeout has expired. The consumer may still be working on it, so it keeps its
+   * prefetch slot until the consumer responds or restarts, or until the queue gives up (see `OVERDUE_TIMEOUTS`).
    */
   isOverdue: boolean;
   readonly sentUs: number;
@@ -188,8 +200,11 @@ export interface Consumer {
    */
   node: NodeId;
   /**
-   * The start time of the consumer's process, in microseconds. Undefined until the consumer responds to a heartbeat.
-   * Always undefined if the consumer is a replicated store whose nodes have roles, such as leader and follower.
+   * The start time of the consumer's process, in microseconds, as reported in its latest heartbeat response. A change
+   * reveals a restart. Undefined until the first response.
+   *
+   * Not used if the queue delivers to a replicated store, such as a Raft cluster, because that consumer consists of
+   * several processes.
    */
   startedUs: number | undefined;
   /**
@@ -198,26 +213,29 @@ export interface Consumer {
    */
   isSuspended: boolean;
   /**
-   * Whether the queue suspects that the consumer has failed. Implies `isSuspended`.
+   * Whether the queue suspects that the consumer has failed, and has paused deliveries to it (`isSuspended`). The
+   * possible causes are:
    *
-   * It is set when a visibility timeout expires, when the connection closes, or if the consumer is `initiallyDown` and
-   * still stopped when the queue starts. A heartbeat response clears it. If the consumer is a store with roles, that
-   * response must come from `node` and show that it accepts writes.
+   * - A visibility timeout expired.
+   * - The connection closed.
+   * - The consumer is `initiallyDown`, and was not running yet when the queue started.
+   *
+   * A heartbeat response clears the suspicion. If the consumer is a replicated store, the response must come from a
+   * node that accepts writes and that the queue has selected for its deliveries.
    */
   isSuspected: boolean;
   /**
-   * Whether the consumer is considered down, which is a stronger state than `isSuspected`. It is set in either case:
+   * Whether the queue considers the consumer down, rather than merely suspected. That is the case if a suspected
+   * consumer has ignored heartbeats for a full `HEARTBEAT_INTERVAL_US`, or if an `initiallyDown` consumer has not
+   * responded yet. Implies `isSuspected` and is cleared with it.
    *
-   * - The queue suspected a failure, and then got no heartbeat response for a full `HEARTBEAT_INTERVAL_US`.
-   * - The scenario declares the consumer `initiallyDown`, and it was not running yet when the queue started.
-   *
-   * If the consumer is a replicated store, the queue then switches to any node that accepts writes, even a leader with
-   * an older term. Implies `isSuspected` and is cleared with it.
+   * While this flag is set for a replicated store, the queue switches to any node that accepts writes, even a leader
+   * with an older term.
    */
   isUnresponsive: boolean;
   /**
-   * The handles of the deliveries that have had no response for `HEARTBEAT_INTERVAL_US`. While there are any, the queue
-   * sends heartbeats, and `isProbing` says whether that timer is set.
+   * The handles of the deliveries that have had no response for at least `HEARTBEAT_INTERVAL_US`. While there are any,
+   * a periodic timer sends heartbeats to the consumer. `isProbing` is true while this timer runs.
    */
   readonly slowDeliveries: Set<number>;
   isProbing: boolean;
@@ -226,16 +244,22 @@ export interface Consumer {
    * become available again when deliveries resume.
    */
   withheld: number;
-  /** The number of consecutive redirects that have changed `node`. Any other response to a delivery resets it. */
+  /**
+   * How many times in a row a redirect has made the queue switch to another node of a replicated store. It determines
+   * the backoff, and is reset when a delivery gets a response that is not a redirect.
+   */
   consecutiveRedirects: number;
-  /** For a store with roles: the leader with the highest term that has responded to a heartbeat. */
+  /**
+   * If the consumer is a replicated store, such as a Raft cluster: its leader and term, as learned from the responses
+   * to the queue's heartbeats. A leader with a higher term replaces this entry.
+   */
   leader: { readonly node: NodeId; readonly term: number } | undefined;
   /**
-   * Whether a redirect has named a different leader than the one in `leader`. The next accepted heartbeat response from
-   * a leader clears it.
+   * Whether a redirect has named a different leader than the one in `leader`. Cleared when a heartbeat response updates
+   * `leader`.
    *
-   * Only a redirect is evidence of a new leader. That another node has accepted a delivery is not, because in chain
-   * replication any node forwards writes to the head.
+   * A successful delivery to another node does not set this flag. It would not prove a leader change, because in chain
+   * replication any node accepts writes and forwards them to the head.
    */
   isLeaderReplaced: boolean;
   /** Whether the store has ever redirected a delivery, which shows that not every node accepts writes. */

@@ -99,7 +99,8 @@ function aimdLimit(
 
 function gradientLimit(limit: AdaptiveLimit, latencyUs: number, inFlight: number): number {
   const averageUs = updateAverageLatency(limit, latencyUs);
-  // Speed up the average's decay, which would otherwise be slow after an overload.
+  // After an overload, the moving average of latency stays high long after latency has recovered. Make it fall faster
+  // while it is more than twice the latest sample.
   if (averageUs > 2 * latencyUs) limit.averageLatencyUs *= 0.95;
   if (inFlight < limit.size / 2) return limit.size;
   const gradient = Math.max(0.5, Math.min(1, (1.5 * averageUs) / latencyUs));

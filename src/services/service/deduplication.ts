@@ -3,9 +3,9 @@ import { respond, type ServiceResponse } from "../requests.ts";
 import type { ServiceState } from "./state.ts";
 
 /**
- * The latest request of a session and its response, for deduplication. Tracked only for requests that are addressed to
- * one incarnation of this node, identified by its start time (`ClientRequest.process`). A stream addresses its
- * deliveries that way.
+ * The latest request of a session and its response, kept so that a retransmission is not executed twice. Only requests
+ * that ask for deduplication are tracked, which they do by setting `ClientRequest.process`. The Kafka-like stream sets
+ * that field when it delivers a message to this service.
  */
 export interface LastRequest {
   readonly id: number;

@@ -49,8 +49,9 @@ interface RunningJob {
 }
 
 /**
- * Whether the service must track its requests with processor sharing from the start. A service with the `pauses` option
- * also uses processor sharing, to stall all requests together, but switches to it only when the first pause begins.
+ * Returns whether these options make the speed of running requests vary, so that a fixed timer per request is not
+ * enough and the service needs processor sharing. The `pauses` option is not checked here, because `onPause` enables
+ * processor sharing when the first pause begins.
  */
 export function needsProcessorSharing({
   concurrency,
@@ -148,7 +149,8 @@ function remove({ weightClasses, active }: ProcessorSharing, handle: number): vo
   weightClass.count--;
   while (inService.length > 0 && active[inService[0]!.handle]?.sequence !== inService[0]!.sequence)
     popFromHeap(inService, isSooner);
-  // Reset the counter to preserve precision in long runs.
+  // When the last request of this weight leaves, restart virtual time at 0, so that it does not grow large and lose
+  // floating-point precision.
   if (weightClass.count === 0) weightClass.virtualTimeUs = 0;
 }
 
@@ -182,8 +184,8 @@ function armTimer(sharing: ProcessorSharing, options: ServiceOptions, nowUs: num
 
 /**
  * Calls `visit` with the per-request speed of each nonempty weight class, where 1 is a dedicated CPU. Cores are divided
- * among requests in proportion to weight. A request can use at most one core, and the excess goes to requests with
- * lower weights.
+ * among requests in proportion to weight, but a request can use at most one core. For example, with 2 cores and three
+ * requests of weights 8, 1 and 1, the first runs at speed 1 and the other two share the remaining core.
  */
 function forEachSpeed(
   { weightClasses }: ProcessorSharing,

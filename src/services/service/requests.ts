@@ -316,8 +316,9 @@ function resultOf({ results }: Job): ServiceResponse {
   if (results === undefined) return DONE;
   const { hasMismatch, valueIndex, value } = results;
   if (!hasMismatch) return valueIndex < 0 ? DONE : { outcome: "ok", value };
-  // A compare-and-set failed its comparison at one downstream system. If it succeeded at a different downstream system,
-  // the write is partial and its outcome is indeterminate.
+  // At least one downstream system rejected the compare-and-set because the value did not match. The outcome is a
+  // definite failure if no other system applied the write. Otherwise, the write is partial, so the outcome is
+  // indeterminate.
   return valueIndex < 0 ? { outcome: "fail" } : { outcome: "info", error: "partial" };
 }
 

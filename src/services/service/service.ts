@@ -101,8 +101,9 @@ const littlesLaw: Invariant<ServiceState> = {
   ghost: () => null,
   check(_ghost, { occupancy, sojourn, pausedUs, arrived, arrivalTimeSumUs }) {
     const { areaUs, count, sinceUs } = occupancy;
-    // Compute the total time that requests have spent in the system, minus the integral of the number of requests. This
-    // uses 32-bit arithmetic, because the sum of arrival times is stored modulo 2^32.
+    // Little's law requires two totals to be equal: the time that all requests have spent in this service, and the
+    // integral over time of its number of requests in flight. `errorUs` is their difference, which must be 0. It uses
+    // 32-bit arithmetic, because the sum of arrival times is stored modulo 2^32.
     const errorUs =
       (((sojourn.sum - pausedUs - areaUs) | 0) + Math.imul(count, sinceUs) - arrivalTimeSumUs) | 0;
     // Allow for floating-point error once the totals exceed 2^53 µs, where additions are no longer exact.
@@ -192,9 +193,9 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
         ? [{ name: "warm-up", durationUs: options.warmUp.duration }]
         : []),
     ],
-    // `isAdaptive` means that an overload may end by itself, even if the number of requests is still growing. That is
-    // possible with `cores` or `contention`, where running requests slow each other down: they all progress at once, so
-    // their total remaining work can shrink while few of them complete.
+    // Tells the recovery analysis that a growing backlog does not prove that the service will stay overloaded. Adaptive
+    // limits and rate limits can still end the overload. With `cores` or `contention`, many slow requests run at once,
+    // so they may all be close to finishing even though few have finished so far.
     isAdaptive: ({ options, adaptiveLimit, downstream }) =>
       (adaptiveLimit ?? options.rateLimit ?? options.cores ?? options.contention) !== undefined ||
       downstream.some(({ caller }) => isAdaptiveCaller(caller)),
@@ -271,13 +272,13 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     contention: noWork,
     warmUp: !state.hadWarmUpWork && "no request had any service time during a warm-up",
     ...Object.fromEntries(policies),
-    // `lastSlot` is not an option. It records that the service never used all of its `concurrency` slots. If a caller's
-    // concurrency limit was holding requests back, `untriggeredSettings` uses this entry to tell the user that the
-    // service's `concurrency` had no effect.
+    // An extra entry for `untriggeredSettings`, not a scenario option. It is a string if the service never used all of
+    // its `concurrency` slots. If a caller's limit, such as a bulkhead, was saturated in the same run, the user is told
+    // that this limit kept the service from reaching its `concurrency`.
     lastSlot: !state.hadAllSlotsInUse && state.waited + checks.waited === 0 && "never all in use",
-    // `inheritedDeadline` is not an option. It records that no deadline received from a caller expired in this service
-    // or in its downstream calls. `untriggeredSettings` uses this entry to decide whether the callers'
-    // `propagateDeadline` option had an effect.
+    // An extra entry for `untriggeredSettings`, not a scenario option. It is false if a deadline received from a caller
+    // may have expired in this service or in its downstream calls. The callers' `propagateDeadline` option then counts
+    // as used.
     inheritedDeadline:
       expired === 0 &&
       downstream.every(({ caller }) => caller.layers?.triggered.propagateDeadline !== true) &&

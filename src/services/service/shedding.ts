@@ -2,12 +2,14 @@ import * as z from "zod";
 import { positiveDuration, type ClientRequest } from "../../runtime/index.ts";
 
 /**
- * Load shedding, which rejects queued requests to keep the queueing delay low. A standing queue is one that has not
- * been empty for `intervalUs`. Requests waiting for the CPU count as queued.
+ * Load shedding, which rejects queued requests to keep the queueing delay low. There are two algorithms:
  *
  * - `codel`: see `CodelPolicy`.
- * - `timeout`: a request may wait for `intervalUs`, or only for `targetUs` if it arrives at a standing queue.
- * - `adaptiveLifo`: a standing queue serves the newest request first.
+ * - `timeout`: a request may normally wait for `intervalUs`. If it arrives during an overload, it may wait only for
+ *   `targetUs`. With the `adaptiveLifo` flag, the newest request is also served first during an overload.
+ *
+ * Overload means that the queue has been nonempty for longer than `intervalUs`. Requests waiting for the CPU count as
+ * queued.
  *
  * Source for `timeout`: Maurer 2015, "Fail at scale", ACM Queue 13(8), "Controlled delay" and "Adaptive LIFO".
  */
@@ -56,16 +58,16 @@ export const shedding = z
 export interface CpuBacklog {
   sinceUs: number;
   /**
-   * The estimated time at which the CPU backlog will be gone, in microseconds. It is the time at which the latest
-   * request reached the service's handler, plus that request's wait for the CPU. The estimate assumes that a request
-   * that arrives now waits equally long.
+   * The estimated time at which the CPU backlog ends, in microseconds. It is updated whenever a request reaches the
+   * service's handler. For example, if the request has waited 30 ms for the CPU, the backlog is assumed to last another
+   * 30 ms.
    */
   untilUs: number;
 }
 
 /**
- * Updates the estimated period of the CPU backlog from the wait of a request that has just reached the service's
- * handler. Time spent waiting for a paused node to resume does not count as backlog.
+ * Updates the estimated start and end of the CPU backlog, based on how long a request waited before it reached the
+ * service's handler. Time spent waiting for a paused node to resume does not count as backlog.
  */
 export function trackCpuBacklog(backlog: CpuBacklog, request: ClientRequest, nowUs: number): void {
   const { queuedUs = 0, pausedUs = 0, cpuUs = 0 } = request;
@@ -80,8 +82,8 @@ export function trackCpuBacklog(backlog: CpuBacklog, request: ClientRequest, now
  * CoDel (controlled delay). When the queueing delay has exceeded the target for an interval, CoDel sheds requests at
  * dequeue, at an increasing rate, until the delay falls below the target.
  *
- * Source: RFC 8289 (2018), section 5, with requests instead of packets. As with the RFC's single packet, a queue with
- * at most one request left is never too long.
+ * Source: RFC 8289 (2018), section 5, with requests instead of packets. The RFC drops nothing while at most one
+ * packet's worth of bytes remains queued. Likewise, nothing is shed here while at most one other request is waiting.
  */
 interface CodelPolicy {
   readonly targetUs: number;
@@ -176,7 +178,8 @@ function startShedding(codel: Codel, policy: CodelPolicy, nowUs: number): void {
 }
 
 /**
- * Returns the interval between drops by the control law (§5.6). The drop rate increases until the queue stops growing.
+ * Returns the time until the next drop, by CoDel's control law (RFC 8289, §5.6). It shrinks with each drop, so the drop
+ * rate increases until the queue stops growing.
  */
 function dropIntervalUs({ count }: Codel, { intervalUs }: CodelPolicy): number {
   return intervalUs / Math.sqrt(count);

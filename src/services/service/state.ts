@@ -140,7 +140,8 @@ const NO_COUNTS: Counts = {
 export function createService(options: ServiceOptions, ctx: Context): ServiceState {
   if (options.pauses !== undefined) ctx.setTimer("pause", ctx.sampleUs(options.pauses.interval));
   const calls = options.calls.flat();
-  // Calls to one system share the state of the service's policy. A call with its own policy has its own state.
+  // Calls to the same system share one RPC client, and therefore one circuit breaker, retry budget, bulkhead and rate
+  // limit. A call that specifies its own policy gets a separate client.
   const names = calls.map(({ to, policy, index }) => (policy === undefined ? to : index));
   const distinct = Array.from(new Set(names));
   return {

@@ -22,8 +22,9 @@ export interface WaitingQueue {
   readonly activeLanes: Fifo<number>;
   readonly weights: Weights;
   /**
-   * The smallest weight of any tenant that has had a request in the queue. In each round of the round robin across
-   * tenants, a tenant may dequeue its weight divided by `minWeight` requests.
+   * The smallest weight of any tenant that has had a request in the queue. Fair queueing divides each weight by this
+   * value to get the tenant's number of requests per round. For example, tenants with weights 2 and 6 get 1 and 3
+   * requests.
    */
   minWeight: number;
 }
@@ -154,7 +155,11 @@ function chargeLane(queue: WaitingQueue, index: number): void {
   if (lane.credit < 1 || lane.handles.length === lane.head) endTurn(queue, index);
 }
 
-/** Ends a lane's turn. An empty lane loses its credit. */
+/**
+ * Moves the fair-queueing round robin on to the next tenant. The current tenant's sub-queue (lane `index`) goes to the
+ * back of the rotation. If it is empty, it leaves the rotation and forfeits its unused share (`credit`), as in deficit
+ * round robin.
+ */
 function endTurn(queue: WaitingQueue, index: number): void {
   const lane = queue.lanes[index]!;
   dequeue(queue.activeLanes);

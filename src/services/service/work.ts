@@ -114,7 +114,10 @@ export interface Job {
    * waited at the node for the CPU or for a pause to end. See `waitOf`.
    */
   readonly arrivedUs: number;
-  /** The current step of `calls`, or -1 until the request's own service time has ended. */
+  /**
+   * The request's progress through its downstream calls, as an index into the service's `calls` option. It is -1 while
+   * the request is queued or the service is doing its own work on it.
+   */
   step: number;
   /** The number of calls in flight in the current step. */
   callsInFlight: number;
@@ -150,9 +153,9 @@ export interface CallResults {
   /** Whether the comparison of a `cas` has failed. */
   hasMismatch: boolean;
   /**
-   * `value` is the value that the service will return to its caller. Of the successful calls to stateful systems, it
-   * comes from the one listed last in the `calls` option. `valueIndex` is the position of that call in the option, or
-   * -1 if there is no such call.
+   * The result of the downstream call that supplies the service's response: its position in the `calls` option
+   * (`valueIndex`) and its `value`. If several calls to stateful systems succeed, the one listed last wins.
+   * `valueIndex` is -1 until one succeeds.
    */
   valueIndex: number;
   value: Value;

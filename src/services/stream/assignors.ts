@@ -73,8 +73,9 @@ function assignSticky<Id extends string | number>(
 interface Holder<Id> {
   readonly id: Id;
   /**
-   * The partitions that the member holds, by subscribed topic. Those that it also owned in the previous assignment come
-   * first in each list. Balancing takes partitions from the end, so they are the last to go to another member.
+   * The partitions that the member holds, by subscribed topic. Each list has the partitions kept from the previous
+   * assignment first, then the newly assigned ones. Balancing takes from the end, so newly assigned partitions move
+   * first.
    */
   readonly held: Map<string, Ownership<Id>[]>;
   /** The total number of partitions held. */

@@ -25,9 +25,9 @@ export interface ConsumerGroup {
   /** The next offset to deliver. */
   readonly next: Float64Array;
   /**
-   * For each partition, the offset before which every message has had its outcome counted: either it was processed at
-   * least once, or it was lost. It is the highest value that `processedUpTo` has reached. Unlike `processedUpTo`, it
-   * does not move back when a member dies.
+   * For each partition, the offset below which the metrics have already counted every message as processed or lost. It
+   * prevents counting a redelivered message twice. It is the highest value that `processedUpTo` has reached, and does
+   * not move back when a member dies.
    */
   readonly settled: Float64Array;
   /**
@@ -53,8 +53,8 @@ export interface ConsumerGroup {
   /** Successful deliveries, including redeliveries. This is the work that consumers did. */
   processed: number;
   /**
-   * The number of processed messages, each counted once even if it was redelivered. A message counts toward at most one
-   * of `finished`, `lost` and `unconfirmed` (outcome unknown).
+   * The number of distinct messages that were processed successfully. Unlike `processed`, it does not increase when a
+   * message is processed again after a redelivery. It excludes the messages that count as `lost` or `unconfirmed`.
    */
   finished: number;
   /**
@@ -63,25 +63,26 @@ export interface ConsumerGroup {
    */
   lost: number;
   /**
-   * The deliveries whose outcome is unknown because the stream stopped waiting for a response, by request id. Their
-   * messages count as neither finished nor lost until the consumer responds, the consumer restarts, or a later delivery
-   * succeeds. Their offsets are already marked as counted (see `settle`), so that no message is counted twice.
+   * The deliveries that the stream stopped waiting for, by request id. It is unknown whether their messages were
+   * processed, so they count as neither finished nor lost. An entry is resolved when the consumer responds, the
+   * consumer restarts, or a later delivery succeeds. `settle` has already been called for these messages, so they
+   * cannot be counted twice.
    *
-   * Two fields can be -1:
+   * After a crash of the stream, two fields can be -1:
    *
-   * - `member` is -1 if a crash of the stream may have lost the response. A later restart of the consumer then does not
-   *   prove that the message was lost.
-   * - `offset` is -1 if a crash removed the message from the log.
+   * - `member`, if the crash may have lost the consumer's response. This keeps a later restart of that consumer from
+   *   counting the message as lost.
+   * - `offset`, if the crash removed the message from the log.
    */
   readonly unconfirmed: Map<number, Pick<Delivery, "partition" | "offset" | "member">>;
   /**
-   * Maps a message, written as `partition:offset`, to the request id of its delivery whose outcome is unknown. That id
-   * is the key of the delivery in `unconfirmed`, where the entry may since have been removed.
+   * An index for finding a message in `unconfirmed`: it maps `partition:offset` to the request id. Entries are not
+   * removed when a delivery leaves `unconfirmed`, so check that the id is still there.
    */
   readonly unconfirmedIds: Map<string, number>;
   /**
-   * The network can duplicate a delivery request into copies 1 and 2. If one copy has failed and the other has no
-   * response yet, this maps the request id to the number of the failed copy. See `isFinalResponse`.
+   * Tracks deliveries that the network duplicated, so that a message is not counted as lost while its second copy can
+   * still succeed. Maps the request id to the copy that has failed so far, 1 or 2. See `isFinalResponse`.
    */
   readonly failedCopies: Map<number, number>;
   rebalances: number;
@@ -93,8 +94,9 @@ export interface ConsumerGroup {
   /** Whether two messages of one partition have ever been in flight concurrently. */
   hadOverlap: boolean;
   /**
-   * Counts how often the `maxPollRecords` limit was a bottleneck, over all partitions: all appended messages, and those
-   * that found their partition at the limit with a long backlog.
+   * Shows whether the `maxPollRecords` limit was a bottleneck. `requests` counts all messages appended to any
+   * partition. `heldBack` counts those that joined a long backlog while their partition already had `maxPollRecords`
+   * deliveries in flight.
    */
   readonly saturation: Saturation;
 }
@@ -127,16 +129,16 @@ export interface Delivery {
    */
   readonly sentUs: number;
   /**
-   * How long the consumer will have had the message when the pending `poll` timer fires, in microseconds.
-   * Retransmissions do not reset this time. The timer retransmits the message or enforces `maxPollInterval`.
+   * The age of the delivery at its next `poll` timer, in microseconds: 1s, then 3s, 7s and so on, up to
+   * `maxPollInterval`. The timer retransmits the message, or detects that the consumer has exceeded `maxPollInterval`.
    */
   waitUs: number;
   readonly partition: number;
   readonly offset: number;
   readonly member: number;
   /**
-   * Whether the member has left the group since the delivery was sent. Its response then only signals that it has
-   * finished processing.
+   * Whether the member has left the group since the delivery was sent. The response to such a delivery does not advance
+   * or commit the partition's offset. It only tells the stream that the member is done with the message.
    */
   isLate: boolean;
 }
@@ -267,19 +269,22 @@ export function seek(group: ConsumerGroup, partition: number, offset: number): v
 }
 
 /**
- * Builds the keys under which the stream stores a group's state on its simulated disk. Kafka consumers track their own
- * positions. Here the stream persists them, so that a stream restart does not rewind a live consumer.
+ * Functions that build the disk keys under which the stream persists the state of a consumer group: committed offsets,
+ * consumer positions and membership.
+ *
+ * In Kafka, each consumer keeps its own position in memory. In this model the stream holds the positions, and persists
+ * them so that its restart does not rewind a live consumer.
  */
 export const cells = {
   committed: (group: string, partition: number): string => `${group} ${partition}`,
   /**
-   * Returns the disk key for the offset up to which the group has processed a partition. Nothing is stored under this
-   * key if every offset is committed immediately.
+   * Returns the disk key for the offset up to which the group has processed a partition. If the group commits every
+   * offset immediately, the position equals the committed offset, so this key is not written.
    */
   position: (group: string, partition: number): string => `${group} ${partition} position`,
   /**
-   * Returns the disk key for the start time of a member's process. The stored value is null while the member is not in
-   * the group.
+   * Returns the disk key for a consumer's membership in the group. The stored value is the start time of the consumer's
+   * process if it is in the group, and null if it has left.
    */
   member: (group: string, node: NodeId): string => `${group} ${node} member`,
 };

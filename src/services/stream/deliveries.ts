@@ -19,7 +19,8 @@ export function deliver(state: StreamState, group: ConsumerGroup, partition: num
   const { owner, isPaused, next, deliveries } = group;
   const member = owner[partition]!;
   const inFlight = group.inFlight.get(partition) ?? [];
-  // To preserve order, the previous owner must finish its deliveries first.
+  // After a rebalance, the partition's new owner gets no messages until the previous owner's deliveries have ended.
+  // This preserves the order within the partition.
   const isFree = inFlight.length === 0 || deliveries.items[inFlight[0]!]!.member === member;
   if (member < 0 || isPaused[partition] === 1 || !isFree) return;
   if (group.members[member]!.startedUs === undefined) return;
@@ -82,10 +83,11 @@ const RETRANSMIT_TIMEOUT_US = 1_000_000;
  * Retransmits a message, because the message or its response may have been lost. The consumer deduplicates
  * retransmissions.
  *
- * A consumer that has already left the group gets retransmissions until it responds, it restarts or its session times
- * out. Any other consumer gets them only until it has had the message for `maxPollInterval`.
+ * Retransmission to a group member stops at `maxPollInterval`, so that the caller can treat the member as too slow. A
+ * consumer that has already left the group is exempt from that limit, because the stream still needs to learn when it
+ * has finished. It gets retransmissions until it responds, it restarts or its session times out.
  *
- * @returns False if that limit has been reached, in which case nothing is sent.
+ * @returns False if a group member has had the message for `maxPollInterval`, in which case nothing is sent.
  */
 export function retransmit(group: ConsumerGroup, handle: number, ctx: Context): boolean {
   const { request, member, waitUs, isLate } = group.deliveries.items[handle]!;
@@ -132,8 +134,11 @@ export function endDelivery(group: ConsumerGroup, handle: number, ctx: Context):
 }
 
 /**
- * Withdraws a partition's deliveries in flight. If `isStillProcessing`, the member is alive and will still respond, so
- * its deliveries are marked `isLate` instead of being removed.
+ * Takes a partition's deliveries in flight away from the consumer that owned the partition.
+ *
+ * @param isStillProcessing - Whether that consumer is alive and will still respond. If so, the deliveries that it is
+ *   working on are kept and flagged with `isLate`, so that the stream can tell when it has finished. All other
+ *   deliveries are removed.
  */
 export function withdraw(
   group: ConsumerGroup,

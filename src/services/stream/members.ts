@@ -36,8 +36,9 @@ export function sendHeartbeat({ index, members }: ConsumerGroup, memberIndex: nu
 }
 
 /**
- * Starts a periodic commit. Kafka consumers commit their own offsets, so a dead consumer commits nothing. To model
- * that, a member's offsets are committed only when it responds to the heartbeat sent here.
+ * Starts a periodic offset commit by sending a heartbeat to each consumer that has uncommitted offsets. The commit
+ * happens when the consumer responds. This models Kafka, where consumers commit their own offsets, so a dead consumer
+ * commits nothing.
  */
 export function requestCommits(group: ConsumerGroup, ctx: Context): void {
   const { uncommitted, owner, members } = group;
@@ -91,8 +92,8 @@ export function onHeartbeat(
 }
 
 /**
- * Adds a consumer to its group. Does nothing if it is already a member, or is still processing messages that it
- * received before it left.
+ * Adds a consumer to its group, unless it is already a member. A consumer that was removed for being slow must first
+ * finish the messages that it still holds, so the call does nothing until then.
  */
 export function rejoin(state: StreamState, group: ConsumerGroup, memberIndex: number, ctx: Context): void {
   const member = group.members[memberIndex]!;
@@ -130,11 +131,10 @@ function persistMember(state: StreamState, { name }: ConsumerGroup, member: Memb
 /**
  * Revokes a member's partitions and resets them to their committed offsets.
  *
- * @param restartedUs - If the member has restarted, the start time of its new process. Until the stream learns of the
- *   restart, it keeps addressing messages to the old process, and the new process ignores them. Messages sent after
- *   `restartedUs` were therefore never received, so they are delivered again instead of counting as lost. This compares
- *   clocks across nodes, which a real broker need not do: it learns from the consumer's fetch what the consumer has
- *   received.
+ * @param restartedUs - If the member has restarted, the start time of its new process. Messages sent after that time
+ *   were addressed to the old process, so the consumer never received them. They are delivered again, even with
+ *   `commit: before`, which would otherwise lose them. This compares clocks across nodes. A real broker does not need
+ *   to, because the consumer's fetch shows what it has received.
  */
 function revokePartitions(
   state: StreamState,
@@ -150,9 +150,9 @@ function revokePartitions(
     const holder = first === undefined ? owner[partition] : deliveries.items[first]!.member;
     if (holder !== memberIndex) continue;
     const sent = (inFlight.get(partition) ?? []).map((handle) => deliveries.items[handle]!);
-    // Record the outcome of the deliveries in flight as unknown. Skip this if the consumer has restarted and the group
-    // commits offsets after processing. In that case, the restart is known to have aborted the processing, so each
-    // message is redelivered, or is lost if it expires first.
+    // The deliveries in flight on the revoked partition may or may not have been processed, so record their outcome as
+    // unknown. That is unnecessary after a consumer restart with `commit: after`: the restart has aborted the
+    // processing, and the uncommitted messages will be redelivered unless retention deletes them first.
     if (options.commit === "before" || restartedUs === Infinity)
       for (const delivery of sent) if (delivery.sentUs < restartedUs) abandon(group, delivery);
     const ignored = sent.find(({ sentUs }) => sentUs >= restartedUs);
@@ -176,8 +176,9 @@ export function abandon(group: ConsumerGroup, delivery: Delivery): void {
 }
 
 /**
- * After a consumer restarts, counts as lost the deliveries to it that never got a response. Skips those that may still
- * take effect, for example through a downstream call that the consumer made before it crashed.
+ * Called when a consumer has restarted. Its unanswered deliveries will never complete, so their messages now count as
+ * lost. Skips deliveries that may still take effect, for example through a downstream call that the consumer made
+ * before it crashed.
  */
 function confirmLosses(group: ConsumerGroup, memberIndex: number, ctx: Context): void {
   let inDoubt: ReadonlySet<number> | undefined;
@@ -195,8 +196,8 @@ function confirmLosses(group: ConsumerGroup, memberIndex: number, ctx: Context):
 }
 
 /**
- * Discards the deliveries that a consumer was still processing when it was removed from the group for being slow.
- * Called when that consumer dies or restarts, so the stream no longer expects responses to them.
+ * Stops waiting for the deliveries that a slow consumer was still processing when it was removed from the group. Called
+ * when that consumer dies or restarts, because it will then never respond to them.
  */
 function endLateDeliveries(group: ConsumerGroup, memberIndex: number, ctx: Context): void {
   if (group.members[memberIndex]!.lateDeliveries === 0) return;

@@ -54,7 +54,9 @@ export function createStream(
       lastIdBySession.set(session, Math.max(id, lastIdBySession.get(session) ?? 0));
     }
   }
-  // Expired messages stay expired, even if the crash has truncated their log.
+  // The log on disk can start at an older offset than it did before the crash, which would bring back messages that
+  // retention had deleted. Restore each partition's start offset from the value saved at the crash, capped at the end
+  // of the recovered log.
   logs.forEach((log, partition) => {
     log.first = Math.max(
       log.first,
@@ -211,7 +213,10 @@ export function countAbandoned(
     .length;
 }
 
-/** Counts the messages lost to a group, including expired ones that it has yet to skip. */
+/**
+ * Counts the messages that a consumer group will never process. Includes messages that retention has deleted but that
+ * are not in `group.lost` yet, because the group's position has not moved past them.
+ */
 export function countLost(group: ConsumerGroup, firstOffsets: readonly number[]): number {
   return firstOffsets.reduce(
     (sum, first, partition) => sum + countUnsettled(group, partition, group.next[partition]!, first),

@@ -214,9 +214,9 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     }),
     ineffectiveOptions: ({ consumerGroups }, { calleeReplicas, hasWrites }) => {
       const noWrites = !hasWrites && "no writes arrive";
-      // If no writes arrive, warn that the settings that affect rebalances "never apply" rather than "have no effect".
-      // They can still change the run, because a rebalance moves partitions and commits their offsets even if there are
-      // no messages.
+      // The warning for `assignor`, `commit` and `partitions` in a stream that receives no writes. The `NEVER_APPLIES`
+      // prefix keeps the warning from claiming that they have no effect at all: even without messages, a rebalance
+      // moves partitions and commits their offsets.
       const onlyRebalances = noWrites && NEVER_APPLIES + noWrites;
       const ofGroup = {
         assignor: (calleeReplicas === 1 && "the group has only one consumer") || onlyRebalances,
@@ -281,7 +281,10 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   },
 };
 
-/** Hints for Kafka settings that are not top-level keys of a stream. */
+/**
+ * Hints for the validation error that a user gets after writing one of these Kafka settings directly under a stream,
+ * where it is not a valid key.
+ */
 const KAFKA_HINTS: ReadonlyMap<string, string> = new Map([
   ["sessionTimeout", 'use "sessionTimeout" in one of the "consumerGroups"'],
   [
@@ -328,8 +331,9 @@ function unprocessed(state: StreamState, nowUs: number): readonly PendingUpdate[
       );
       return [
         ...retained.map(({ f, key, value, operationId }) => ({ f, key, value, operationId, to })),
-        // Add the messages that are in flight to a consumer but are already committed or have expired. The list above
-        // omits them, but they may still be processed, because the stream keeps retransmitting them.
+        // Add the deliveries in flight that the list above misses: those whose offset was committed before processing
+        // (`commit: before`), and those whose message retention has since deleted. They may still be processed, because
+        // the stream retransmits a request until the consumer responds.
         ...deliveries.items.flatMap((one) => {
           if (one === undefined) return [];
           const { f, key, value, operationId } = one.request!;

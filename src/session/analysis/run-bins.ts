@@ -129,7 +129,10 @@ export class RunBins {
     return this.#slowest[bin]!;
   }
 
-  /** Returns the highest number of messages in flight in each bin: at its start, or after any of its events. */
+  /**
+   * Returns the peak number of messages in flight for each time bin. The peak includes the messages that were already
+   * in flight when the bin began.
+   */
   peakInFlight(): Float64Array {
     const { timeUs } = this.#data.columns;
     const binAt = (record: number): number => binOf(this.bins, timeUs[record]!);
@@ -231,7 +234,10 @@ export class RunBins {
   }
 }
 
-/** Division of a run into bins of equal, round width. The last bin may extend past the end of the run. */
+/**
+ * The division of a run into time bins for charts. All bins have the same width, which is 1, 2 or 5 times a power of
+ * ten, such as 200 ms. The last bin may extend past the end of the run.
+ */
 export interface TimeBins {
   readonly widthUs: number;
   readonly count: number;

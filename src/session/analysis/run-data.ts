@@ -114,8 +114,12 @@ export class RunData {
   }
 
   /**
-   * Yields a prefix of this run in chunks, so that a new branch with the same prefix can copy it. Violations are
-   * omitted because the engine sends them again for the new branch.
+   * Yields the beginning of this run's data in chunks. A run that branches off from this one is identical up to the
+   * branch point, so it copies that data. The chunks contain no invariant violations, because the engine reports those
+   * to the new run itself.
+   *
+   * @param records - The number of trace records to copy. `notes` and `history` are the numbers of annotations and
+   *   history entries.
    */
   *prefixChunks(records: number, notes: number, history: number): Generator<RunChunk> {
     let noteEnd = 0;

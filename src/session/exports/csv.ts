@@ -8,9 +8,12 @@ import { isMessage, kindName, pendingKindName } from "./record-lists.ts";
 export const CSV_HEADER = "event,time_us,kind,node,from,what,cause,text";
 
 /**
- * Yields one CSV row per event (RFC 4180, with CRLF line endings). `time_us` is virtual time. `from` is a message's
- * sender or the peer of a closed connection. `cause` is the event whose handler scheduled this one. Messages still
- * pending at the end follow in rows without an event number.
+ * Yields one CSV row per event (RFC 4180, with CRLF line endings). After these, yields one row for each message that
+ * was still undelivered when the run ended, with an empty `event` column.
+ *
+ * - `time_us` is virtual time.
+ * - `from` is a message's sender or the peer of a closed connection.
+ * - `cause` is the event whose handler scheduled this one.
  */
 export function* csvRows(exportInput: ExportInput): Generator<string> {
   const { cluster, trace } = exportInput;

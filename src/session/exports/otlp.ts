@@ -313,8 +313,9 @@ interface OperationTraces {
    */
   readonly root: Uint32Array;
   /**
-   * For each record, the index of the nearest message record in its chain of causes, which may be the record itself. If
-   * its trace has no such message, the index of the trace's root record.
+   * For each simulator event, the index of the event whose span is the parent of the messages that it sends. This is
+   * the nearest message delivery in its chain of causes, possibly the event itself. The search stays within the
+   * OpenTelemetry trace, and falls back to that trace's root event.
    */
   readonly parent: Uint32Array;
 }

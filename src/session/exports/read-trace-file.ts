@@ -56,8 +56,9 @@ function endsInHeader(head: string): boolean {
 export function isTraceTruncated(text: string): boolean {
   const trimmed = text.trim();
   if (trimmed.startsWith("{")) return !isBalanced(trimmed);
-  // ShiViz logs and Jepsen histories both end each event with a map in braces. A Jepsen history without events has only
-  // `;` comment lines, and must end with a line break.
+  // The text is a ShiViz log or a Jepsen history, so check whether its last line is complete. An event line is complete
+  // if it ends with a balanced map in braces. A `;` comment, which is the last line of a Jepsen history without events,
+  // is complete if a line break follows it.
   const lastLine = trimmed.slice(trimmed.lastIndexOf("\n") + 1);
   return lastLine.startsWith(";") ? !text.endsWith("\n") : !lastLine.endsWith("}") || !isBalanced(lastLine);
 }

@@ -12,8 +12,8 @@ export class CausalOrder {
   readonly #history: ObservedHistory;
   readonly #clocks: Int32Array;
   /**
-   * Indexed by version, the ID of a value that a key can hold. For a value that was built by several writes (appends),
-   * this is the element-wise maximum of the vector clocks of those writes.
+   * Caches a vector clock for each value that was built by appends: the element-wise maximum of the clocks of all the
+   * writes in that value. The array index is the value's ID in `ObservedHistory.versions`.
    */
   readonly #joined: (Int32Array | undefined)[] = [];
   /**
@@ -89,8 +89,9 @@ export class CausalOrder {
   }
 
   /**
-   * Returns a write that the operation observed and that has no vector clock yet. A cas that observed its own write
-   * waits for itself, so it never gets a clock.
+   * Returns a write that the operation observed and that has no vector clock yet. The operation's own clock cannot be
+   * computed until that write has one. For a cas that observed its own write, the result is the cas itself, so it never
+   * gets a clock.
    */
   #findMissing(operation: number, isDone: (operation: number) => boolean): number | undefined {
     const { reads, versions } = this.#history;

@@ -7,13 +7,15 @@ import { findThinAir, type Violation } from "../violation.ts";
 import { Saturation } from "../saturation.ts";
 
 /**
- * Checks causal convergence (CCv): a single order of all writes, common to all processes, must explain each read by the
- * last write in its causal past. A history violates CCv if it has one of the bad patterns of causal consistency (see
- * `findCausalViolation`), or CyclicCF, a cycle of causal and conflict edges. There is a conflict edge from w1 to w2 if
- * a read observed w2 and has w1, a write to the same key, in its causal past (Bouajjani et al., POPL 2017, §5.2).
+ * Checks causal convergence (CCv): there must be one order of all writes, shared by all processes, in which each read
+ * returns the last write in its causal past (Bouajjani et al., POPL 2017, §5.2).
  *
- * A value built by appends consists of a base (the initial value or a put) and the appends after it. A write that the
- * read misses is ordered before the base, and the appends are ordered as they appear in the value.
+ * Reads constrain that order. If a read returned w2 and also has w1, a write to the same key, in its causal past, then
+ * w1 must precede w2. This constraint is called a conflict edge. A history violates CCv if the conflict edges and the
+ * causal order form a cycle (CyclicCF), or if it violates causal consistency (see `findCausalViolation`).
+ *
+ * If the value read consists of a put followed by appends, w2 is the put and w1 is any write that the value lacks. The
+ * appends must also be ordered as they appear in the value.
  */
 export function findConvergenceViolation(history: ObservedHistory, budget: Budget): Violation | undefined {
   const thinAir = findThinAir(history);

@@ -13,11 +13,8 @@ import { findThinAir, type Violation } from "../violation.ts";
  * - WriteCORead: a read returns the value of w1 although w2, a write to the same key, is causally between w1 and the
  *   read.
  *
- * With appends, a read returns the result of several writes. WriteCORead then covers two cases:
- *
- * - A write to the key is in the read's causal past but absent from its result, and causally follows a write that is
- *   present.
- * - The result shows two writes in the reverse of their causal order.
+ * WriteCORead also covers appends. For example, suppose that the causal order is put "a", append "b", append "c", read.
+ * The read violates CC if it returns "ac" (a write is missing) or "acb" (two writes are reversed).
  */
 export function findCausalViolation(history: ObservedHistory, budget: Budget): Violation | undefined {
   const thinAir = findThinAir(history);
@@ -73,11 +70,12 @@ export function missingWrites(
 }
 
 /**
- * `version` identifies the value that a read returned, which is built by a put (or the initial value) and any later
- * appends. Returns one of these writes that causally precedes the write `missing`, which proves that the read is stale.
+ * Checks whether a read is stale, given a write (`missing`) that the read should have seen but that is absent from its
+ * result. The read is stale if its result includes something causally older than that write.
  *
- * Returns -1 if the value builds on the initial value, which precedes every write. Returns undefined if there is no
- * such write.
+ * @param version - The ID of the value that the read returned.
+ * @returns The older write, or -1 if the older part is the key's initial value. Undefined if the result includes
+ *   nothing older.
  */
 function findOverwritten(
   { layout, versions }: ObservedHistory,
@@ -95,8 +93,11 @@ function findOverwritten(
 }
 
 /**
- * `version` identifies a value that was built by a sequence of writes (appends). Returns two of these writes whose
- * order in the value is the reverse of their causal order. `checked` holds the versions already verified.
+ * Finds two writes that a read shows in the reverse of their causal order. For example, the read returned "ab", but the
+ * append of "b" causally precedes the write of "a".
+ *
+ * @param version - The ID of the value that the read returned.
+ * @param checked - The IDs of the values that were already checked, which are skipped.
  */
 function findInversion(
   { layout, versions }: ObservedHistory,
@@ -172,11 +173,10 @@ function staleViolation(
 }
 
 /**
- * Returns a short cycle of process-order and reads-from edges. Call it only if the causal order has a cycle.
+ * Finds a short cycle in the causal order, for use in the violation report. Call it only if a cycle exists.
  *
- * `blocked` lists each process's first operation that is on a cycle or depends on one. The function looks for a cycle
- * through each of these operations and returns the shortest. Of consecutive operations of one process, only the first
- * and last are included.
+ * It searches from each operation in `blocked` (at most one per process) and returns the shortest cycle found. Where
+ * the cycle runs through several consecutive operations of one process, the result lists only the first and the last.
  */
 function findBlockedCycle(history: ObservedHistory, { blocked }: CausalOrder): number[] {
   const cycles = blocked.map((start) => cycleThrough(history, start)).filter((cycle) => cycle.length > 0);
@@ -212,8 +212,8 @@ function cycleThrough(history: ObservedHistory, start: number): number[] {
 }
 
 /**
- * Returns whether `write` is `start` or follows it in the same process. If `start` also depends on `write`, the two are
- * on a causal cycle.
+ * Returns whether the operation `write` is the operation `start` or a later operation of the same process. The cycle
+ * search walks backward through the causal past of `start`, so reaching such a write closes a cycle.
  */
 function isSelfOrLater({ layout }: ObservedHistory, start: number, write: number): boolean {
   return (

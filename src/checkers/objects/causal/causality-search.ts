@@ -13,17 +13,19 @@ export function isCausal(level: string): level is CausalLevel {
 type Past = readonly number[];
 
 /**
- * Checks the causal levels for any object by search (Perrin, Mostéfaoui and Jard, PPoPP 2016). For each operation, the
- * search chooses a causal past: the set of operations that it observed. Replaying that past must produce the
- * operation's recorded result. The replayed operations need not produce their own recorded results, except as stated
- * below. For registers, these levels are CC, CM and CCv of Bouajjani et al., POPL 2017.
+ * Checks the causal consistency levels for any object by search (Perrin, Mostéfaoui and Jard, PPoPP 2016).
  *
- * - Causal: some order of the past that respects causality produces the result.
- * - Causal memory: that order also produces all results of the same process.
- * - Causal convergence: that order is part of one global order, the order in which the search handles the operations.
+ * For each operation, the search chooses a causal past: the set of operations that it observed. Replaying the past in
+ * causal order must produce the operation's recorded result. The levels differ in what else they require of the replay:
  *
- * Only minimal pasts are tried. This loses no solutions, because a later operation that inherits a small past can add
- * more operations to its own past.
+ * - Causal: nothing else. The results of the replayed operations are ignored.
+ * - Causal memory: the replay must also produce the earlier results of the same process.
+ * - Causal convergence: all replays must follow one global order of the operations.
+ *
+ * For registers, these levels are CC, CM and CCv of Bouajjani et al., POPL 2017.
+ *
+ * Only minimal pasts are tried. A larger past would only constrain later operations, which inherit it and can always
+ * add to it themselves.
  */
 export class CausalitySearch {
   readonly #level: CausalLevel;
@@ -34,8 +36,9 @@ export class CausalitySearch {
   readonly #keyOf: Int32Array;
   readonly #isObserver: readonly boolean[];
   /**
-   * The transition function over two copies of the operations. The first copy has the recorded results. The second copy
-   * has unknown results (`info`), so only the operations' effects apply.
+   * Computes the state after an operation. Each of the n operations is registered twice, because the search sometimes
+   * checks an operation's result and sometimes only needs its effect on the state. Index i checks the recorded result
+   * of operation i, and index n + i ignores it.
    */
   readonly #transitions: Transitions;
   readonly #initialStates: readonly number[];
@@ -82,9 +85,10 @@ export class CausalitySearch {
     if (this.#exhausted.has(memoKey)) return false;
     for (const operation of next) {
       const minPast = this.#minPast(operation);
-      // An operation always inherits the causal past of its process. If that alone produces the recorded result, append
-      // the operation to `#order` now and try no alternatives. Deferring the operation can help only if its position in
-      // the global order matters, as for a write under causal convergence.
+      // Shortcut: an operation always observes the earlier operations of its own process and everything that they
+      // observed. If it needs to observe nothing more to get its recorded result, schedule it now and try no
+      // alternatives. This does not apply to a write under causal convergence, because its position in the global order
+      // matters.
       const isOrderIndependent = this.#level !== "causal-convergence" || this.#isObserver[operation] === true;
       if (isOrderIndependent && this.#explains(operation, minPast)) return this.#schedule(operation, minPast);
     }
@@ -148,9 +152,9 @@ export class CausalitySearch {
   }
 
   /**
-   * Returns the causal pasts that extend `past` by one write and by that write's own causal past. There is at most one
-   * result per process. It adds the process's first write that the search has already placed in `#order` and that
-   * `past` lacks.
+   * Returns the ways to extend the causal past `past` by one more observed write. For each process, the candidate is
+   * that process's first write outside `past`, provided that the search has already scheduled it. Each result also
+   * includes the added write's own causal past.
    */
   #largerThan(past: Past): Past[] {
     const first = new Map<number, number>();

@@ -115,11 +115,13 @@ function findOlderThanOwn(history: ObservedHistory, read: number): Violation | u
 }
 
 /**
- * Detects a read that returns a value that the process had already read and has since written over.
+ * Detects a process that reads a value, writes to the key, and then reads the old value again. For example: read "a",
+ * put "b", read "a".
  *
- * A value consists of a put (its base) followed by any appends. `firstReads` maps each put to the process's first read
- * of a value based on it. A write by the process after that read is newer than the put. A later read of a value based
- * on the same put is therefore stale unless the value includes that write as an append.
+ * A second read of "ac" (the same put plus an append) is also a violation, unless the process's write is one of the
+ * appends in the result.
+ *
+ * @param firstReads - For each put, the process's first read of a value that came from that put.
  */
 function findReadBefore(
   history: ObservedHistory,
@@ -133,8 +135,9 @@ function findReadBefore(
   const process = layout.process[read]!;
   const rank = versions.newestMissing(version, process, newestOwn(history, read));
   const write = layout.writesOf(process, layout.key[read]!)[rank];
-  // The violation requires that `write` does not precede the read `first`. The two may be the same operation, because a
-  // cas reads before it writes.
+  // `write` is the process's latest write that is absent from this read's result. It proves the result stale only if
+  // the process issued it after `first`, its first read of the old value. A cas reads and then writes, so it can be
+  // both `first` and `write`.
   if (write === undefined || layout.position[write]! < layout.position[first]!) return undefined;
   return {
     pattern: "read-your-writes",
@@ -148,8 +151,8 @@ function findReadBefore(
 }
 
 /**
- * Returns the `rank` of the reader's own last write to the key before `read`, or -1 if there is none. A rank is a
- * write's position among its process's writes to the key.
+ * Finds the last write to the same key that the process issued before the given read. Returns the write's index among
+ * that process's writes to the key, or -1 if there is none.
  */
 function newestOwn({ layout }: ObservedHistory, read: number): number {
   return layout.rankWithin(layout.process[read]!, layout.key[read]!, layout.position[read]!);

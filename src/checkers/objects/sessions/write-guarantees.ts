@@ -5,9 +5,12 @@ import type { Violation } from "../violation.ts";
 import { countLeading } from "../../../base/index.ts";
 
 /**
- * Checks monotonic writes (Terry et al., PDIS 1994). Suppose that one process writes w1 and then w2, possibly to
- * different keys. A process that has read w2 must not later read a value of w1's key that is older than w1 (see
- * `findOlder`). If both writes are to the same key, it must also not later read a value that reflects w1 but not w2.
+ * Checks monotonic writes (Terry et al., PDIS 1994): all processes must see one process's writes in the order in which
+ * it issued them.
+ *
+ * Suppose that a process writes x = 1 and then y = 2. A process that has read y = 2 must not later read a value of x
+ * from before x = 1 (see `findOlder`). If the second write is x = 2 instead, a process that has read x = 2 must not
+ * later read x = 1.
  */
 export function findMonotonicWritesViolation(
   history: ObservedHistory,
@@ -133,9 +136,11 @@ class PastReads {
   }
 
   /**
-   * Returns the newest write to `key` that `process` has observed from each writer. Only reads at or before index
-   * `position` in that process's sequence of operations count. The bound is inclusive because a cas reads before it
-   * writes.
+   * Returns what `process` had seen of `key` at a given point: for each writing process, the latest write that it had
+   * read.
+   *
+   * @param position - The point, as an index into the operations of `process`. The operation at that index is included.
+   *   If it is a cas, it read the old value before writing the new one.
    */
   newestBy(process: number, key: number, position: number): ReadOfKey["newest"] | undefined {
     const list = this.#reads.get(this.#indexOf(process, key)) ?? [];

@@ -97,9 +97,9 @@ class ListVersions implements Iterable<Version> {
   }
 
   /**
-   * Returns the positions (slots) of a key's versions in the combined version order of all keys. The result covers the
-   * empty list and each append that was read or committed. It omits elements that no transaction appended, repeated
-   * elements, and unread appends that did not commit.
+   * Returns the versions of one list, as indexes (slots) into the array in `ListOrders`. The first version is the empty
+   * list. It is followed by one version for each append that was read or committed. An element that no transaction
+   * appended, or that a read repeats, gets no version of its own.
    */
   #slotsOf(key: number): readonly number[] {
     const { starts } = this.#orders;

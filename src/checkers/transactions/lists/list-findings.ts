@@ -139,8 +139,9 @@ export class ListFindings {
 }
 
 /**
- * Returns whether `append` fails to precede the list element at index `slot` of the version order, because it either
- * comes later or is missing from that order. Used to detect a transaction's appends appearing out of order.
+ * Returns true if `append` comes after index `slot` in the order of the list's appends, or is missing from that order.
+ * The caller passes the append that the same transaction made just before the one at `slot`, so true means that the
+ * transaction's appends are out of order.
  */
 function isBehind(orders: ListOrders, append: number, slot: number): boolean {
   if (append === NONE) return false;

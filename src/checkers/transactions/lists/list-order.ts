@@ -6,11 +6,12 @@ import { identity, KeyNumbers } from "../steps.ts";
 export const NONE = -1;
 
 /**
- * The version order of each list, as in Elle (§4 of the paper). A read returns all elements appended so far, in order,
- * so the longest list read from a key gives the order of its appends. Appends that no read returned come after those.
+ * The order of the appends to each list, inferred as in Elle (§4 of the paper). The longest list read from a key gives
+ * the order of its elements. Appends that no read returned come after those.
  *
- * One array holds the version orders of all keys, and an index into it is called a slot. Each key has a contiguous
- * range of slots: one for the empty list, one for each element of its longest read, and one for each remaining append.
+ * Each state of a list (a version) has an index, called a slot, in one array that all keys share. For example, if key x
+ * was read as [1, 2] and 3 was appended but never read, x has four consecutive slots: the empty list, append 1, append
+ * 2 and append 3.
  *
  * Duplicates are resolved as follows:
  *
@@ -20,8 +21,8 @@ export const NONE = -1;
 export class ListOrders {
   readonly appends: ListAppends;
   /**
-   * For each key, the index at which its versions start in the combined version order of all keys. That first entry
-   * represents the empty list. The last element of this array is the total number of entries.
+   * The versions of all lists are stored in one array, key by key. Key k occupies the index range [starts[k], starts[k
+   * + 1]). The first version in each range is the empty list.
    */
   readonly starts: Int32Array;
   /** Whether an element is appended to the same key more than once. */
@@ -128,8 +129,9 @@ export class ListOrders {
   }
 
   /**
-   * Maps each element to its last append, using a failed append only if there is no other. `replaced` lists the
-   * superseded appends.
+   * Maps each element of one list to the append that wrote it (`byElement`). If an element was appended more than once,
+   * a later append takes the place of the earlier one, unless its transaction failed. `replaced` lists the appends that
+   * lost their place this way.
    */
   #readAppends(appends: Int32Array): {
     readonly byElement: ReadonlyMap<unknown, number>;
@@ -196,7 +198,10 @@ function sortByKey({ keys, keyOf }: ListAppends): {
 interface LongestRead {
   elements: readonly Value[];
   length: number;
-  /** The index of the operation that performed this read, or -1 if no read of the key returned any elements. */
+  /**
+   * The index of the operation that read the longest list from the key, or -1 if no read of the key returned any
+   * elements.
+   */
   shownBy: number;
 }
 

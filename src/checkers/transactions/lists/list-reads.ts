@@ -8,11 +8,11 @@ import { identity } from "../steps.ts";
 type List = readonly Value[];
 
 /**
- * The list versions that each transaction read from other transactions. Elements that the reader appended itself are
- * first stripped from the end of the list.
+ * Records which version of each list every transaction read, ignoring its own appends. For example, a transaction that
+ * appends 3 and then reads [1, 2, 3] has read the version [1, 2].
  *
- * `slots` holds the versions for all operations, each as an index into the version order (see `ListOrders`). An
- * operation's entries begin at `starts[operation]`.
+ * `slots` holds the IDs of these versions (see `ListOrders`) for all transactions. The IDs for operation i occupy the
+ * index range [starts[i], starts[i + 1]).
  */
 export interface ExternalReadSlots {
   readonly starts: Int32Array;
@@ -29,9 +29,9 @@ class Expected {
   baseLength = 0;
   own: Value[] = [];
   /**
-   * The longest list that this transaction has read from the key so far, not counting its own trailing appends. It
-   * consists of the first `longestBaseLength` elements of `longestBase`. It is tracked separately because a later read
-   * may be shorter.
+   * The longest list that this transaction has read from the key so far, without the elements that it had appended
+   * itself. Only the first `longestBaseLength` elements count. It is used to detect a transaction that read an element
+   * before appending it. `base` cannot be used for this, because it holds only the latest read, which may be shorter.
    */
   longestBase: List = [];
   longestBaseLength = 0;

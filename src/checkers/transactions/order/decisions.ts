@@ -182,8 +182,11 @@ export class Decisions {
   }
 
   /**
-   * Tries to replace a watched literal that became false with another literal of the clause. Returns false if it made
-   * no replacement, in which case the false literal is left in second position.
+   * Called when a watched literal of a clause becomes false. Tries to watch another literal instead, and returns
+   * whether it did.
+   *
+   * If it returns false, the clause's other watched literal is in `literals[0]`. The caller inspects that literal to
+   * tell whether the clause is satisfied, unit or conflicting.
    */
   #watchOther(clause: Clause, falseLiteral: number): boolean {
     const { literals } = clause;

@@ -81,7 +81,10 @@ function search(
   return { outcome: outcome === "impossible" ? work.conflictingTransactions : outcome, order: work.order };
 }
 
-/** The maximum number of inferences to trace back. */
+/**
+ * When no valid order exists, the checker collects the transactions responsible by following the inferred write orders
+ * backward from the contradiction. It stops after this many inferred orders.
+ */
 const MAX_TRACED_INFERENCES = 2000;
 /**
  * If a block (a chain of consecutive writes to one key) has more writers than this, the evidence includes only its
@@ -179,8 +182,9 @@ class Evidence {
   }
 
   /**
-   * For each key that `reader` read and `writer` wrote, adds the transaction whose version `reader` saw to the evidence
-   * (`#transactions`).
+   * Adds the transactions needed to show an anti-dependency (rw edge) from `reader` to `writer` to the set that will be
+   * reported (`#transactions`). For each key that `reader` read and `writer` wrote, this is the transaction that wrote
+   * the value that `reader` saw.
    */
   #addOverwritten(reader: number, writer: number): void {
     const { reads, writes } = this.#inference;

@@ -51,13 +51,16 @@ class Guess {
   }
 
   /**
-   * Computes each node's priority for placement in the order. Lower values go first.
+   * Computes each graph node's priority for placement in the order, so that the guess follows the order of the history.
+   * Lower values go first.
    *
-   * - Intermediate nodes that are not transactions (gates) come before all others.
-   * - A transaction's snapshot node uses the history index of its invocation. Its commit node, or its only node, uses
-   *   the index of its completion.
-   * - If the history has no timing information, a transaction's position within its session is used instead. All first
-   *   transactions then precede all second transactions, and so on.
+   * - A transaction uses the history index of its completion.
+   * - For snapshot levels, a transaction has a second node for taking its snapshot. That node uses the index of its
+   *   invocation.
+   * - Helper nodes, which only connect edges and belong to no transaction, go first.
+   *
+   * If the history has no timing information, a transaction's position within its session is used instead. All first
+   * transactions then precede all second transactions, and so on.
    */
   #prioritize(): Float64Array {
     const { transactions } = this.#inference;
@@ -116,9 +119,11 @@ class Guess {
   }
 
   /**
-   * Returns a key that prevents the graph node from being placed next in the order, or undefined if there is none. This
-   * is a key that the node's transaction writes and whose current version still has unplaced readers. Under snapshot
-   * isolation, it can also be a key that another transaction is writing.
+   * Checks whether the transaction at `node` should be postponed, and returns the key that it must wait for. Returns
+   * undefined if it can go next in the order. A transaction waits for a key that it writes in two cases:
+   *
+   * - Another transaction still needs to read the value that the write would replace.
+   * - Under snapshot isolation, another writer of the key has started but not yet committed.
    */
   #findObstacle(node: number): number | undefined {
     const { layout, isExclusive } = this.#form;

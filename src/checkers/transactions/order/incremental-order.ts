@@ -82,10 +82,11 @@ export class IncrementalOrder {
   }
 
   /**
-   * Returns the nodes reachable from `start` that are not ordered after `end`, or undefined if `end` is reachable.
+   * Returns the nodes reachable from `start` that come before `end` in the current order. If `end` itself is reachable,
+   * records the path in `cycle` and `cycleLabels` and returns undefined.
    *
-   * An edge has a nonnegative label if it comes from a solver decision, and -1 if it is a fixed constraint. Paths with
-   * the fewest decision edges are explored first, so that a reported cycle involves as few decisions as possible.
+   * The recorded path should depend on as few solver decisions as possible. The search therefore follows fixed edges
+   * (label -1) before edges that a decision added (label 0 or higher).
    */
   #visitLater(start: number, end: number): number[] | undefined {
     const round = ++this.#round;

@@ -4,22 +4,24 @@ import { visitChoice, type Block, type OrderProblem } from "./problem.ts";
 import { Decisions } from "./decisions.ts";
 
 /**
- * Limits the work of one `#addChoices` call. Each chain of consecutive writes to a key (`Block`) is paired with at most
- * this many later chains that overlap it. The solver must then decide the order of each pair.
+ * Limits how many "which comes first?" questions one `#addChoices` call gives the solver. A block (a run of consecutive
+ * writes to one key) is paired with at most this many later blocks that it conflicts with.
  */
 const MAX_CHOICES_PER_BLOCK = 8;
 
 /**
- * Solves an `OrderProblem` lazily, starting from a guessed order. The solver gets an ordering choice for two blocks
- * (chains of consecutive writes to a key) only if they overlap in the current order, so a correct guess needs no
- * choices.
+ * Searches for a transaction order that solves an `OrderProblem`, by starting from a guess and repairing it.
+ *
+ * The writes to each key are grouped into blocks: runs of writes that must be consecutive. If the current order puts a
+ * write of one block before another block's writes and reads have finished, the solver must choose which of the two
+ * blocks comes first. The solver gets only those pairs, so a correct guess leaves it nothing to decide.
  */
 export class PolygraphSearch implements Interruptible<"found" | "impossible"> {
   readonly #problem: OrderProblem;
   readonly #solver: ChoiceSolver;
   /**
-   * For each key, its chains of consecutive writes, sorted by their position in the candidate order as of the last
-   * `#addChoices` call.
+   * For each key, its blocks (runs of consecutive writes). Each `#addChoices` call sorts them by the transaction order
+   * that the solver proposes at that time.
    */
   readonly #blocks: readonly Block[][];
   readonly #size: number;

@@ -21,20 +21,21 @@ export interface Block {
   /** The transactions that wrote the versions in this chain of consecutive writes, oldest first. */
   readonly writers: readonly number[];
   /**
-   * The graph nodes for the snapshot (`begin`) and the commit (`end`) of the first transaction in this chain of writes.
+   * A block is a run of consecutive writes to one key. `begin` and `end` are the dependency graph's nodes for the start
+   * (snapshot) and the commit of the transaction that made the first of those writes.
    */
   readonly begin: number;
   readonly end: number;
   /** The graph node for the commit of the last transaction in this chain of writes. */
   readonly last: number;
   /**
-   * For each transaction that read the last version in this chain of writes, the graph node at which it takes its
-   * snapshot.
+   * The transactions that read the last value that this block wrote. Each is given as the dependency graph's node for
+   * the start of that transaction.
    */
   readonly readers: readonly number[];
   /**
-   * A graph node that is ordered after this chain's last write and after all readers of that write. A single edge from
-   * this node therefore orders another write after the whole chain and its readers.
+   * A graph node that comes after this block's last write and after all reads of that write. To order another write
+   * after the whole block and its readers, one edge from this node is enough.
    */
   readonly gate: number;
 }
@@ -61,8 +62,9 @@ export interface OrderProblem {
    */
   readonly blocks: readonly (readonly Block[])[];
   /**
-   * For each gate (the intermediate node that follows all readers of a version), the transaction that wrote that
-   * version. Index 0 corresponds to node `layout.nodes`.
+   * A gate is a helper node in the graph that comes after all readers of one written value. This array holds, for each
+   * gate, the transaction that wrote the value. Gates are numbered after the transaction nodes: with 10 transaction
+   * nodes, element 0 describes node 10.
    */
   readonly gateWriters: readonly number[];
 }
@@ -72,8 +74,9 @@ export function createProblem(inference: Inference, form: OrderForm): OrderProbl
 }
 
 /**
- * Calls `visit` for each graph edge that is needed to order the chain of writes `before`, including its readers, ahead
- * of the chain `after` on the same key.
+ * Calls `visit` for each graph edge that is needed to order two blocks (runs of consecutive writes to the same key).
+ * The edges put the writes in the block `before`, and the reads of those writes, ahead of the writes in the block
+ * `after`.
  */
 export function visitChoice(
   { isExclusive }: OrderForm,
@@ -91,7 +94,10 @@ class Builder {
   readonly #known = new EdgeList();
   readonly #gateWriters: number[] = [];
   readonly #gates = new Map<Version, number>();
-  /** Maps a version to the version written by the first transaction that read it and wrote the same key. */
+  /**
+   * Records read-modify-writes. If a transaction read version v1 of a key and wrote version v2, this maps v1 to v2. If
+   * several transactions did so with v1, the one with the lowest index is used.
+   */
   readonly #next = new Map<Version, Version>();
 
   constructor(inference: Inference, form: OrderForm) {
@@ -175,9 +181,8 @@ class Builder {
     const { begin, end, isSplit, nodes } = this.#form.layout;
     const { writer } = version;
     if (writer >= 0) for (const reader of version.readers) this.#link(end(writer), begin(reader));
-    // Leave the reader that writes the next version out of `readers`, because `readers` are ordered before that write.
-    // When one graph node represents both a transaction's reads and its writes, including that reader would create a
-    // self-loop.
+    // All `readers` will be ordered before the next write of the key. A transaction that both reads this version and
+    // makes that write must be left out if it is a single graph node. Otherwise, it would be ordered before itself.
     const next = isSplit ? undefined : this.#next.get(version)?.writer;
     const readers = version.readers.filter((reader) => reader !== next).map(begin);
     let gate = readers[0] ?? (writer < 0 ? -1 : end(writer));

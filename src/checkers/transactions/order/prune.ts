@@ -18,13 +18,16 @@ export interface InferredOrder {
  */
 export class Pruning {
   readonly #problem: OrderProblem;
-  /** The inference that produced each added edge. */
+  /**
+   * Pruning appends edges to `OrderProblem.known`. For each appended edge, in the same order, this holds the inferred
+   * order of writes that required the edge.
+   */
   readonly inferredOrders: InferredOrder[] = [];
   /**
-   * Explains why `run` returned `impossible`. There are two possible causes:
+   * The evidence for an `impossible` result from `run`: two blocks (runs of consecutive writes to a key), A and B, that
+   * cannot be ordered. It lists "A before B" and "B before A", each of which would create a cycle.
    *
-   * - Two chains of writes to a key form a cycle whichever comes first. This field then holds both orders.
-   * - Several edges that one `run` call inferred form a cycle together. This field is then undefined.
+   * Undefined if `run` instead found a cycle among the edges that it had already added.
    */
   contradiction: readonly InferredOrder[] | undefined;
 
@@ -60,9 +63,10 @@ export class Pruning {
     const { sorted, begin, end, last, gate } = positions;
     const isBefore = (one: number, other: number): boolean =>
       closure.has(gate[one]!, end[other]!) && (!isExclusive || closure.has(last[one]!, begin[other]!));
-    // `one` and `other` are indexes of two chains of writes. Placing `one` first adds an edge to the commit of the
-    // first transaction in `other`. Under snapshot isolation, it also adds an edge to that transaction's snapshot.
-    // Either edge can close a cycle.
+    // Returns whether putting block `one` before block `other` would create a cycle. A block is a run of consecutive
+    // writes to a key. That order needs these edges:
+    // - From the last write of `one` and its readers (`gate`) to the first commit in `other`.
+    // - Under snapshot isolation, also from the last commit in `one` to the first snapshot in `other`.
     const isImpossible = (one: number, other: number): boolean =>
       end[other] === gate[one] ||
       closure.has(end[other]!, gate[one]!) ||
@@ -149,8 +153,9 @@ class Closure {
   readonly position: Int32Array;
   readonly #rows: Uint32Array;
   /**
-   * For each row, its start in `#rows` minus the number of leading words that the triangular layout omits. Word w of
-   * the row is then at this offset plus w.
+   * Locates each row of the bit matrix: the bit for column c of row r is in the 32-bit word
+   * `#rows[#offsets[r] + (c >> 5)]`. The words to the left of the diagonal are always 0 and are not stored, so each
+   * offset is the row's start minus the number of those words.
    */
   readonly #offsets: Int32Array;
   /**

@@ -253,8 +253,9 @@ async function runChecker(
 }
 
 /**
- * Converts a report to its JSON form. If only linearizability was checked, its details move to the top level. The
- * operation list is omitted because only HTML reports use it.
+ * Converts a report to the object that `--json` prints. The fields of `report.linearization`, which exists if only
+ * linearizability was checked, become top-level fields of that object. The list of operations is omitted, because only
+ * HTML reports use it.
  */
 function toJson({ linearization, ...report }: CheckReport): object {
   return { engine: ENGINE, ...linearization, ...report, operations: linearization?.operations };

@@ -163,8 +163,9 @@ async function run(name: string, options: RunOptions, cancellation: Cancellation
     }),
   }));
   const { wallMs, outcome } = await complete(simulation, limits.shouldStop, cancellation);
-  // Remember whether `--time-limit` expired during the evaluation. The verdict may not show it, because the analysis
-  // that was stopped may not affect any check or claim.
+  // Remember whether `--time-limit` expired while the checks and metrics were being computed, so that the exit code can
+  // report it. The verdict alone is not enough: it stays `valid` if no check or claim needed the computation that was
+  // cut short.
   let isStoppedEarly = false;
   const shouldStop = (): boolean => (isStoppedEarly ||= limits.shouldStop());
   const evaluationStartMs = performance.now();

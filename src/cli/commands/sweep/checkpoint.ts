@@ -77,9 +77,10 @@ export class SweepCheckpoint {
   }
 
   /**
-   * Closes the checkpoint after the sweep reaches its time limit, and marks the file as cleanly closed. `--resume` can
-   * continue from it. A later sweep without `--resume` overwrites it, whereas that sweep would refuse to overwrite the
-   * checkpoint of an interrupted sweep.
+   * Closes the checkpoint after the sweep reaches its time limit. `--resume` can continue from it.
+   *
+   * The file is marked as cleanly closed, which allows a new sweep to overwrite it. A checkpoint without that mark,
+   * such as one left by Ctrl+C, is protected from overwriting.
    */
   closeAtTimeLimit(): void {
     if (this.runs > 0) this.#try(() => this.#open().close(true));

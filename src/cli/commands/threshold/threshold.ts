@@ -281,9 +281,9 @@ function backlogWarning(
 }
 
 function contradictions({ vary: [parameter, range] }: ThresholdFlags, result: ThresholdResult): string[] {
-  // A parameter value that looks safe is rechecked with longer runs, which may give a different result. If that
-  // happened for several values, show the value nearest to the end of the range at which the condition holds. That
-  // value is the most informative.
+  // The search rechecks some parameter values with longer runs, which can contradict the shorter ones. For each kind of
+  // contradiction, show only the most informative value: the one that should be safest. For example, if the condition
+  // holds up to some load, show the lowest load.
   const fromSafeSide = result.holds === "up-to" ? result.contradictions : result.contradictions.toReversed();
   const shown = ["fails-later", "fails-early"].flatMap(
     (kind) => fromSafeSide.find(({ contradiction }) => contradiction === kind) ?? [],

@@ -23,8 +23,11 @@ export const SEPARATORS = [
  * Reads delimited text field by field, without copying it.
  *
  * Each line is a record. As in RFC 4180, a field that contains a separator or a line break is quoted, and a quote
- * inside it is doubled. Quotes have no special meaning in tab-separated text, and consecutive spaces count as one
- * separator. Without a separator, each line is a single field.
+ * inside it is doubled. There are three special cases:
+ *
+ * - If the separator is a tab, quotes have no special meaning.
+ * - If the separator is a space, consecutive spaces count as one.
+ * - If there is no separator, each line is a single field.
  *
  * csv-parse is about 10 times slower on large traces, and d3-dsv accepts malformed quotes without an error.
  */

@@ -52,7 +52,8 @@ export function parseKeyTrace(
       `${compressed.command} ${file}`,
     );
   const begin = startsWith(bytes, BYTE_ORDER_MARK) ? 3 : 0;
-  // A file with NUL bytes is not a table. Parsing it as lines reports where the binary data starts.
+  // If the user gave no `--column` but the file looks like a table, suggest that flag. Skip this for a binary file (one
+  // with NUL bytes), so that the line parser below gives the more useful error that the file is binary.
   if (column === undefined && !bytes.subarray(0, MAX_KEY_BYTES).includes(0)) {
     const separator = detectSeparator(bytes, begin, TABLE_DETECTION_LINES);
     if (separator !== undefined)

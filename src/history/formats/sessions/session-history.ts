@@ -26,9 +26,12 @@ export interface SessionHistory {
 }
 
 /**
- * Converts transactions to history entries: all invocations, followed by all completions in the same order. All
- * transactions therefore overlap, so the history has no real-time constraints. The order of invocations gives the
- * session order. `toOperations` pairs the nth completion of a process with its nth invocation.
+ * Converts transactions without timestamps to history entries. Transactions A and B become: invoke A, invoke B,
+ * complete A, complete B.
+ *
+ * All transactions thus appear concurrent, so a checker infers no real-time order. The invocations still show the order
+ * in which each session ran its transactions. `toOperations` later matches the nth completion of a process with its nth
+ * invocation.
  */
 export function toEntries(transactions: readonly SessionTransaction[]): LocatedEntry[] {
   const completions = interleaveSessions(transactions).map(toCompletion);
@@ -45,9 +48,11 @@ export function withoutClock(completions: readonly LocatedEntry[]): LocatedEntry
 }
 
 /**
- * Normalizes reads of an unwritten key, which some formats record as either 0 or null. By default, the initial value is
- * 0. However, if a key is both written as 0 and read as null, the file distinguishes the two values, so the initial
- * value is null.
+ * Determines the initial value of the keys, and rewrites reads of an unwritten key to return it. Some formats record
+ * such a read as either 0 or null.
+ *
+ * The initial value is normally 0. It is null if the file treats 0 and null as different values, that is, if one key
+ * has both a write of 0 and a read of null.
  */
 export function withInitialZero({ transactions, notes }: SessionHistory): SessionHistory {
   const written = new Set<string>();

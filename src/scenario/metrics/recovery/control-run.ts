@@ -73,8 +73,10 @@ export const CONTROL_MARGIN_US = 2_000_000;
 
 /**
  * A finished run, with a cache of the extra simulations that check whether it recovered. These are reruns without the
- * faults and copies that continue past the end. Unconnected parts of the system are analyzed separately, but share this
- * cache.
+ * faults and copies that continue past the end.
+ *
+ * A scenario can contain independent sets of systems and clients that never call each other. Each set gets its own
+ * recovery analysis, and the cache lets those analyses share the simulations.
  */
 export interface CheckedRun {
   readonly cluster: Cluster;
@@ -94,8 +96,10 @@ export interface Comparison {
    */
   readonly isHealthy?: boolean;
   /**
-   * Text that describes a lasting problem that also occurs without the faults, such as a growing backlog. If the system
-   * is equally degraded with and without the faults, the only problem reported here is a high failure rate.
+   * Describes a lasting problem of the run without the faults, if there is one.
+   * - If `isAsDegraded` is false, it can be any problem, such as a growing backlog.
+   * - If `isAsDegraded` is true, it is a high failure rate in both runs. A growing backlog is then reported in
+   *   `overload` instead.
    */
   readonly symptom?: string | undefined;
   /**
@@ -104,14 +108,16 @@ export interface Comparison {
    */
   readonly overload?: string | undefined;
   /**
-   * Whether the backlog that grows both with and without the faults started early. True if, in the run without the
-   * faults, it was already growing at the time when the last fault would have ended.
+   * True if the overload (see `overload`) does not begin late in the run. The test is that, in the run without the
+   * faults, the backlog is already growing by the time at which the last fault ends in the original run.
    */
   readonly isAlwaysOverloaded?: boolean;
   /**
-   * Whether the system is overloaded from the start, even without the faults. This requires `isAlwaysOverloaded`, and
-   * also that the backlog never emptied after startup in the run without the faults. If the backlog did empty, a later
-   * event, such as a pause, triggered the overload.
+   * True if the system cannot keep up with its load from the very start, even without the faults: its backlog grows
+   * early and never empties after startup.
+   *
+   * This is stricter than `isAlwaysOverloaded`, which also holds if the system kept up at first and an event, such as a
+   * pause, then triggered the overload.
    */
   readonly isOverloadedFromStart?: boolean;
 }
@@ -126,29 +132,31 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
   const recovery = analyzeRecovery(control);
   if (recovery.kind === "recovered") return { isAsDegraded: false, isHealthy: recovery.recoveryTimeUs === 0 };
   const [found, without] = [symptomsOf(evidence), symptomsOf(control)];
-  // Find the requests with a high failure rate in the run without the faults. Count requests in flight as failed
-  // ("failures") only if that run also got the verdict "not-recovered". Otherwise, count only actual failures
-  // ("errors").
+  // Find the kinds of request, such as the reads of one client group, that have a high failure rate even without the
+  // faults. There are two failure rates (see `Symptom.signal`):
+  // - If the run without the faults did not recover, use `failures`, which counts requests in flight as failed.
+  // - Otherwise, use `errors`, which counts only completed requests.
   const failing = Array.from(without).filter(
     ([, { signal, value }]) =>
       signal === (recovery.kind === "not-recovered" ? "failures" : "errors") && value > MAX_HEALTHY_FAILURES,
   );
   const failures = (symptoms: Symptoms, owner: string): number =>
     symptoms.get(`failures ${owner}`)?.value ?? 0;
-  // Find the requests that fail about as often with the faults as without them. The comparison below ignores the
-  // latency of those that still succeed, and also ignores queue lengths.
+  // Of those kinds of request, keep the ones whose failure rate is about the same with the faults. They are already
+  // failing either way, so the comparison below ignores their latency. If there is any such kind, it also ignores the
+  // backlogs of systems that clients wait for.
   const owners = new Set(
     failing
       .map(([, { owner }]) => owner)
       .filter((owner) => failures(found, owner) <= failures(without, owner) + MAX_FAILURE_DIFFERENCE),
   );
-  // If the system is degraded even without the faults, blame the faults for a worse measurement only if it differs
-  // between the two runs by more than 3 standard errors.
+  // If the system is degraded even without the faults, require stronger evidence to blame them. A measurement with the
+  // faults must then exceed the same measurement without them by more than 3 standard errors.
   const z = recovery.kind === "not-recovered" ? 3 : 0;
   const isSecondary = ({ signal, owner }: Symptom): boolean =>
     signal === "errors" || (signal === "queue" ? owners.size > 0 : signal === "latency" && owners.has(owner));
-  // Detect a backlog or other gauge that grows with the faults but not without them. Comparing only its level in these
-  // two runs would miss the growth, because a gauge that has just started to rise is still close to its normal level.
+  // Detect a backlog or other gauge that grows in the run with the faults, but not in the run without them. The
+  // comparison of averages below can miss this, because a gauge that has just started to rise is still close to normal.
   const isOwnGrowth =
     findAbnormalSignals(evidence).some(({ state }) => state === "growing") &&
     findAbnormalSignals(control).every(({ state }) => state === "unclear") &&
@@ -193,11 +201,12 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
 }
 
 /**
- * Returns whether significantly fewer requests succeed than in the same run without the faults (`control`). Considers
- * only the second half of the time after the last fault, and only client groups with few failures in `control`.
+ * Returns whether some client group completes significantly fewer requests successfully than in the same run without
+ * the faults (`control`). The comparison covers the second half of the time after the last fault. It skips groups that
+ * have a high failure rate in `control`.
  *
- * Requests are counted by completion time. Counting by start time would miss long requests, which would still be in
- * flight at the end of both runs.
+ * A request counts at its completion time. Counting by start time would not work for very slow requests: those that
+ * start in this period do not finish in either run, so both runs would show no successes.
  */
 function hasLostGoodput({ groups, faultEndUs, endUs }: RecoveryEvidence, control: RecoveryEvidence): boolean {
   const completed = (group: ClientGroupEvidence) =>
@@ -224,20 +233,23 @@ export function withRandomPeaks(run: CheckedRun, evidence: RecoveryEvidence): Re
 }
 
 /**
- * Adds data from a control run (the same run without the faults) to `evidence` if random busy periods can distort the
- * recovery time. If the control run does not finish, returns the reason (a `Stop`).
+ * Keeps random busy periods from being mistaken for a slow recovery. A queue near capacity has such periods, but the
+ * short time before the fault may not show any.
  *
- * A queue near capacity has random busy periods, which a short period before the fault may not show. They can look like
- * a slow recovery. Both runs use the same random numbers, so they have the same busy periods once the fault's backlog
- * has drained. `matchesControlUs` records the time span in which the two runs behave alike. High latencies and backlogs
- * in that span are not caused by the faults.
+ * If needed, this function simulates a control run (the same run without the faults). Both runs use the same random
+ * numbers, so they have the same busy periods once the fault's backlog has drained. High latencies and backlogs from
+ * then on are not caused by the faults.
+ *
+ * @returns `evidence`, with the time span in which the runs behave alike in its field `matchesControlUs`. If the
+ *   control run does not finish, the reason (a `Stop`).
  */
 function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { faultEndUs, endUs, isDisturbed, isLasting, isWithoutEffect } = evidence;
   if (!isDisturbed || isLasting || isWithoutEffect) return evidence;
   const normalUs = normalSince(evidence) ?? 0;
-  // Start comparing only after any backlog from before the fault has drained. That backlog exists with and without the
-  // faults, so it would otherwise be mistaken for a random busy period.
+  // The code below looks for the time from which the runs with and without the faults behave alike, and treats any
+  // later backlog as random noise. A backlog from before the fault also exists in both runs, but is not noise. So start
+  // looking only after that backlog has drained.
   const startUs = Math.max(faultEndUs, endOfEarlierBacklog(evidence));
   if (normalUs - startUs < WINDOW_US) return evidence;
   const lull = startUs === faultEndUs ? findLull(evidence, normalUs) : undefined;
@@ -251,8 +263,8 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
   };
   const differsFrom = (fromUs: number): boolean => {
     const span = [fromUs, toUs, MATCH_FACTOR, 0] as const;
-    // A blocked closed-loop client sends no new requests, so also compare the earlier request that it is blocked on
-    // with the run without the faults.
+    // A closed-loop client that is blocked sends no new requests, so it would not show up after `fromUs`. For such
+    // clients, extend the comparison back to the start of the oldest request that they are still waiting for.
     const blockedUs = oldestStartUs(closedLoop.groups, fromUs);
     return (
       isEverWorse(evidence, control, ...span) ||
@@ -262,12 +274,14 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
   };
   const bins = Math.floor((normalUs - startUs) / REQUEST_BIN_US);
   const differing = countLeading(bins, (index) => differsFrom(startUs + index * REQUEST_BIN_US));
-  // Find the time from which the runs with and without the faults behave alike, and round it up to the next backlog
-  // sample. Between samples, nothing shows that their backlogs are equal.
+  // Find the time from which the runs with and without the faults behave alike. Round it up to the next sample, because
+  // the backlogs of the two runs can be compared only at sample times.
   const matchUs = observedAtUs(evidence, startUs + differing * REQUEST_BIN_US);
   const fromUs = lull !== undefined && matchUs <= lull.toUs ? Math.min(matchUs, lull.fromUs) : matchUs;
-  // Normally, a time span in which both runs behave alike does not count toward the recovery time. If requests fail in
-  // that span, record it separately, because an outage must be reported even if it also occurs without the faults.
+  // Store the time span in which the runs with and without the faults behave alike:
+  // - Normally in `matchesControlUs`, which excludes the span from the recovery time.
+  // - If requests fail in the span, in `failsLikeControlFromUs`, which turns the recovery time into a range. An outage
+  //   must be reported even if it also occurs without the faults.
   const match: Partial<RecoveryEvidence> = hasFailures(evidence, fromUs, toUs)
     ? { failsLikeControlFromUs: fromUs }
     : { matchesControlUs: [fromUs, toUs] };
@@ -280,10 +294,14 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
 }
 
 /**
- * Adds an uncertainty range to a recovery time if the last failures before the recovery may be ordinary background
- * failures. That is the case if requests fail just as often after the recovery, or in a control run (the same run
- * without the faults). A short period before the fault can miss such failures. If the control run does not finish,
- * returns the reason (a `Stop`).
+ * Turns a recovery time into a range if the failures that prolong it may be unrelated to the fault.
+ *
+ * Some systems always fail a few requests, but the time before the fault can be too short to show that. So this
+ * function estimates the normal failure rate from the time after the recovery, and from a control run (the same run
+ * without the faults). If that rate explains the last failures before the recovery, the system may have recovered
+ * earlier.
+ *
+ * If the control run does not finish, returns the reason (a `Stop`).
  */
 export function withRandomFailures(
   run: CheckedRun,
@@ -298,8 +316,9 @@ export function withRandomFailures(
     ...(evidence.earlierStages?.find(({ endUs }) => endUs > us) ?? evidence),
     faultEndUs,
   });
-  // Background failures can make the system look degraded until the next fault starts. The recovery time then spans
-  // several faults, so check the period after the first fault separately.
+  // `earlierUs` recomputes the time of recovery while tolerating a given normal failure rate. Normal failures may have
+  // made the system look degraded from one fault until the next (`isJoined`), so that the recovery time spans both. In
+  // that case, first check whether the system had in fact recovered before the next fault.
   const [first, last] = [stageAt(faultEndUs), stageAt(normalUs)];
   const isJoined = first.endUs < last.endUs && normalSince(first) === undefined;
   const earlierUs = (randomFailureRate: (group: string, operation: string) => number): number | undefined => {
@@ -310,11 +329,13 @@ export function withRandomFailures(
   if (earlierUs(() => MAX_HEALTHY_FAILURES) === undefined) return recovery;
   const control = controlEvidence(run, evidence);
   if ("advice" in control) return control;
-  // Estimate the background failure rate in two ways, and use the higher result:
+  // Estimate the rate at which requests normally fail, apart from any recovery. Use the higher of:
   //
-  // - From the run without the faults.
-  // - From this run after the recovery, which includes the effect of permanent faults and changes. Under a permanent
-  //   fault, assume at least one failure, because a few successes do not prove a failure rate of zero.
+  // - The rate in the run without the faults.
+  // - The rate in this run after the recovery, which includes the effect of permanent faults and changes.
+  //
+  // If a fault is permanent, the second estimate counts at least one failure, because a few successes do not prove a
+  // failure rate of zero.
   const rates = [
     failureRates(control, faultEndUs, 0),
     failureRates(evidence, lastRecoveryUs ?? normalUs, Number(evidence.isLasting)),
@@ -369,9 +390,9 @@ function findLull(
 }
 
 /**
- * Adds to `evidence` how slow the slowest requests are in a control run (the same run without the faults). Does so only
- * if a few isolated slow requests could change whether or when the system counts as recovered. If the control run does
- * not finish, returns the reason (a `Stop`).
+ * Keeps normal tail latency from being blamed on a fault. If a few isolated slow requests could affect the recovery
+ * verdict or time, this function measures the latency tail in a control run (the same run without the faults) and adds
+ * it to `evidence`. If the control run does not finish, returns the reason (a `Stop`).
  */
 function withLongTails(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { isDisturbed, isWithoutEffect, groups, earlierStages = [] } = evidence;
@@ -392,16 +413,19 @@ function withLongTails(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvi
 }
 
 /**
- * Adds the latencies of a control run (the same run without the faults) to `evidence`. They are needed only if slow
- * requests may keep recurring after a fault, when all other measurements are back to normal. If the control run does
- * not finish, returns the reason (a `Stop`).
+ * Adds the latencies of a control run (the same run without the faults) to `evidence`, as a reference for what is
+ * normal. If the control run does not finish, returns the reason (a `Stop`).
+ *
+ * The control run is simulated only in one situation: goodput, mean latency and backlogs have recovered, but individual
+ * requests or messages still appear to be slow.
  */
 function withNormalLatencies(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { isDisturbed, isWithoutEffect, earlierStages = [] } = evidence;
   const isNeeded = (stage: RecoveryEvidence): boolean => mayHaveSlowSeries(stage, () => normalSince(stage));
   if (!isDisturbed || isWithoutEffect || ![evidence, ...earlierStages].some(isNeeded)) return evidence;
-  // The baseline (the period that defines normal latency) can lie between two faults, while an earlier fault still
-  // causes slow requests. So the control run omits all faults, not only those after the baseline.
+  // Make the control run omit all faults, starting with the first. Normal latency is otherwise taken from the period
+  // before the analyzed fault (the baseline). That period can follow an earlier fault, whose slow requests would then
+  // count as normal.
   const faultStartUs = Math.min(evidence.faultStartUs, evidence.startsUs[0] ?? Infinity);
   const baselineStartUs = Math.min(evidence.baselineStartUs, faultStartUs);
   const control = controlEvidence(run, { ...evidence, baselineStartUs, faultStartUs });
@@ -415,12 +439,14 @@ function hasCensoredBaseline(evidence: RecoveryEvidence): boolean {
 }
 
 /**
- * Carries the latencies measured without the faults over from the analysis of the original run (`initial`) to the
- * analysis of a copy that continued past its end (`latest`). Measures them again, in a longer run without the faults,
- * in these cases:
+ * Adds reference latencies, which are measured without the faults, to the data of a run that was extended past its end
+ * (`latest`). Normally, they are copied from the data of the original run (`initial`).
  *
- * - The period before the fault is so short that mostly the fast requests completed in it.
- * - Slow requests may keep recurring in the copy after all other measurements are back to normal.
+ * They are measured again, in a longer run without the faults, if either of these holds:
+ *
+ * - The period before the fault was too short for slow requests to complete in it.
+ * - In the extended run, individual requests still appear to be slow after goodput, mean latency and backlogs have
+ *   recovered.
  */
 export function withLaterLatencies(
   run: CheckedRun,
@@ -433,15 +459,17 @@ export function withLaterLatencies(
     ...initial,
     ...(tails && { longTails: new Map([...(initial.longTails ?? []), ...tails]) }),
   });
-  // Under a permanent fault, do not measure the normal latencies again. `harmComparedWithControl` then compares the end
-  // of the extended run with a run without the faults.
+  // Under a permanent fault, keep the reference latencies of the original run instead of measuring new ones for the
+  // longer run. `harmComparedWithControl` covers that case, by comparing the end of the longer run with a run without
+  // the faults.
   const compared = latest.isLasting ? inherited : withNormalLatencies(run, inherited);
   return "advice" in compared ? inherited : compared;
 }
 
 /**
  * Returns a copy of `evidence` with the given latencies, which were measured in a run without the faults. Also sets
- * them in `earlierStages`, which holds the data for the run up to each later fault.
+ * them in each entry of `earlierStages`. Those entries are copies of `evidence` that end just before the second fault,
+ * the third fault, and so on.
  */
 export function withLatencies(
   evidence: RecoveryEvidence,
@@ -463,8 +491,8 @@ function growthOf(evidence: RecoveryEvidence, name: string, endUs = evidence.end
 }
 
 /**
- * Returns whether a system or one of its resources has queued work in every sample, ignoring the first tenth of the
- * time before the fault.
+ * Returns whether a system or one of its resources always has queued work, from the end of startup to the end of the
+ * run. Startup is taken to be the first tenth of the time before the fault.
  */
 function isNeverEmpty({ systems, sampleTimesUs, faultStartUs }: RecoveryEvidence, name: string): boolean {
   const { backlog, waits } = systems.find((system) => system.name === name)!;
@@ -499,12 +527,13 @@ export function evidenceWithout(
 }
 
 /**
- * Returns whether failures, latencies or backlogs are ever significantly worse than in a control run: the same run
- * without the `excluded` faults. If the control run does not finish, returns the reason (a `Stop`).
+ * Returns whether the `excluded` faults made a visible difference. That is the case if failures, latencies or backlogs
+ * are at any time significantly worse than in a control run, which is the same run without those faults. If the control
+ * run does not finish, returns the reason (a `Stop`).
  *
- * @param first - The fault at which the comparison starts. If the runs already differ shortly after this fault, the
- *   rest of the control run is skipped.
- * @param countsImprovement - Whether being significantly better than the control run also counts as a difference.
+ * @param first - The fault at which the comparison starts. To save time, the control run first covers only the period
+ *   until shortly after this fault, and continues only if no difference is found.
+ * @param countsImprovement - If true, also returns true if the run is significantly better than the control run.
  */
 export function differsFromControl(
   run: CheckedRun,
@@ -515,12 +544,14 @@ export function differsFromControl(
 ): boolean | Stop {
   const control = createControl(run.cluster, withoutDisturbances(run.cluster, excluded));
   const marginUs = CONTROL_MARGIN_US + typicalMaxDurationUs(evidence);
-  // If all clients are already waiting for responses when the fault starts, it can affect only requests that started
-  // earlier. Include those requests in the comparison.
+  // Requests are compared with the control run by start time. A fault can also delay requests that were already in
+  // flight when it began, and if all clients are waiting, those are the only requests. So start early enough to include
+  // the oldest of them.
   const fromUs = Math.min(first.fromUs, oldestStartUs(evidence.groups, first.fromUs) + WINDOW_US);
   for (const toUs of [first.toUs + WINDOW_US, evidence.endUs]) {
-    // Continue the control run at least until the requests that started before `toUs` have completed in the original
-    // run. Otherwise, slow requests would still be in flight in the control run and count as unsuccessful.
+    // Choose how long to simulate the control run. Requests that started before `toUs` need time to complete there, or
+    // they would count as unsuccessful. Estimate that time from when the same requests completed in the original run,
+    // plus a margin.
     const completedUs = Math.max(toUs, lastCompletionUs(evidence.groups, toUs));
     const endUs = Math.min(evidence.endUs, completedUs + marginUs);
     const signals = signalsOf(control, run, { ...evidence, endUs });
@@ -551,13 +582,13 @@ function signalsOf(control: Cluster, run: CheckedRun, evidence: RecoveryEvidence
 }
 
 /**
- * Describes how client requests fare worse than in a control run (the same run with its load changes but no other
- * faults), or returns undefined if they do not. If the control run does not finish, returns the reason (a `Stop`).
- *
- * Comparing with the period before the fault can miss such harm, if that period has few requests or was slowed by a
- * cold start or a pause.
+ * Checks whether the faults harmed client requests, by comparing with a control run: the same run with its load changes
+ * but no other faults. The period before the fault can be a poor reference, because it may have few requests or include
+ * a cold start or a pause.
  *
  * @param spansUs - The time spans to compare. Default: the second half of the time after the last fault.
+ * @returns A description of the harm, or undefined if there is none. If the control run does not finish, the reason (a
+ *   `Stop`).
  */
 export function harmComparedWithControl(
   run: CheckedRun,
@@ -575,14 +606,15 @@ export function harmComparedWithControl(
 }
 
 /**
- * Checks an apparent recovery against a control run: the same run with its load changes but no other faults. Describes
- * how client requests fare worse after the recovery, or returns undefined if they do not. If the control run does not
- * finish, returns the reason (a `Stop`).
+ * Double-checks an apparent recovery by comparing later client requests with a control run: the same run with its load
+ * changes but no other faults.
  *
- * Comparing with the period before the fault misses such harm if that period has too few requests, has a lower load or
- * is itself slow.
+ * The recovery was judged against the period before the fault. That period can be a poor reference, because it may have
+ * few requests, a lower load or slow requests of its own.
  *
  * @param normalUs - The time at which the system appears to have recovered.
+ * @returns A description of the harm that remains, or undefined if there is none. If the control run does not finish,
+ *   the reason (a `Stop`).
  */
 export function harmAfterRecovery(
   run: CheckedRun,
@@ -592,9 +624,11 @@ export function harmAfterRecovery(
   const { hasLastingFault, isWithoutEffect, intervals, endUs } = evidence;
   if (isWithoutEffect || intervals.every(({ isLoad }) => isLoad)) return undefined;
   const spansUs: [number, number][] = [[normalUs, endUs]];
-  // Besides the whole time after the recovery, also compare just its beginning, in spans of doubling length. Skip those
-  // spans if a fault is permanent. Such a fault can reduce capacity, which makes random latency peaks higher than in
-  // the run without the faults.
+  // Brief harm would be diluted in the whole time after the recovery. So also compare shorter spans with the run
+  // without the faults. They start at the recovery and double in length.
+  //
+  // Skip them if a fault is permanent. Reduced capacity makes random latency peaks higher, and a short span would
+  // mistake such a peak for harm.
   if (!hasLastingFault)
     for (let us = AFTERMATH_US; normalUs + us < endUs; us *= 2) spansUs.push([normalUs, normalUs + us]);
   return harmComparedWithControl(run, { ...evidence, groups: withoutSeriesTested(evidence) }, spansUs);
@@ -622,8 +656,11 @@ export function createControl(
 }
 
 /**
- * One measurement, such as a failure rate or a mean backlog, over the second half of the time after the last fault. A
- * higher value is worse.
+ * One measurement of a run's health, such as a failure rate or a mean backlog. It is taken in the runs with and without
+ * the faults, so that the two can be compared. A higher value is worse.
+ *
+ * It covers the second half of the time after the last fault. For example, if the fault ends at 20s and the run at 60s,
+ * it covers 40s to 60s.
  */
 interface Symptom {
   /**
@@ -631,8 +668,10 @@ interface Symptom {
    *
    * - `failures`: the failure rate, counting requests in flight as failed.
    * - `errors`: the failure rate among completed requests only.
-   * - `latency`: the mean latency, or the time per successful request of open-loop clients.
-   * - `queue`: a gauge, such as the backlog, of a system whose clients wait for its queued work.
+   * - `latency`: the mean latency. Open-loop clients have a second measurement of this kind: the mean time between
+   *   successes, which is the inverse of the goodput.
+   * - `queue`: a system's backlog or a similar value, if the backlog delays responses to clients. The backlog of a
+   *   message queue does not, so it counts as `other`.
    * - `other`: anything else, such as the number of blocked clients.
    */
   readonly signal: "failures" | "errors" | "latency" | "queue" | "other";
@@ -684,9 +723,9 @@ export function isEverWorse(
         const [a, b] = [sumBins(byStart, us, endUs), other && sumBins(other, us, endUs)];
         if (exceeds(a.requests - a.succeeded, b === undefined ? 0 : b.requests - b.succeeded)) return true;
         if (other === undefined || a.succeeded === 0) continue;
-        // At a low rate, the same request of a closed-loop client can fall into different time windows in `found` and
-        // `control`. If `control` has no successful request in this window, compare with its requests that are closest
-        // in time.
+        // Compare the mean latency in this time window with that of the control run. The control run may have no
+        // successful request in the window, because closed-loop clients send at different times in the two runs. In
+        // that case, use the control run's requests that are closest in time.
         const reference = b!.succeeded > 0 ? b! : nearestSuccesses(other, (us + endUs) / 2);
         if (exceeds(a.latencyUs * reference.succeeded, reference.latencyUs * a.succeeded)) return true;
       }

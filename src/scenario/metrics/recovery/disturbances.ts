@@ -34,13 +34,13 @@ export const HARMLESS_FAULTS: ReadonlySet<Fault["do"]> = new Set([
   "sync",
 ]);
 /**
- * The kinds of recorded annotations that show when a fault ends. A copy of a run must keep recording them when it
- * continues past the end of the original run.
+ * The kinds of annotations from which this module reads when a fault ended. The extra simulations of the recovery
+ * analysis, such as continuing a run past its end, omit most annotations but must record these.
  */
 export const FAULT_END_NOTES: ReadonlySet<string> = new Set(["fault-end", "status"]);
 /**
- * The minimum time from a load change to the first fault for the new load to count as the normal load. A load change
- * that is closer to the fault counts as something to recover from.
+ * A new request rate counts as the normal load only if it is reached at least this long before the first fault. A later
+ * load change is treated like a fault: the system must recover from it.
  */
 export const MIN_BASELINE_US = 2_000_000;
 /**
@@ -76,9 +76,9 @@ export interface Disturbance {
    */
   readonly fault?: Fault;
   /**
-   * Replacement faults that reproduce exactly this object's nodes and time span, for reruns that keep some faults and
-   * omit others. Set only if the original `faults` entry would not reproduce them, such as when its nodes are repaired
-   * at different times or another entry cancels it.
+   * The faults that a rerun schedules to reproduce this disturbance on the same nodes and for the same time span. Set
+   * only if the original `faults` entry cannot be used for that. For example, the entry crashes two nodes that restart
+   * at different times, and this disturbance covers only one of the nodes.
    */
   readonly plan?: readonly PlannedFault[];
   /** For an admin command, the nodes in its `target`. */
@@ -119,7 +119,10 @@ export function disturbancesOf(cluster: Cluster, toUs: number): Disturbance[] {
     );
 }
 
-/** Returns a reconfiguration or load reduction as it appears before it is undone: as a permanent change. */
+/**
+ * Converts a temporary reconfiguration or load reduction into a permanent one, by ignoring the later change that
+ * reverts it. Recovery can then be measured from the time at which the new setting took effect.
+ */
 export function beforeUndo(one: Disturbance): Disturbance {
   return { ...one, toUs: one.activeSpan!.fromUs, isLasting: true };
 }
@@ -127,8 +130,9 @@ export function beforeUndo(one: Disturbance): Disturbance {
 /**
  * Returns the spec of a run without the `excluded` faults, reconfigurations and load changes.
  *
- * Load changes that are defined in the workload (a change in a `rate` curve, or a client group that starts on top of
- * existing load) are removed by start time. Excluding one of them also removes all later ones.
+ * Load changes that the workload defines, such as a rise in a `rate` curve or an extra client group that starts late,
+ * cannot be removed individually. The workload's changes are cut off at the earliest excluded one, so all later ones
+ * are removed too.
  */
 export function withoutDisturbances(
   cluster: Cluster,
@@ -145,8 +149,8 @@ export function withoutDisturbances(
     const entry = `${atUs} ${JSON.stringify(fault)}`;
     return !entries.has(entry) && !replaced.has(entry);
   };
-  // A `load` fault during the warm-up sets the normal load, so what the system must recover from is the moment when
-  // that load ends. If that moment is in `excluded`, keep the fault but remove its `for`, so that it never ends.
+  // An early `load` fault can define the normal load. The disturbance is then the end of that load, not its start. If
+  // the caller asked to remove that end, keep the fault but drop its duration, so that the load never ends.
   const withoutEnd = (planned: PlannedFault): PlannedFault => {
     const { atUs, fault } = planned;
     if (fault.do !== "load" || fault.forUs === undefined) return planned;
@@ -202,9 +206,9 @@ interface Derived {
 }
 
 /**
- * Caches the faults, reconfigurations and load changes of each run. The recovery analysis reads them many times: for
- * each connected part of the system and each period between faults. A cache entry is stale if the number of executed or
- * pending events has changed.
+ * Caches the faults, reconfigurations and load changes of each run, which the recovery analysis reads many times. Each
+ * entry stores the run's counts of executed and pending events, and is recomputed if either count has changed since it
+ * was stored.
  */
 const derived = new WeakMap<Cluster, Derived & { events: number; pending: number }>();
 
@@ -213,8 +217,8 @@ function derive(cluster: Cluster): Derived {
   const known = derived.get(cluster);
   if (known?.events === events && known.pending === pending) return known;
   const notes = valuesOf(cluster.notes);
-  // A fault that is healed before its `for` expires has two end times. Reverse the list so that the map keeps the
-  // earlier one.
+  // A fault that is healed early appears twice in this list: at the time of the `heal`, and when its duration (`for`)
+  // expires. A Map keeps the last value for a key, so reverse the list to keep the earlier time.
   const endsUs = new Map(
     [
       ...notes
@@ -240,8 +244,8 @@ function derive(cluster: Cluster): Derived {
   const settings = new Map(started.filter(isSetting).map((note) => [note.value, note]));
   const firstFaultUs = faults.find((one) => one.hadEffect)?.fromUs ?? Infinity;
   const hasBackgroundLoad = overBackground(cluster, steps);
-  // Do not count a temporary rise in the request rate as a load change if the system has no other load. Such a burst is
-  // the workload itself, so there is no normal state to recover to.
+  // Ignore a burst of requests that is the only traffic in the system. Such a burst is the workload itself, so there is
+  // no normal load to return to.
   const changes = settingChanges(steps, firstFaultUs).flatMap((excursions) =>
     fromExcursions(excursions, settings.get(excursions[0]!.step.id ?? -1), cluster).filter(
       (one) =>
@@ -282,8 +286,9 @@ function stopsSpares({ fault, timeUs }: Note, { nodes }: Cluster): boolean {
 }
 
 /**
- * Returns a permanent change for each `restart` fault that starts spare nodes (those with `initiallyDown`), since
- * adding nodes reconfigures the system. Skips a `restart` that also ends one of the crashes in `faults`.
+ * Returns a permanent disturbance for each `restart` fault that starts spare nodes (those with `initiallyDown`),
+ * because adding nodes reconfigures the system. A `restart` that also brings back a crashed node is left out, since it
+ * already counts as the end of that crash.
  */
 function spareStarts(
   periods: readonly FaultPeriod[],
@@ -410,8 +415,8 @@ function loadEndUs(node: Node, cluster: Cluster): number {
 }
 
 /**
- * Returns a function that tests whether a temporary load increase (a burst) adds to background load. There is
- * background load if some client meets both conditions:
+ * Returns a function that tests whether a burst of requests comes on top of ongoing traffic, as opposed to being the
+ * only traffic. There is ongoing traffic if some client meets both conditions:
  *
  * - It is in the same connected component of the call graph as the burst's clients.
  * - It starts sending before the burst and stops after it.
@@ -514,7 +519,7 @@ type Value = number | string | undefined;
 /** A change to one setting of one node. */
 interface Step {
   /**
-   * A key that identifies what caused this change: the start of a fault, the end of a fault, or one rise or fall in a
+   * Identifies the event that changed the setting: the start of a fault, the end of a fault, or one rise or fall in a
    * client group's `rate` curve.
    */
   readonly cause: string;
@@ -607,13 +612,13 @@ function loadSteps({ nodes }: Cluster, notes: readonly Note[], endsUs: ReadonlyM
 }
 
 /**
- * A period in which a setting differs from its previous value (`before`). It starts with `step` and ends with `undo`,
- * if the change is reverted.
+ * A change to a setting (`step`), paired with the later change that reverts it (`undo`). `before` is the setting's
+ * previous value. `undo` is undefined if the change is never reverted.
  */
 interface Excursion {
   readonly step: Step;
   readonly before: Value;
-  /** The fault IDs of the earlier changes to the same setting that the change in `step` undoes. */
+  /** The IDs of the faults whose changes to this setting were reverted or overridden by `step`. */
   readonly replaces: readonly Step["id"][];
   undo?: Step;
 }
@@ -641,8 +646,8 @@ function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion
     for (const one of undone) one.undo = step;
     const before = stack.length === 0 ? step.initial : stack.at(-1)!.step.value;
     if (step.value === before && index >= 0) continue;
-    // A change that leaves the setting at its current value is recorded as undoing itself, so that no later change has
-    // to undo it.
+    // If the setting keeps its current value, there is nothing to revert later. Mark the change as already ended by
+    // setting `undo` to the change itself.
     const excursion = {
       step,
       before,
@@ -656,14 +661,15 @@ function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion
 }
 
 /**
- * Returns whether a new change to a setting (the first argument) ends an earlier change (the second). In general:
+ * Returns whether a new change to a setting (the first argument) reverts an earlier change (the second). Except during
+ * the warm-up, the rules are:
  *
- * - Any different value ends a reconfiguration.
- * - Any drop in the request rate ends a rise.
- * - Only a return to at least the previous rate ends a drop.
+ * - A reconfiguration is reverted by any different value.
+ * - A rate increase is reverted by any decrease.
+ * - A rate decrease is reverted only by a return to at least the previous rate.
  *
- * If the original value is not restored exactly, the remaining difference counts as a new change. So returning to
- * nearly the original value gives the same start and end times as returning to it exactly.
+ * For example, if the rate goes from 100 to 500 to 110, the increase is reverted, just as if the rate had returned to
+ * 100. The remaining step from 100 to 110 counts as a new change.
  *
  * @param firstStepUs - The start time of the first change after the initial load.
  */
@@ -676,19 +682,20 @@ function isUndoneBy(
   if (typeof value !== "number") return value !== step.value;
   if (!isRise({ step, before })) return value >= (before as number);
   const isInitial = step.fromUs < MIN_BASELINE_US;
-  // A rise in the request rate well before the first fault is a warm-up: it sets the normal load. A drop after the
-  // fault does not end it, since the normal load would then count as a temporary overload. There are two exceptions:
-  // - The rise did not start near the beginning of the run (see `EARLY_FRACTION`), and the drop restores the previous
-  //   nonzero rate exactly.
-  // - The rate returns to zero because the same `load` fault or `rate` curve that raised it has ended.
+  // A rate increase well before the first fault is a warm-up, which sets the normal load. A decrease after the fault
+  // usually does not count as reverting the warm-up, because the normal load would then look like a temporary overload.
+  // The decrease does revert it in two cases:
+  // - The decrease restores the previous nonzero rate exactly, and the increase did not start early in the run (see
+  //   `EARLY_FRACTION`).
+  // - The rate returns to zero because the `load` fault or `rate` curve that raised it has ended.
   const isEarly = isInitial || step.fromUs <= EARLY_FRACTION * firstFaultUs;
   if (
     isWarmUp(step.toUs, fromUs, firstFaultUs) ||
     (isInitial && isWarmUp(step.toUs, fromUs - 1, firstStepUs))
   )
     return value === before && (value > 0 ? !isEarly : id === step.id);
-  // A rise that sets the normal load (a warm-up) can overshoot and then settle lower. So such a rise ends only if the
-  // rate drops to or below its value before the rise.
+  // During the warm-up, the request rate can overshoot and then settle, as in 0, 500, 300. Such an increase counts as
+  // reverted only if the rate falls all the way back to its previous value or below.
   const mayBeWarmUp = isInitial || (firstFaultUs < Infinity && toUs + MIN_BASELINE_US <= firstFaultUs);
   return mayBeWarmUp ? value <= (before as number) : value < (step.value as number);
 }

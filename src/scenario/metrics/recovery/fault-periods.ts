@@ -23,9 +23,9 @@ export type Target = readonly [node: number, other?: number];
 export interface FaultPeriod {
   readonly note: Note;
   /**
-   * The fault that is in effect, which is normally the one recorded in `note`. If that fault is a speedup that partly
-   * cancels an earlier slowdown, this is the net slowdown instead. For example, a factor of 0.5 after a factor of 10
-   * gives a factor of 5.
+   * The fault that is in effect during this period. It differs from the fault recorded in `note` only if a speedup
+   * partly cancels an earlier slowdown. For example, a factor of 0.5 after a factor of 10 is stored here as a slowdown
+   * with a factor of 5.
    */
   readonly fault: Fault;
   /**
@@ -42,13 +42,14 @@ export interface FaultPeriod {
    */
   readonly isEndHidden?: true;
   /**
-   * Whether this period is exactly what its `faults` entry alone would cause. False if it covers only some of the
-   * entry's targets, or if other entries merged with it or changed its times or strength.
+   * Whether this time span matches its entry in the scenario's `faults` list as written. False if it covers only some
+   * of the entry's nodes or links, or if other entries were merged with it or changed its start, end or slowdown
+   * factor.
    */
   readonly isWholeEntry: boolean;
   /**
-   * The `faults` entries behind this time span: the fault itself and any overlapping faults that were merged with it.
-   * Each is listed with the time at which that fault stops applying to an affected node or link.
+   * The scenario's `faults` entries that this object combines: the fault itself and any overlapping faults that were
+   * merged with it. An entry is listed once per affected node or link, with the time at which it ends there.
    */
   readonly entries: readonly Release[];
 }
@@ -72,8 +73,8 @@ interface Hold {
    */
   readonly endUs: number;
   /**
-   * The individual faults that this object represents, each with its own end time. Set if overlapping faults were
-   * merged into this object or extended its end time.
+   * The original faults, each with its own end time. Set only if this object combines several overlapping faults, or if
+   * an overlapping fault extended its end time.
    */
   readonly joined?: readonly Release[];
 }
@@ -101,8 +102,8 @@ export function faultPeriods(
   endsUs: ReadonlyMap<number, number>,
 ): FaultPeriod[] {
   const endOf = findEnds(cluster, notes);
-  // Per-link state is expensive in a large cluster, so track `slow-link` faults per link only if the run has a speedup
-  // (a factor below 1). Without a speedup, a `slow-link` fault always ends on all of the links that it affects at once.
+  // A speedup (a `slow-link` factor below 1) can cancel a slowdown on just some of its links, so each link must then be
+  // tracked separately. That is expensive in a large cluster, so do it only if the run has a speedup.
   const tracksLinks = faults.some(
     ({ fault: note }) => note!.fault.do === "slow-link" && note!.fault.factor < 1,
   );
@@ -185,18 +186,20 @@ const HIDDEN_BY: Partial<Record<Fault["do"], readonly Fault["do"][]>> = Object.f
 ]);
 
 /**
- * Shortens each fault that ends while other faults mask its effect on all of its targets. For example, if a pause ends
- * while its node is crashed, the pause is treated as ending when the crash began.
+ * Shortens each fault whose end cannot be observed because another fault hides it. For example, a node is paused from
+ * 10s to 20s and crashed from 15s to 30s. The pause makes no difference after 15s, so it is treated as ending then. A
+ * fault is shortened only if it is hidden on all of its nodes or links.
  *
- * Reruns that omit one fault to measure its effect also use the shortened fault. Otherwise, a rerun without the crash
- * would still have the full pause, which would make the crash look harmless.
+ * The shortened fault is also used in reruns that measure the effect of one fault by omitting it. Otherwise, in a rerun
+ * without the crash, the pause would keep the node unavailable after 15s, and the crash would seem to make no
+ * difference.
  */
 function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): FaultPeriod[] {
   const linksIn = cachedLinks(cluster);
   const masks = ({ note, targets }: FaultPeriod, [node, other]: Target): boolean =>
     targets.length === 0
       ? hasLink(linksIn(note) ?? [], node, other!)
-      : // If connections are simulated, a link fault still has an effect while one of its nodes is crashed: it prevents peers from noticing the crash.
+      : // A crash at either end of a link hides a fault on that link, unless connections are simulated. With connections, the link fault still matters, because it keeps the peer from noticing the crash.
         (other === undefined || cluster.connections === undefined) &&
         targets.some(([id]) => id === node || id === other);
   const latestFirst = periods.toSorted((a, b) => b.fromUs - a.fromUs);
@@ -214,8 +217,8 @@ function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): Fault
     const { note, fault, targets, fromUs, toUs } = period;
     const maskingPeriods =
       maskingPeriodsByKind.get(fault.do)?.filter((one) => one.fromUs < toUs && one.toUs > fromUs) ?? [];
-    // Do not shorten a fault that is still active, because a later `restart`, `resume` or `heal` may still end it
-    // before its planned end.
+    // Leave the period unchanged if no other fault hides it, or if it has not ended yet. In the latter case, its real
+    // end time is still unknown, because a `restart`, `resume` or `heal` may come before the planned end.
     if (maskingPeriods.length === 0 || toUs > cluster.nowUs) return period;
     let sinceUs: number | undefined;
     for (const target of targets.length > 0 ? targets : eachLink(linksIn(note) ?? [])) {
@@ -233,14 +236,15 @@ function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): Fault
 }
 
 /**
- * Merges overlapping faults whose effects do not add up (see `isSaturating`), such as two crashes of one node.
+ * Merges overlapping all-or-nothing faults (see `isSaturating`). For example, crashes of one node from 10s to 20s and
+ * from 15s to 30s become one crash from 10s to 30s.
  *
- * - A fault is extended for as long as other faults keep its node, or all of its links, in the same state.
- * - A fault absorbs later faults that start on exactly the same node or links while it is active.
+ * Faults on exactly the same node or links become one fault. If their links differ, they stay separate, but each lasts
+ * until at least one of its links is free of all of these faults.
  *
  * @param holds - The faults, each with its target and end time. They must be of one kind and ordered by start time.
- * @param repairsUs - The times of repairs, such as `restart` or `heal`. A fault that starts at one of these times
- *   starts after the repair, so it extends no earlier fault.
+ * @param repairsUs - The times of repairs, such as `restart` or `heal`. If a repair and a new fault have the same time,
+ *   the repair comes first, so the old and new faults are not merged.
  */
 function joinOverlapping(
   holds: readonly Hold[],
@@ -249,8 +253,8 @@ function joinOverlapping(
 ): readonly Hold[] {
   if (holds.length < 2) return holds;
   const linksIn = cachedLinks(cluster);
-  // Checks whether the faults in `others` together affect the node, or all of the links, of the fault in the second
-  // argument. If so, returns the covering fault that ends first. Otherwise, returns undefined.
+  // Checks whether the faults in `others` keep the node `target` faulty or, for a network fault, all of the links of
+  // `note`. If so, returns the fault whose end requires checking again. Otherwise, returns undefined.
   const findCover = (others: readonly Hold[], { note, target }: Hold): Hold | undefined => {
     if (target !== undefined) return others[0];
     const links = linksIn(note);
@@ -299,8 +303,9 @@ function joinOverlapping(
 }
 
 /**
- * Returns a memoized function that maps a network fault to its links. The function returns undefined for a
- * `majority-ring` partition. Callers can still compare two such partitions, because they always cut the same links.
+ * Returns a memoized function that maps a network fault to its links. It returns undefined for a `majority-ring`
+ * partition, whose links are not recorded. All such partitions cut the same links, so callers can treat two undefined
+ * results as equal.
  */
 export function cachedLinks({ nodes: { length } }: Cluster): (note: Note) => LinkSet | undefined {
   const known = new Map<Note, LinkSet | undefined>();
@@ -337,8 +342,9 @@ function targetsOf({ fault: note }: Note, tracksLinks: boolean): readonly Target
 }
 
 /**
- * Returns a function that computes when a fault ends on a target, for example through a `restart`, a `resume` or an
- * admin command that undoes it. The caller accounts for the fault's `for` and for `heal`.
+ * Returns a function that finds when a fault stops affecting a given node, for example through a `restart`, a `resume`
+ * or an admin command that undoes it. The function ignores `heal` and, for most faults, the duration (`for`). The
+ * caller must check those separately.
  */
 function findEnds(
   { nodes }: Cluster,
@@ -375,8 +381,8 @@ function findEnds(
 }
 
 /**
- * Replays the starts and ends of the faults in `holds`, and calls `report` for each time span in which one of them is
- * in effect. All of the faults must be of one kind and on the same node or link.
+ * Steps through the starts and ends of the given faults (`holds`) in time order, and calls `report` for each time span
+ * in which one of the faults is in effect. All of the faults must be of one kind and on the same node or link.
  */
 function replay(
   holds: readonly Hold[],
@@ -397,8 +403,9 @@ function replay(
       const fault = current.get(note);
       if (fault === held.fault || (fault !== undefined && valueOf(fault) === valueOf(held.fault))) continue;
       open.delete(note);
-      // If two faults that cancel each other, such as factors of 2 and 0.5, end at the same time, one is briefly active
-      // alone. Do not report that zero-length period.
+      // Skip zero-length periods that come from handling simultaneous events one at a time. For example, slowdown
+      // factors of 2 and 0.5 cancel each other. If both end at the same time, the second seems active between the two
+      // end events.
       if (fromUs < timeUs || fromUs === note.timeUs) report(held, fromUs, timeUs);
     }
     for (const one of state) if (!open.has(one.note)) open.set(one.note, { hold: one, fromUs: timeUs });

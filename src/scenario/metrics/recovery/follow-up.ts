@@ -29,9 +29,15 @@ import {
 } from "./recovery-evidence.ts";
 
 export interface FollowUp {
-  /** The requests that started during the run, with their eventual outcomes. */
+  /**
+   * The requests that started during the original run. Those that were still in flight at its end have the outcome that
+   * they reached when the simulation was continued.
+   */
   readonly view: RunView;
-  /** The time up to which the copy of the run was simulated, or the end of the original run if no copy was needed. */
+  /**
+   * The time up to which the simulation was continued. Equals the end of the original run if there was no need to
+   * continue.
+   */
   readonly endUs: number;
   /**
    * The requests of each client group: `groupsAtEnd` at the end of the original run, and `groups` after simulating
@@ -40,16 +46,17 @@ export interface FollowUp {
   readonly groupsAtEnd: readonly ClientGroupEvidence[];
   readonly groups: readonly ClientGroupEvidence[];
   /**
-   * A description of a backlog that keeps growing. Growth is only an extrapolation. So in a parameter search, this
-   * field and the `trend` field can make a condition such as `latency p99 < 50ms` inconclusive, but never false.
+   * A description of a backlog that keeps growing. It suggests that a metric will get worse, but does not prove it. So
+   * a parameter search may treat a condition such as `latency p99 < 50ms` as inconclusive because of it, but never as
+   * false. The same holds for `trend`.
    */
   readonly backlog?: string | undefined;
   /**
-   * Whether the growing backlog can affect the requested metric. True in either case:
+   * Whether the growing backlog can affect the metric that was passed to `followUp`. True in either case:
    *
-   * - The backlog is at a server that the metric is restricted to.
-   * - The clients that the metric measures see higher latency or more unserved requests in the extra simulated time
-   *   than in the original run.
+   * - The metric selects specific servers, and the backlog is at one of them.
+   * - When the run is continued past its end, the clients that the metric measures see higher latency or more unserved
+   *   requests than before.
    */
   readonly isAffected?: boolean;
   /**
@@ -67,31 +74,33 @@ type Backlog = Pick<SystemEvidence, "name" | "backlog" | "consumerGroups">;
  */
 const MAX_DURATION = 4;
 /**
- * The times, as multiples of the original run's duration, at which the continued copy of the run stops if all of the
- * original requests have completed.
+ * The times at which to check whether the requests in flight at the end of a run have completed, as multiples of the
+ * run's duration. The simulation continues past the end only until the first check that finds them all complete.
  */
 const STOPS = [1 + 1 / 64, 1.25, 2, MAX_DURATION];
 /** The number of evenly spaced times, over the whole simulated time, at which the requests in flight are counted. */
 const SAMPLES = 64;
 /**
- * A backlog may indicate overload if its size is at least this fraction of the total number of requests in the run,
- * even if it holds only a few requests.
+ * The backlog size that suggests overload, as a fraction of all requests in the run. For example, in a run of 500
+ * requests, a backlog of only 5 is enough.
  */
 const NOTABLE_BACKLOG = 0.01;
 /**
- * To detect a slowly growing backlog, a run with few requests is extended repeatedly until it has this many. At that
- * point, a backlog of 1% of the requests (`NOTABLE_BACKLOG`) is large enough for its growth to be detected.
+ * A run with few requests is extended until it has about this many requests, to detect a slowly growing backlog. A
+ * backlog of 1% (`NOTABLE_BACKLOG`) then holds 100 requests, enough to stand out from ordinary queueing.
  */
 const MAX_EXTENDED_REQUESTS = 10_000;
 /**
- * The minimum number of requests that a run must have before `findSlowGrowth` looks for a slowly growing backlog. With
- * this many requests, a backlog that only fluctuates randomly shrinks at some point, so it is not mistaken for growth.
+ * `findSlowGrowth` skips runs with fewer requests than this. It looks for a backlog that never shrinks, and in a very
+ * short run that can happen by chance.
  */
 const MIN_REQUESTS_FOR_SLOW_GROWTH = 400;
 
 /**
- * The limits on letting a run finish its pending work (see `drain`). It may take 30 more days of virtual time, and as
- * many more events as it has already executed plus `MIN_DRAIN_EVENTS`.
+ * Limits on the extra simulation that lets a finished run complete its pending work (see `drain`):
+ *
+ * - Virtual time: 30 days.
+ * - Events: the number that the run has already executed, plus `MIN_DRAIN_EVENTS`.
  */
 const MAX_DRAIN_US = 30 * 86_400e6;
 const MIN_DRAIN_EVENTS = 10_000;
@@ -146,8 +155,11 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
   const view = continuedView(run, cluster);
   if (!mayGrow) return { view, endUs, groupsAtEnd, groups };
   let later = growingBacklog(cluster);
-  // With few requests, an overload takes longer to build a backlog that stands out from ordinary queueing. So keep
-  // extending the run until growth is detected, the backlog is no longer significant, or there are enough requests.
+  // At a low request rate, an overload takes a long time to build a backlog that stands out from ordinary queueing.
+  // Keep extending the run until one of these happens:
+  // - The backlog is found to be growing.
+  // - The backlog is below 1% of all requests (`NOTABLE_BACKLOG`).
+  // - The run reaches `MAX_EXTENDED_REQUESTS` requests.
   let last: RunView = { ...view, untilUs: cluster.spec.untilUs };
   for (
     let expected = MAX_DURATION * requests;
@@ -176,12 +188,12 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
     inContinuation(
       cluster,
       drainingBurst(cluster) ??
-        // The copy has run several times as long as the original. If one of its calls has been in flight for longer
-        // than the whole original run, that call has leaked its concurrency slot. Skip this check if a growing backlog
-        // explains the long wait.
+        // Look for a leaked concurrency slot: a call that has been in flight for longer than the entire original run.
+        // Do so only if no backlog is growing (`later` is undefined), because a backlog would also explain the long
+        // wait.
         (later === undefined ? hangingCalls(cluster, untilUs, cluster.nowUs - untilUs) : undefined) ??
-        // Check for a rising number of requests in flight only if the metric got worse (`isAffected`). Even without
-        // queueing, that number rises to its steady state and fluctuates.
+        // Look for a rising number of requests in flight only if latency, failures or backlogs got worse when the run
+        // was continued past its end (`isAffected`). That number also rises and fluctuates in a healthy system.
         (isAffected
           ? findGrowingBacklog(inFlightOverTime(groups, endUs), sampleTimesUs(endUs), endUs)
           : undefined),
@@ -248,8 +260,8 @@ function maxEventsAfter({ events }: Cluster): number {
 }
 
 /**
- * Returns whether some nodes do worse after `untilUs`, when the original run ended, than before. Servers do worse if
- * their backlog grows. Clients do worse if their latency or fraction of unserved requests rises.
+ * Returns whether the given nodes get worse when a run is continued past its original end, `untilUs`. A server gets
+ * worse if its backlog grows. A client gets worse if its latency or fraction of unserved requests rises.
  *
  * @param cluster - A copy of the run that continued past `untilUs`.
  * @param of - The names of the nodes to check. Default: all clients.
@@ -270,8 +282,8 @@ function affects(cluster: Cluster, of: readonly string[] | undefined, untilUs: n
     .some(({ byStart }) => {
       const during = summarizeRequests(sumBins(byStart, 0, untilUs));
       const after = summarizeRequests(sumBins(byStart, endUs / 2, 0.75 * endUs));
-      // Use Little's law to estimate how many more requests are waiting than during the original run. This reveals a
-      // queue even if the queueing delay is small compared with the service time.
+      // By Little's law, the latency increase from `during` to `after`, times the request rate, is the number of
+      // additional requests waiting. This reveals a queue even if its delay is small compared with the service time.
       const waiting = ((after.meanUs - during.meanUs) * after.requests) / (endUs / 4);
       return (
         after.unserved > 2 * during.unserved + 0.01 || after.meanUs > (waiting >= 1 ? 1.1 : 2) * during.meanUs
@@ -290,7 +302,8 @@ export function laterRequests(
   untilUs: number,
 ): { endUs: number; groups: Map<string, RequestTotals[]> } {
   const endUs = Math.max(untilUs, cluster.nowUs);
-  // Exclude the requests from the last tenth of the time after `untilUs`, which may not have had time to complete.
+  // Ignore requests that started in the last tenth of the span from `untilUs` to `endUs`, because they may not have had
+  // time to complete.
   const toUs = endUs - (endUs - untilUs) / 10;
   const groups = clientGroups(cluster, Infinity).map(
     ({ name, operations }) =>
@@ -313,24 +326,24 @@ export function copyOf(
 }
 
 /**
- * Returns whether a copy of a run lacks faults that a longer run would have. Faults with `every` are planned only up to
- * `run.until`.
+ * Returns whether the scenario has repeating faults (`every`). These are scheduled only up to `run.until`, so they stop
+ * repeating if the simulation is continued past that time.
  */
 export function omitsRepetitions({ spec }: Cluster): boolean {
   return spec.faults.some(({ series }) => series !== undefined);
 }
 
 /**
- * Formats the end time of a run that was continued past its original end. Adds a remark if it has repeating faults,
- * because they do not repeat past the original end as they would in a run configured to be that long.
+ * Formats the time up to which a run was continued past its original end. If the scenario has repeating faults, adds a
+ * remark that they stopped repeating at the original end.
  */
 export function formatHorizon(cluster: Cluster, endUs: number): string {
   return `${formatDuration(endUs)}${omitsRepetitions(cluster) ? WITHOUT_REPETITIONS : ""}`;
 }
 
 /**
- * Returns whether a backlog ends above the normal fluctuation around its mean, so that it may be growing too slowly for
- * the run to show.
+ * Returns whether the last sample of a backlog is more than about two standard deviations above the backlog's mean.
+ * This can be the first sign of slow growth.
  */
 function endsHigh({ backlog }: Backlog): boolean {
   const average = mean(backlog);

@@ -22,7 +22,8 @@ export function loadPlansOf(cluster: Cluster): readonly ClientLoadPlan[] {
   const plans = cluster.nodes.map(loadPlanOf);
   for (const { atUs, fault } of cluster.spec.faults.toSorted((a, b) => a.atUs - b.atUs)) {
     if (fault.do !== "load" || fault.forUs !== undefined) continue;
-    // Resolving a random selector would consume one of the run's random draws.
+    // Skip faults that choose their nodes at random. Choosing the nodes here would advance the run's random number
+    // generator and change the simulation.
     if (fault.nodes.some(isRandom)) continue;
     const clients = resolveNodes(cluster, fault.nodes).filter(
       ({ program }) => program.client?.onLoad !== undefined,

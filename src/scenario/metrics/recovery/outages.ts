@@ -53,8 +53,8 @@ export function findOutages(
     return {
       reachable: search(true, applies),
       uncached: search(false, applies),
-      // A request can succeed without an unavailable system if the call to that system has a `probability` below 1,
-      // because a retry can avoid the call. So follow only the calls that always happen.
+      // To find the systems that a request cannot do without, follow only the calls that are always made. A call with a
+      // `probability` below 1 is optional, because a retry of the request may skip it.
       required: search(false, isCertain),
       requiredOnMiss: search(true, isCertain),
     };
@@ -105,7 +105,7 @@ export function findSubgraphs(nodes: readonly Node[]): Set<string>[] {
   const everything = new Set([...neighbors.keys(), UNGROUPED_CLIENTS]);
   for (const node of nodes)
     for (const { system } of outgoingCalls(node, nodes)) {
-      // A client that names no system calls all replicas.
+      // If a client does not specify which system to call, it sends to all replicas, so all nodes are connected.
       if (system === "" || nameOf(node) === "" || !neighbors.has(system)) return [everything];
       neighbors.get(nameOf(node))!.add(system);
       neighbors.get(system)!.add(nameOf(node));
@@ -119,8 +119,8 @@ export function findSubgraphs(nodes: readonly Node[]): Set<string>[] {
     }
     subgraphs.push(names);
   }
-  // Recovery is judged from client requests, so a connected component without a client that generates load cannot be
-  // evaluated on its own. If there is such a component, treat the whole scenario as one.
+  // Recovery is judged from client requests, so each component of the call graph needs a client that generates load. If
+  // any component has none, return all nodes as a single component.
   const loaded = nodes
     .filter(
       ({ isReplica, spec }) => !isReplica && (spec.options as ClientOptions | undefined)?.load !== undefined,

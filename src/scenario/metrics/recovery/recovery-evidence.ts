@@ -112,9 +112,9 @@ export function recoveryEvidence(
 }
 
 /**
- * Looks for a better baseline (the period that defines normal behavior) than the time before the first fault. Returns
- * the longest gap between two faults or changes, if the system is healthy in that gap and the gap is longer than the
- * current baseline. Otherwise, returns undefined.
+ * Looks for a longer baseline, the healthy period that later behavior is compared with. The default baseline is the
+ * time before the first fault. Returns the longest gap between faults, reconfigurations or load changes if it is
+ * healthy and longer than that default. Otherwise, returns undefined.
  */
 function laterBaseline(
   cluster: Cluster,
@@ -126,16 +126,16 @@ function laterBaseline(
   let [longestUs, endUs, quietUs] = [minUs, 0, faultStartUs];
   for (const { fromUs, toUs, isLasting } of disturbances.toSorted((a, b) => a.fromUs - b.fromUs)) {
     if (fromUs <= faultEndUs && fromUs - quietUs > longestUs) [longestUs, endUs] = [fromUs - quietUs, fromUs];
-    // Time under a permanent fault cannot define normal behavior. Each of several small degradations would be compared
-    // only with the state just before it, so their total would go unnoticed.
+    // Do not look past a permanent fault. If the baseline could follow one, it would already include that fault's
+    // degradation, and a series of small degradations would go unnoticed.
     if (isLasting) break;
     quietUs = Math.max(quietUs, toUs);
   }
   const before = endUs === 0 ? undefined : evidenceBefore(endUs);
   const normalUs = before && normalSince(before);
   if (normalUs === undefined) return undefined;
-  // Earlier faults may have delayed some requests. The baseline counts requests by completion time, so start it only
-  // after those requests have completed.
+  // Requests that a fault delayed can complete after the system is back to normal. Start the baseline after they
+  // complete, so that their high latencies do not count as normal.
   const startUs = Math.max(normalUs, lastCompletionUs(before!.groups, normalUs));
   if (endUs - startUs <= minUs) return undefined;
   return {
@@ -145,8 +145,8 @@ function laterBaseline(
 }
 
 /**
- * Returns the last time at which one of the client groups in `names` started or stopped sending, which changes the
- * load. Considers only times at least `MIN_BASELINE_US` before the fault.
+ * Returns the time from which the set of sending clients was stable before a fault: the last time that a client in
+ * `names` started or stopped sending. Ignores starts and stops later than `MIN_BASELINE_US` before the fault.
  */
 function settledLoadUs({ nodes }: Cluster, names: ReadonlySet<string>, faultStartUs: number): number {
   return nodesIn(nodes, names)
@@ -160,8 +160,8 @@ function settledLoadUs({ nodes }: Cluster, names: ReadonlySet<string>, faultStar
  *
  * - `evidence`: the requests, backlogs and fault times. The time before the first fault defines normal behavior.
  * - `disturbances`: the faults, reconfigurations and load changes that the system must recover from.
- * - `relief`: the changes made during the initial warm-up, if any of them lowers a request rate. Otherwise empty.
- *   Warm-up changes normally get no recovery time, but these do, because lowering a rate can end an overload.
+ * - `relief`: the changes from the initial warm-up, if one of them lowers a request rate. Lowering a rate can end an
+ *   overload, so recovery is measured from these changes too. Empty if no rate is lowered.
  */
 function collectEvidence(
   cluster: Cluster,
@@ -177,15 +177,16 @@ function collectEvidence(
   const isIgnored = ({ key }: Disturbance): boolean => ignored?.has(key) === true;
   const noted = started.filter((one) => !isIgnored(one));
   const faults = noted.filter(({ id }) => id !== undefined);
-  // Ignore faults that had no effect when choosing the periods before and after the faults that are compared with each
-  // other.
+  // The analysis compares the time before the first fault with the time after the last. Faults that had no effect must
+  // not move those boundaries.
   const effective = noted.filter((one) => one.hadEffect);
   const applies = (one: Disturbance): boolean => appliesTo(one, cluster, names);
   const hasUnusedFault = noted.some(
     (one) => !one.hadEffect && (one.isLasting || one.toUs > toUs) && applies(one),
   );
-  // A fault that is still active but has had no effect may have one later. If no other fault has affected the systems
-  // in `names`, their recovery counts as untested, even if faults had an effect on unconnected systems.
+  // Recovery is untested in two cases:
+  // - No fault had any effect.
+  // - No fault has affected the systems in `names` yet, but one of their faults is still active and could do so later.
   const isUntested = effective.length === 0 || (hasUnusedFault && !effective.some(applies));
   const all = isUntested ? noted.filter((one) => effective.length === 0 || applies(one)) : effective;
   const disturbances = withoutWarmUps(all.filter(applies));
@@ -200,8 +201,8 @@ function collectEvidence(
   const lowersRate = warmUps.some(({ addedRates = [] }) => addedRates.some(({ perUs }) => perUs < 0));
   const relief = lowersRate && fromUs === undefined ? warmUps : [];
   const isBystander = everywhere.size > 0 && disturbances.length === 0;
-  // The period that defines normal behavior must start after all initial load changes and node starts (warm-ups). That
-  // includes those that the caller asked to ignore.
+  // The baseline, which defines normal behavior, must start after the initial load changes and node starts (warm-ups).
+  // Find the warm-ups that are listed in `ignored`, because the baseline must start after them too.
   const own = started.filter((one) => one.hadEffect && applies(one));
   const afterWarmUp = new Set(withoutWarmUps(own));
   const harmlessWarmUps = own.filter(
@@ -226,8 +227,8 @@ function collectEvidence(
       : undefined);
   const evidence: RecoveryEvidence = {
     names,
-    // If the metric has an explicit `from`, measure the recovery of these systems from that time, even if no fault
-    // affected them.
+    // If the user set a start time for the measurement (`fromUs`), measure the recovery of the systems in `names` even
+    // if no fault affected them.
     isDisturbed: fromUs !== undefined || !isBystander,
     isBystander,
     baselineStartUs: Math.max(
@@ -358,8 +359,8 @@ export function faultEndIn(continuation: Cluster, { names, startsUs }: RecoveryE
 }
 
 /**
- * Describes an entry of `faults` that has not started yet and can undo a fault that looks permanent, such as a
- * `restart` after a crash.
+ * Looks for a scheduled `faults` entry that could end a seemingly permanent fault, such as an upcoming `restart` of a
+ * crashed node. Returns a description of that entry, or undefined if there is none.
  *
  * @param continuation - A copy of the run that was simulated past the original end.
  */
@@ -385,8 +386,8 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
   const subjects =
     commandTargets.length > 0 ? [`(${formatList(namesOf(commandTargets, cluster), " ")})`] : [];
   const names = formatLinkEnds(one, cluster)?.join(" ") ?? formatList(namesOf(nodes, cluster), " ");
-  // Do not call a load change a `load` fault. It may instead come from a `rate` curve, or from a client group that
-  // starts partway through the run.
+  // In the text for the user, say "load change" instead of naming a `load` fault. The change may also come from a
+  // `rate` curve or from a client group that starts late.
   const event =
     kind === "load"
       ? `the load change of ${names}`
@@ -415,7 +416,8 @@ function formatLinkEnds({ fault, entries, nodes }: Disturbance, cluster: Cluster
   if (fault === undefined || entries === undefined) return undefined;
   const { senders, receivers, groups } = entries[0]!.note.fault!;
   const side = (ids: readonly number[]): string => {
-    // A `slow-link` fault can end on only some of its links.
+    // List only the nodes that this disturbance covers. They can be a subset of the fault's nodes, because a
+    // `slow-link` fault can end earlier on some links than on others.
     const affected = new Set(nodes);
     return namesOf(
       ids.filter((id) => affected.has(id)),
@@ -453,11 +455,12 @@ export function endOfBaseline(cluster: Cluster): number {
 }
 
 /**
- * Removes the warm-ups: changes that only set up the normal state of the system. The period that defines normal
- * behavior (the baseline) starts after them. A warm-up is either of these:
+ * Removes the warm-ups: changes that only set up the normal state of the system. A warm-up must be complete at least
+ * `MIN_BASELINE_US` before the first fault, and is either of these:
  *
- * - a load change that settles well before the first fault
- * - the start of a spare node, if there is at least as much time between it and the first fault as there is before it
+ * - a load change
+ * - the start of an `initiallyDown` node in the first half of the time before the first fault, such as by 20s for a
+ *   fault at 40s
  */
 function withoutWarmUps(all: readonly Disturbance[]): Disturbance[] {
   const otherUs = earliest(
@@ -467,9 +470,9 @@ function withoutWarmUps(all: readonly Disturbance[]): Disturbance[] {
     ({ kind, fromUs }) => kind === "restart" && (otherUs === Infinity || 2 * fromUs > otherUs),
   );
   const firstUs = Math.min(otherUs, earliest(lateStarts));
-  // If a reconfiguration comes before any fault, it may be the response to an earlier rise in load. That rise must not
-  // be taken for the normal load. So in this case, a load change counts as initial setup (a warm-up) only if it starts
-  // at time 0.
+  // A scenario may raise the load to cause an overload, and then reconfigure the system to fix it. That raised load is
+  // not the normal load. So if a reconfiguration precedes all faults, only load changes that start at time 0 count as
+  // warm-ups.
   const isFirstReconfiguration = all.some((one) => isReconfiguration(one) && one.fromUs === firstUs);
   const isWarmUp = ({ kind, fromUs, toUs }: Disturbance): boolean =>
     firstUs < Infinity &&
@@ -496,13 +499,9 @@ function lastingEffects(disturbances: readonly Disturbance[]): LastingEffects {
 }
 
 /**
- * Returns the spec of a run without the following, if they start at or after `fromUs`:
- *
- * - faults
- * - rises and falls in the clients' `rate` curves
- * - client groups that temporarily add to the existing load
- *
- * A client group that starts late but never stops is kept.
+ * Returns the spec of a run that is undisturbed from `fromUs` on. Removes the faults, `rate` curve changes and
+ * temporary extra client groups that start at or after that time. A client group that starts late but never stops is
+ * kept.
  */
 export function withoutFaults(cluster: Cluster, fromUs: number): Cluster["spec"] {
   return {
@@ -624,7 +623,8 @@ export function clientGroups(
   const stoppedUs = (name: string, operations: ClientGroupEvidence["operations"]): number => {
     const untilUs = loadEndsUs.get(name);
     if (untilUs === undefined || sending.has(name)) return Infinity;
-    // The group is no longer sending. If its `until` has not passed, it stopped because it reached its operation limit.
+    // The group has stopped sending. Return its configured end time (`until`) if that has passed. Otherwise, the group
+    // reached its operation limit, so return the time of its last request.
     return untilUs <= toUs
       ? untilUs
       : Math.max(...Array.from(operations.values(), ({ byStart }) => byStart.timesUs.at(-1) ?? 0));
@@ -876,14 +876,14 @@ function collectSystemEvidence(
       );
     }
     const sums = system[role === "in-flight" ? "inFlight" : role];
-    // Some backlog gauges already count the requests that have arrived at a paused node but have not been handled yet.
-    // For those gauges, also add the requests that wait for a busy CPU, so that the total matches the queue length that
-    // metrics report (`queued`).
+    // Add the requests that wait for the node's CPU, so that the backlog matches the queue length that metrics report.
+    // Do so only for gauges of incoming requests, which are marked with `whilePaused: "requests"`.
     const atCpu = ({ cpuQueues }: Pick<Sample, "cpuQueues">): number =>
       role === "backlog" && whilePaused === "requests" ? (cpuQueues.get(node) ?? 0) : 0;
     const pausedRow =
       (role === "backlog" || role === "in-flight" ? abandoned?.get(node) : undefined) ?? rows.length;
-    // A paused replica that still receives requests has not been abandoned by its callers.
+    // Ignore a paused replica's backlog only if callers have stopped sending to it, for example after a failover. In
+    // that case, its gauge stays constant over the last quarter of the pause.
     const isAbandoned =
       rows[Math.floor((pausedRow + 3 * rows.length) / 4)]?.[column] === rows.at(-1)?.[column];
     const counted = taken.slice(0, isAbandoned ? pausedRow : rows.length);
@@ -899,11 +899,13 @@ function collectSystemEvidence(
   for (const system of byName.values()) {
     const { backlog, inFlight, isAsync } = system;
     const pairs = [backlog, inFlight].map((sums) => [sums, offGridSums.get(sums) ?? sums] as const);
-    // Periodic work can line up with the regular sample times and distort the samples (aliasing). If it does, switch to
-    // the off-grid samples, which are taken between the regular times.
+    // Periodic work can line up with the regular sample times and distort the samples (aliasing). If it does, use the
+    // off-grid samples, which are taken between the regular times.
     //
-    // Work moves between the backlog and in-flight gauges, so switch both together. Test the in-flight gauge for
-    // aliasing only in queues and streams. In other systems, the recovery analysis does not compare that gauge with a
+    // Replace the backlog and in-flight samples together. Otherwise, they would come from different instants, and a
+    // request that moves from one gauge to the other could be miscounted.
+    //
+    // Aliasing of the in-flight gauge matters only for queues and streams, because only there is it compared with a
     // threshold.
     if (isAliased(...pairs[0]!) || (isAsync && isAliased(...pairs[1]!))) {
       for (const pair of pairs) useOffGrid(...pair);
@@ -918,9 +920,9 @@ function collectSystemEvidence(
 }
 
 /**
- * Overwrites the samples taken at regular times with those taken between the regular times (`offGrid`), to avoid
- * aliasing with periodic work. Samples from before the fault are replaced too, so that they stay comparable with later
- * ones. The last sample is kept, because reports print its value together with its regular sample time.
+ * Overwrites a gauge's `regular` samples with its `offGrid` samples, which are taken between the regular sample times
+ * to avoid aliasing with periodic work. Samples from before the fault are replaced too, so that they stay comparable
+ * with later ones. Only the last sample is left unchanged, because reports print it with its timestamp.
  */
 function useOffGrid(regular: number[], offGrid: readonly number[]): void {
   for (let row = 0; row < regular.length - 1; row++) regular[row] = offGrid[row]!;
@@ -928,8 +930,8 @@ function useOffGrid(regular: number[], offGrid: readonly number[]): void {
 
 /**
  * Returns a store's replication progress at each sample: the most updates that any replica lacks (`backlog`) and the
- * fewest that any replica has applied (`completed`). Excludes replicas that serve no requests: those that end the run
- * down or paused, and those in `cutOffMinority`.
+ * fewest that any replica has applied (`completed`). Excludes replicas that serve no requests at the end of the run:
+ * those that are down, paused, or on the minority side of a partition in a consensus store.
  */
 function replicationOf(
   { nodes, network }: Pick<Cluster, "nodes" | "network">,
@@ -960,11 +962,10 @@ function replicationOf(
 }
 
 /**
- * Returns the running replicas that are behind and are partitioned from the most up-to-date replica. The result is
- * empty unless both conditions hold:
+ * Returns the replicas of a consensus store that are on the minority side of a partition. These are the running
+ * replicas that lack updates and are cut off from the most up-to-date replica.
  *
- * - The store uses consensus, so it is designed to work without a minority of its replicas.
- * - The partitioned replicas are fewer than half of the running replicas.
+ * The result is empty if the store does not use consensus, or if half or more of the running replicas are cut off.
  */
 function cutOffMinority(
   { nodes, network }: Pick<Cluster, "nodes" | "network">,
@@ -1032,9 +1033,9 @@ type Waits = SystemEvidence["waits"][number][];
  */
 function waitsByNode(taken: readonly Sample[], nodes: readonly Node[]): Map<number, Waits> {
   const byNode = new Map<number, Waits>();
-  // Include the resources that have waiting work in the last sample only if the simulator has substantially more
-  // pending events than at some earlier sample. Each item of waiting work is one such event, and a few slow items are
-  // normal queueing.
+  // A resource that is busy in the last sample may just have a few slow items, which is normal. Treat it as a possible
+  // backlog only if work has piled up. Each waiting item is a pending simulator event, so check whether the number of
+  // pending events has grown by at least `MIN_REPORTED_BACKLOG`.
   const last = taken.at(-1);
   const hasMany = taken.some(
     ({ pendingEvents }) => last!.pendingEvents - pendingEvents >= MIN_REPORTED_BACKLOG,
@@ -1079,14 +1080,14 @@ export function pendingReaction(
   names?: ReadonlySet<string>,
 ): string | undefined {
   const observedUs = cluster.spec.untilUs - faultEndUs;
-  // First check for mechanisms that block traffic for a while, such as an open circuit breaker, because they explain
-  // why the system has not recovered. A timer that has been pending for long, such as the TTL of a queued message, may
-  // be only a symptom.
+  // Prefer to report a mechanism that blocks traffic, such as an open circuit breaker, because it directly explains why
+  // the system has not recovered. A long-pending timer, such as the TTL of a queued message, may be a result of the
+  // outage rather than its cause.
   const cooldown = pendingCooldown(cluster, observedUs, names);
   if (cooldown !== undefined) return cooldown;
-  // Under overload, it is normal for a request to wait a long time with its timeout timer pending. Report such a timer
-  // only if the request started before the fault ended. The fault may have lost that request, and the timeout would
-  // then unblock its caller.
+  // Look for a long-pending timer that could still bring about a recovery when it fires. A request timeout qualifies
+  // only if the request started before the fault ended: the fault may have lost the request, so its caller is blocked
+  // until the timeout. Later requests with pending timeouts are normal under overload.
   const timer = pendingTimer(
     cluster,
     names,
@@ -1096,11 +1097,11 @@ export function pendingReaction(
 }
 
 /**
- * Describes a message that is still in transit because a fault delayed it or a connection is retransmitting it. Ignores
- * messages that are only waiting in a queue:
+ * Looks for a message that is still in transit at the end of the run because a fault delayed it or a connection is
+ * retransmitting it. Returns a description of the first one found, or undefined.
  *
- * - those waiting for a CPU
- * - those whose delay is no longer than the sender's network queueing delay at the last sample
+ * Ordinary queueing does not count. The function ignores messages that wait for a CPU, and delays that the sender's
+ * network queue explains.
  */
 function delayedMessage(
   cluster: Cluster,
@@ -1172,8 +1173,9 @@ export function runningCountdown(
     const before = countdownsAt(earlier, id);
     const running = countdownsAt(later, id).find((countdown, index) => {
       if ("elapsedUs" in countdown) return countdown.elapsedUs > later.nowUs / 4;
-      // Some actions are triggered by a count over a sliding time window, such as recent failures. Ignore such a count
-      // if its window spans at most half of the run. It has reached its steady state and only fluctuates.
+      // Some actions are triggered by a count over a sliding window, such as the number of recent failures. Report
+      // progress toward the threshold only if the window is longer than half of the run. With a shorter window, the
+      // count has already leveled off, and any change is noise.
       const { remaining, windowUs = Infinity } = countdown;
       const old = before[index];
       const wasRemaining = old !== undefined && "remaining" in old ? old.remaining : 0;
@@ -1192,8 +1194,8 @@ function countdownsAt(cluster: Cluster, id: number): readonly Countdown[] {
 }
 
 /**
- * A caveat appended when a timer is reported only because it has been pending for a long time. It is not known whether
- * firing it would help the system recover.
+ * A caveat for messages that name a long-pending timer as the reason why a recovery verdict is inconclusive. The
+ * analysis knows only that the timer has not fired, not whether it matters for the recovery.
  */
 export const MAY_BE_UNRELATED = "(which may be unrelated)";
 
@@ -1241,8 +1243,9 @@ function formatEarliest(timeUs: number): string {
 }
 
 /**
- * Describes a client whose load is finite but ends only after the run. Ignores blocked closed-loop clients, which never
- * finish their load.
+ * Looks for a client that has not finished sending when the run ends, but will stop later because of its `until` or its
+ * operation limit. The system may recover once that load stops. Returns a description of the first such client, or
+ * undefined. Ignores closed-loop clients that are stuck waiting for a response, because they never finish.
  */
 function endingLoad(
   { nodes, spec }: Cluster,
@@ -1251,9 +1254,9 @@ function endingLoad(
   faultEndUs: number,
 ): string | undefined {
   const ending = nodesIn(nodes, names).filter((node) => isLoadEnding(node, spec.untilUs));
-  // A closed-loop client that is stuck waiting for a response never sends its remaining requests. So report a group
-  // only if it has more clients with requests left than stuck clients. `unblocked` holds the difference for each group:
-  // it starts at minus the number of stuck clients, and `find` adds 1 per client with requests left.
+  // A closed-loop client that is stuck waiting for a response has requests left, but will never send them. Only the
+  // number of stuck clients in each group is known. So a group has a client that can finish only if its unfinished
+  // clients outnumber its stuck ones. `unblocked` computes that difference for each group.
   const unblocked = new Map<string, number>();
   for (const { name, operations, closedLoopClients } of groups) {
     const blocked = Array.from(operations.values()).reduce(
@@ -1270,8 +1273,8 @@ function endingLoad(
 }
 
 /**
- * Describes a client's `rate` curve that starts to rise or fall after the analyzed part of the run, which ends at
- * `endUs`.
+ * Looks for a client whose `rate` curve starts to rise or fall at or after `endUs`, where the analysis ends. Returns a
+ * message such as "the rate of c1 changes from 60s on", or undefined if there is no such client.
  */
 export function laterRateChange({ nodes }: Cluster, { names, endUs }: RecoveryEvidence): string | undefined {
   for (const node of nodesIn(nodes, names)) {
@@ -1294,8 +1297,8 @@ export function spentReserve(cluster: Cluster, fromUs = 0, names?: ReadonlySet<s
   const { untilUs } = cluster.spec;
   const beforeUs = untilUs - (untilUs - fromUs) / 10;
   if (hangingCalls(cluster, fromUs, beforeUs, names) === undefined) return undefined;
-  // A long call may just be slow. Report it as stuck only if it has been in flight for more than 1.5 times the highest
-  // mean latency of successful requests.
+  // A long call may just be slow. Report it as stuck only if it has been in flight for more than 1.5 times the mean
+  // latency of the slowest combination of client group and operation type.
   return hangingCalls(
     cluster,
     fromUs,
@@ -1335,9 +1338,11 @@ export function hangingCalls(
 }
 
 /**
- * Checks whether configured delays that postpone the effect of a fault, such as a queue's delivery delay, are too long
- * for the run to show that effect. If they add up to more than half of `observedUs`, the time since the last fault
- * ended, describes the longest of them. Otherwise, returns undefined.
+ * Checks whether the run ends too soon to show a fault's full effect, because of configured delays such as a queue's
+ * delivery delay. That is the case if the delays add up to more than half of `observedUs`.
+ *
+ * @param observedUs - The time from the end of the last fault to the end of the run.
+ * @returns A description of the longest delay, or undefined if the run is long enough.
  */
 function latentCooldown(
   cluster: Cluster,
@@ -1363,8 +1368,8 @@ function latentCooldowns({ nodes, spec }: Cluster, names: ReadonlySet<string>) {
 }
 
 /**
- * Returns the sum of the given delays, such as the delivery delays of queues. The delays of systems in series add up,
- * but each system counts only once, with the longest delay among its replicas.
+ * Returns the total delay of a message that passes through all of the given systems, such as queues with a delivery
+ * delay. Takes the longest delay among the replicas of each system, and adds these up.
  */
 function totalDelayUs(latent: ReturnType<typeof latentCooldowns>): number {
   const bySystem = new Map(latent.map(({ node, durationUs }) => [node.spec.group, durationUs]));
@@ -1372,8 +1377,9 @@ function totalDelayUs(latent: ReturnType<typeof latentCooldowns>): number {
 }
 
 /**
- * Describes a cache whose hits may be keeping clients from seeing the effect of a fault or load change. Its data will
- * expire, but has not been refetched in the second half of the time after the last fault.
+ * Looks for a cache that may be hiding a fault or load change from the clients by serving old entries. The effect would
+ * show only once those entries expire and must be fetched again. A cache qualifies if its entries can expire and it has
+ * fetched nothing in the second half of the time after the last fault. Returns a description, or undefined.
  */
 function unexpiredData(
   { nodes, spec }: Cluster,
@@ -1391,13 +1397,13 @@ function unexpiredData(
   } of nodesIn(nodes, names)) {
     const stored = state === undefined ? undefined : program.recovery?.storedData?.(state);
     if (stored === undefined || stored.refreshedUs > middleUs) continue;
-    // Skip this cache if the only faults slow down the cache itself. Cache hits would be slowed too, so expiring
-    // entries would reveal nothing new.
+    // Do not report this cache if the only faults are slowdowns of the cache itself that have had no effect. A cache
+    // cannot hide its own slowness, because hits are slowed as much as misses.
     const isExposed = (one: Disturbance): boolean =>
       one.kind === "slow-node" && !one.hadEffect && one.nodes.every((id) => nodes[id]!.spec.group === group);
     if (disturbances.every(isExposed)) continue;
-    // After a load change, hits on older entries can keep the new load away from the backend. That ends once every
-    // entry of this node's cache has had time to expire under the new load.
+    // After a load change, entries cached earlier can shield the backend from the new load, but only for one entry
+    // lifetime. Skip this cache if that much time has passed and there is no permanent fault.
     if (!hasLastingFault && faultEndUs + stored.lifetimeUs < spec.untilUs) continue;
     if (stored.lifetimeUs < Infinity && stored.refreshedUs + stored.lifetimeUs > middleUs)
       return `${name} still serves data that it fetched earlier, for up to ${formatDuration(stored.lifetimeUs)}`;
@@ -1425,8 +1431,11 @@ function deferredFlush(cluster: Cluster, names: ReadonlySet<string>, faultEndUs:
 }
 
 /**
- * Describes something that temporarily hides a permanent fault from the clients. Examples are a retry budget that has
- * not run out yet, a stopped client whose load is missing, and a cache in front of a system that is down.
+ * Describes something that makes the system look healthy for now despite a permanent fault. Examples:
+ *
+ * - A retry budget has not run out yet.
+ * - A client is down, so the system is under less load than normal.
+ * - A cache answers for a system that is down.
  */
 function maskOf(
   cluster: Cluster,
@@ -1443,12 +1452,13 @@ function maskOf(
     return {
       description: `the client ${stopped.name} has stopped, so its requests are missing from the load`,
       isStoppedClient: true,
-      // Advise the user to keep the clients sending only if no more faults are scheduled. A scheduled fault, such as a
-      // `restart`, could still bring the stopped client back.
+      // Omit the advice "Keep the clients sending" if more faults are scheduled. One of them, such as a `restart`, may
+      // bring the client in `stopped` back.
       ...(scheduledFaults(cluster).length === 0 && { advice: KEEP_SENDING }),
     };
-  // Look for a system that is still down although the clients appear healthy. Callers have no fallback for a failed
-  // call, so the only explanation is that the clients' requests rarely reach that system.
+  // Look for a system that is still down although the clients appear healthy. Simulated callers never fall back to
+  // another system when a call fails. So if the clients appear healthy, few of their requests can be reaching the
+  // system that is down.
   const outages = findOutages(cluster.nodes, names, groups);
   const outageOf = (node: Node) => outages.get(node.spec.group ?? "");
   const reached = nodes.flatMap((node) => (node.isReplica ? [] : (outageOf(node) ?? [])));

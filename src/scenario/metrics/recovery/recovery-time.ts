@@ -35,24 +35,28 @@ import { recoveryEvidence } from "./recovery-evidence.ts";
 export type Recovered = Extract<Recovery, { kind: "recovered" }>;
 
 /**
- * The maximum number of distinct faults to test for harm, each by rerunning the scenario without it. If more would have
- * to be tested, no recovery time is reported.
+ * The maximum number of distinct faults to examine. Finding out whether a fault degraded the system takes a rerun
+ * without that fault. If more faults would need a rerun, no recovery time is reported.
  */
 const MAX_TESTED_FAULTS = 12;
-/** Recovery times that differ by at most this amount are considered equal, however short they are. */
+/**
+ * The absolute tolerance for comparing two recovery times. It is added to the relative tolerance (`MAX_FACTOR`), so
+ * that a difference such as 10ms versus 100ms counts as noise.
+ */
 const RECOVERY_NOISE_US = 500_000;
 
 /**
- * Returns the input to the recovery analysis (`evidence`) with the harmless faults left out. A fault is harmless if
- * failures, latencies and backlogs are not significantly worse than in a rerun without it. Left in, such a fault could
- * distort the result in these ways:
+ * Removes the harmless faults from the input to the recovery analysis (`evidence`). A fault is harmless if a rerun
+ * without it has about the same failures, latencies and backlogs. A fault that helps a degraded system is kept, because
+ * recovery may have to be measured from it.
  *
- * - It could shorten the period before the first fault, which defines normal behavior.
- * - If it is permanent, it could loosen the thresholds for what counts as normal.
- * - Its end could become the time from which recovery is measured.
+ * A harmless fault would distort the result in these ways:
  *
- * A fault that improves a degraded system is kept, because it may be the only event from which that recovery can be
- * measured. If a rerun does not finish, returns the reason (a `Stop`).
+ * - It could cut short the period before the first fault, which defines normal behavior.
+ * - If it is permanent, the analysis would accept higher latencies and backlogs as normal.
+ * - Recovery could be measured from its end.
+ *
+ * If a rerun does not finish, returns the reason (a `Stop`).
  */
 export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { names, intervals, endUs } = evidence;
@@ -70,8 +74,8 @@ export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidenc
     if (!matters) harmless.push(group);
   }
   const keys = new Set(harmless.map(([first]) => first!.key));
-  // A reconfiguration that replaces a harmful setting can look harmless, because the rerun without it keeps the harmful
-  // setting and does no better. Take such a reconfiguration out of the set of harmless faults (`keys`).
+  // Always keep a reconfiguration that replaces a harmful one, by removing it from the harmless set (`keys`). Its rerun
+  // proves nothing: without the second reconfiguration, the first stays in effect and does its own damage.
   const tested = new Set(groups.map(([first]) => first!.key));
   const harmfulIds = new Set<number | undefined>();
   for (const { id, key, replaces = [] } of disturbancesOf(run.cluster, endUs)) {
@@ -87,13 +91,13 @@ export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidenc
 }
 
 /**
- * Replaces the recovery time in `recovery`, which is measured from the last fault, with the longest recovery time of
- * any incident in the run. An incident is a series of faults between which the system did not return to normal. If a
- * rerun that tests a fault does not finish, returns the reason (a `Stop`).
+ * Returns `recovery` with the longest recovery time in the run, instead of the time after the last fault. Each incident
+ * has its own recovery time. An incident is a series of faults with no return to normal in between.
+ *
+ * Finding the faults that caused an incident takes reruns. If one does not finish, returns the reason (a `Stop`).
  *
  * @param recovery - The result of `analyzeRecovery` for `evidence`.
- * @param isFromLookahead - Whether the recovery time in `recovery` was measured in a copy of the run that continued
- *   past its end, rather than in the run itself.
+ * @param isFromLookahead - Whether the time in `recovery` was measured by continuing the run past its end.
  */
 export function withLongestRecovery(
   run: CheckedRun,
@@ -107,9 +111,9 @@ export function withLongestRecovery(
   const incidents = findIncidents(evidence, lastUs);
   const observeFrom = ({ stage, normalUs }: Incident, faultEndUs: number): number | undefined => {
     if (faultEndUs === evidence.faultEndUs) return lastUs;
-    // The code below finds the recovery from these faults in the data of the whole run. Skip that and return undefined
-    // if a permanent fault or load change comes later. Such a change loosens the thresholds for normal latencies and
-    // backlogs, which would make the earlier recovery look too fast.
+    // The whole run can be used to time this incident's recovery only if the same thresholds apply to both. After a
+    // later permanent fault or load change, the analysis accepts higher latencies and backlogs as normal. That would
+    // make this incident's recovery look too fast, so return undefined.
     const hasSameLimits =
       stage.hasLastingFault === evidence.hasLastingFault &&
       stage.isLoadChanged === evidence.isLoadChanged &&
@@ -118,8 +122,8 @@ export function withLongestRecovery(
     const since = analyzeRecovery({ ...evidence, faultEndUs });
     if (since.kind !== "recovered") return undefined;
     const us = faultEndUs + since.recoveryTimeUs;
-    // Do not attribute to these faults any degradation that follows the end of a subsequent fault, such as the catch-up
-    // of a restarted replica. That degradation gets its own recovery time.
+    // Discard the time `us` if it extends past the end of a later incident's faults. It would then include that
+    // incident's degradation, such as the catch-up of a restarted replica, which is timed separately.
     const coversAnother = incidents.some(
       (one) => one.stage.faultEndUs > normalUs && one.stage.faultEndUs < Math.min(us, one.normalUs),
     );
@@ -159,8 +163,8 @@ export function withLongestRecovery(
   const normalTimesUs = [normalUs, ...incidents.map((one) => one.normalUs)];
   const silence = normalTimesUs.map((us) => findSilence(evidence, us)).find((one) => one !== undefined);
   const stragglers = worstStragglers(normalTimesUs.map((us) => findStragglers(evidence, us)));
-  // Find the measurement, such as a latency or a backlog, that was the last to return to normal. The recovery time was
-  // computed either from the data up to the next fault (`stage`) or from the whole run, so look in both.
+  // Find the measurement, such as a latency or a backlog, that was the last to return to normal. The recovery time came
+  // either from the whole run (`evidence`) or from the run cut off at the next fault (`longest.stage`), so search both.
   const signalIn = (observed: RecoveryEvidence): string | undefined =>
     findSignalNormalAt({ ...observed, faultEndUs: timed.faultEndUs }, normalUs);
   const lastSignal =
@@ -194,19 +198,17 @@ function maxTimeUs({ faults, normalUs }: Incident): number {
 }
 
 /**
- * Returns the faults that the recovery time of an incident can be measured from. An incident is a series of faults
- * between which the system did not return to normal.
+ * Returns the faults from which to measure the recovery time of an incident. An incident is a series of faults with no
+ * return to normal in between. The faults are identified by rerunning the scenario with some of them removed. All
+ * occurrences of a repeating fault are removed together.
  *
- * If the incident is milder without its faults, the result contains:
+ * The result contains:
  *
- * - The faults that degrade the system on their own or, if there are none, the faults whose removal makes the incident
- *   milder.
- * - Any other faults that prolong the outage (see `withSustainingFaults`).
- *
- * If the system is degraded even without the faults, the result also contains those that improve it, such as a
- * reconfiguration that ends an overload. The recovery is then measured from that remedy.
- *
- * Repetitions of a fault are tested together.
+ * - The causes: the faults that degrade the system on their own. If none does, the faults whose removal reduces the
+ *   degradation.
+ * - Other faults that prolong the outage (see `withSustainingFaults`).
+ * - The remedies, if the system is degraded even without the faults. An example is a reconfiguration that ends an
+ *   overload.
  */
 function findCauses(
   run: CheckedRun,
@@ -215,8 +217,9 @@ function findCauses(
 ): readonly FaultInterval[] | Stop {
   const { intervals } = evidence;
   const { stage, faults, normalUs } = incident;
-  // If the run has only one fault, assume that it is the cause, unless it is a reconfiguration or a temporary load
-  // reduction. Verifying that with a rerun would double the cost of the most common kind of scenario.
+  // If the run has only one fault, assume that it caused the degradation. A rerun to confirm this would double the cost
+  // of the most common kind of scenario. A reconfiguration or temporary load reduction still needs the rerun, because
+  // it may be a remedy instead.
   if (intervals.length === 1 && !faults[0]!.isReconfiguration && !faults[0]!.withoutUndo) return faults;
   const fromUs = faults[0]!.fromUs;
   const toUs = Math.max(normalUs, ...faults.map((one) => one.toUs));
@@ -234,11 +237,11 @@ function findCauses(
   const isMitigated = isWorse(none) && isDegradedAfter(none, faults);
   if (!isCaused && !isMitigated) return [];
   const groups = groupRepetitions(faults);
-  // Recovery is normally measured from the end of a fault. For a temporary reconfiguration or load reduction,
-  // `withoutUndo` instead measures from when the change takes effect. Use it in two cases:
+  // Recovery is normally measured from the end of a fault. For a temporary reconfiguration or load reduction, measure
+  // from when the change takes effect (`withoutUndo`) in two cases:
   // - The change relieved a degradation instead of causing it.
-  // - It is a load reduction that has the same key as a load increase, as in one `rate` curve, so the two were tested
-  //   together.
+  // - The change is a load reduction that reruns cannot separate from a load increase, as when both are part of one
+  //   `rate` curve.
   const timed = new Set(faults.filter((one) => one.withoutUndo === undefined).map(({ key }) => key));
   const origins = faults.map((one) =>
     !isCaused || (!one.isReconfiguration && timed.has(one.key)) ? (one.withoutUndo ?? one) : one,
@@ -272,15 +275,15 @@ function findCauses(
 }
 
 /**
- * Returns `causes` plus any other faults that end later and significantly prolong the recovery. For example, a cache
- * purge starts an overload, and a database crash that is still active afterward keeps it going.
+ * Returns `causes` plus any other faults that significantly prolong the recovery. For example, a cache purge starts an
+ * overload, and a database crash keeps the overload going.
  *
- * Each candidate is tested, in order of end time, by rerunning the scenario with and without it. Both reruns omit the
- * candidates that end later, because those could prolong the recovery just as much and hide the effect of the tested
- * fault.
+ * The other faults are examined one at a time, in order of end time, by rerunning the scenario with and without each.
+ * Both reruns omit the faults that have not been examined yet, which could prolong the recovery just as much and hide
+ * the difference.
  *
  * @param causes - The faults that are already known to cause the degradation.
- * @param later - The faults that start after the system recovered.
+ * @param later - The faults that start after the system recovered. The reruns omit them.
  */
 function withSustainingFaults(
   run: CheckedRun,
@@ -295,9 +298,9 @@ function withSustainingFaults(
   const pending = groupRepetitions(faults.filter(({ key }) => !keys.has(key))).sort(
     (a, b) => a.at(-1)!.toUs - b.at(-1)!.toUs,
   );
-  // The reruns also omit the faults that were harmless or had no effect in this run. Such a fault may have looked
-  // harmless only because the tested fault had already done the same damage. Once the tested fault is removed, it could
-  // do that damage instead.
+  // Find the faults that were harmless or had no effect, so that `prolongs` can leave them out of its reruns. Such a
+  // fault may have looked harmless only because another fault had already done the same damage. In a rerun without that
+  // other fault, it would do the damage itself.
   const omitted = disturbancesOf(run.cluster, evidence.endUs).filter(({ key }) =>
     evidence.intervals.every((one) => one.key !== key),
   );
@@ -306,8 +309,8 @@ function withSustainingFaults(
       ...[...omitted, ...later, ...pending.flat()].filter(({ toUs }) => toUs > faultEndUs),
       ...counted().filter(({ fromUs }) => fromUs > faultEndUs),
     ];
-    // Simulate twice the recovery time. A system counts as recovered only if it is normal throughout the second half of
-    // the simulated time after the fault.
+    // Let each rerun continue after the fault for twice as long as the original run took to recover. A system counts as
+    // recovered only if it is normal throughout the second half of that time.
     const window = controlWindow(evidence, incident, normalUs + (normalUs - faultEndUs));
     const without = evidenceWithout(run, window, [...excluded, ...group]);
     if ("advice" in without) return without;
@@ -326,8 +329,8 @@ function withSustainingFaults(
     const endsUs = mergeOverlapping(counted())
       .map(({ toUs }) => toUs)
       .filter((us) => us < normalUs && own.some(({ fromUs, toUs }) => fromUs <= us && us < toUs));
-    // The faults that are known to be causes can repeat and cause many outages. To limit the number of reruns, check
-    // only whether this fault prolongs the first and the last of those outages.
+    // A repeating fault can cause many outages, which end at the times in `endsUs`. To limit the number of reruns,
+    // check only whether the candidate fault (`own`) prolongs the first and the last outage.
     for (const us of endsUs.filter((_, index) => index === 0 || index === endsUs.length - 1)) {
       const isSustaining = keys.has(own[0]!.key) || prolongs(own, us);
       if (typeof isSustaining === "object") return isSustaining;
@@ -338,8 +341,8 @@ function withSustainingFaults(
 }
 
 /**
- * Returns the analysis input for a series of faults (`stage`), with its end time adjusted for a rerun that is compared
- * with the original run up to `toUs`. The end time is late enough for the requests in flight at `toUs` to complete.
+ * Returns the incident's analysis input (`stage`) with its end time set to where a rerun can stop. The rerun is
+ * compared with the original run up to `toUs`, so it continues a little longer to let the requests in flight complete.
  */
 function controlWindow({ endUs }: RecoveryEvidence, { stage }: Incident, toUs: number): RecoveryEvidence {
   return { ...stage, endUs: Math.min(endUs, toUs + CONTROL_MARGIN_US + typicalMaxDurationUs(stage)) };
@@ -350,13 +353,15 @@ function groupRepetitions(faults: readonly FaultInterval[]): FaultInterval[][] {
 }
 
 /**
- * Returns whether failure rates, latencies or backlogs are abnormal during or after the faults. The check runs from
- * three starting times, because the result depends on the length of the analyzed period: the start of the first fault,
- * the end of the first fault, and the end of the last fault.
+ * Returns whether failure rates, latencies or backlogs are abnormal during or after the faults.
+ *
+ * The result of the check depends on the length of the period that it covers. So three periods are checked, and one
+ * abnormal period is enough. They begin at the start of the first fault, the end of the first fault, and the end of the
+ * last fault.
  */
 function isDegradedAfter(evidence: RecoveryEvidence, faults: readonly FaultInterval[]): boolean {
-  // The thresholds for normal latencies and backlogs are looser after a permanent fault or load change, which would
-  // hide a temporary degradation. Clear these flags to use the regular thresholds.
+  // Analyze the run as if it had no permanent fault or load change. After such a change, the analysis accepts higher
+  // latencies and backlogs as normal, so it could miss a temporary degradation.
   const limits = { isLasting: false, hasLastingFault: false, isLoadChanged: false, isLoadRaised: false };
   return [faults[0]!.fromUs, faults[0]!.toUs, Math.max(...faults.map(({ toUs }) => toUs))].some(
     (faultEndUs) => normalSince({ ...evidence, ...limits, faultEndUs }) !== faultEndUs,

@@ -171,8 +171,12 @@ function degradedForUs(recovery: Recovery | undefined): number | undefined {
 }
 
 /**
- * Returns the measured recovery time and the other values that it could have, given coarse sampling, random busy
- * periods and the result of a longer run. The minimum and maximum of the list bound the true recovery time.
+ * Returns estimates of the recovery time, whose minimum and maximum bound the true value:
+ *
+ * - the measured time
+ * - the shortest time that is consistent with the sampling interval
+ * - the time measured when the run was continued past its end
+ * - the start and end of a busy period that may be random rather than due to the fault
  */
 function possibleTimesUs({
   faultEndUs,
@@ -218,8 +222,8 @@ const verdicts = new WeakMap<RunView, Map<string, Recovery | undefined>>();
  */
 export function recoveryOfView(view: RunView): Recovery | undefined {
   const { untilUs, whole = view } = view;
-  // Read the metric's `from` parameter directly, because `view.fromUs` is 0 both for `from 0s` and if there is no
-  // `from`. The two differ: without `from`, recovery is measured from the end of the last fault.
+  // Use `view.part.fromUs`, which is undefined if the user gave no start time, whereas `view.fromUs` defaults to 0.
+  // Without a start time, recovery is measured from the end of the last fault, not from time 0.
   const fromUs = view.part?.fromUs;
   const known = verdicts.get(whole) ?? new Map<string, Recovery | undefined>();
   verdicts.set(whole, known);
@@ -234,7 +238,7 @@ export function recoveryOfView(view: RunView): Recovery | undefined {
  * earlier is simulated again up to its end.
  */
 function analyzeSpan(whole: RunView, fromUs: number | undefined, endUs: number): Recovery | undefined {
-  // A time span excludes its end time, so it also excludes a fault that starts at that time.
+  // The span is half-open. If a fault starts exactly at `endUs`, stop one microsecond earlier to leave it out.
   const endsAtFault =
     endUs < whole.untilUs && disturbancesOf(whole.cluster, endUs).some((one) => one.fromUs === endUs);
   const toUs = endsAtFault ? endUs - 1 : endUs;
@@ -262,7 +266,7 @@ function analyzeFrom(view: RunView, fromUs: number, toUs: number): Recovery | un
   const all = disturbancesOf(view.cluster, toUs);
   const effective = all.filter((one) => one.hadEffect);
   const startsUs = (effective.length > 0 ? effective : all).map((one) => one.fromUs).sort((a, b) => a - b);
-  // The time before the first fault is the baseline, not a recovery.
+  // Start measuring no earlier than the first fault. The time before that fault defines normal behavior.
   const startUs = Math.max(fromUs, startsUs[0] ?? 0);
   const recovery = analyze(view, startUs, toUs);
   if (recovery?.kind !== "recovered") return recovery;
@@ -272,8 +276,9 @@ function analyzeFrom(view: RunView, fromUs: number, toUs: number): Recovery | un
     const last = analyze(view, undefined, toUs);
     if (last?.kind !== "recovered") return last;
   }
-  // If the system is normal from the first fault on, it may still have been degraded between `fromUs` and that fault,
-  // for example by a cold start. Measure the recovery in that earlier period instead.
+  // The system stayed healthy after the first fault. But the user asked to measure from an earlier time (`fromUs`),
+  // when it may have been degraded, for example by a cold start. Measure the recovery between that time and the first
+  // fault.
   if (recovery.recoveryTimeUs === 0 && startUs > fromUs) {
     const earlier = analyze(view, fromUs, startUs - 1);
     if (earlier?.kind === "inconclusive") {
@@ -311,8 +316,10 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   if (cluster.samples.nextUs === Infinity) return undefined;
   const run: Analysis = { view, cluster, fromUs, options: extraRuns, cachedRuns: new Map() };
   const isAffected = (one: RecoveryEvidence): boolean => one.isDisturbed && !one.isWithoutEffect;
-  // Sort the parts of the system that a fault affected first, and then by the end of their last fault, earliest first.
-  // Break ties by name, so that the order in the scenario does not matter.
+  // Order the unconnected parts of the system as follows:
+  // - Parts that a fault affected come before the others.
+  // - Next, the part whose last fault ended earlier comes first.
+  // - Ties are broken by name, so that the order in the scenario does not matter.
   const firstName = ({ names }: RecoveryEvidence): string => Array.from(names).sort()[0] ?? "";
   const subgraphs = findSubgraphs(cluster.nodes)
     .flatMap((names) => recoveryEvidence(cluster, names, fromUs, toUs) ?? [])
@@ -323,8 +330,11 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
         (firstName(a) < firstName(b) ? -1 : 1),
     );
   /**
-   * Returns whether to leave a connected part of the system out of the recovery time and the reported impact. That is
-   * the case if no fault affected this part, while the run's faults belong to or affected another part.
+   * Returns whether to leave a part of the system out of the recovery time and the reported impact. A part is left out
+   * if no fault affected it and either of these holds:
+   *
+   * - All faults target other parts.
+   * - A fault did affect another part.
    */
   const isExempt = (one: RecoveryEvidence): boolean =>
     !isAffected(one) && (!one.isDisturbed || isAffected(subgraphs[0]!));
@@ -337,9 +347,9 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
       add(withdrawUnchecked(subgraph, analyzeRecovery(subgraph), compared));
       continue;
     }
-    // With an explicit start time (`from`), the metric also measures degradation that no fault causes, such as a cold
-    // start. The run without the faults has that degradation too. So if the two runs behave alike from the start time
-    // on, do not take that as a sign of recovery.
+    // Normally, the system counts as recovered once it behaves like a rerun without the faults. Drop that rule if the
+    // two runs already match at the user's start time (`fromUs`). The user may be measuring a degradation that both
+    // runs have, such as a cold start.
     const isExplicit = fromUs !== undefined && compared.matchesControlUs?.[0] === fromUs;
     const evidence = isExplicit ? withLatencies(subgraph, compared) : compared;
     const signals = analyzeRecovery(evidence);
@@ -377,8 +387,8 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   const lastRecoveryUs = Math.max(...recovered.map((one) => one.lastRecoveryUs ?? normalUsOf(one)));
   const counted = subgraphs.filter((one) => !isExempt(one));
   const intervals = counted.flatMap((subgraph) => subgraph.intervals);
-  // The result notes if no client was active while the faults lasted. For that check, ignore load changes and client
-  // pauses, because they may be the reason why the clients were idle. Use them only if the run has no other faults.
+  // Choose the faults for the check below, which detects that the clients were idle while the faults were active. Leave
+  // out load changes and client pauses, which may be what made the clients idle, unless the run has no other faults.
   const withoutLoad = intervals.filter((one) => !one.isLoad);
   const faults =
     [withoutLoad.filter((one) => !one.isClientPause), withoutLoad].find(({ length }) => length > 0) ??
@@ -418,8 +428,10 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
 
 /**
  * Given the recoveries of several unconnected parts of the system, returns the one that took longest. On a tie, prefers
- * the one whose fault ended last. If the times are uncertain, another part may really be the slowest, so the result's
- * lower and upper bounds are each the highest among all parts.
+ * the one whose fault ended last.
+ *
+ * Uncertain times are combined across all parts. For example, if one part took 4s to 6s and another took 3s to 8s, the
+ * result has bounds of 4s to 8s.
  */
 function longestOf(all: readonly Recovered[]): Recovered {
   if (all.length === 1) return all[0]!;
@@ -444,8 +456,8 @@ function longestOf(all: readonly Recovered[]): Recovered {
 }
 
 /**
- * Returns whether a part of the system that had no fault is degraded anyway. That is the case if a failure rate,
- * latency or backlog is clearly abnormal, or is still abnormal when the run is continued past its end.
+ * Returns whether a part of the system is degraded although no fault affected it. A clearly abnormal failure rate,
+ * latency or backlog is enough. In a doubtful case, continues the run past its end and checks again.
  */
 function staysDegraded(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): boolean {
   const abnormal = findAbnormalSignals(evidence);
@@ -459,9 +471,9 @@ function staysDegraded(run: Analysis, evidence: RecoveryEvidence, signals: Recov
  * Adds lower and upper bounds to a recovery time that is uncertain because of coarse samples, random busy periods or
  * background failures.
  *
- * Returns an inconclusive verdict instead if the period before the fault is not a reliable reference for normal
- * behavior. For example, it may be so short that only the fast requests completed in it, or it may have a different
- * load.
+ * Returns an inconclusive verdict instead if the period before the fault is a poor reference for normal behavior. For
+ * example, that period may be so short that only the fast requests completed in it, or its request rate may differ from
+ * the rate after the fault.
  */
 function withUncertainty(run: Analysis, evidence: RecoveryEvidence, verdict: Recovered): Recovery {
   const needsBaseline = verdict.recoveryTimeUs > 0 || verdict.slowdown !== undefined;
@@ -499,9 +511,11 @@ function normalUsOf({ faultEndUs, recoveryTimeUs }: Recovered): number {
 }
 
 /**
- * The recovery time in `verdict` is measured from the last fault, but recovering from an earlier fault may have taken
- * longer. Returns the verdict with the longest of these times. If the verdict also has a time from continuing the run
- * past its end (`lookahead`), updates that time in the same way.
+ * Returns the verdict with the longest recovery time of any fault in the run. On entry, `verdict` has only the recovery
+ * time of the last fault.
+ *
+ * The verdict may have a second recovery time (`lookahead`), measured by continuing the run past its end. That time is
+ * also replaced if an earlier fault took longer.
  */
 function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Recovery): Recovery {
   if (verdict.kind !== "recovered") return verdict;
@@ -528,7 +542,8 @@ function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Re
         needsLongerRun: false,
       },
     );
-  // If the recovery time is 0, no particular fault caused it, so report the last fault.
+  // A recovery time of 0 means that no fault degraded the system. In that case, use the end of the last fault as the
+  // start of the measurement.
   if (lookahead === undefined)
     return now.recoveryTimeUs === 0 ? { ...now, faultEndUs: verdict.faultEndUs } : now;
   const later = withLongestRecovery(
@@ -551,8 +566,9 @@ function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Re
 function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): Recovery {
   const { cluster } = run;
   const canContinue = evidence.endUs === cluster.spec.untilUs;
-  // Verdicts are confirmed by continuing the run past its end, but a fault with `every` stops repeating there. So a
-  // verdict cannot be confirmed if further repetitions could reverse it.
+  // A verdict is confirmed by continuing the run past its end, but repeating faults (`every`) are not scheduled beyond
+  // that end. So make the verdict inconclusive if more repetitions could change it, by adding damage or by repairing a
+  // fault.
   if (
     signals.kind === "recovered" &&
     !signals.isWithoutEffect &&
@@ -586,10 +602,9 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
         { text: "Remove that cause to get a healthy baseline", needsLongerRun: false },
       );
   }
-  // A plateau is a degradation that neither improves nor worsens, so its verdict stays inconclusive. Continuing the run
-  // past its end only helps to tell the user whether a longer run would decide it. Experiments (`sampling: "recovery"`)
-  // skip that simulation to save time, unless the load has ended. In that case, nothing else can show whether a longer
-  // run helps.
+  // A degradation that neither improves nor worsens (a plateau) is always inconclusive. Continuing the run past its end
+  // can only tell the user whether a longer run would help. Experiments (`sampling: "recovery"`) skip that step to save
+  // time while the clients are still sending. Once the clients have stopped, it is the only way to find out.
   const isPlateau =
     signals.kind === "inconclusive" &&
     signals.plateau !== undefined &&
@@ -602,9 +617,9 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
 }
 
 /**
- * Handles a verdict that would be "no recovery" if it were not for a pending action, such as an election timeout.
- * Continues a copy of the run for up to 10 times the original duration (see `LOOKAHEAD_FACTORS`). Decides the verdict
- * if the action completes by then and the system is still degraded.
+ * Tries to resolve a verdict that is inconclusive only because an action, such as an election timeout, is still
+ * pending. Continues a copy of the run for up to 10 times the original duration (see `LOOKAHEAD_FACTORS`). Returns "not
+ * recovered" if the action completes by then and the system is still degraded.
  */
 function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): Recovery {
   const settled = { ...evidence, pendingAction: undefined };
@@ -632,8 +647,9 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
         needsLongerRun: true,
       },
     );
-  // The verdict was undecided because of an action that had not happened yet, such as an election timeout. If that
-  // action completed when the run was continued past its end, report why the longer run is undecided instead.
+  // The verdict is still inconclusive after continuing the run past its end. Keep the original explanation (`signals`)
+  // if the analysis is still waiting for an action, such as an election timeout. Otherwise, that explanation is
+  // outdated, so use the one from the continued run (`later`).
   return later.needsLongerRun && latest.pendingAction !== undefined
     ? signals
     : {
@@ -734,19 +750,19 @@ function notCausedByFault(
 /** A backlog of at least this many requests or messages at the end of a run may be the start of a slow overload. */
 const SUSPICIOUS_BACKLOG = 20;
 /**
- * The highest failure rate that counts as healthy. If the rate was higher before the fault, the failures may come back,
- * so an apparent recovery is checked by continuing the run past its end.
+ * The highest failure rate that counts as healthy. A system that exceeded this rate even before the fault may fail
+ * again on its own, so its recovery is confirmed by continuing the run past its end.
  */
 const MAX_HEALTHY_FAILURES = 0.02;
 
 /**
- * Returns whether a longer run could reverse a verdict.
+ * Returns whether a longer run could reverse a verdict. It could, except in these cases:
  *
- * - "Recovered" is final if the system is idle.
- * - "Not recovered" is final if new requests sustain the overload and no adaptive mechanism, such as a circuit breaker,
- *   can reduce it.
- * - "Not recovered" is never final while a node is stopped or the network is impaired, because a failover can still end
- *   the overload.
+ * - The verdict is inconclusive, so there is nothing to reverse.
+ * - The system has recovered, and nothing is left over, such as a permanent fault, a stuck call or a large backlog.
+ * - The system has not recovered, new requests keep it overloaded, and nothing can end the overload. That requires all
+ *   nodes to be up and the network to be healthy, since a failover could otherwise help. It also requires that there be
+ *   no adaptive mechanism, such as a circuit breaker.
  */
 function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Cluster): boolean {
   const { systems, isLasting, pendingAction } = evidence;
@@ -777,8 +793,9 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
 }
 
 /**
- * Returns whether `timeUs` is more than three quarters of the way from the end of the last fault to the end of the run.
- * A latency spike that the fault causes so late can be mistaken for random variation.
+ * Returns whether `timeUs` is in the last quarter of the time between the end of the last fault and the end of the run.
+ * If a delayed effect of the fault, such as a wave of retries, lasts that long, the run may be too short to tell it
+ * from random variation.
  */
 function isLate(timeUs: number, { faultEndUs, endUs }: RecoveryEvidence): boolean {
   return timeUs > endUs - (endUs - faultEndUs) / 4;
@@ -793,9 +810,9 @@ function stuckCalls(cluster: Cluster, { names, faultEndUs, endUs }: RecoveryEvid
 }
 
 /**
- * Returns whether a client request, or a call between services, has been in flight for at least a quarter of the time
- * since the last fault ended. A service can keep retrying such a call even after the original client has timed out.
- * Those retries are load left over from the fault, which disappears when they end.
+ * Returns whether a client request or a call between services has been in flight for a long time: at least a quarter of
+ * the time since the last fault ended. A service may still be retrying such a call after the client has timed out. The
+ * overload may end when those retries do, so a longer run could show a recovery.
  */
 function hasLongCalls(cluster: Cluster, { names, groups, faultEndUs, endUs }: RecoveryEvidence): boolean {
   const beforeUs = endUs - (endUs - faultEndUs) / 4;
@@ -808,8 +825,9 @@ function hasLongCalls(cluster: Cluster, { names, groups, faultEndUs, endUs }: Re
 }
 
 /**
- * `isCollapsing` requires a backlog to grow by more than this many standard deviations, estimated as the square root of
- * the number of requests. Smaller growth can be random fluctuation in a backlog that is really draining.
+ * The minimum backlog growth that counts as a collapse, in standard deviations. Over a period in which N requests
+ * arrive, a backlog fluctuates by about sqrt(N). For example, with 10,000 requests, the backlog must grow by more than
+ * 1,000.
  */
 const MIN_GROWTH_DEVIATIONS = 10;
 
@@ -838,12 +856,12 @@ function isCollapsing(evidence: RecoveryEvidence): boolean {
 }
 
 /**
- * Returns whether the backlog that the faults caused may be gone in `latest`, a copy of the run that continued past its
- * end. The remaining queue would then be ordinary queueing under high load. All of these must hold:
+ * Returns whether the system may have worked off the backlog from the faults when the run was continued past its end
+ * (`latest`). Any backlog that remains would then be ordinary queueing under high load. All of these must hold:
  *
  * - No fault is permanent.
- * - The copy ends with a busy but stable queue.
- * - The copy ends with few failures, or significantly fewer than the original run (`initial`) had.
+ * - The continued run ends with a backlog that is not growing.
+ * - The continued run ends with few failures, or significantly fewer than the original run (`initial`).
  */
 function mayHaveDrained(initial: RecoveryEvidence, latest: RecoveryEvidence): boolean {
   const lateFailures = (one: RecoveryEvidence): number =>
@@ -885,19 +903,21 @@ function endsInFailure({ isSending, operations }: ClientGroupEvidence): boolean 
  */
 const LOOKAHEAD_FACTORS = [2, 4, 10];
 /**
- * Limits the cost of simulating a copy of a run past its end. If the system is still degraded, the copy stops once it
- * has executed this multiple of the original run's events, and at least `CHEAP_EVENTS` more than the original.
+ * Limits the cost of continuing a run past its end while the system stays degraded. The simulation stops when the total
+ * number of events reaches this multiple of the original run's events. A small run still gets `CHEAP_EVENTS` additional
+ * events.
  */
 const RUNAWAY_FACTOR = 20;
 /**
- * The number of additional events that a copy of a run may always execute past the original end. If the verdict is
- * already inconclusive, this is the whole budget, because the copy then mainly shows whether a longer run would help.
+ * The minimum number of additional events allowed when a run is continued past its end. Confirming a definite verdict
+ * may use more (see `RUNAWAY_FACTOR`). An inconclusive verdict gets only this many, because continuing then serves
+ * mainly to advise the user whether to run longer.
  */
 const CHEAP_EVENTS = 1_000_000;
 
 /**
- * The recovery times measured in the original run and in a copy that continued past its end agree if the longer is at
- * most twice the shorter plus this slack.
+ * The slack for comparing two measurements of a recovery time: one from the original run, and one after continuing the
+ * run past its end. They agree if `longer <= 2 * shorter + slack`.
  */
 const RECOVERY_TIME_SLACK_US = 1_000_000;
 
@@ -906,8 +926,8 @@ interface Continuation {
   readonly latest: RecoveryEvidence;
   readonly later: Recovery;
   /**
-   * A description of an action, such as an ejection or a failover, that a node is still counting down to when the
-   * extended copy of the run ends.
+   * A description of an automatic action, such as an ejection or a failover, that is still approaching even after the
+   * run was continued past its end.
    */
   readonly countdown?: string | undefined;
   /**
@@ -918,11 +938,12 @@ interface Continuation {
 }
 
 /**
- * Continues a copy of a run past its end, until one of these happens:
+ * Simulates a copy of a finished run past its end, to see whether the recovery verdict holds. Stops at the first of
+ * these:
  *
- * - The verdict changes to a different definite one, such as from "recovered" to "not recovered".
- * - The system has not recovered and the copy reaches its event limit (see `RUNAWAY_FACTOR`).
- * - The copy reaches 10 times the original duration, the largest multiple in `LOOKAHEAD_FACTORS`.
+ * - The copy gives a new definite verdict, such as "not recovered" instead of "recovered".
+ * - The copy reaches its event limit (see `RUNAWAY_FACTOR`) without having recovered.
+ * - The copy reaches 10 times the original duration.
  */
 function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recovery): Continuation {
   const { events, spec } = run.cluster;
@@ -938,7 +959,7 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
     let stop = runExtra("lookahead", cluster, run.options, untilUs, maxEvents);
     if (stop !== undefined && !isRequired) break;
     for (;;) {
-      // An interruption before the first event leaves nothing new to analyze.
+      // If the simulation was interrupted before it got past the time already analyzed, return the previous result.
       if (stop !== undefined && cluster.nowUs <= reached.latest.endUs && !stop.isAtMaxEvents)
         return { ...reached, stop };
       const endUs = stop === undefined ? untilUs : Math.max(cluster.nowUs, reached.latest.endUs);
@@ -947,8 +968,8 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
         recoveryEvidence(cluster, initial.names, run.fromUs, endUs)!,
         initial,
       );
-      // The copy can reach a fault that was scheduled after the end of the original run. What follows says nothing
-      // about the recovery from the original faults, so return the last result from before that fault.
+      // Continuing the run can trigger a fault that was scheduled after the original end. What follows says nothing
+      // about recovery from the original faults, so return the previous iteration's verdict (`reached`).
       if (latest.startsUs.some((us) => us >= initial.endUs && !initial.startsUs.includes(us))) return reached;
       const later = analyzeRecovery(latest);
       const isReversed = later.kind !== recovery.kind && later.kind !== "inconclusive";
@@ -968,11 +989,11 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
 }
 
 /**
- * Returns the verdict for a copy of a run that continued past its end.
+ * Returns the verdict of a run that was continued past its end, corrected for random spikes.
  *
- * A longer run has more random latency and backlog spikes. These can make a recovery look slower or inconclusive. If
- * that may have happened, the verdict is recomputed, ignoring the spikes that also occur in the same run without the
- * faults.
+ * A longer run has more random spikes in latency and backlog, which can be mistaken for effects of the fault. So if the
+ * longer run turns "recovered" into a slower recovery or an inconclusive verdict, it is analyzed again. The second
+ * analysis ignores the spikes that also occur in a rerun without the faults.
  */
 function withoutRandomPeaks(
   run: Analysis,
@@ -998,9 +1019,9 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
   const { cluster, latest, countdown, stop } = continuation;
   const later = withoutRandomPeaks(run, continuation, recovery);
   if (recovery.kind === "recovered" && initial.isLasting && run.fromUs === undefined) {
-    // A fault that looked permanent may end in the copy that continued past the end of the run. The copy's health after
-    // that point says nothing about the system under the fault. So analyze the original run again, as one whose fault
-    // has not ended yet.
+    // A fault that looked permanent may end when the run is continued past its end (`cluster`). Health after that point
+    // does not show that the system tolerates the fault. So analyze the original run again with the fault's real end
+    // time.
     const faultEndUs = faultEndIn(cluster, initial);
     if (faultEndUs > initial.endUs) return analyzeRecovery({ ...initial, faultEndUs });
     const undo = scheduledUndo(cluster, initial);
@@ -1008,17 +1029,17 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
   }
   if (stop !== undefined && later.kind === recovery.kind) return withdrawUnchecked(initial, recovery, stop);
   const horizon = formatHorizon(cluster, latest.endUs);
-  // Whether the copy of the run stopped before it reached 10 times the original duration, the largest multiple in
-  // `LOOKAHEAD_FACTORS`.
+  // Whether the simulation past the original end stopped short of its target, which is 10 times the original duration.
   const stoppedEarly = latest.endUs < LOOKAHEAD_FACTORS.at(-1)! * initial.endUs;
   if (recovery.kind === "recovered" && later.kind === "recovered") {
-    // The absence of successful requests is not evidence of health, unless a load change explains it.
+    // To count as recovered, each operation type that succeeded before the faults must succeed again afterward. Skip
+    // this check after a permanent load change, which may be why there are no such requests.
     const unconfirmed = latest.isLoadChanged ? undefined : unconfirmedRequests(latest);
     if (unconfirmed !== undefined && (stoppedEarly || latest.hasUnusedFault || latest.hasLastingFault))
       return inconclusive(initial, `${unconfirmed}, even if the run continues to ${horizon}`);
-    // A timer that the fault triggered may still be pending after the run was continued past its end, so its effect is
-    // untested. Examples are a wave of retries in backoff, and a timeout that the fault prevents from being reset.
-    // Ignore timers set at the very start of the run, which cannot be due to the fault.
+    // Make the verdict inconclusive if a timer that may be due to the fault has still not fired, because its effect is
+    // unknown. Examples are retries in a long backoff, and a timeout that would normally have been reset. Timers set at
+    // the very start of the run cannot be due to the fault, so ignore them.
     const timer = pendingTimer(
       cluster,
       initial.names,
@@ -1027,9 +1048,9 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     );
     if (timer !== undefined)
       return inconclusive(initial, `all signals are normal, but ${timer} ${MAY_BE_UNRELATED}`);
-    // Stuck calls reduce capacity, and an overload of a few percent can take longer to show than the run was extended.
-    // A backlog that never drains indicates a lack of headroom. If there are both stuck calls and such a backlog,
-    // change "recovered" to inconclusive to be safe.
+    // Calls that never get a response keep their concurrency slots, which reduces capacity. The resulting overload may
+    // be too slight to detect even in the continued run. So if there are such calls and also a backlog that never
+    // drains, change "recovered" to inconclusive to be safe.
     const stuck = stuckCalls(cluster, latest);
     const standing = stuck && findStandingBacklog(latest);
     if (standing !== undefined)
@@ -1054,9 +1075,9 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
       );
     if (countdown !== undefined) return withdrawForCountdown(initial, recovery, horizon, countdown);
     const [nowUs, laterUs] = [recovery.recoveryTimeUs, later.recoveryTimeUs];
-    // Until they have ended, waves of retries look like random latency spikes, so the original run may have ignored
-    // them. Make the verdict inconclusive if they last until near its end or beyond, unless the longer run confirms the
-    // recovery time.
+    // An unfinished wave of retries looks like a random latency spike, so the analysis of the original run may have
+    // ignored it. Make the verdict inconclusive if retries were still going near the end of the original run. The
+    // exception is if continuing the run (`latest`) gave about the same recovery time.
     const retriesUs = endOfRetries(latest, latest.endUs);
     const isSameTime = Math.abs(laterUs - nowUs) <= RECOVERY_TIME_SLACK_US && !isLate(retriesUs, latest);
     if (isLate(retriesUs, initial) && !isSameTime)
@@ -1071,10 +1092,12 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
         initial,
         `if the run continues to ${horizon}, a signal is outside its limits until ${formatInstant(normalUsOf(later))}`,
       );
-    // Compare the recovery times of the original run and its extended copy. Normally, they may differ by a factor of 2
-    // plus some slack. Allow only half of that slack if there were too few requests before the fault to tell whether
-    // later ones are abnormally slow. The longer run then estimates normal latency better, so even a small difference
-    // is meaningful.
+    // Check whether continuing the run changed the recovery time. Normally, the two times may differ by a factor of 2
+    // plus `RECOVERY_TIME_SLACK_US`.
+    //
+    // The tolerance is only half of that constant if the original run had too few requests before the fault to
+    // establish normal latency. The continued run has more data, so even a small difference suggests that the original
+    // time is wrong.
     const shorterUs = Math.min(nowUs, laterUs);
     const toleratedUs = hasUnclassifiedSlowRequests(initial)
       ? RECOVERY_TIME_SLACK_US / 2
@@ -1098,8 +1121,8 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     (later.kind === "not-recovered" || (later.kind === "inconclusive" && hasEndedInFailure))
   )
     return recovery;
-  // If the extended copy of the run hit its event limit, it may have stopped before a planned change in the clients'
-  // request rate. That change could end the overload.
+  // Make "not recovered" inconclusive if the clients' request rate is due to change later, because that could end the
+  // overload. Continuing the run may have hit the event limit before reaching that change.
   const unreached = laterRateChange(cluster, latest);
   if (recovery.kind === "not-recovered" && later.kind === "not-recovered" && unreached !== undefined)
     return inconclusive(initial, `${recovery.reason}, but ${unreached}`);
@@ -1138,16 +1161,16 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     text.includes(", but "),
   );
   const continued = `${now}${isReversal && !hasContrast ? ", but" : ";"} if the run continues to ${horizon}`;
-  // Report what was measured in the extended copy, but not its verdict. A real run of that length would itself be
-  // extended and checked, which may change the verdict. The copy's measurements are conclusive, so advise a longer run
-  // even if the clients have finished.
+  // Continuing the run gave a definite verdict, but it is only preliminary: a real run of that length would go through
+  // further checks. So report the measurements and advise the user to run longer. The measurements show that this helps
+  // even if the clients have stopped sending.
   const runLonger = { text: "Increase run.until", needsLongerRun: true };
   if (later.kind === "not-recovered")
     return inconclusive(initial, `${continued}, ${later.reason}`, runLonger);
   if (later.kind === "recovered") {
-    // The extended copy counts as recovered, but do not claim that the degradation seen in the original run has ended.
-    // The analysis of a longer run may just tolerate a latency or backlog that the analysis of the original run
-    // rejects. A rare problem may also occur less often in the longer run.
+    // The original run looked degraded, but the continued run counts as recovered. Say when the degradation ended only
+    // if that was after the original end. Otherwise, the system did not change, only the analysis did: with more data,
+    // the same latency or backlog no longer counts as abnormal, or a rare problem carries less weight.
     const outcome =
       normalUsOf(later) >= initial.endUs
         ? `the signals are within their limits from ${formatInstant(normalUsOf(later))} until then`

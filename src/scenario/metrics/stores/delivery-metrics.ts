@@ -11,7 +11,10 @@ import { reachableStores, entrySystemsOf } from "../../topology/stores.ts";
 import { unknownIfUninspected } from "./down-stores.ts";
 import type { Metric, RunView } from "../metric.ts";
 
-/** The delivery outcomes of messages and other updates downstream of caches, queues and services. */
+/**
+ * Metrics that count the updates that were lost, duplicated or reordered on their way to a store, for example through a
+ * cache, queue or service.
+ */
 export const deliveryMetrics: readonly Metric[] = [
   {
     ...anomalyMetric(

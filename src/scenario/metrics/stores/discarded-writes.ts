@@ -51,8 +51,9 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
 export const discardedWritesMetric = unknownIfSkipped(missingUpdates);
 
 /**
- * Returns whether an acknowledged update among `operations` can reach a store that has no entry in `traces`. It is not
- * known which updates such a store applied.
+ * Returns whether any acknowledged update can reach a store for which it is unknown which updates it applied.
+ *
+ * @param traces - The updates that each store received, for the stores where this is known.
  */
 function hasUntracedUpdates({ cluster, operations }: RunView, traces: readonly StoreTrace[]): boolean {
   const traced = new Set(traces.map(({ store }) => store.spec.group));
@@ -88,8 +89,9 @@ function keepsLatestWrite({ program, spec }: Node): boolean {
 }
 
 /**
- * Explains why it is uncertain whether a last-write-wins store discarded one of the writes in `view.operations`.
- * Returns undefined if no write is in doubt.
+ * Explains why the number of writes that a last-write-wins store discarded is unknown, or returns undefined if it is
+ * known. Such a store has no log. So if a write is missing from its final state, for example, the write may have been
+ * either dropped or legitimately overwritten.
  */
 function describeDoubtfulWrite(view: RunView, replicas: readonly Node[]): string | undefined {
   if (replicas.length === 0) return undefined;
@@ -137,11 +139,11 @@ function traceStores({ cluster, notes, operations }: RunView): StoreTrace[] {
 }
 
 /**
- * Finds the writes that a last-write-wins store wrongly dropped. Write A is wrongly dropped if it lost to a write B
- * that was acknowledged before A was invoked.
+ * Finds the writes that a last-write-wins store wrongly dropped. That happens if the store keeps write B over write A,
+ * although B was acknowledged before A was invoked.
  *
- * A write is `doubtful` if the store executed it several times, because it may have won with another timestamp.
- * Excludes writes that may still be redelivered.
+ * If the store received A more than once, A is only `doubtful`, because another copy may have had a later timestamp and
+ * taken effect. A is left out if an upstream system, such as a queue, may still deliver it again.
  */
 function findLosers(
   { cluster, notes, operations }: RunView,

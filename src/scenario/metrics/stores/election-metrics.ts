@@ -252,8 +252,9 @@ function timeToLeader(
 }
 
 /**
- * Picks one of the periods in which the system waited for a leader between `view.fromUs` and `view.untilUs`. Returns
- * the last period that follows a fault or, if none follows a fault, the earliest period.
+ * Returns the wait for a leader that the `time-to-leader` metrics report. This is the last wait that a fault or load
+ * change may have caused or, if there is none, the first wait. Considers only waits between `view.fromUs` and
+ * `view.untilUs`.
  */
 function lastWait(view: SystemView): LeaderWait | undefined {
   const { cluster, whole = view, replicas, fromUs, untilUs } = view;
@@ -267,9 +268,9 @@ function lastWait(view: SystemView): LeaderWait | undefined {
 }
 
 /**
- * Returns the nodes that report (as `leader-heard`) when they learn of a new leader in the given node's system. These
- * are the system's own replicas if they make such reports. Otherwise, they are the separate monitor nodes that watch
- * the system.
+ * Returns the nodes that are counted to decide when a majority knows of a new leader in the given node's system. A node
+ * qualifies only if its program records a `leader-heard` annotation on learning of a leader. Returns the system's own
+ * replicas if they qualify, and otherwise the monitor nodes that watch the system.
  */
 function leaderObserversOf({ cluster }: RunView, { spec: { group } }: Node): Node[] {
   const observers = cluster.nodes.filter(
@@ -300,8 +301,8 @@ function leaderKnownUs(
 }
 
 /**
- * Returns the recorded role changes of the selected replicas between `fromUs` and the end of the selected time. If that
- * is only part of the run, the list starts with the role that each node had at `fromUs`.
+ * Returns the role changes of the view's replicas during the view's time span. If the span starts partway through the
+ * run, the list begins with the role that each node had at the start of the span.
  */
 function roleNotes({ notes, whole, fromUs, replicas }: RunView): Note[] {
   const initialRoles = new Map<NodeId, Note>();

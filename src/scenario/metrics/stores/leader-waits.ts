@@ -19,15 +19,16 @@ import { cachedLinks, isBlocking } from "../recovery/fault-periods.ts";
 export interface LeaderWait {
   readonly sinceUs: number;
   /**
-   * The start of the earliest fault that slowed the old leader or disrupted its links before it was lost (see
-   * `IMPAIRING`), if any. The system may have lacked a working leader from this earlier time on.
+   * The start of the earliest fault that slowed the old leader or disrupted its links (see `IMPAIRING`), if that was
+   * before `sinceUs`. The old leader kept its role until `sinceUs`, but may have been unable to serve from this time
+   * on.
    */
   readonly impairedUs?: number | undefined;
   /** The record of the election that produced the new leader. Undefined if no new leader has been elected yet. */
   readonly election?: Note;
   /**
-   * Whether a fault may be the reason why the system needed a new leader. False if no fault started or ended, and the
-   * load did not change, between the previous election and this one.
+   * Whether a fault or load change may have caused this election. True if, since the previous election, a fault started
+   * or ended or the load changed.
    */
   readonly followsFault: boolean;
 }
@@ -59,14 +60,11 @@ export function requestedSuccessors({ nodes }: Cluster, { kind, value, fault: no
 }
 
 /**
- * Returns the time spans in which one system waited for a leader, in time order. Such a span begins at one of these
- * times:
+ * Returns the time spans in which one system waited for a leader, in time order. A wait begins at the start of the run,
+ * or when the current leader crashes, is paused, steps down or loses contact with a majority. If a working leader is
+ * replaced, the wait begins when its successor became a candidate.
  *
- * - The start of the run.
- * - When the leader with the highest term crashes, is paused, steps down or loses contact with a majority.
- * - When the winner of an election became a candidate, if it replaced a leader that was still working.
- *
- * A span does not count if the old leader resumes without an election.
+ * A wait does not count if the old leader resumes without an election.
  *
  * @param notes - The role changes, status changes, faults and other annotations recorded since the start of the run.
  * @param monitors - Nodes outside the system that elect its leader.
@@ -110,19 +108,19 @@ export function findLeaderWaits(
   let sinceUs: number | undefined = 0;
   let [isContested, followsFault, electedUs] = [false, true, 0];
   /**
-   * The faults that have slowed the current leader or disrupted its links, and so may be the reason if it is replaced.
-   * Keyed by fault ID, and inserted in order of start time.
+   * The possible causes of the next election: faults that have slowed the current leader or disrupted its links. Keyed
+   * by fault ID, in order of start time.
    */
   const impairments = new Map<number, { timeUs: number; isOver: boolean }>();
   /**
-   * The time at which the leader crashed, was paused or was cut off from a majority, if no election was in progress
-   * then. That event is taken as the cause of the next election, so earlier faults that only slowed the leader are
-   * ignored.
+   * The time at which the leader crashed, was paused or lost contact with a majority. Such a failure is taken as the
+   * cause of the next election, instead of any earlier fault in `impairments`. Not set if an election had already begun
+   * before the failure.
    */
   let disabledUs: number | undefined;
   /**
-   * The leader's ID if another replica is trying to replace it, and otherwise undefined. It is updated only while the
-   * leader can reach a majority, by checking whether any reachable replica is a candidate.
+   * The current leader, if a replica that it can reach is a candidate to replace it. Otherwise undefined. The value is
+   * frozen while the leader is stopped or lacks a majority, so it shows whether an election had begun before that.
    */
   let challenged: NodeId | undefined;
   /**
@@ -131,8 +129,8 @@ export function findLeaderWaits(
    */
   const takeoverRequestedUs = new Map<NodeId, number>();
   /**
-   * For each node in a leading role, the time at which it became a candidate. Needed because a program may record
-   * `elected` after the role change, which removes the node from `candidates`.
+   * The time at which each current leader became a candidate. The `candidates` map drops a node as soon as it becomes
+   * the leader, but the time is still needed if the program records the election win afterward.
    */
   const candidacies = new Map<NodeId, number | undefined>();
   const onElected = (election: Note): void => {
@@ -157,9 +155,9 @@ export function findLeaderWaits(
     if (hadLeader && stopped.has(leader!) && challenged === undefined) disabledUs ??= timeUs;
     leader = latest < 0 || stopped.has(latest) ? undefined : latest;
     if (leader === undefined) {
-      // There is no running leader. If the leader was lost just now (`timeUs`), the leaderless period starts here,
-      // because it may have kept serving until this point, even without a majority. If an election was already in
-      // progress, keep the earlier start.
+      // There is no running leader. If the leader stopped just now, start the wait now, even if it had lost its
+      // majority earlier: it may have served requests until now. But if an election was already in progress, keep the
+      // earlier start.
       sinceUs = hadLeader && !isContested ? timeUs : (sinceUs ?? timeUs);
       return;
     }
@@ -170,9 +168,9 @@ export function findLeaderWaits(
       if (sinceUs === undefined && challenged === undefined) disabledUs = timeUs;
       sinceUs ??= timeUs;
     } else {
-      // The leader can reach a majority again. If another replica was already a candidate before the leader was paused
-      // or partitioned, that interruption did not cause the election. So clear `sinceUs`, the start of the leaderless
-      // period.
+      // The leader can reach a majority. If it is back from a pause or partition that began after another replica
+      // became a candidate, the election is not due to that interruption. Clear the wait's start time (`sinceUs`), so
+      // that the wait is measured from the winner's candidacy instead.
       if (leader === challenged && disabledUs === undefined) sinceUs = undefined;
       challenged = reached.some((node) => candidates.has(node)) ? leader : undefined;
       if (challenged === undefined) {
@@ -200,10 +198,9 @@ export function findLeaderWaits(
       isChanged ||= links !== undefined;
     } else if (kind === "fault-end") {
       followsFault ||= ownFaults.has(value);
-      // An election in progress can outlast the fault that caused it, so normally keep the ended fault as a possible
-      // cause of the next leader change. If the leader is still working, forget the fault in either of these cases:
-      // - No node is a candidate.
-      // - The fault was a partition.
+      // A fault has ended. Keep it in `impairments` as a possible cause of the next election if the system is waiting
+      // for a leader or has a candidate, because an election can outlast its cause. For a fault that blocked links, a
+      // candidate alone is not enough: the leader must have been lost.
       if (sinceUs === undefined && (cuts.has(value) || candidates.size === 0)) impairments.delete(value);
       else if (impairments.has(value)) impairments.get(value)!.isOver = true;
       isChanged = cuts.delete(value) || isChanged;
@@ -230,9 +227,11 @@ export function findLeaderWaits(
       isChanged = false;
     }
   }
-  // Report that the system is still waiting for a leader only if it has none, an election against the leader is in
-  // progress, or the leader is partitioned. A leader can also lack a majority because its followers crashed or it was
-  // elected without one. In those cases, no replacement is expected.
+  // Report an unfinished wait only if a new leader can be expected:
+  // - There is no running leader.
+  // - An election to replace the leader is in progress.
+  // - A partition has cut the leader off from a majority since it was elected.
+  // A leader that lacks a majority for another reason, such as crashed followers, is not expected to be replaced.
   const isCutOff =
     sinceUs > electedUs &&
     leader !== undefined &&

@@ -55,9 +55,10 @@ export const STOPPED_REPLICA =
   "the running replicas lack acknowledged updates, but a replica that is down or paused may hold them. End the fault before the run ends";
 
 /**
- * Finds the acknowledged register writes that are missing from the final state of the running replicas. Skips keys that
- * any replica outside `replicas` also stores. A write is `doubtful` if a down or paused replica may hold it, and
- * `certain` otherwise.
+ * Finds the acknowledged register writes that are missing from the final state of the running replicas. A write is
+ * `doubtful` if a down or paused replica may hold it, and `certain` otherwise.
+ *
+ * @param replicas - The replicas to examine. A key is checked only if all of its copies are on these replicas.
  */
 export function findMissingWrites(
   view: RunView,
@@ -80,8 +81,8 @@ export function findMissingWrites(
 }
 
 /**
- * Returns the stores whose newest data may be on a down or paused replica. Such a replica's data is known to be
- * obsolete only if all of these hold:
+ * Returns the stores whose running replicas may be out of date, because a down or paused replica may hold newer data.
+ * This covers every store with a stopped replica that may hold data, except a store that meets all of these conditions:
  *
  * - The leader with the highest term is running.
  * - At least half of the replicas are up.
@@ -126,19 +127,19 @@ interface FinalKey {
 }
 
 /**
- * Returns the updates and final values of each updated key that one of the given replicas is responsible for. Returns
- * undefined if lost updates cannot be determined, because:
+ * Returns the updates and final values of each updated key that the given replicas are responsible for. Returns
+ * undefined if lost updates cannot be determined:
  *
- * - there are no replicas to examine,
- * - the run has transactions, or
- * - none of the replicas is on a path that every write of some client must take.
+ * - There are no replicas to examine.
+ * - The run has transactions.
+ * - Writes can bypass these replicas by design, for example through a call with `only: reads`.
  *
  * @param copies - The final contents of each replica.
  */
 function finalKeys({ cluster, operations }: RunView, copies: readonly Copy[]): FinalKey[] | undefined {
   if (copies.length === 0 || operations.some(({ f }) => f === "txn")) return undefined;
-  // If none of these replicas is meant to receive every write of some client, such as a store that receives only reads,
-  // a missing write is not necessarily lost.
+  // A missing write proves a loss only at a replica that is meant to receive all of a client's writes. Give up if there
+  // is no such replica, as when the store receives only reads.
   const written = entrySystemsOf(cluster).map((entrySystem) => reachedByEveryWrite(entrySystem, cluster));
   const isWritten = ({ id }: Copy): boolean => written.some((nodes) => nodes.has(cluster.nodes[id]!));
   if (written.length > 0 && !copies.some(isWritten)) return undefined;
@@ -197,7 +198,10 @@ export function hasSizedUpdates({ operations, kindOf }: RunView): boolean {
   );
 }
 
-/** Returns the IDs of the updates that a component upstream of the replicas may still hold. */
+/**
+ * Returns the IDs of the updates that may still be on their way to the replicas, for example in a queue or a
+ * write-behind cache.
+ */
 function findPending(
   cluster: Cluster,
   copies: readonly Copy[],
@@ -238,9 +242,9 @@ function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<n
  * A function that counts the lost updates of one key.
  *
  * @param held - The key's final value at each replica.
- * @param pendingEntry - The index of the history entry that acknowledges the last update that the store has not applied
- *   yet, such as one that a queue or write-behind cache still holds. It is -1 if there is no such update, and Infinity
- *   if that update has no response yet.
+ * @param pendingEntry - Describes the updates that are still on their way to the store, such as in a queue. It is the
+ *   history index of the latest acknowledgment of such an update, Infinity if one is still unacknowledged, or -1 if
+ *   there are none.
  */
 type Rule = (updates: readonly Operation[], held: readonly ReplicaValue[], pendingEntry: number) => number;
 
@@ -267,11 +271,12 @@ function lostWrites(
 }
 
 /**
- * Returns the acknowledged writes that no replica reflects. A write is lost if it began after every write that produced
- * a replica's final value had completed. If several writes have the same value, the last one counts as its producer.
+ * Returns the acknowledged writes that were lost. For example, if `write 1` completes, `write 2` then starts and is
+ * acknowledged, and every replica ends with 1, then `write 2` is lost. In general, a write is lost if it started after
+ * all writes of the replicas' final values had completed.
  *
- * Returns no writes if a final value may come from an indeterminate write, because that write could have taken effect
- * at any later time.
+ * Returns no writes if a final value may come from a write with an unknown outcome. That write could have taken effect
+ * at any later time and overwritten the others.
  */
 function findLostWrites(
   writes: readonly Operation[],
@@ -283,8 +288,9 @@ function findLostWrites(
   const explained = new Set(["null", ...writers.map((write) => toCanonicalJson(writtenBy(write)))]);
   if (writers.some(({ type }) => type !== "ok") || Array.from(finals).some((final) => !explained.has(final)))
     return [];
-  // Ignore writes that started before `pendingEntry`, the acknowledgment of the last write that is still on its way to
-  // the store. A write-behind cache coalesces them into that write and never sends them.
+  // A write-behind cache sends only the latest write of a key, so the writes that it replaced never reach the store but
+  // are not lost. Therefore, count only writes that started after the last pending write was acknowledged
+  // (`pendingEntry`).
   const sinceEntry = writers.reduce((last, { completeEntry }) => Math.max(last, completeEntry), pendingEntry);
   return writes.filter(({ type, invokeEntry }) => type === "ok" && invokeEntry > sinceEntry);
 }
@@ -332,7 +338,9 @@ function lostCharacters(updates: readonly Operation[], finalValues: readonly Rep
   return Math.max(0, lost - doubtful);
 }
 
-/** Returns the maximum number of occurrences of a character in any replica's text. */
+/**
+ * Counts the occurrences of `character` in each replica's final string (`finalValues`), and returns the highest count.
+ */
 function maxOccurrences(character: string, finalValues: readonly ReplicaValue[]): number {
   return finalValues.reduce<number>((highest, text) => {
     const count = charactersOf(text).filter((one) => one === character).length;

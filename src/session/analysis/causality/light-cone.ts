@@ -22,7 +22,10 @@ export interface LightCone {
    * been found yet.
    */
   readonly future: Float64Array;
-  /** Lowest record that the backward scan for the causal past has reached. It is 0 when the scan is complete. */
+  /**
+   * The trace index down to which the backward scan for the causal past has progressed. It is 0 when the scan is
+   * complete.
+   */
   pastScannedTo: number;
   /** Highest record that the forward scan for the causal future has reached. */
   futureScannedTo: number;
@@ -39,7 +42,8 @@ export function coneOf(columns: Columns, event: number, nodes: number, maxRecord
   const past = new Int32Array(nodes).fill(-1);
   const future = new Float64Array(nodes).fill(NEVER);
   const node = columns.node[event]!;
-  // A dropped message is not an event at its receiver, so only the sender's past counts.
+  // Start both the past and the future at the event itself, unless it is a message drop. A drop is not an event on the
+  // receiving node, so its causal past consists only of the send and the events before the send.
   if (node < nodes && !isDrop(columns.kind[event]!)) {
     past[node] = event;
     future[node] = event;

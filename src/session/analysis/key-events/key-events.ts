@@ -96,8 +96,8 @@ export type KeyEventKind = (typeof KEY_EVENT_KINDS)[number];
 export const NARRATED_KINDS: readonly KeyEventKind[] = ["leader", "role", "annotation", "fault", "violation"];
 
 /**
- * The kinds of notable events at which playback slows down. The kind `annotation` (events that a node's program reports
- * itself, such as a rebalance) is excluded, because such events may be frequent.
+ * The events that are important enough to slow down playback. Annotations, such as a consumer group's rebalance, are
+ * left out because they can be frequent.
  */
 export const MAJOR_EVENT_KINDS: readonly KeyEventKind[] = ["leader", "role", "fault", "violation"];
 
@@ -188,9 +188,10 @@ export class KeyEventIndex {
   }
 
   /**
-   * Returns the log index of a commit, or the index of a completed operation.
+   * Returns the number stored with a key event: the committed log index for a `commit`, or the operation's index in the
+   * run for an `operation`.
    *
-   * @param rank - The zero-based position of the event among the run's events of that kind.
+   * @param rank - Selects the event: 0 is the run's first event of that kind, 1 is the second, and so on.
    */
   valueAt(kind: "commit" | "operation", rank: number): number {
     return this.#lanes[kind].value[rank]!;

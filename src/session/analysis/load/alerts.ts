@@ -45,7 +45,10 @@ export class Alerts {
     });
   }
 
-  /** Processes new samples. The clients' series must already include them. */
+  /**
+   * Updates the alerts with the metrics samples taken since the last call. Each `GroupSeries` that was passed to the
+   * constructor must already contain those samples.
+   */
   extend({ length, timesUs }: Samples, history: readonly RecordedEntry[]): void {
     for (; this.#rows < length; this.#rows++) {
       const timeUs = timesUs[this.#rows]!;
@@ -79,7 +82,10 @@ export class Alerts {
   }
 }
 
-/** The sum of each measure over the nodes of a group, with one value per sample. Sums are computed on demand. */
+/**
+ * The metrics of a set of nodes, such as the replicas of one service, as time series. Each metric, such as `queued`, is
+ * summed over the nodes at every sample. Sums are computed on demand.
+ */
 export class GroupSeries {
   readonly #samples: Samples;
   readonly #width: number;
@@ -87,8 +93,9 @@ export class GroupSeries {
   readonly #sums = new Map<string, number[]>();
 
   /**
-   * @param width - The number of columns in `samples`.
-   * @param columns - The columns of the group's nodes, by measure.
+   * @param samples - The run's metrics, as a table with one row per sampling time and one column per metric and node.
+   * @param width - The number of columns in that table.
+   * @param columns - For each metric name, the indices of the columns to sum, one per node.
    */
   constructor(samples: Samples, width: number, columns: ReadonlyMap<string, readonly number[]>) {
     this.#samples = samples;

@@ -17,21 +17,23 @@ export interface ThroughputLimit {
 const ESTIMATE_INTERVAL_US = 1_000_000;
 
 /**
- * A service that completes less than this fraction of its incoming requests is queueing or rejecting the rest. Its
- * dependencies then get fewer calls than usual, so a measurement in that period would underestimate their calls per
- * request.
+ * A service counts as overloaded if it completes less than this fraction of its incoming requests. Fewer calls than
+ * usual then reach its dependencies, so that time window is not used to measure how many calls a request causes.
  */
 const MIN_COMPLETION_RATIO = 0.9;
 
 /**
- * Estimates the maximum throughput of a system and its dependencies, given the faults and concurrency limits in effect
- * at sample `row`.
+ * Estimates the highest request rate that `system` can sustain before it or one of its dependencies saturates. For
+ * example, a dependency that can serve 100 calls per second and is called by one request in ten allows 1,000 requests
+ * per second.
  *
- * The result is in requests per second to `system`. For example, if only one request in ten calls a dependency, that
- * dependency allows a throughput of ten times its own capacity.
+ * @param row - The index of a metrics sample. The estimate assumes the faults and concurrency limits in effect at that
+ *   time.
+ * @returns Undefined if no reliable estimate is possible:
  *
- * @returns Undefined if a dependency has no estimate, if load comes from more than one source, or if the bottleneck may
- *   be something other than concurrency slots.
+ * - The capacity of one of the services could not be measured.
+ * - Requests come from more than one outside caller.
+ * - A service has a limit other than `concurrency`, such as a rate limit, that may be reached first.
  */
 export function estimateThroughputLimit(
   load: RunLoad,
@@ -103,12 +105,13 @@ interface Measurement {
 }
 
 /**
- * Measures two values in each of the given time windows: the service's capacity, and the number of calls that it
- * receives per request to `system`. Two kinds of windows would distort the second value:
+ * Measures, in each time window, the capacity of `service` and the number of calls that it receives per request to
+ * `system`.
  *
- * - In a window with retries, the value is too high. Such windows are used only if there are no others.
- * - If a service between `system` and this one (`upstream`) is queueing or rejecting requests, fewer calls get through,
- *   so the value is too low. Such windows are skipped.
+ * Skips windows in which an upstream service is overloaded, because too few calls get through. Windows with retries
+ * show too many calls, so they are used only if there are no others.
+ *
+ * @param upstream - The systems through which requests to `system` reach `service`.
  */
 function measurements(
   load: RunLoad,
@@ -123,9 +126,9 @@ function measurements(
     const [offered, systemOffered] = [rate(service, "offered"), rate(system, "offered")];
     const capacity = load.slotCapacity(service, row, meanUs);
     if (capacity === undefined || offered === 0 || systemOffered === 0) continue;
-    // Skip the window if an upstream service completes far fewer requests than it receives, because fewer calls then
-    // reach the measured service. Caches need no such check, because a cache forwards every request that it cannot
-    // serve itself.
+    // Skip this time window if a service upstream of `service` is overloaded. Fewer calls than usual then get through,
+    // which would make `callsPerRequest` too low. Only systems of kind `service` are checked. A cache, for example,
+    // does not hold back requests: it forwards all that it cannot serve.
     const isHeldBack = upstream.some(
       ({ name, kind }) =>
         kind === "service" && rate(name, "served") < MIN_COMPLETION_RATIO * rate(name, "offered"),

@@ -43,7 +43,9 @@ export function latestIncidentFaults(
  * For each symptom of overload, the index of the metrics sample at which it began, or undefined if it did not begin.
  */
 export interface OverloadOnset {
-  /** The index of the sample from which all of the service's concurrency slots were busy. */
+  /**
+   * The index of the first sample in a sustained period during which all of the service's concurrency slots were busy.
+   */
   readonly saturation: number | undefined;
   readonly retries: number | undefined;
   /** The index of the sample from which the service rejected requests because its queue was full. */

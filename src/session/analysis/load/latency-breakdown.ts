@@ -47,14 +47,14 @@ export function residenceTimeBreakdown(
   const slotRate =
     (load.rate(name, "busy-slot-time", row) ?? 0) - (load.rate(name, "health-check-time", row) ?? 0);
   const slotUs = (slotRate / 1e6) * usPerRequest;
-  // The time spent in concurrency slots is measured exactly. The rest of a request's time in the service is spent
-  // either in the queue or in non-blocking calls. The share of the queue is estimated from the mean queue length, which
-  // is less exact because it is only sampled.
+  // A request in the service is either holding a concurrency slot, waiting in the queue, or waiting for a downstream
+  // call after releasing its slot (a non-blocking call). The time in a slot is measured exactly. The remainder is split
+  // below between the other two states, using the sampled queue length.
   const restUs = residenceUs - slotUs;
   const [sampled, waiting] = [load.meanOf(name, "in-flight", row), load.meanOf(name, "queue-length", row)];
-  // The split between queueing and non-blocking calls relies on samples. Report the two as one component if the samples
-  // are unrepresentative, that is, if their mean number of requests in flight is far from the exact mean. That can
-  // happen with a periodic workload.
+  // If the sampled number of requests in flight is far from its exact mean, as can happen with a periodic workload, the
+  // sampled queue length cannot be trusted either. In that case, report queue time and time in non-blocking calls as
+  // one component.
   const isUnknown =
     calls.length > 0 && Math.max(sampled / inFlight, inFlight / sampled) > MAX_SAMPLING_FACTOR;
   const hasNonBlockingCalls =

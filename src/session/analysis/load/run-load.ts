@@ -27,9 +27,9 @@ const MIN_COMPLETIONS_PER_SLOT = 10;
 const COMPLETIONS = ["served", "failed", "checked"];
 
 /**
- * `periodCapacity` derives a service's capacity from the mean time per request over a long period. It then checks that
- * mean against this many samples near the queried time. The time per request in those samples must match within three
- * standard errors.
+ * The number of metrics samples that `periodCapacity` uses to check that its long-term estimate holds at the queried
+ * time. If the mean time per request in those nearby samples differs from the long-term mean by more than three
+ * standard errors, it returns no estimate.
  */
 const COMPARED_SAMPLES = 30;
 
@@ -39,7 +39,7 @@ const SATURATED = 0.9;
 /** A replica whose demand exceeds the mean by up to this fraction still counts as evenly loaded. */
 const MAX_IMBALANCE = 0.1;
 
-/** Gauges whose peaks the session tracks. */
+/** The gauges for which the engine also records the peak between samples, so that charts can show short spikes. */
 export type ChartedGauge = "queued" | "consumer-lag" | "age" | "entries";
 
 /** A service's load at one sample. Rates are per second, averaged over the last few seconds. */
@@ -94,8 +94,8 @@ export interface ClientLoad {
   /** Attempts that left the clients, excluding those rejected by a circuit breaker or a client-side limit. */
   readonly sent: number;
   /**
-   * Attempts per second, counting only the attempts of requests that completed in the averaging window. Dividing it by
-   * the rate of completed requests gives the attempts per request.
+   * Attempts per second, counting only the attempts of requests that completed in the averaging window. The mean number
+   * of attempts per request is `completedAttempts / (ok + failed)`.
    */
   readonly completedAttempts: number;
   /** Target arrival rate in operations per second, or 0 for closed-loop clients. */
@@ -379,8 +379,8 @@ export class RunLoad {
    * Includes peaks between samples.
    */
   peakOf(measure: ChartedGauge, nodes: readonly number[], row: number, spanUs: number): number {
-    // The engine records the gauge's maximum between each two consecutive samples, but that maximum omits events at the
-    // exact time of the later sample. The sampled value includes those events, so start from it.
+    // Each sample has a `peak` column with the gauge's maximum since the previous sample. That column misses changes at
+    // the exact instant of the sample, so also include the gauge's value at `row`.
     let peak = Math.max(0, ...this.levels(measure, nodes, row));
     for (let at = this.rowAt(this.timeAt(row) - spanUs) + 1; at <= row; at++)
       peak = Math.max(peak, ...this.levels(`peak ${measure}`, nodes, at));
@@ -425,8 +425,8 @@ export class RunLoad {
    * so, that sample's gauges are out of date.
    */
   isStale(nodes: readonly number[], timeUs: number): boolean {
-    // If no sample has been taken by `timeUs`, compare the nodes' statuses with their statuses at the first sample.
-    // Until then, the UI shows the concurrency and queue limits of that sample.
+    // Find the time of the sample that the UI shows at `timeUs`. That is normally the latest sample, but before any has
+    // been taken, the UI shows values from the first one.
     const sampleUs = this.timeAt(Math.max(0, this.rowAt(timeUs)));
     return nodes.some((node) => this.statusOf(node, sampleUs) !== this.statusOf(node, timeUs));
   }
@@ -437,11 +437,13 @@ export class RunLoad {
   }
 
   /**
-   * Returns whether one replica gets more work per concurrency slot than the others. Unless traffic is rebalanced, that
-   * replica saturates before the service reaches its total capacity.
+   * Returns whether one replica gets significantly more work per concurrency slot than the others. Unless traffic is
+   * rebalanced, that replica saturates before the service reaches its total capacity.
    *
-   * Checks two intervals: the last `RATE_WINDOW_US` before `row`, and the whole period around `row` in which no fault
-   * starts or ends.
+   * An imbalance in either of two intervals is enough:
+   *
+   * - the `RATE_WINDOW_US` before the sample with index `row`
+   * - the time from the previous start or end of a fault to the next (see `periodAt`)
    */
   isUnevenlyLoaded(group: string, row: number): boolean {
     const { nodes } = this.group(group)!;
@@ -450,8 +452,8 @@ export class RunLoad {
     const [fromUs, toUs] = this.periodAt(timeUs);
     const [from, to] = [this.rowAt(fromUs), this.rowAt(toUs)];
     const running = nodes.filter((node) => this.statusOf(node, timeUs) === "up");
-    // The load is uneven if one running replica gets more work than the others. It also counts as uneven if a
-    // significant share of the requests still goes to stopped replicas instead of the running ones.
+    // Besides an imbalance among the running replicas (`#isUneven`), the load counts as uneven if more than
+    // `MAX_IMBALANCE` of the requests go to replicas that are down or paused.
     const offered = sum(this.#growth("offered", running, from, to));
     return (
       offered < (1 - MAX_IMBALANCE) * this.series(group).between("offered", from, to) ||
@@ -517,19 +519,16 @@ export class RunLoad {
   }
 
   /**
-   * Estimates a service's capacity in requests per second, at the sample with index `row`. The capacity is the number
-   * of concurrency slots times the completions per second of one busy slot.
+   * Estimates a service's capacity in requests per second, at the sample with index `row`. For example, 10 concurrency
+   * slots that each complete 20 requests per busy second give a capacity of 200. Paused replicas and time spent paused
+   * are excluded.
    *
-   * If possible, the estimate is measured over the whole period in which no fault starts or ends (`periodCapacity`).
-   * Otherwise, it is measured in a window of time that ends at the sample:
+   * Uses the long-term measurement from `periodCapacity` if there is one. Otherwise, measures the last `meanUs`
+   * microseconds, and doubles that window until it holds enough completions. If the longer window gives a rate that the
+   * last `meanUs` microseconds rule out, the service's speed has changed, and the result is undefined.
    *
-   * - The window starts out `meanUs` microseconds long. Requests in progress at its edges distort the rate, so it
-   *   doubles until they are negligible.
-   * - If the resulting rate is inconsistent with the completions in the initial window, there is no estimate.
-   * - Replicas that are paused at the time of the sample are excluded, as is any time that the others spent paused.
-   *
-   * @param extrapolates - Whether to give an estimate even if the slots are not saturated. Treated as false if the
-   *   service has a bottleneck other than its slots.
+   * @param extrapolates - Whether to estimate the capacity even while the slots are not saturated. This is never done
+   *   for a service with another bottleneck, such as a rate limit.
    */
   #capacity(group: string, row: number, meanUs: number, extrapolates: boolean): number | undefined {
     if (!this.#series.has(group)) return undefined;
@@ -572,14 +571,15 @@ export class RunLoad {
   }
 
   /**
-   * Returns a service's capacity, measured over the whole period around sample `row` in which no fault starts or ends.
-   * This has far less sampling error than a short window.
+   * Returns a service's capacity in requests per second, measured from the last start or end of a fault before the
+   * sample with index `row` to the next one. This has far less sampling error than a short window.
    *
    * Returns undefined in these cases:
    *
    * - The service's speed depends on its load.
    * - The period has too few completions.
-   * - The samples near `row` disagree with the estimate, as when the request mix changes.
+   * - The mean time per request near `row` differs significantly from the mean over the period, as when the request mix
+   *   changes.
    */
   periodCapacity(group: string, row: number): number | undefined {
     const { nodes } = this.group(group)!;

@@ -16,11 +16,10 @@ export interface EventClass {
 }
 
 /**
- * The index periodically stores a snapshot of how many trace records it has seen of each class (each combination of
- * kind, node, peer and tag). The records between two snapshots are called a block.
- *
- * A block has at least `MIN_BLOCK_LENGTH` records, and at least `RECORDS_PER_COUNT` records per class. This keeps the
- * snapshots small relative to the trace.
+ * These two constants set how often `EventClasses` stores a snapshot of its record counts. A snapshot has one counter
+ * per event class, so more classes require a longer interval to keep memory use low. The interval is the larger of
+ * `MIN_BLOCK_LENGTH` records and `RECORDS_PER_COUNT` records per counter. For example, with 500 classes, it is 1,000
+ * records.
  */
 const MIN_BLOCK_LENGTH = 256;
 const RECORDS_PER_COUNT = 2;
@@ -51,9 +50,9 @@ export class EventClasses {
   #counts = new Uint32Array(64);
   #rows = new Uint32Array(1024);
   /**
-   * Locates the stored snapshots of the counts. Snapshot i holds, for each entry of `list`, the number of matching
-   * records among the first `#rowRecord[i]` records of the trace. It is stored in `#rows` from offset `#rowStart[i]` up
-   * to `#rowStart[i + 1]`.
+   * The index of the snapshots in `#rows`. A snapshot holds the number of trace records seen so far in each event
+   * class. Snapshot i was taken after `#rowRecord[i]` records, and occupies `#rows` from offset `#rowStart[i]` up to
+   * `#rowStart[i + 1]`.
    */
   readonly #rowRecord: number[] = [0];
   readonly #rowStart: number[] = [0, 0];
@@ -128,8 +127,10 @@ export class EventClasses {
   }
 
   /**
-   * Returns the index of the last matching trace record below the index `end`, or −1. `isWanted[i]` is 1 if records
-   * with the kind, node, peer and tag of `list[i]` match.
+   * Searches backward for a trace record that belongs to one of the wanted event classes. Returns the highest such
+   * index below `end`, or −1.
+   *
+   * @param isWanted - One flag per event class, indexed by class ID: 1 if the class is wanted.
    */
   previousWanted(isWanted: Uint8Array, end: number): number {
     for (let limit = Math.min(end, this.#length); limit > 0;) {
@@ -145,9 +146,11 @@ export class EventClasses {
   }
 
   /**
-   * Returns whether there may be a matching record between two consecutive snapshots of the counts, numbered `row` and
-   * `row + 1`. There is one if a count that `isWanted` selects has increased. Always true for the last snapshot,
-   * because there is no later one to compare it with.
+   * Returns whether the part of the trace between snapshots `row` and `row + 1` may contain a record of a wanted event
+   * class, so that a search can skip it otherwise. Each snapshot holds the number of records so far per class, so
+   * comparing the two gives the answer. Always true after the last snapshot.
+   *
+   * @param isWanted - One flag per event class, indexed by class ID: 1 if the class is wanted.
    */
   #hasWanted(row: number, isWanted: Uint8Array): boolean {
     if (row + 1 >= this.#rowRecord.length) return true;
@@ -164,7 +167,10 @@ export class EventClasses {
     return false;
   }
 
-  /** Returns the number of the last snapshot of the counts that was taken at or before the trace index `record`. */
+  /**
+   * Returns the index of the last snapshot of per-class record counts that was taken at or before the trace index
+   * `record`.
+   */
   #rowBefore(record: number): number {
     return Math.max(0, countLeading(this.#rowRecord.length, (row) => this.#rowRecord[row]! <= record) - 1);
   }

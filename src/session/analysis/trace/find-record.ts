@@ -79,8 +79,9 @@ export async function findEntryTransition(
   let firstWith = event;
   while (firstWith - lastWithout > 1) {
     const middle = (lastWithout + firstWith) >>> 1;
-    // Move the midpoint back to the latest event that happened on this node, because events on other nodes cannot
-    // change its log. If that event is already known to precede the transition, no query is needed.
+    // Only the node's own events can change its log, so inspect the node at its last event at or before `middle`. If
+    // that event is at or before `lastWithout`, the entry is already known not to be in the desired state there, so
+    // skip fetching a frame.
     const at = data.lanes.previous(entry.node, middle + 1);
     if (at <= lastWithout) {
       lastWithout = middle;
@@ -107,8 +108,8 @@ function hasEntryState(
   const log = frame?.nodes[node]?.log ?? [];
   const cell = log.find((one) => one.index === index);
   if (cell !== undefined) return cell.term === term && (state === "held" || cell.committed);
-  // The snapshot of a node's state includes only the end of its log. If even the oldest included entry comes after the
-  // requested index, assume that the node has the requested entry too, because a log has no gaps.
+  // A frame shows only the last few entries of a node's log. If all of them come after `index`, the entry that we are
+  // looking for is too old to be shown. Assume that the node has it, because a log has no gaps.
   const first = log[0];
   return first !== undefined && first.index > index && (state === "held" || first.committed);
 }

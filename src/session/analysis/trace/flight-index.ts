@@ -15,9 +15,11 @@ const BLOCK_BITS = 10;
  */
 export class FlightIndex {
   /**
-   * The interval tree. `#levels[k - 1][g]` is a tree node that spans the g-th range of 2^k blocks of trace records. It
-   * lists the messages whose whole flight fits in that range but not in either half. A message is stored as the index
-   * of its delivery or drop record, in ascending order.
+   * The nodes of the interval tree, by level. The trace is divided into blocks of 1,024 records. Each tree node in
+   * `#levels[0]` covers 2 consecutive blocks, each in `#levels[1]` covers 4, and so on.
+   *
+   * A message is stored in the smallest tree node that covers both its send and its delivery or drop. Each tree node is
+   * a sorted list of the trace indices of those deliveries and drops.
    */
   readonly #levels: number[][][] = [];
   #indexed = 0;

@@ -9,7 +9,7 @@ import type { RunData } from "../run-data.ts";
  */
 export interface Flight {
   readonly record: number;
-  /** The record that sent it. */
+  /** The trace index of the event that sent the message. */
   readonly cause: number;
   readonly from: number;
   readonly to: number;

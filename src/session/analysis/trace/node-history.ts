@@ -20,7 +20,10 @@ export interface NodePhase {
 
 const UNKNOWN: NodePhase = { event: -1, timeUs: 0, role: "", term: 0, status: "up" };
 
-/** The sequence of phases of every node, built from `role` notes (whose value is the term) and `status` notes. */
+/**
+ * Tracks how each node's role, term and status (up, down or paused) change during a run. Built from the `role` and
+ * `status` annotations in the trace.
+ */
 export class NodeHistory {
   readonly #phases: NodePhase[][];
   readonly #termLabels: readonly (string | undefined)[];

@@ -74,7 +74,11 @@ export class Operations {
     return this.#byNode.get(node) ?? [];
   }
 
-  /** Returns whether a client has more than one process. A sequential client has only one. */
+  /**
+   * Returns whether a client node appears in the history under more than one process ID, in Jepsen's sense. That
+   * happens if it runs operations concurrently, or if it continues as a new process after an operation with an unknown
+   * outcome.
+   */
   hasMultipleProcesses(node: number): boolean {
     return this.#multiProcessClients.has(node);
   }

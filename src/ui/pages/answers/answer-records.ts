@@ -53,8 +53,9 @@ export interface ResolvedAnswer {
 }
 
 export function resolveAnswer({ lesson, choice, question: customQuestion }: GivenAnswer): ResolvedAnswer {
-  // An answer that carries its own question does not belong to a built-in lesson. Its `lesson` is then only a title and
-  // must not be looked up, even if a built-in lesson has that name.
+  // An answer to a user-written lesson includes a copy of the question (`customQuestion`), and its `lesson` is only a
+  // display title. Skip the lookups in that case, because the title could match the name of an unrelated built-in
+  // lesson.
   const exercise = customQuestion === undefined ? findExercise(lesson.replace(/^mistake\//, "")) : undefined;
   const scenario = customQuestion === undefined ? findScenario(lesson) : undefined;
   const question = customQuestion ?? exercise?.question ?? details[lesson]?.predict;

@@ -93,9 +93,9 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
   if (isEmbedded) beginLesson(undefined, undefined, undefined);
   else if (info?.hasOwnQuestion === true)
     openLesson(info.isLessonDetached === true ? { ...request, entry: undefined } : request, info.predict);
-  // Normally, a gallery lesson's question is dropped if the user has edited the run. The exception is a link that a
-  // teacher prepared for a class (`hide` is set), which keeps the question as long as the original run still has the
-  // lesson's settings.
+  // Choose which question the lesson asks. A built-in lesson normally asks its question only if the run is unedited. A
+  // link that a teacher prepared for a class (`hide` is set) may contain edits and still asks the question, provided
+  // that the main branch has the lesson's original seed and settings.
   else if (!showsLessonEarly)
     openLesson(
       request,
@@ -143,9 +143,10 @@ function hasStartPosition({ position, urlParams }: OpenRequest): boolean {
 }
 
 /**
- * Returns where playback starts if the scenario's own settings do not apply. Undefined means the beginning of the run.
- * If the user prefers reduced motion, playback does not start automatically, so the scenario builder opens at 5 s,
- * where the system is already under load.
+ * Returns where playback starts for a run that is not an unmodified gallery scenario. Undefined means time 0.
+ *
+ * The scenario builder starts at 5 s for a user who prefers reduced motion. Playback stays paused for that user, and
+ * time 0 would show a system with no load yet.
  */
 function defaultStart({ page }: RunRoute): GalleryHead["view"] {
   return page === "build" && prefersReducedMotion() ? { from: "5s" } : undefined;

@@ -45,7 +45,8 @@ export function syncUrl(): () => void {
 
   const write = async (isEdit: boolean): Promise<void> => {
     const { phase, info } = runNow();
-    // The lesson's intro restarts on reload, so there is no state to save.
+    // Do not update the URL while the page shows only the lesson's introductory sentence and question. A reload starts
+    // that introduction over, so there is no state to save.
     const isOpening = useLesson.getState().intro !== undefined;
     const isMoving = playheadNow().isPlaying && !isEdit;
     if (isEnded || isMoving || isOpening || phase !== "ready" || info === undefined) return;
@@ -102,8 +103,8 @@ export function syncUrl(): () => void {
     useRun.subscribe((now, before) => now.info !== before.info && onEdit()),
     useCompared.subscribe(onRun),
   ];
-  // The URL of a run opened from a local file does not contain the file, so a reload would lose the run. Replace it
-  // with a URL that encodes the run. Do so immediately, whereas a normal update waits until playback stops.
+  // The URL of a run opened from a local file does not contain the file, so a reload would lose the run. Write a URL
+  // that encodes the run right away, even during playback.
   if (parseRoute(visit.hash, "").page === "file") writeNext(true);
   schedule();
   return () => {

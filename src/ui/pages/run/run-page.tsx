@@ -68,9 +68,8 @@ export function RunPage({ route, visit }: Props): ReactNode {
   const isDiagramOpen = useIsDiagramOpen();
   const isLesson = useLesson(hasLesson);
   const isAwaitingPrediction = useQuestion();
-  // `gateUs` is the simulated time at which the lesson asks its question. In projector mode, if the playback position
-  // is beyond that time and the question is still unanswered, keep the lesson visible. That mode has no button to
-  // reopen the lesson.
+  // Whether the user has moved past the lesson's question (asked at time `gateUs`) without answering it, in projector
+  // mode. That mode has no button to open the lesson panel, so the panel has to stay visible.
   const isOverdue = usePlayhead((state) => state.timeUs > state.gateUs) && isProjector;
   const showsIntro = useLesson((state) => state.intro !== undefined) && !failedToOpen;
   const hasSpace = hasRun && !isNarrow && !isProjector && !isAwaitingPrediction;
@@ -193,8 +192,8 @@ function LazyDialogs(): ReactNode {
  */
 function useQuestion(): boolean {
   const isProjector = useTheme((state) => state.isProjector);
-  // In projector mode, the lesson panel is hidden until its question is due. A question at time zero must therefore
-  // appear without waiting for the first event.
+  // A question at time 0 normally appears only after the run's first event. Projector mode shows it right away, because
+  // that mode hides the lesson panel until the question appears.
   const isAwaitingPrediction = usePlayhead(
     (state) => state.timeUs === state.gateUs && (state.event >= 0 || isProjector),
   );

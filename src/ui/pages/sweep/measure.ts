@@ -92,7 +92,10 @@ export function worstFirst(rows: readonly SweepRow[], measure: Measure): SweepRo
   return rows.toSorted((a, b) => compare(badness(a), badness(b)) || a.index - b.index);
 }
 
-/** The minimum number of runs needed to estimate the value of a metric beyond which the worst 10% of runs lie. */
+/**
+ * Minimum number of runs needed to estimate a metric's 90th percentile across runs (or its 10th, if higher values are
+ * better).
+ */
 const MIN_RUNS_FOR_DECILE = 10;
 
 /**

@@ -134,8 +134,9 @@ export function Results({
 }
 
 /**
- * Shows the lowest coverage (the fraction of requests that a metric includes) among all combinations. The charts have
- * no space to show the coverage of every point.
+ * Warns how many requests a metric leaves out. For example, a latency is computed only from successful requests. The
+ * fraction of requests included is the metric's coverage. The charts have no space to show it for every point, so this
+ * shows the lowest coverage among all parameter combinations.
  */
 function LowestCoverage({
   runs,

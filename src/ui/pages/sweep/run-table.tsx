@@ -27,8 +27,8 @@ import type { SweepScenario } from "./use-sweep-scenario.ts";
 interface Props extends SweepRunContext {
   readonly runs: SweepRuns;
   /**
-   * Everything that the sweep reports for each run: metrics, claims and correctness checks. Besides the column for the
-   * selected `measure`, the table has a column for each of the first few checks in this list.
+   * All metrics, claims, and correctness checks that the sweep reports for each run. The table gets an extra column for
+   * each check, up to `MAX_CHECK_COLUMNS`.
    */
   readonly results: readonly Measure[];
   readonly measure: Measure;

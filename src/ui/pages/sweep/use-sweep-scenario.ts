@@ -16,7 +16,7 @@ export function useSweepScenario(urlParams: ScenarioRef): SweepScenario | string
     const pool = startWorkerPool(1);
     loadSweepScenario(pool, urlParams).then(setDocument, (error: unknown) => setDocument(String(error)));
     return () => pool.stop();
-    // The page is remounted whenever the URL changes.
+    // The dependency list can be empty because the page is remounted whenever the URL, and thus `urlParams`, changes.
     // oxlint-disable-next-line react/exhaustive-deps
   }, []);
   return document;

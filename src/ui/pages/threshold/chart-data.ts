@@ -105,11 +105,12 @@ export function loadZones(
 ): readonly LoadZone[] {
   const end = Math.min(top, capacity.high);
   /**
-   * Splits the request rates from `from` upward, at which the system does not recover, into three ranges:
+   * The system is taken not to recover at any request rate above `from`. Splits those rates into three ranges by
+   * comparing them with the system's capacity, which is known only as an interval:
    *
-   * - `fragile`: below the lower bound of the measured capacity
-   * - `nearCapacity`: between the lower and upper bounds
-   * - `overCapacity`: above the upper bound
+   * - `fragile`: below the interval
+   * - `nearCapacity`: within the interval
+   * - `overCapacity`: above the interval
    */
   const failing = (from: number): readonly LoadZone[] => {
     const sustained = Math.max(from, Math.min(end, capacity.low));
@@ -121,9 +122,11 @@ export function loadZones(
   };
   const safe = result?.safe?.value;
   /**
-   * Splits the request rates at which most runs recover into two ranges. In the `safe` range, additional runs have
-   * confirmed that the system recovers with high probability. In the `risky` range, closer to the threshold, they have
-   * not. If no rate has been confirmed, the whole range is `unconfirmed`.
+   * Classifies the request rates between `from` and `to`, at which most runs recover.
+   *
+   * If the search has confirmed a rate at which recovery is highly probable, the range is split at that rate. The part
+   * next to the threshold is `risky`, and the other part is `safe`. Without a confirmed rate, the whole range is
+   * `unconfirmed`.
    */
   const recovering = (from: number, to: number): readonly LoadZone[] => {
     if (safe === undefined) return [{ id: "unconfirmed", from, to }];

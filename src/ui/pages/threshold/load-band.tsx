@@ -8,7 +8,7 @@ import type { ThresholdSearchState } from "./search-threshold.ts";
 
 /** Height of the load band (the load axis that `LoadBand` draws), including its labels. */
 export const BAND_HEIGHT = 72;
-/** Horizontal padding of a zone's label. */
+/** Horizontal padding, in pixels, of the label on a segment of the load axis, such as "recovers" or "over capacity". */
 const ZONE_GAP = 8;
 /** Approximate width of a label character, in pixels. */
 const CHAR_WIDTH = 6;

@@ -15,8 +15,8 @@ const MARK = 6;
 /** Y coordinate of the top of the columns. */
 const TOP = 124;
 /**
- * The chart draws the runs at each load as a column of markers, several markers wide. This is the preferred maximum
- * height of a column, in markers. A column exceeds it only if there is no space to widen it.
+ * Preferred maximum number of rows in a stack of markers. The chart draws one marker per run and one stack per tested
+ * load. A stack grows wider to stay within this limit, and exceeds it only if there is no more horizontal space.
  */
 const MAX_ROWS = 10;
 const MIN_CELLS_PER_ROW = 4;

@@ -47,9 +47,11 @@ export interface ThresholdSearchState {
   readonly warnings?: readonly string[];
   readonly skippedFaultRuns?: SkippedFaultRuns | undefined;
   /**
-   * The load that the system sustains without faults, in requests per second. It is measured after the search. The
-   * measurement is skipped unless the search found that the system fails to recover above some load, or at every load
-   * in the range.
+   * The load that the system sustains without faults, in requests per second. It is measured after the search, and only
+   * if the search found one of these results:
+   *
+   * - The system stops recovering above some load.
+   * - The system fails to recover at every load in the range.
    */
   readonly capacity?: Capacity;
 }
@@ -137,8 +139,8 @@ function cachingExecutor(
   return {
     concurrency: executor.concurrency,
     async run(jobs) {
-      // One call either reads results from the cache or runs simulations, never both. Handle only the leading jobs that
-      // are like the first job in this respect. The experiment runner resubmits the remaining jobs.
+      // Handle only a prefix of `jobs`: either consecutive cache hits or consecutive cache misses. The experiment
+      // runner resubmits the remaining jobs.
       const isCached = cache.has(keyOf(jobs[0]!));
       const end = jobs.findIndex((job) => cache.has(keyOf(job)) !== isCached);
       const leading = end < 0 ? jobs : jobs.slice(0, end);

@@ -133,9 +133,9 @@ function describeThreshold(
       };
     case "not-monotone": {
       const { lower, higher } = result.reversal!;
-      // The search found two groups of loads, `lower` and `higher`, whose recovery rates are not monotonic in the load.
-      // Suggest a new search that ends at the last load in `lower`. A search that also covered `higher` would find the
-      // same non-monotonic result again.
+      // The system recovered significantly more often at the loads in `higher` than at those in `lower`, which is the
+      // opposite of what the search assumes. Suggest a new search that ends at the last load in `lower`, so that it
+      // avoids this contradiction.
       const end = lower.at(-1)!.at;
       return {
         sentence: "Recovery is not monotonic in the load.",

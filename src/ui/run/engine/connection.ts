@@ -4,7 +4,10 @@ import { runNow } from "../state/run-store.ts";
 
 /** The UI's single engine. It starts with the first request and stops when the run is closed. */
 let engine: Engine | undefined;
-/** After a failure, no requests are sent and no engine is started until `stopEngine` clears this flag. */
+/**
+ * Set when the engine's worker fails to start, throws, or dies. No requests are sent and no new engine is started until
+ * `stopEngine` clears this flag.
+ */
 let hasFailed = false;
 let onFailure: (message: string) => void = () => {};
 let generation = 0;
@@ -60,8 +63,11 @@ export async function queryEngine<T>(request: EngineRequest<T>): Promise<T | und
 }
 
 /**
- * Sends a request to the engine regardless of which scenario is open. Never rejects. Resolves to undefined if the
- * engine fails to start, throws, dies, or is stopped. In the first three cases, the UI also ends the run.
+ * Sends a request to the engine regardless of which scenario is open. Never rejects. Instead, it resolves to undefined
+ * in these cases:
+ *
+ * - The engine fails to start, throws, or dies. The UI then also ends the run.
+ * - The engine is stopped with `stopEngine`.
  */
 export async function sendToEngine<T>(request: EngineRequest<T>): Promise<T | undefined> {
   if (hasFailed) return undefined;

@@ -74,12 +74,13 @@ async function updateFrame(
   if (info === undefined || event === undefined || !hasEngine()) return false;
   const requestedMs = performance.now();
   const frame = await queryEngine((api) => api.frame({ event, branch: info.branch }));
-  // The run was changed or closed. Discard the response and retry, since a request for the next run may be waiting.
+  // The displayed run was replaced or closed during the fetch, so discard this frame. Return true to fetch again,
+  // because any request for the new run's frame was ignored while this fetch was in flight.
   if (store.getState().info !== info) return true;
   if (frame === undefined) return false;
   const isAtPlayhead = eventOf() === event;
-  // If the response was slow and the playhead has since moved, keep the frame marked as stale. Otherwise, the indicator
-  // would flicker while the worker is slow.
+  // Keep the frame marked as stale if it arrived late and the playhead has already moved on. Clearing the mark on every
+  // response would make the UI's stale-data warning flicker while the engine is slow.
   show(frame, !isAtPlayhead && performance.now() - requestedMs >= STALE_AFTER_MS);
   if (isAtPlayhead) return false;
   const waitMs = playheadNow().isPlaying ? MIN_FRAME_INTERVAL_MS - (performance.now() - requestedMs) : 0;

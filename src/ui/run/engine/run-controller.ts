@@ -291,8 +291,10 @@ async function switchToBranch(info: RunInfo, atUs: number): Promise<void> {
 }
 
 /**
- * Compares the displayed branch with the branch `info` that the UI is switching to. Returns how many records at the
- * start of their traces are guaranteed to be identical.
+ * Returns the length of the trace prefix that is known to be identical in the displayed branch and in the branch that
+ * the UI is switching to.
+ *
+ * @param info - Describes the branch that the UI is switching to.
  */
 function sharedRecords(info: RunInfo, cached: BranchRun | undefined): number {
   const before = runNow().data?.columns;

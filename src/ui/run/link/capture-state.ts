@@ -31,8 +31,8 @@ export async function captureLinkState(): Promise<LinkState | undefined> {
 }
 
 /**
- * Captures the open run and the user's position right after an edit, while the run may still be simulating again. It
- * differs from `captureLinkState` in two ways:
+ * Captures the open run and the user's position right after an edit, without waiting for the edited run to be
+ * simulated. It differs from `captureLinkState` in two ways:
  *
  * - If the simulation has not reached the playhead yet, the position has a time but no event index.
  * - The position omits the hash of the node states, which a link uses to verify that it reproduces the same run.

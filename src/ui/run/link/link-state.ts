@@ -17,7 +17,10 @@ export interface LinkState {
 
 /** The user's position in the displayed branch, and the view state. */
 export interface RunPosition {
-  /** −1 means before the first event. If omitted, the last event at `timeUs`. */
+  /**
+   * Index of the last trace event that has been played, or −1 before the first event. Default: the last event at or
+   * before `timeUs`.
+   */
   readonly event?: number;
   readonly timeUs: number;
   /** The furthest time played, if the user has rewound since. The run stays visible up to this time. */

@@ -5,7 +5,10 @@ export const migrations: readonly ((json: JsonObject) => JsonObject)[] = [treeFr
 
 export type JsonObject = Readonly<Record<string, unknown>>;
 
-/** Migrates version 0, which had a linear list of changes instead of branches, and a time without an event. */
+/**
+ * Migrates a link from format version 0. That version stored edits as a flat list instead of a tree of branches. It
+ * stored the playback position as a time only, with no event index.
+ */
 function treeFromList(json: JsonObject): JsonObject {
   const { run, timeUs } = json;
   const { changes, ...rest } = asObject(run);

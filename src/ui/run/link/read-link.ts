@@ -83,7 +83,10 @@ async function withText(
   });
 }
 
-/** `position` is optional, but `run` is required. */
+/**
+ * Schema of a link's JSON payload. `run` holds the scenario and its edits. `position` holds the playback position and
+ * view state, and gets default values if the link omits it.
+ */
 const linkSchema = z.object({
   link: z.literal(LINK_VERSION),
   run: savedRunSchema,

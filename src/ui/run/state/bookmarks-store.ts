@@ -6,7 +6,7 @@ import { formatTimestamp } from "../../shared/format/time.ts";
 
 /** A named position in the run. It is plain data so that it can be stored in a link. */
 export interface Bookmark {
-  /** The last event at this position, or −1 before the first event. */
+  /** Index of the last trace event that had been played when the bookmark was set, or −1 if there was none. */
   readonly event: number;
   readonly timeUs: number;
   readonly name: string;

@@ -17,7 +17,10 @@ export interface Difference {
 
 export const noDifference: Difference = { divergence: undefined, isSame: false, lanesFromUs: [], nodes: [] };
 
-/** Updated by `compare/follow-difference.ts` during a comparison. */
+/**
+ * Store that holds how the two runs differ while the user compares them side by side. `CompareTopology` keeps it up to
+ * date.
+ */
 export const useDifference = create<Difference>(() => noDifference);
 
 /** Returns the length of the runs' common prefix in events, or Infinity if no divergence has been found. */

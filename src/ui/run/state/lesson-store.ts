@@ -59,8 +59,8 @@ function setDetached(isDetached: boolean): void {
 }
 
 /**
- * Opens the lesson editor and removes the lesson's question. If the lesson was hidden because an edit replaced its
- * scenario with a different one, the lesson text is shown again for editing.
+ * Opens the lesson editor so that the user can write a lesson for the open run. Clears any question left from an
+ * earlier lesson, and makes the lesson visible if it was hidden (see `isDetached`).
  */
 export function startWriting(): void {
   useLesson.setState({ status: "ready", isEditing: true, isDetached: false, predict: undefined });
@@ -104,8 +104,9 @@ export function beginLesson(
 ): void {
   useLesson.setState({ ...none, predict });
   requestedLesson = "";
-  // Hide the lesson if an edit has replaced the scenario that it was written for. The exception is a `text` or
-  // `predict` passed by the caller. Those were written for the run as it is now, so they stay visible.
+  // If an edit has swapped in a different scenario, the original lesson no longer applies, so hide it. Do not hide
+  // lesson text (`text`) or a question (`predict`) that the caller supplied, because those were written for the current
+  // run.
   setDetached(text === undefined && predict === undefined && runNow().info?.isLessonDetached === true);
   if (text !== undefined) useLesson.setState({ status: "ready", text });
   else if (entry !== undefined) void fetchLesson(entry);

@@ -7,7 +7,8 @@ import { MAJOR_EVENT_KINDS, type KeyEventIndex } from "../../../session/index.ts
  * follows:
  *
  * - An idle period passes in a few seconds, regardless of its length.
- * - The distance to a key event is measured in median message latencies, so each scenario has its own time scale.
+ * - The slow period around a key event lasts a number of median message latencies, so it suits both fast and slow
+ *   networks.
  * - The more key events a run has, the less playback time each one gets.
  */
 const FLIGHT_SECONDS = 0.33;

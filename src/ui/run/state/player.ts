@@ -127,8 +127,11 @@ export function resetPlayhead(targetUs = 0): void {
 }
 
 /**
- * Marks the playhead's event as provisional, because an edit or branch switch has changed the trace from record
- * `keepRecords` onward. The playhead moves to `targetUs`, clamped to the run's duration.
+ * Repositions the playhead after an edit or a branch switch. It moves to `targetUs`, clamped to the run's duration. The
+ * index of the event at that time is not known yet, so the playhead is marked as provisional until `settle` looks it
+ * up.
+ *
+ * @param keepRecords - Number of events at the start of the trace that did not change.
  */
 export function unsettle(keepRecords: number, targetUs: number): void {
   const timeUs = withinRun(targetUs);

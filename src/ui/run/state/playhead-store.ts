@@ -5,8 +5,9 @@ export type Direction = 1 | -1;
 /**
  * The playback position.
  *
- * - `event` is the last event that has occurred, and `timeUs` lies between that event and the next.
- * - Simultaneous events are stepped individually, so `event` is more precise than `timeUs`.
+ * - `timeUs` is the current simulated time.
+ * - `event` is the index of the last trace event that has been played. It tells apart events with the same timestamp,
+ *   which the user can step through one at a time.
  * - `seenUs` and `seenEvent` mark the furthest point played. The UI hides everything after that point.
  */
 export interface Playhead {

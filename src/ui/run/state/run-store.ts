@@ -31,8 +31,8 @@ export interface RunState {
    */
   readonly frame: Frame | undefined;
   /**
-   * Whether `frame` lags behind the playhead and the engine is late in sending the current frame. Views then hide or
-   * flag the frame's values.
+   * Whether the state snapshot in `frame` is noticeably out of date: the playhead has moved, and the snapshot for the
+   * new position has not arrived within `STALE_AFTER_MS`. Views then hide the old values or flag them.
    */
   readonly isFrameStale: boolean;
   readonly errors: readonly InputError[];

@@ -12,7 +12,10 @@ export interface ViewState {
   readonly tab: string;
   /** Whether the selected tab also takes the topology view's space, for a long text or table. */
   readonly isViewTall: boolean;
-  /** The time range that the diagram shows. If `isFollowing` is set, the range ends at the playhead. */
+  /**
+   * The time range that the diagram shows, in microseconds. `spanUs` is its length, or 0 for the default length. The
+   * range ends at the playhead if `isFollowing` is set, and starts at `fromUs` otherwise.
+   */
   readonly spanUs: number;
   readonly fromUs: number;
   readonly isFollowing: boolean;

@@ -9,7 +9,7 @@ import { runHash, type Settings } from "../../shared/navigation/route.ts";
 
 /** The scenario reference in an experiment's URL. */
 export interface ScenarioRef {
-  /** The name of a gallery scenario, or `x/` followed by a packed link. */
+  /** The name of a gallery scenario, or `x/` followed by the payload of a share link, which encodes a whole run. */
   readonly of: string;
   readonly seed?: string;
   readonly set?: Settings;

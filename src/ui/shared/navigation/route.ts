@@ -40,14 +40,14 @@ export interface RunUrlParams {
   /** A time such as `2.173s`. `event` disambiguates simultaneous events. */
   readonly at?: string;
   readonly event?: string;
-  /** The furthest time played, if the user has rewound since. */
+  /** The furthest time that playback has reached. Set only if the user has rewound to an earlier time. */
   readonly seen?: string;
   /** The selection, such as `n4`, `link.n1.n2`, `event.812`, or `operation.5`. */
   readonly select?: string;
   readonly tab?: string;
   /**
-   * Opens the consistency map with this model selected, such as `linearizable`. An empty string selects the most
-   * informative model.
+   * Opens the map of consistency models with this model selected, such as `linearizable`. An empty string selects the
+   * weakest model that the run violates or, if there is none, the strongest model that holds.
    */
   readonly models?: string;
   /** The course that the user is following, such as `start-here`. */

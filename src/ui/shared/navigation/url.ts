@@ -52,7 +52,10 @@ export interface HistoryEntryState {
    * between them keeps the run open instead of reloading it.
    */
   readonly visit?: string;
-  /** The consistency map shown instead of the run view. See `ViewState.models`. */
+  /**
+   * Set if this history entry shows the map of consistency models instead of the run view. The value is the name of the
+   * selected model, or an empty string for the default selection.
+   */
   readonly models?: string | undefined;
   /**
    * Whether this browser history entry was pushed on top of one that shows the same run without the consistency map. If

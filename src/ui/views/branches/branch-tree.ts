@@ -20,11 +20,11 @@ export interface BranchRow<T extends TreeBranch> {
 }
 
 /**
- * Lays out the other branches as rows below the displayed branch.
+ * Lays out the timeline's branch tree: the displayed branch is on top, and every other branch gets a row below it.
  *
- * - A row forks off at the time when its branch diverges from the displayed run, regardless of where the branch was
- *   created.
- * - Among rows that fork from the same row, the one that forks last is drawn closest, so that no lines cross.
+ * - A row starts at the simulated time at which its run begins to differ from the displayed run. This need not be the
+ *   time at which the user created the branch.
+ * - Rows that fork from the same row are ordered by start time, latest on top, so that no lines cross.
  */
 export function branchRows<T extends TreeBranch>(
   branches: readonly T[],
@@ -53,12 +53,11 @@ interface Line<T> {
 }
 
 /**
- * Each branch is drawn as a horizontal line that splits off from another branch's line. Returns, for each branch, the
- * time at which its line starts and the line that it splits off from. Traverses the tree starting from the displayed
- * branch.
+ * Each branch is drawn as a horizontal line. The displayed branch's line starts at time 0, and every other line splits
+ * off from another one. Returns, for each branch, the start time of its line and the line that it splits off from.
  *
- * For example, suppose that A diverges from B at 2 s, but B's line only splits off from C at 5 s. B has no line at 2 s,
- * so A splits off from C instead.
+ * A line can only split off from a line that has already started. For example, suppose that B is identical to the
+ * displayed branch C until 5 s, so B's line starts at 5 s. If A diverges from B at 2 s, A's line splits off from C's.
  */
 function linesOf<T extends TreeBranch>(
   branches: readonly T[],

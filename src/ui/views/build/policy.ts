@@ -110,7 +110,8 @@ export function attemptsOf(policy: Data): Attempts | undefined {
     (_, index) => timeoutUs * (timeoutMultipliers[index] ?? timeoutMultipliers.at(-1)!),
   );
   const isBounded = retry?.jitter !== "exponential";
-  // The mean of an exponential distribution is its quantile at 1 - 1/e.
+  // Pass a fixed quantile to `retryBackoffUs` in place of the random number for jitter. Quantile 1 gives the longest
+  // possible backoff. Exponential jitter has no maximum, so use its mean, which is at quantile 1 - 1/e.
   const quantile = isBounded ? 1 : 1 - 1 / Math.E;
   const backoffsUs: number[] = [];
   for (let count = 1; count < timeoutsUs.length; count++)

@@ -53,7 +53,10 @@ const VERDICTS = { recovered: "valid", "not-recovered": "invalid", inconclusive:
 
 interface TrialSummary {
   readonly text: string;
-  /** Description of the fault and its result. */
+  /**
+   * Display text that names the injected pause and says whether the system recovered from it. It has the form
+   * `orders paused for 3 s: <verdict>`.
+   */
   readonly label: string;
   readonly previousLabel: string | undefined;
 }

@@ -207,7 +207,10 @@ function withBalancer(
   return insertInFront(put, all, replicated, { name, to });
 }
 
-/** Inserts the new component in front of `to` by redirecting all callers of `to` to it. */
+/**
+ * Inserts a new component, `name`, between the component `to` and its callers. The callers then call the new component,
+ * which calls `to`.
+ */
 function insertInFront(
   put: (settings: Data, into?: Data) => Data,
   all: readonly Component[],

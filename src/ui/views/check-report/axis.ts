@@ -33,8 +33,8 @@ export interface Axis {
 }
 
 /**
- * An `order` axis places invocations and completions by their order in the history instead of by time. Each takes one
- * unit of width if its operation is part of the proof of a violation (the witness), and this much otherwise.
+ * Horizontal space for an invocation or completion that is shown only as context, on an axis that shows order instead
+ * of time. For comparison, the invocations and completions that prove the violation get a space of 1 each.
  */
 const NEIGHBOR_WIDTH = 0.3;
 /**

@@ -41,8 +41,8 @@ export interface ChartFault {
 }
 
 /**
- * Layout of the visible elements, in pixels. Each caller has a lane. Lanes that contain an operation of the witness
- * come first.
+ * Layout of the chart's visible elements, in pixels. Each client has a horizontal lane. The lanes with the operations
+ * that prove the violation come first.
  */
 export interface ChartLayout {
   readonly left: number;

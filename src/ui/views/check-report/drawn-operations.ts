@@ -19,10 +19,12 @@ export interface DrawnOperation {
   readonly operation: ReportedOperation | WitnessOperation;
   readonly isWitness: boolean;
   /**
-   * Whether to highlight the operation as incorrect. This is true for each read that returned an unexpected value.
+   * Whether to highlight the operation as incorrect. Among the operations that prove the violation, these are
+   * highlighted:
    *
-   * If the witness has no such read, its last successful operation is highlighted instead, or its last operation if
-   * none succeeded. This fallback never highlights a transaction.
+   * - Every read that returned an unexpected value.
+   * - If there is no such read, the last successful operation (or the last operation, if none succeeded). If that
+   *   operation is a transaction, nothing is highlighted.
    */
   readonly isWrong: boolean;
   /** Name of a witness transaction, such as `T1`, as used in the verdict's explanation. */

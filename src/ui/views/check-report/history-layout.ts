@@ -203,7 +203,8 @@ function packLanes(dedicated: readonly CallerLane[]): readonly CallerLane[] {
   const lanes: { callers: string[]; operations: ReportedOperation[]; end: number }[] = [];
   for (const { callers, operations } of dedicated) {
     const begin = operations[0]!.invokeEntry;
-    // Choose the free lane that ended most recently, since the new process most likely replaces the one in that lane.
+    // Jepsen replaces a crashed process with a new one, and the two should share a lane. Among the lanes that are free
+    // when this process starts, choose the one that became free last, since it most likely holds the replaced process.
     const lane = lanes
       .filter(({ end }) => end < begin)
       .reduce<(typeof lanes)[number] | undefined>(

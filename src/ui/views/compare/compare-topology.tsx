@@ -109,8 +109,8 @@ function DivergenceSummary(): ReactNode {
     seekEvent(divergence.event);
     announce(`The runs diverge at ${time} seconds. A: ${divergence.a}. B: ${divergence.b}`);
   };
-  // Two different scenarios may diverge at time 0, and reporting that time tells the user little. In that case, lead
-  // with the first operation whose outcome differs between the runs.
+  // Runs of two different scenarios may diverge at time 0, and "They diverge at 0 s" tells the user little. In that
+  // case, the summary's headline shows the first client operation whose outcome differs instead.
   const isFromStart = divergence.timeUs === 0 && seeds === undefined && outcome !== undefined;
   const divergenceText = `${seeds === undefined ? "They diverge" : `Seeds ${seeds} give different random values from the start; the runs diverge`} at ${time} s`;
   return (

@@ -77,7 +77,10 @@ const GRID_POSITIONS: Readonly<Record<string, GridPosition>> = {
 const STRONGEST = "transactions.strict-serializable";
 const ROWS = 8;
 
-/** Margins to the left and right of the single-operation models, in which edges that skip rows are routed. */
+/**
+ * Margins on both sides of the map's right half, which holds the non-transactional models such as linearizability.
+ * Edges between nonadjacent rows run through these margins.
+ */
 const LEFT_LANES = 24;
 const RIGHT_LANES = 36;
 const BETWEEN_SIDES = 24;
@@ -189,8 +192,9 @@ function curvesOf(from: PlacedModel, to: PlacedModel, pitch: number, lane: numbe
   const end: Point = [to.left + to.width / 2, to.top];
   if (lane === undefined) return [verticalCurve(start, end)];
   const gap = pitch - from.height;
-  // An edge normally bends into its vertical track directly below its start. `LATE_BENDING_EDGE` has an empty row below
-  // its start, so it bends one row lower.
+  // An edge that skips rows has three parts: it curves sideways to x = `lane`, runs straight down past the models in
+  // between, and curves back to its target. The first curve normally ends at the top of the next row.
+  // `LATE_BENDING_EDGE` has an empty row below its source model, so its first curve ends one row lower.
   const bendOffset = `${from.model.id} ${to.model.id}` === LATE_BENDING_EDGE ? pitch : 0;
   const into: Point = [lane, start[1] + gap + bendOffset];
   const outOf: Point = [lane, end[1] - gap];

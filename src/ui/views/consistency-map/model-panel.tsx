@@ -211,7 +211,10 @@ function formatAvailability(when: string, { ratio, operations }: AvailabilitySta
   return `${when}${percent} of ${pluralize(operations, noun)} ${operations === 1 ? "was" : "were"} completed.`;
 }
 
-/** How each model differs from the next weaker one by definition, keyed by `stronger>weaker` IDs. */
+/**
+ * For each pair of adjacent consistency models, a sentence that explains which guarantee the weaker model gives up. The
+ * keys have the form `stronger>weaker`.
+ */
 const RELAXATIONS: Readonly<Record<string, string>> = {
   "linearizable>sequential":
     "Sequential is weaker: its total order preserves each process's order, but not real-time order between processes.",

@@ -58,7 +58,10 @@ export function computeModelStates(
   return states;
 }
 
-/** Model states that hide all verdicts until the user has made a prediction. */
+/**
+ * Placeholder state for every consistency model. It replaces the real verdicts until the user has answered the lesson's
+ * question.
+ */
 export const hiddenModels: ModelStates = Object.fromEntries(
   MAP_MODELS.map(({ id }) => [id, { status: "idle", why: "Hidden until you have made your prediction." }]),
 );

@@ -30,8 +30,9 @@ export function StrongestLine(): ReactNode {
       </p>
     );
   if (!hasClients) return null;
-  // A scenario can list a consistency model among its checks. The verdict list just above this line may report that
-  // check as not applicable. Do not contradict the list by saying that the model holds.
+  // The list of check results, which appears above this component, may report the check for a consistency model, such
+  // as `linearizable`, as "not applicable". The map runs its own checks and could find that the same model holds. In
+  // that case, show a note instead of the map's result, so that the two do not appear to contradict each other.
   const isUnchecked =
     levels !== undefined &&
     checks?.some(({ name, verdict }) => verdict === "inapplicable" && name in levels.results) === true;

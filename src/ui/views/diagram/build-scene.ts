@@ -130,8 +130,8 @@ const MAX_RECORDS_PER_FRAME = 1_000_000;
 const cones = new WeakMap<RunData, LightCone>();
 
 /**
- * Returns the light cone (causal past and future) of the selected event, up to `seenEvent`. The cone is cached and
- * extended on each call.
+ * Returns the light cone (causal past and future) of the selected event. The future extends only to the event at index
+ * `seenEvent`, the furthest that playback has reached. The cone is cached and extended on each call.
  *
  * Returns undefined while the cone is incomplete; call again in the next frame. A run with millions of events can take
  * several frames.

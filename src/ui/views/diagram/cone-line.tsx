@@ -52,8 +52,8 @@ function Timestamps({ event }: { readonly event: number }): ReactNode {
 
 const FAMILIES: readonly Family[] = ["append", "vote", "client", "other"];
 /**
- * Categories of messages, each drawn with its own symbol, most frequent first. The legend shows only one symbol for
- * replies. It uses the first category in this list that has replies in this run.
+ * Order of preference for the symbol in the legend's single "reply" entry. Each category of messages has its own
+ * symbol. The entry shows the symbol of the first category listed here that has a reply message in this run.
  */
 const REPLY_FAMILIES: readonly Family[] = ["append", "other", "vote", "client"];
 

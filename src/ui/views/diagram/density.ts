@@ -26,8 +26,11 @@ import type { TimeColumns } from "./scene.ts";
 export interface Density {
   readonly events: Uint32Array;
   /**
-   * Number of messages that pass between each lane and the next lane down, per category of message (such as `append` or
-   * `vote`). Messages entirely outside the selected event's causal past and future are counted separately, as `faded`.
+   * Number of messages that cross each gap between two adjacent lanes, per category of message (such as `append` or
+   * `vote`). A message from lane 0 to lane 2 crosses two gaps.
+   *
+   * The counts are split by how they are drawn. Messages with no causal relation to the selected event count as
+   * `faded`, and all others as `bright`.
    */
   readonly flows: ReadonlyMap<Family, Flow>;
   readonly lostFromAbove: Uint32Array;
@@ -51,9 +54,11 @@ export interface DensityQuery {
 }
 
 /**
- * Specifies which counters of a `Density` to increment for one class of events (those with the same kind, node, peer,
- * and tag). It gives their lane and, for messages, the sender's lane and the category, such as `vote`. Computed once
- * per render and then read thousands of times.
+ * Where to count a class of events in the zoomed-out diagram. A class is the set of events with the same kind, node,
+ * peer, and tag.
+ *
+ * `lane` is the lane of the events' node. For messages, `from` is the sender's lane and `family` is the category, such
+ * as `vote`. These values are computed once per render and then read thousands of times.
  */
 interface ClassPlacement {
   readonly id: number;
@@ -62,8 +67,8 @@ interface ClassPlacement {
   readonly family: Family | undefined;
   readonly isLost: boolean;
   /**
-   * Bounds of the selected event's causal past and future, as indexes into the trace. An event of this class is in the
-   * past if its index is below `pastEnd`, and in the future if its index is at least `futureStart`.
+   * Trace indexes that tell how the events counted here relate to the selected event. Those with an index below
+   * `pastEnd` are in its causal past. Those with an index of at least `futureStart` are in its causal future.
    */
   readonly pastEnd: number;
   readonly futureStart: number;
@@ -141,9 +146,12 @@ function placementsOf({ classes, info, lanes, cone, isHidden }: DensityQuery): C
 }
 
 /**
- * Returns the trace indexes at which the selected event's causal past ends and its causal future begins. The bounds
- * apply to one class of events: those with the same kind, node, peer, and tag. A message is within the bounds if it
- * arrives in the causal past or is sent in the causal future.
+ * Determines which events of `eventClass` (events with the same kind, node, peer, and tag) are causally related to the
+ * selected event. Returns two trace indexes:
+ *
+ * - Events before `pastEnd` are in its causal past. A message counts as past if its delivery is in the causal past.
+ * - Events from `futureStart` onward are in its causal future. A message counts as future if its send is in the causal
+ *   future.
  */
 function coneBoundsOf(
   eventClass: EventClass,

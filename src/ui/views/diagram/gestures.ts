@@ -109,7 +109,8 @@ export function useGestures(
     if (!now.fingers.delete(event.pointerId)) return;
     if (isDone && now.pinch === undefined) finish(now, position);
     setArea(undefined);
-    // If one finger stays down after a pinch, it continues to pan, and lifting it does not count as a click.
+    // End the pinch as soon as one finger lifts. Moving the remaining finger then pans the diagram, and lifting that
+    // finger does not count as a click.
     delete now.pinch;
     delete now.areaFrom;
   };

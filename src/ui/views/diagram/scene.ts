@@ -150,8 +150,7 @@ export interface TimeColumns {
  * Divides the visible time window into buckets of equal duration, up to the latest time that playback has reached. Each
  * bucket is at least `minWidthUs` wide and less than twice that.
  *
- * @param columns - The run's trace records in columnar storage. These columns are unrelated to the returned time
- *   buckets.
+ * @param columns - The run's trace records.
  */
 export function timeColumns(
   columns: Columns,
@@ -171,7 +170,8 @@ export function timeColumns(
   const bounds = Uint32Array.from(
     edgesUs,
     (us) =>
-      // An event exactly on the boundary between two time buckets belongs to the later bucket.
+      // Count the records strictly before the bucket boundary `us`. Timestamps are whole microseconds, so the last such
+      // record is at or before `us - 1`. A record exactly on the boundary thus belongs to the later bucket.
       Math.min(window.seenEvent, columns.lastAt(us - 1)) + 1,
   );
   return { widthUs, count, edgesUs, bounds };

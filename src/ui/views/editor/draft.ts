@@ -25,7 +25,10 @@ export interface Draft {
   readonly errors: readonly InputError[];
   /** Most recently validated text. Differs from `text` during typing. */
   readonly checked: string | undefined;
-  /** The open run's new scenario YAML, if it was changed outside the editor while the draft had unsaved edits. */
+  /**
+   * The other side of an edit conflict. If the run's scenario changes outside the editor (through an undo, for example)
+   * while the draft has unsaved edits, this holds the changed YAML. Undefined if there is no conflict.
+   */
   readonly theirs: string | undefined;
 }
 
@@ -49,7 +52,8 @@ let sent: string | undefined;
 
 if (runNow().rejectedSource === undefined) follow(runNow().info?.text);
 else loadRejectedScenario(runNow());
-// Warm up the validator. The engine loads its modules on the first check, which should not delay the first error.
+// Validate once now and ignore the result. The first validation is slow because the engine has to load modules, and the
+// user should not have to wait for that to see an error.
 if (currentDraft().text !== "") void checkText(currentDraft().text);
 useRun.subscribe((run, before) => {
   const { info, rejectedSource } = run;

@@ -150,8 +150,9 @@ function field(value: unknown, key: string): unknown {
 }
 
 /**
- * Returns the schemas declared at a path. Unlike `schemasAt`, does not expand unions, so a union's own description is
- * preserved.
+ * Returns the JSON schemas for the setting at `path` in a scenario, such as `["network", "latency"]`. A union (`anyOf`
+ * or `oneOf`) is returned whole, so that its own description is available. In contrast, `schemasAt` returns the union's
+ * members.
  */
 export function declaredAt(
   root: JsonSchema,

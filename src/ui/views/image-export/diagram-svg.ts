@@ -19,7 +19,10 @@ class SvgPatterns implements Patterns {
     this.#prefix = prefix;
   }
 
-  /** Defines a pattern of lines that rise to the right, `pitch` pixels apart along the tile's edge. */
+  /**
+   * Defines a fill pattern of diagonal lines that rise to the right. Adjacent lines are `pitch` pixels apart, measured
+   * horizontally.
+   */
   hatch(color: string, pitch: number, width: number): string {
     const lines = [-pitch, 0, pitch]
       .map((shift) => `M${shift - 1} ${pitch + 1}L${shift + pitch + 1} -1`)

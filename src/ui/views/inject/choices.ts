@@ -90,7 +90,10 @@ export function chooseFault(choice: FaultChoice): void {
   });
 }
 
-/** Maximum number of targets in a list. The others can be selected in the topology view. */
+/**
+ * Maximum number of nodes or in-flight messages that a fault injection menu lists as targets. The user can select the
+ * remaining ones in the topology view.
+ */
 export const MAX_LISTED_TARGETS = 12;
 const MAX_LINKED_REPLICAS = 8;
 
@@ -111,9 +114,9 @@ function pairsOf(replicas: readonly number[]): Extract<FaultTarget, { kind: "lin
 }
 
 /**
- * Number of recent in-flight messages to examine when listing the messages that the user can drop or delay. It exceeds
- * the list's length (`MAX_LISTED_TARGETS`), because messages that arrive before a fault could take effect are filtered
- * out.
+ * Number of recent in-flight messages to examine when listing the messages that the user can drop or delay. Some of
+ * them are too close to delivery for a fault to affect them and are filtered out, so this is larger than the list's
+ * length (`MAX_LISTED_TARGETS`).
  */
 const MAX_SCANNED_MESSAGES = 200;
 

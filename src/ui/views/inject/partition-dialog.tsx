@@ -74,7 +74,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
   const [duration, setDuration] = useState("");
   const [problem, setProblem] = useState("");
   const ids = info.nodes.map((_, id) => id);
-  // A client on neither side can reach all nodes.
+  // Unchecked clients are left out of both sides, so they can still reach every node.
   const sides: Sides = [
     ids.filter((id) => first.has(id)),
     ids.filter((id) => !first.has(id) && isReplica(id)),

@@ -14,7 +14,8 @@ import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 export function Claims({ claims }: Pick<RunReport, "claims">): ReactNode {
   const hasVariantClaims = useRun((state) => (state.info?.claimsElsewhere.length ?? 0) > 0);
   const seenUs = usePlayhead((state) => state.seenUs);
-  // The claims give away the answer to the lesson's question, so they appear only with the explanation.
+  // The claims give away the answer to the lesson's question. Hide them until the lesson itself reveals and explains
+  // that answer.
   const isRevealed = useLesson((state) => isExplained(state, seenUs));
   if (!isRevealed || (claims.length === 0 && !hasVariantClaims)) return null;
   const uniqueKey = createUniqueKeys();

@@ -12,12 +12,13 @@ interface Trail {
   readonly state: EntryState;
   /**
    * Index of the event at which the node appended the log entry (if `state` is `held`) or learned of its commit (if
-   * `state` is `committed`). The inspector describes the log entry while this event is selected.
+   * `state` is `committed`). When the user selects that event, the inspector adds a note such as "n1 appends entry 7 of
+   * term 2 here."
    */
   readonly event: number;
   /**
-   * The event at which the user picked the log entry. Searches for the entry's append and commit are relative to this
-   * event.
+   * Index of the event at the playhead when the user clicked the log entry. The trace is searched only up to this event
+   * for the entry's append or commit.
    */
   readonly seenAt: number;
 }

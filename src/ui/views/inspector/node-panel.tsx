@@ -263,12 +263,12 @@ function goToTimer(node: number, name: string, dueUs: number): void {
 }
 
 /**
- * Returns the virtual time that the panel describes, in microseconds.
+ * Returns the virtual time to use for the panel's clock and timer countdowns, in microseconds. The panel's data comes
+ * from a snapshot of the node's state (`frame`), which the engine sends asynchronously.
  *
- * A frame is a snapshot of the state after the last event.
- *
- * - While paused, that state is still valid at the playhead, so this returns the playhead's time.
- * - During playback, the frame lags behind and its timers may already have fired, so this returns the frame's own time.
+ * - While paused, nothing has happened between the snapshot and the playhead, so this returns the playhead's time.
+ * - During playback, the snapshot lags behind and its timers may already have fired, so this returns the snapshot's
+ *   time.
  */
 function useShownTimeUs(): number {
   const frameUs = useRun((state) => state.frame?.timeUs ?? 0);

@@ -28,10 +28,11 @@ export function describeUserChanges(
 }
 
 /**
- * Returns whether the run differs from the original scenario in ways that the caller did not ask for. That is the case
- * if its seed is not `originalSeed`, or if it overrides a setting that is not in `wanted`.
+ * Returns whether the run has changes that would remain after applying the setting overrides in `wanted`. There are two
+ * kinds:
  *
- * @param wanted - The overrides that the caller is about to apply. Only their paths are compared, not their values.
+ * - The run's seed is not `originalSeed`.
+ * - The run already overrides a setting whose path is not in `wanted`.
  */
 export function hasOtherChanges(
   { set, seed }: Pick<RunInfo, "set" | "seed">,

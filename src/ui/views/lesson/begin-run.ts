@@ -16,12 +16,13 @@ const OPENING_DELAY_MS = 900;
 let requestedSpeed: number | undefined;
 
 /**
- * Starts playback at `view.from` and `view.speed`.
+ * Starts playback at the time `view.from` and the speed `view.speed`.
  *
- * A lesson can begin with an opening: an introductory line and a question, with only the topology view visible. Nothing
- * is selected until the opening ends.
+ * If the lesson has an introductory sentence (`view.opening`) and an unanswered question, the page first shows only
+ * that sentence and the topology view, with nothing selected.
  *
- * If the user prefers reduced motion, the run stays paused, and an opening skips ahead to its question.
+ * If the user prefers reduced motion, playback stays paused. A lesson with an introductory sentence is then positioned
+ * at the time of its question.
  */
 export function beginRun(view: View, hasNavigatedAway: () => boolean): void {
   const fromUs = timeUs(view?.from) ?? 0;
@@ -48,7 +49,7 @@ export function beginRun(view: View, hasNavigatedAway: () => boolean): void {
   }, OPENING_DELAY_MS);
 }
 
-/** Shows the opening line while the run is still loading. */
+/** Shows the lesson's introductory sentence above the topology view while the run is still loading. */
 export function showOpeningLine(view: View): void {
   useLesson.setState({ intro: openingLine(view) });
 }
@@ -65,8 +66,8 @@ function openingLine(view: View): string | undefined {
  */
 export function endOpening(answer: number | "skipped", selection: Selection): void {
   commitPrediction(answer, "");
-  // This dynamic import downloads nothing new. `save-answer.ts` is part of the lesson panel's bundle, and the `Opening`
-  // component preloaded that bundle when it showed the introductory line.
+  // This dynamic import needs no download. `save-answer.ts` is in the lesson panel's bundle, which the `Opening`
+  // component has already preloaded.
   void import("../common/save-answer.ts").then(
     ({ saveLessonAnswer }) => saveLessonAnswer(answer, ""),
     () => undefined,

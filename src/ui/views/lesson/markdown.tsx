@@ -8,7 +8,10 @@ import { createElement, Fragment, type ReactNode } from "react";
 
 interface Props {
   readonly text: string;
-  /** Renders inline code in the paragraph that begins with "Try it." Returns undefined to use the default rendering. */
+  /**
+   * Custom renderer for inline code in a lesson's "Try it" paragraph, used to turn a suggested value into a button that
+   * runs the scenario with that value. If it returns undefined, the code is rendered as usual.
+   */
   readonly codeToTry?: ((code: string) => ReactNode) | undefined;
 }
 

@@ -37,10 +37,13 @@ export function rejectionCause({ rejected, overflowed }: Exchange): string {
 }
 
 /**
- * Rounds the rates so that `first + retries - heldBack = sent`.
+ * Rounds the clients' request rates for display so that they add up: new requests (`first`) + `retries` - `heldBack` =
+ * `sent`.
  *
- * `heldBack` counts new requests that the client queued or rejected instead of sending. It is negative if the client
- * sends requests that it queued earlier, or sends several requests for one operation.
+ * `heldBack` is the difference that balances the sum:
+ *
+ * - It is positive if the clients queued or rejected new requests instead of sending them.
+ * - It is negative if they sent extra requests, such as ones queued earlier or several for one operation.
  */
 export function roundAttempts({
   first,
@@ -56,19 +59,20 @@ export function roundAttempts({
 }
 
 /**
- * Formats the rate at which the clients send requests. Normally, this equals new requests plus retries, and the text is
- * like `120 sent`. The exceptions are:
+ * Formats the rate at which the clients send requests, if it needs to be shown next to the rate of new requests.
+ * Examples:
  *
- * - The clients queued or rejected some requests locally: `120 sent, 30 held back`.
- * - The clients sent more, such as requests that they had queued earlier: `120 sent (30 other attempts)`.
- * - A load balancer forwards a different rate than it receives: `90 forwarded`.
+ * - `120 sent`: the clients sent 120 new requests and retries per second.
+ * - `120 sent, 30 held back`: they also queued or rejected 30 locally.
+ * - `120 sent (30 other attempts)`: 30 of the 120 were neither new nor retries. They may have been queued earlier.
+ * - `90 forwarded`: a load balancer passed on 90, which differs from the rate that the clients sent.
  *
- * Returns undefined if there are no retries and nothing is held back, unless the forwarded rate differs.
+ * Returns undefined if there are no retries, held-back requests, or load balancer differences to report.
  */
 export function formatSent(exchange: Exchange, isWide: boolean): string | undefined {
   const forwarded = exchange.forwarded?.sent ?? exchange.sent;
-  // The forwarded and sent rates can differ slightly just because some requests are still in flight to the load
-  // balancer. Show the forwarded rate only if the difference is larger than that.
+  // Show the load balancer's forwarding rate only if it differs from the clients' sending rate by more than 5% and more
+  // than 1 per second. A smaller difference can be caused by requests that are still in flight to the load balancer.
   if (Math.abs(forwarded - exchange.sent) > Math.max(1, 0.05 * exchange.sent))
     return `${formatMean(forwarded)} forwarded`;
   const { retries, heldBack, sent } = roundAttempts(exchange);

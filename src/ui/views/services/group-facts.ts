@@ -89,8 +89,9 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Sample
     residenceUs === undefined || !isSteady
       ? ""
       : ` = ${rate((inFlight / residenceUs) * 1e6)} × ${formatTime(residenceUs)}`;
-  // Show the queue's capacity only if the waiting count is within it. The count can exceed it, because requests waiting
-  // for the CPU or for a paused node do not count toward `maxInFlight`.
+  // The queue holds up to `maxInFlight - slots` requests, shown as in "12 of 50". Omit that limit if `waiting` is above
+  // it. That can happen because `waiting` includes requests that wait for the CPU or for a paused node, which
+  // `maxInFlight` does not limit.
   const capacitySuffix =
     maxInFlight > 0 && waiting <= maxInFlight - slots ? ` of ${formatInteger(maxInFlight - slots)}` : "";
   return [

@@ -194,7 +194,11 @@ interface Props {
   readonly row: number;
 }
 
-/** Shows a breakdown of mean latency. If no request succeeds, shows a breakdown of the time in the service instead. */
+/**
+ * Shows the components of the clients' recent mean latency, such as queueing and network time. That latency covers only
+ * successful requests. If none succeeded recently, shows the components of the time that requests spend inside the
+ * service instead, including requests that their clients have abandoned.
+ */
 function LatencyBreakdownBar({ load, group, row }: Props): ReactNode {
   const clientComponents = clientLatencyBreakdown(load, group, row);
   const components =

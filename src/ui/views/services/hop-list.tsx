@@ -16,7 +16,8 @@ interface Props {
    */
   readonly showsRequests: boolean;
   /**
-   * What remains selected in the UI after the user clicks a row, which seeks to the event that sent that row's request.
+   * The item to keep selected when the user clicks a row. A click moves the playhead to the event that sent the row's
+   * request, and would otherwise select that event.
    */
   readonly selection: Selection;
 }

@@ -104,8 +104,8 @@ export function formatMedianLatencies(
   row: number,
   { skippedFaultIds, baselineEndUs }: Pick<RunReport, "skippedFaultIds" | "baselineEndUs"> = {},
 ): { readonly now: string; readonly before: string | undefined } | undefined {
-  // Measure the "before" latency ahead of the run's first fault. The time before a later fault may fall within an
-  // earlier outage.
+  // The start of the run's first fault, which is when the healthy baseline latency is measured. A later fault would not
+  // do, because the system may still be suffering from an earlier one.
   const firstUs =
     baselineEndUs ?? data.faults.spans.find(({ id }) => !skippedFaultIds?.includes(id))?.startUs ?? Infinity;
   const medianAt = (at: number): string | undefined => {

@@ -27,7 +27,8 @@ export function Waterfall({ operation }: { readonly operation: Operation }): Rea
         {attempts.map((attempt, index) => {
           const { number, event, sentUs, to } = attempt;
           const respondedUs = (attempt.respondedUs ?? Infinity) <= seenUs ? attempt.respondedUs : undefined;
-          // A retry means that the previous attempt was abandoned, unless the two run concurrently.
+          // Treat an attempt as abandoned when the next attempt is sent or the operation ends. This is only an
+          // approximation for hedged requests, where the client keeps waiting for both attempts.
           const abandonedUs = Math.min(attempts[index + 1]?.sentUs ?? Infinity, overUs);
           const waitEndUs = Math.min(respondedUs ?? Infinity, abandonedUs);
           return (

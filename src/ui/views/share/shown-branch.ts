@@ -4,15 +4,15 @@ import { scenarioName } from "../../shared/catalog/scenarios.ts";
 type Branches = SavedRun["branches"];
 
 /**
- * Returns a copy of a saved run that keeps only what is needed to show the displayed branch.
+ * Returns a copy of a saved run for sharing, without the branches that do not lead to the displayed one.
  *
- * - If the branch is an edited version of a gallery scenario and that scenario's lesson still applies, it stays a
- *   branch of the scenario. This preserves the lesson text.
- * - Otherwise, the result is a standalone scenario.
+ * The edits that lead to the displayed branch are stored in one of two ways:
  *
- * A lesson's question, and its correct answer, are written for specific settings. Edits made after the question was
- * written stay in separate branches, so that the app can tell that the settings have changed. Otherwise, it would grade
- * students against an answer that may no longer be correct.
+ * - If a gallery scenario's lesson still applies, they remain branches of that scenario, which preserves the lesson.
+ * - If not, they are merged into the scenario's text.
+ *
+ * In both cases, edits made after the lesson's question was written stay in branches of their own. The app can then
+ * tell that the settings have changed, and avoids grading students against an answer that may no longer be correct.
  */
 export function onlyShownBranch(run: SavedRun, info: RunInfo, hasGalleryLesson: boolean): SavedRun {
   if (run.shown === 0) return { ...run, branches: [] };
@@ -27,9 +27,9 @@ export function onlyShownBranch(run: SavedRun, info: RunInfo, hasGalleryLesson: 
   // Rename the file if it has a gallery scenario's name, because opening it would load that scenario's lesson.
   const file = scenarioName(run.file) === undefined ? run.file : "scenario.yaml";
   const source = before.length === 0 ? {} : { text: base.text, seed: base.seed, set: [] };
-  // `after` holds the edits made since the lesson's question was written. Do not merge them into one branch. A single
-  // branch that changed both the title and a setting would be treated as a new scenario, and the question would be
-  // assumed to be written for that new scenario.
+  // Keep each edit in `after` (the edits made since the question was written) as its own branch. The app treats a
+  // branch that changes both the title and the systems as a brand-new scenario, and assumes that the question was
+  // written for it. Merging the edits could produce such a branch.
   return withPath({ ...run, file, ...source }, after);
 }
 

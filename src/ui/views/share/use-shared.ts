@@ -17,8 +17,10 @@ const SLOW_NOTICE_DELAY_MS = 10_000;
 const POLL_INTERVAL_MS = 100;
 
 /**
- * Pauses playback and returns the data to share. While the engine has not reached the playhead, returns undefined, or
- * "late" after `SLOW_NOTICE_DELAY_MS`.
+ * Pauses playback and returns the data to share.
+ *
+ * The data is available only once the run has been simulated up to the current playback position. Until then, the
+ * result is undefined. It becomes the string "late" if the wait exceeds `SLOW_NOTICE_DELAY_MS`.
  */
 export function useShared(): Shared | "late" | undefined {
   const [shared, setShared] = useState<Shared | "late">();

@@ -42,9 +42,9 @@ export function visibleRowRange(
 ): VirtualRows {
   const total = Math.min(MAX_SCROLL_HEIGHT, count * rowHeight);
   const top = scrollTop / pxPerRow(count, height, rowHeight);
-  // In a list that would exceed `MAX_SCROLL_HEIGHT`, each row gets less scroll distance than its height. Near the ends
-  // of such a list, the extra rows rendered outside the viewport may not all fit in the scrollable area. Compute the
-  // range of rows that do fit.
+  // Compute the range of rows that can be rendered without sticking out of the top or bottom of the scrollable area.
+  // This matters only for a list that is compressed to fit `MAX_SCROLL_HEIGHT`. For example, if scrolling 10 px
+  // advances one 20 px row, then at `scrollTop` 40 there are four rows above the viewport but space for only two.
   const highest = Math.ceil(top - scrollTop / rowHeight - ROUNDING);
   const lowest = Math.floor(top + (total - scrollTop) / rowHeight + ROUNDING);
   const first = Math.max(0, Math.min(count, Math.max(highest, Math.floor(top) - OVERSCAN)));

@@ -55,7 +55,8 @@ export function Clients(props: Props): ReactNode {
   const isPhone = props.isPhone && !isGrouped;
   const sizeFor = (maxChars: number): number | undefined => nameSizeIn(side * 0.9, maxChars, side * 0.46);
   const common = sizeFor(Math.max(0, ...clients.map((id) => marks[id]!.length)));
-  // Small squares are too dense for labels. The inspector shows the details.
+  // Clients get small icons when many of them are packed together, which leaves no space for labels. The inspector
+  // shows the details instead.
   const isDense = side < textSize * 1.5;
   const letters = isPhone ? LABEL_CHARS_ON_PHONE : LABEL_CHARS;
   const line = textSize * LINE;
@@ -69,8 +70,11 @@ export function Clients(props: Props): ReactNode {
   return clients.map((client, index) => {
     const point = points[client];
     if (point === undefined) return null;
-    // With one system, all client icons use the font size that fits the longest name. With several systems, most icons
-    // show only a number, so size each name separately. Otherwise, one long name would shrink all of the numbers.
+    // Choose the font size for the text inside the client's icon:
+    //
+    // - With one system, icons show full names. All icons use the size that fits the longest name.
+    // - With several systems, icons omit the group prefix, which usually leaves just a number. Each icon is sized
+    //   separately, so that one long name does not shrink all the numbers.
     const nameSize = marks === names ? common : sizeFor(marks[client]!.length);
     const edge = point.x < width / 2 ? 4 - point.x : width - 4 - point.x;
     return (
@@ -181,7 +185,10 @@ interface ClientLabelProps {
   readonly client: number;
   readonly y: number;
   readonly textSize: number;
-  /** Offset of the view's nearest edge from the center of the square. */
+  /**
+   * Horizontal offset, in pixels, from the center of the client's icon to the nearer side of the topology view. It is
+   * negative for the left side.
+   */
   readonly edge: number;
   /**
    * Whether the phone layout is in use. If so, the label is always aligned to the nearer side of the topology view

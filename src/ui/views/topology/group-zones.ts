@@ -17,8 +17,8 @@ export interface GroupPart {
  */
 export interface Cell {
   /**
-   * The system's nodes in this cell. Undefined if the cell has only clients, because a partition separates them from
-   * all of the system's nodes.
+   * The system's nodes that are drawn in this grid cell. Undefined if the cell holds only clients. That happens when a
+   * network partition puts the clients on a side with none of the system's nodes.
    */
   readonly system: GroupPart | undefined;
   readonly clients: readonly GroupPart[];

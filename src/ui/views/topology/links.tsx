@@ -16,9 +16,10 @@ interface Props {
    */
   readonly messages: readonly Endpoints[] | undefined;
   /**
-   * Returns the index of the side of the network partition that a node is on, or -1 if it belongs to no single side. A
-   * link between two different sides is simply dashed. If an endpoint is at -1, the link is instead marked with a cross
-   * in each direction that is blocked.
+   * Returns the index of the side of the network partition that a node is on. Returns -1 for a node that is not
+   * confined to one side, such as one that can reach both.
+   *
+   * A link between two sides is drawn dashed. Any other link is drawn solid, with a cross for each blocked direction.
    */
   readonly sideOf: (node: number) => number;
   readonly selected: string;

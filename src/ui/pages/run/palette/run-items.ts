@@ -32,8 +32,11 @@ import { centerFaultMenu, type FaultTarget } from "../../../views/inject/fault-m
 import { groupsOf, isSystem } from "../../../run/data/groups.ts";
 
 /**
- * Maximum number of palette items per kind, so that the search is fast enough to run on every keystroke. The most
- * recently played items are kept. The key event kinds in `NARRATED_KINDS` use the higher limit.
+ * Limits on how many events of each kind the command palette lists, so that its search can run on every keystroke. The
+ * latest events that playback has reached are kept.
+ *
+ * - `MAX_NOTABLE_ITEMS` applies to leader changes, role changes, annotations, faults, and violations.
+ * - `MAX_ORDINARY_ITEMS` applies to frequent events, such as commits and client operations.
  */
 const MAX_NOTABLE_ITEMS = 2_000;
 const MAX_ORDINARY_ITEMS = 500;

@@ -163,7 +163,8 @@ export function estimateScale(
   const means = estimates.flatMap(({ value }) => value ?? []);
   const tops = [...estimates.map(({ high }) => high), ...deciles].flatMap((end) => end ?? []);
   const high = isProportionScale ? 1 : Math.max(0, ...means, ...tops);
-  // Ignore the lower confidence bounds, which can be impossible values such as a negative latency.
+  // The bottom of the axis depends only on the means. It ignores the lower confidence bounds, which can be impossible
+  // values such as a negative latency.
   const low = Math.min(0, ...means);
   return scaleLinear([low, high === low ? low + 1 : high], range);
 }

@@ -40,7 +40,8 @@ export function changeForm(
   if (kind === "list")
     return { kind, text: values.length > 0 && values.length <= 20 ? values.join(", ") : "" };
   if (form.kind !== "list") return { ...form, kind };
-  // A series cannot contain distributions or non-numeric values.
+  // Use the first and last numeric values of the list as the bounds of the `linear` or `log` range. Other values, such
+  // as distributions, cannot be bounds.
   const numbers = values.filter((value) => parseSliderQuantity(value) !== undefined);
   const [low = "", high = ""] = [numbers[0], numbers.at(-1)];
   return { kind, low, high, count: String(Math.max(2, values.length)) };
@@ -72,8 +73,10 @@ export function initialParamValues({
 }
 
 /**
- * Returns how many evenly spaced values a range can have so that all of them are integers. `steps` is the width of the
- * range. If no count from 3 to 8 works, returns 2, for just the two bounds.
+ * Chooses how many evenly spaced values to take from an integer range of width `steps`, so that every value is an
+ * integer. For example, 0..12 gets 5 values: 0, 3, 6, 9, and 12.
+ *
+ * Tries the counts from 3 to 8, starting with those near 5. Falls back to 2, which gives just the two bounds.
  */
 function countForIntegerSteps(steps: number): number {
   return [5, 4, 6, 7, 8, 3].find((count) => steps % (count - 1) === 0) ?? 2;

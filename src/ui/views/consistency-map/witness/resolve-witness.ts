@@ -33,8 +33,10 @@ export function resolveWitness(witness: LevelWitness, data: RunData): ResolvedWi
 }
 
 /**
- * Returns the operation to blame. The witness is a graph of ordering edges, such as "reads from", and the result is the
- * successful operation that the most edges point to. Ties, as in a cycle, go to the operation that completed last.
+ * Returns the operation to highlight as the cause of a consistency violation.
+ *
+ * `relations` are ordering edges between the operations, such as "reads from". The result is the successful operation
+ * with the most incoming edges. In a tie, as in a cycle, the operation that completed last wins.
  */
 function culpritOf(
   operations: readonly Operation[],

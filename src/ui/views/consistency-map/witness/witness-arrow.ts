@@ -63,7 +63,8 @@ export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Viewp
         [outX - 8, "end", middle],
       ],
     };
-  // If the operations overlap, go straight up next to the label.
+  // If the two bars overlap in time, draw an upward arrow as a straight vertical line, just to the right of the lower
+  // bar's label.
   const upX = from.labelEnd + 8;
   if (edge < 0 && upX >= to.x + 4 && upX <= Math.min(from.x + from.width, to.x + to.width) - 4)
     return {

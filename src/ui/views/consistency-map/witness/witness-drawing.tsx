@@ -80,7 +80,10 @@ export function WitnessDrawing({ witness, callerOf }: Props): ReactNode {
   );
 }
 
-/** Draws an operation. The one with the anomalous result is solid, like all violations. */
+/**
+ * Draws an operation as a labeled bar. The operation with the anomalous result (`isCulprit`) is filled with the color
+ * that the UI uses for violations.
+ */
 function Bar({
   bar: { x, y, width, labelX },
   label,

@@ -69,7 +69,8 @@ function drawFlows(scene: Scene, { density, edges, widthPx, fraction }: Columns,
   ] as const) {
     for (let gap = 0; gap + 1 < lanes.length; gap++) {
       const [top, bottom] = [lanes[gap]!.y, lanes[gap + 1]!.y];
-      // Scaled so that one message per ten pixels is visible and hundreds per pixel are still distinguishable.
+      // Convert messages per pixel to a shading level on a logarithmic scale. The factor of 4 tunes the scale so that
+      // one message per ten pixels is visible and hundreds per pixel are still distinguishable.
       const styleOf = (column: number): number =>
         stepOf((counts[gap * count + column]! / widthPx) * 4, FULL_INTENSITY_COUNT * 4, STEPS);
       drawRuns(edges, styleOf, (x, width, step) => {

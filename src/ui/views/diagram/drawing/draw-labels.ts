@@ -88,7 +88,8 @@ function lanesByPriority(
   selectedNode: number,
 ): readonly Lane[] {
   const maxHeight = Math.max(0, ...lanes.map(({ height }) => height));
-  // Lanes that the user has collapsed get no label.
+  // Skip lanes that are too short for a label, such as those that the user has collapsed, and lanes that are scrolled
+  // out of view.
   const named = lanes.filter(
     ({ y, height }) => height >= Math.min(textSize * 0.8, maxHeight / 2) && y >= plot.top && y <= plot.bottom,
   );
@@ -197,7 +198,8 @@ function roleLabel(scene: Scene, node: number, event: number): [string, string, 
   const maxWidth = (scene.isPhone ? PHONE_ROLE_WIDTH_EM : ROLE_WIDTH_EM) * scene.textSize;
   const short = formatPhase(phase, true);
   const candidates = scene.isPhone ? [short] : [formatPhase(phase), short];
-  // If no form fits, show only the role. The topology view has the full text.
+  // Use the longest description of the node's state that fits. If even the short one is too wide, a running node shows
+  // only its role. The topology view has the full text.
   const text =
     candidates.find((candidate) => scene.context.measureText(candidate).width <= maxWidth) ??
     (phase.status === "up" ? phase.role : short);

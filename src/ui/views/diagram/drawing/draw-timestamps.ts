@@ -16,7 +16,9 @@ const BUDGET_MS = 6;
 
 /**
  * Labels events with their logical timestamps if few enough are visible, skipping labels that would overlap. Always
- * labels the selected event. Returns false if the time budget ran out.
+ * labels the selected event.
+ *
+ * Returns false if labeling took longer than `BUDGET_MS` and stopped early. The caller should then draw another frame.
  */
 export function drawTimestamps(scene: Scene): boolean {
   if (scene.timestampOf === undefined) return true;

@@ -32,8 +32,8 @@ export class Search {
   readonly #filter: EventFilter | undefined;
   #classMatches = new Uint8Array(0);
   /**
-   * Sorted event indexes of the faults and operations whose text matches the query. An event that also matches by the
-   * name of its node, message, timer, or kind is left out, because it is already counted through `#classMatches`.
+   * Sorted event indexes of the faults and operations whose description matches the query. Events that `#classMatches`
+   * already matches by name are left out, so that `count` does not count them twice.
    */
   readonly #faults: number[] = [];
   readonly #operations: number[] = [];

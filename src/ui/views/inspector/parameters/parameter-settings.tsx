@@ -18,8 +18,8 @@ export function ParameterSettings(): ReactNode {
   );
   const isUnsolved = useIsUnsolvedExercise();
   useEffect(loadScenarioSchema, []);
-  // Do not parse the scenario until the schema has loaded. Parsing would slow down the first render, and playback
-  // updates would keep restarting that render before React could commit it.
+  // Skip parsing while the schema (`root`) is still loading, which keeps the component's first render fast. React
+  // restarts an unfinished render on every playback update, so a slow first render might never finish.
   const data = useMemo(() => root && parseScenarioText(text), [root, text]);
   const groups = useMemo(
     () =>

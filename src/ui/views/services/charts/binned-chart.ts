@@ -99,8 +99,9 @@ function createBinnedChart<T>(
       }
     },
     rows: () => rowsOf(all, { byBin: peaks, isReplicated }),
-    // Which quantities are charted depends on all the data so far, so `rowsOf` needs the whole series. Append the
-    // requested metrics sample to the series as a temporary last point, and then format that point.
+    // Reuse the chart's own formatting for the sample at index `row`: append the sample to the series as a temporary
+    // last point, build the chart rows, and format that last point. The sample alone is not enough, because `rowsOf`
+    // decides from the whole series which quantities to show.
     valuesAt: (row, isStale = false) => {
       const rows = rowsOf([...all, at(row, RATE_WINDOW_US)], {
         byBin: [...peaks, peaksAt(row, RATE_WINDOW_US)],
@@ -227,8 +228,8 @@ function queueRowsOf(all: readonly QueueLoad[], peaks: Peaks): readonly LoadRow[
       shapes: [...length.shapes, { variant: "limit", values: bound, label: "limit" }],
       format(bin) {
         const [current, peak] = length.format(bin);
-        // With several replicas, the text reads "replica peak" instead of "peak", which leaves no space for the
-        // in-flight count.
+        // Append the number of messages that are with consumers, as in "peak 40, 5 out". Omit it if the queue has
+        // several replicas, because their longer prefix, "replica peak", leaves no space.
         return [current, peaks.isReplicated ? peak : `${peak}, ${formatInteger(all[bin]?.out ?? 0)} out`];
       },
     },

@@ -42,7 +42,7 @@ export function LoadPlot({
     <>
       <defs>
         <pattern id="rungs" width="4" height="4" patternUnits="userSpaceOnUse">
-          {/* The tint keeps a bar visible if it is narrow enough to fall between two stripes. */}
+          {/* Retries are filled with vertical stripes on a translucent background. The background keeps a bar visible even if it is narrow enough to fall between two stripes. */}
           <rect width="4" height="4" fill="var(--flow)" fillOpacity="0.4" />
           <rect width="1.5" height="4" fill="var(--flow)" />
         </pattern>

@@ -33,8 +33,9 @@ export interface LoadRow {
   /** Upper bound of the scale. Default: the largest value. */
   readonly top?: number;
   /**
-   * Whether the primary value is misleading without the secondary text from `format`, such as a peak or the fraction of
-   * requests covered. If so, narrow screens show that text instead of the title.
+   * Whether the second line of text from `format` must always be shown, because the value on the first line is
+   * misleading without it. For example, a latency needs the fraction of requests that it covers. If set, narrow screens
+   * show the second line in place of the row's title.
    */
   readonly needsSecondaryText?: boolean;
   /** Whether this row shows a gauge reading, such as a queue length, rather than a rate. */
@@ -167,9 +168,9 @@ export function loadRowsOf(
       shapes: [{ variant: "line", values: attempts }],
       // Show two measures of retry amplification:
       //
-      // - The number of attempts per completed request. It rises late in a stall, because stalled requests have not
-      //   completed yet.
-      // - The ratio of all attempts to first attempts. It rises immediately.
+      // - The number of attempts per completed request. It is slow to react when the service stalls, because the
+      //   stalled requests have not completed yet.
+      // - The ratio of all attempts to first attempts. It reacts immediately.
       format: (bin) => [
         attempts[bin] === undefined ? "none completed" : `${attempts[bin].toFixed(1)} if completed`,
         first[bin]! > 0 ? `${(offered[bin]! / first[bin]!).toFixed(1)} sent per new` : "",

@@ -35,7 +35,8 @@ function UpdateHops({ operation }: Props): ReactNode {
   const nodes = useRun((state) => state.info?.nodes);
   const seenUs = usePlayhead((state) => state.seenUs);
   const all = useFollowed(query)?.hops.filter(({ sentUs }) => sentUs <= seenUs) ?? [];
-  // Skip the client's own requests, which are shown as attempts.
+  // List only the requests that servers sent. The `Waterfall` component above this one already shows the requests that
+  // the client sent.
   const hops = all.filter(({ from }) => from !== operation.node);
   const isEnqueued = all.some(({ to }) => nodes?.[to]?.isAsync === true);
   if (hops.length === 0 && !isEnqueued) return null;

@@ -23,8 +23,11 @@ export function outcomeAt(
   if (recovery.kind === "recovered") {
     if (timeUs < (recovery.lastRecoveryUs ?? recovery.faultEndUs + recovery.recoveryTimeUs)) return undefined;
     if (recovery.isWithoutEffect) return "unknown";
-    // A degraded recovery is not shown as valid. The summary marks a recovery as degraded if a harmful fault repeats,
-    // earlier requests never complete, or a system stays saturated.
+    // Return "valid" only for a full recovery. The run's summary rates a recovery as degraded in these cases:
+    //
+    // - A harmful fault keeps repeating.
+    // - Requests that were in flight at the recovery are still in flight at the end of the run.
+    // - A lasting fault keeps a system saturated.
     const { title } = formatRecovery(recovery);
     const conclusion = [summary, ...summary.others].find((one) => one.title === title);
     return conclusion?.status === "degraded" ? "inapplicable" : "valid";

@@ -79,9 +79,10 @@ export function cacheFacts(now: CacheLoad): readonly SampledFact[] {
 const MAX_CAPACITY_RATIO = 100;
 
 /**
- * Returns the scale for drawing a queue as a bar: `full` is the queue length at which the bar reaches its full size.
- * This is normally the queue's capacity. If the queue is unbounded, or its capacity is far greater than `longest`, it
- * is `longest` rounded up.
+ * Returns the scale for drawing a queue as a bar. `full` is the queue length at which the bar reaches its full size:
+ *
+ * - Normally, `full` is the queue's capacity, and `isBound` is true.
+ * - If the queue is unbounded or its capacity is far greater than `longest`, `full` is `longest` rounded up.
  *
  * @param longest - The greatest length that the queue has reached.
  */

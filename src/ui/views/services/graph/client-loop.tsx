@@ -151,7 +151,8 @@ function Clients({ layout, flows, paths, textSize: size }: Omit<FlowLabelsProps,
   const isSpacious = paths.interior.y1 - paths.interior.y0 > side + size * 2;
   const top = y - side / 2 - (isSpacious ? size * 0.6 : 0);
   const left = x - side / 2;
-  // Left-align a long name with its square, because there is more space on the right.
+  // The group's name is normally centered under its square icon. A long name starts at the icon's left edge instead,
+  // because there is more space on the right.
   const isLong = name.length > MAX_CENTERED_CHARS;
   const maxChars = Math.max(MAX_CENTERED_CHARS, (paths.interior.x1 - left) / (size * CHAR_WIDTH_EM));
   const { retries } = roundAttempts(flows);
@@ -224,8 +225,11 @@ interface Point {
 
 interface LoopPaths {
   /**
-   * The band for first attempts (as opposed to retries), in three consecutive pieces: into the clients, out of the
-   * clients, and out of the load balancer.
+   * The band for first attempts (as opposed to retries), in three pieces from left to right:
+   *
+   * 1. The requests that the workload generates, from the left edge to the clients' icon.
+   * 2. The requests that the clients actually send.
+   * 3. The requests that the load balancer forwards, if there is one.
    */
   readonly first: readonly [Flow, Flow, Flow];
   readonly retries: readonly [Flow, Flow];
@@ -242,8 +246,8 @@ interface LoopPaths {
   /** A point just right of where rejected requests turn back. */
   readonly turnsAt: Point;
   /**
-   * Responses are drawn as a band that leaves the system downward and then turns left toward the clients. This is a
-   * point on the left edge of the vertical part, next to which the label for late responses is placed.
+   * Anchor for the "late or duplicate" label. It lies on the left edge of the band of responses, halfway down the part
+   * that descends from the system.
    */
   readonly fallsAt: Point;
 }

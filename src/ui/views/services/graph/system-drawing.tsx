@@ -85,7 +85,10 @@ interface QueueRailsProps {
   readonly lanes: readonly number[];
   /** The backlog, in messages, at which a bar spans the full width of the drawing. */
   readonly full: number;
-  /** Whether the full width of the drawing represents the queue's capacity. If so, the left end is drawn closed. */
+  /**
+   * Whether `full` is the queue's capacity, rather than a scale derived from the longest backlog so far. If so, a
+   * vertical line at the left end marks the limit.
+   */
   readonly isBound: boolean;
   readonly box: Box;
 }

@@ -109,7 +109,10 @@ function sideOf(
   return SIDES.reduce((best, side) => (cost(side) < cost(best) ? side : best));
 }
 
-/** Overlap penalty, larger than any distance within the view. */
+/**
+ * Cost that `sideOf` adds to a label position for each node that the label covers, and for leaving the view. It exceeds
+ * any distance within the view, so avoiding overlap outweighs facing away from the other nodes.
+ */
 const OVERLAP_PENALTY = 100_000;
 
 interface Box {

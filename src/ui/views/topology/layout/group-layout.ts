@@ -140,8 +140,8 @@ function placeZones(
   const fit = zones.every((zone) => {
     const max = zone.cells.length;
     for (let rows = 1; rows <= Math.min(max, candidate.rows); rows++) {
-      // `force` is set when no layout fits in the view. In that case, accept the first arrangement of the systems that
-      // has at least as many rows as columns, even if nodes overlap.
+      // `force` is the last resort when no layout fits in the view. It accepts overlapping nodes, but only once there
+      // are enough rows to make the grid of systems roughly square.
       const found = placeRows(zone, rows, candidate, input, force && rows >= Math.sqrt(max));
       if (found === undefined) continue;
       found.forEach((cell) => add(cell, placed));
