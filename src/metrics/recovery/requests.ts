@@ -1002,7 +1002,7 @@ function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Fin
   const beforeUs = longestWithinUs(byStart, baselineStartUs, faultStartUs);
   const afterUs = maximum(longestUs.filter((_, row) => timesUs[row]! >= untilUs));
   // Normally, use the latency from before the fault. Also accept the later latency (`afterUs`) as normal if there is no
-  // earlier one, or if a permanent fault or load change may have slowed requests down for good.
+  // earlier one, or if a permanent fault or load change may have slowed requests down permanently.
   const typicalUs = isLasting || beforeUs === 0 ? Math.max(beforeUs, afterUs) : beforeUs;
   const limitUs = MIN_OVERDUE_US + MAX_LATENCY_FACTOR * typicalUs;
   const label = `the requests${formatOwner(group)}`;
