@@ -52,7 +52,10 @@ export function parseExactDuration(text: string | number): Result<number, Quanti
   }
   const us = Number(match[1]) * scale;
   if (!(us < Number.MAX_SAFE_INTEGER && us > -Number.MAX_SAFE_INTEGER)) {
-    return err({ problem: `"${shorten(String(text))}" is longer than 285 years`, accepted: DURATION_FORMS });
+    return err({
+      problem: `"${shorten(String(text))}" is longer than the maximum duration of 285 years`,
+      accepted: DURATION_FORMS,
+    });
   }
   return ok(us);
 }

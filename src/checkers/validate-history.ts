@@ -43,7 +43,11 @@ function findMismatch(
   if (model.operations.includes(operation.f)) return model.validate(operation);
   const known = model.transactions === undefined ? model.operations : [...model.operations, TRANSACTION];
   if (!ALL_OPERATIONS.includes(operation.f) && nearestName(operation.f, known) === undefined)
-    return { part: "f", problem: `no model has the operation ${operation.f}`, accepted: ALL_OPERATIONS };
+    return {
+      part: "f",
+      problem: `no model supports the operation "${operation.f}"`,
+      accepted: ALL_OPERATIONS,
+    };
   const problem = `${operation.f} is not an operation of the model ${model.name}`;
   return { part: "f", problem, accepted: known };
 }

@@ -132,7 +132,7 @@ const PROGRESS_INTERVAL_MS = 100;
 
 function byId<T extends { readonly id: string }>(list: readonly T[], id: string): T {
   const found = list.find((one) => one.id === id);
-  assert(found !== undefined, `the matrix has no ${id}`);
+  assert(found !== undefined, `unknown ID "${id}" in the experiment matrix`);
   return found;
 }
 

@@ -57,10 +57,10 @@ function findCompletions(entries: readonly HistoryEntry[]): Int32Array {
     const invoke = open.get(process) ?? -1;
     if (type === "invoke") {
       if (invoke >= 0)
-        throw new BugError(`process ${process} invokes again in entry ${index} before it completed`);
+        throw new BugError(`entry ${index}: process ${process} already has an operation in progress`);
       open.set(process, index);
     } else {
-      if (invoke < 0) throw new BugError(`entry ${index} completes what process ${process} has not invoked`);
+      if (invoke < 0) throw new BugError(`entry ${index}: process ${process} has no operation to complete`);
       completions[invoke] = index;
       open.set(process, -1);
     }

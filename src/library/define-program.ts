@@ -164,20 +164,19 @@ export function defineProgram<
       "contents",
       "a program that serves clients requires this function, which returns its keys and values",
     );
-  const { name, roles, roleOf, notes = [], contents, onDisk, onDisconnect } = handlers;
+  const { name, roles, notes = [] } = handlers;
+  const { init, onMessage, onTimer, onRestart, onDisk, onDisconnect, roleOf, contents } =
+    synchronous(handlers);
   const program: Program<S, M, OptionValues<O>> = {
     name,
     messages: Object.fromEntries(
       messages.map((kind) => [kind, CLIENT_MESSAGES[kind] ?? { family: "other" }]),
     ),
     timers,
-    init: (values, ctx) => definition.init(values, ctx),
-    onMessage: (state, from, message, ctx) => definition.onMessage(state, from, message, ctx),
-    onTimer: (state, timer, ctx, key) => definition.onTimer?.(state, timer, ctx, key),
-    onRestart: (durable, ctx, values) =>
-      definition.onRestart === undefined
-        ? definition.init(values, ctx)
-        : definition.onRestart(durable, ctx, values),
+    init,
+    onMessage,
+    onTimer: onTimer ?? (() => undefined),
+    onRestart: onRestart ?? ((_durable, ctx, values) => init(values, ctx)),
     display: { describe: (state) => ({ ...roleOf?.(state), rows: [] }), notes },
     safety: { invariants: invariants.map(toInvariant) },
     ...(onDisk && { disk: { onDisk } }),
@@ -190,6 +189,29 @@ export function defineProgram<
   );
   const schema = z.strictObject(Object.fromEntries(shape)) as z.ZodType as z.ZodType<OptionValues<O>>;
   return toCustomProgram(createProgramEntry({ program: withRoleNotes(program), options: schema }));
+}
+
+/**
+ * Wraps each handler so that it throws if it returns a promise. The rest of an `async` handler would run after the
+ * simulation, which would then pass its checks without having executed that code.
+ */
+function synchronous<T extends object>(handlers: T): T {
+  const wrap =
+    (name: string, handle: (...args: unknown[]) => unknown) =>
+    (...args: unknown[]): unknown => {
+      const result = handle.apply(handlers, args);
+      if (!(result instanceof Promise)) return result;
+      result.catch(() => undefined);
+      throw new TypeError(
+        `${name} returned a promise, but handlers must be synchronous; to wait, use ctx.setTimer`,
+      );
+    };
+  return Object.fromEntries(
+    Object.entries(handlers).map(([name, value]: [string, unknown]) => [
+      name,
+      typeof value === "function" ? wrap(name, value as () => unknown) : value,
+    ]),
+  ) as T;
 }
 
 /**

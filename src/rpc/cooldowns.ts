@@ -76,9 +76,9 @@ export function callerBurst({ layers, options: { policy } }: RpcClient, nowUs: n
 }
 
 /**
- * How many requests a rate limit window can be ahead of its average rate before it is reported as likely to exhaust its
- * quota. For example, with a quota of 1000 per minute, 500 requests are on pace after 30 s, and 520 are 20 ahead. For a
- * quota below 100, a tenth of the quota is used instead.
+ * The tolerance for predicting that a rate limit's quota will run out before its window ends, in requests. Example: with
+ * a quota of 1000 per minute, a steady client has used 500 after 30 s. If it has used 10 more than that, the quota is
+ * predicted to run out. For a quota below 100, the tolerance is a tenth of the quota.
  */
 const MAX_BORROWED_REQUESTS = 10;
 

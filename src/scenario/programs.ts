@@ -101,7 +101,9 @@ export function extendRegistry(added: readonly CustomProgram[]): Result<ProgramR
     const { name } = program;
     const { engine, entry } = (program as WrappedProgram)[DETAILS];
     if (engine !== ENGINE)
-      return err(`the program "${name}" was defined with ${engine}, but this is ${ENGINE}`);
+      return err(
+        `the program "${name}" was defined with ${engine}, but must use the running version, ${ENGINE}`,
+      );
     if (!Object.hasOwn(registry, name)) registry[name] = entry;
     else if (registry[name] !== entry) return err(`a program named "${name}" already exists`);
   }

@@ -69,8 +69,8 @@ export function faultSpansOf(
 }
 
 /**
- * Computing the start and end times of the faults scans all of the annotations (notes) that the run has added to its
- * trace. Once there are more annotations than this, the times are recomputed only when their number has grown by 10%.
+ * The cost of updating the faults' start and end times grows with the number of annotations in the run. Above this many
+ * annotations, the times are updated only when that number has grown by 10%.
  */
 const THROTTLE_THRESHOLD = 20_000;
 const notesAtUpdate = new WeakMap<Branch["sent"], number>();

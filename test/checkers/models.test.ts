@@ -207,14 +207,22 @@ it.each([
     /h:1:1: cas is not an operation of the model register[^]*read, get, write, put/,
   ],
   ["register", "{:process 0 :type :invoke :f :wirte :value 1}", /did you mean "write"/],
-  ["register", "{:process 0 :type :invoke :f :echo}", /no model has the operation echo[^]*acquire, add, /],
+  [
+    "register",
+    "{:process 0 :type :invoke :f :echo}",
+    /no model supports the operation "echo"[^]*acquire, add, /,
+  ],
   [
     "cas-register",
     "\n {:process 0 :type :invoke :f :cas :value 1}",
-    /h:2:2: a cas takes a pair of expected and new value, not 1[^]*\[expected, new\]/,
+    /h:2:2: the value of a cas must be an \[expected, new\] pair, not 1[^]*\[expected, new\]/,
   ],
-  ["kv", "{:process 0 :type :invoke :f :append :key 1 :value 5}", /append takes text, not 5/],
-  ["kv", "{:process 0 :type :invoke :f :cas :key 1 :value 5}", /a cas takes a pair/],
+  [
+    "kv",
+    "{:process 0 :type :invoke :f :append :key 1 :value 5}",
+    /the value of an append must be a string, not 5/,
+  ],
+  ["kv", "{:process 0 :type :invoke :f :cas :key 1 :value 5}", /a cas must be an \[expected, new\] pair/],
   [
     "kv",
     "{:process 0 :type :invoke :f :get :value {:key 1}} {:process 0 :type :ok :f :get :value {:key 1 :value 2}}",
@@ -223,7 +231,7 @@ it.each([
   [
     "register",
     "{:process 0 :type :invoke :f :write :value nil}\n{:process 0 :type :ok :f :write :value 7}",
-    /h:2:1: this write has no value in its invocation, .* must then be null, not 7/,
+    /h:2:1: the written value belongs in the invocation; this write .* must be null, not 7/,
   ],
   [
     "list-append",
@@ -233,9 +241,9 @@ it.each([
   [
     "set",
     "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value 3}",
-    /a read must return the elements, not 3/,
+    /a read must return a list or set of elements, not 3/,
   ],
-  ["queue", "{:process 0 :type :invoke :f :enqueue :value nil}", /an enqueued element must be another value/],
+  ["queue", "{:process 0 :type :invoke :f :enqueue :value nil}", /an enqueue requires a non-nil value/],
   ["counter", "{:process 0 :type :invoke :f :add :value nil}", /add takes a number, not /],
   ["counter", "{:process 0 :type :invoke :f :add :value 0.1}", /add takes a whole number, not 0.1/],
   [

@@ -74,7 +74,7 @@ it("distinguishes an infeasible constraint from running out of time", async () =
 });
 
 it.each([
-  [["sensitivity", "small.yaml", "--vary", "los=0..1"], 'no parameter and no path "los"'],
+  [["sensitivity", "small.yaml", "--vary", "los=0..1"], 'unknown parameter or scenario path "los"'],
   [
     [
       "optimize",

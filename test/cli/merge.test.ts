@@ -86,7 +86,9 @@ describe("the shards of a sweep", () => {
       "foreign.json: this shard is not from the same sweep as part-1.json: --vary loss=0,0.1 instead of loss=0,0.1,0.2",
     );
     write("old.json", read("part-1.json").replace(/lightcone\/[\d.]+/, "lightcone/0.1.0"));
-    expect(await problem("old.json")).toContain("old.json: written by lightcone/0.1.0; this is lightcone/");
+    expect(await problem("old.json")).toContain(
+      "old.json: this shard was written by lightcone/0.1.0 and must be merged with that version; lightcone/",
+    );
     expect(await problem("small.yaml")).toContain("this file is not a shard of a sweep");
     for (const length of [0, 5, 100])
       expect(await problem(write("head.json", read("part-1.json").slice(0, length)))).toContain(

@@ -125,6 +125,7 @@ it.each([
     record({ plugins: [{ file: "my plugin.js", sha256: "00", programs: ["gossip"] }] }),
     "requires --plugin 'my plugin.js', which defines gossip",
   ],
+  ["a.json", "", "a.json: the file is empty"],
   ["a.parquet", "PAR1", "the file is damaged"],
 ])("rejects a bad %s (%#)", async (file, content, problem) => {
   const { code, err } = await run("rerun", write(file, content));
@@ -152,4 +153,14 @@ it("records every flag that can change a result", async () => {
     const flags = command.options.map(({ long }) => long!);
     expect(flags.filter((flag) => !RECORDED_FLAGS.includes(flag) && !unrecorded.includes(flag))).toEqual([]);
   }
+});
+
+it("writes a trace again with --out", async () => {
+  const [first, second] = ["first.ndjson", "second.ndjson"].map((name) => join(path(), name)) as [
+    string,
+    string,
+  ];
+  await run("run", "consensus/first-election", "--trace", first);
+  expect(await run("rerun", first, "--out", second)).toMatchObject({ code: 0 });
+  expect(readFileSync(second, "utf8")).toBe(readFileSync(first, "utf8"));
 });

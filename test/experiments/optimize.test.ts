@@ -183,13 +183,23 @@ it.each([
 });
 
 it.each([
-  ["replicas", 0, '"replicas" requires its full path', "services.api.replicas"],
+  ["replicas", 0, '"replicas" must be written as a full path', "services.api.replicas"],
   ["2*slot", 2, '"slot" is not a varied parameter', "slots"],
   ["work + faults[1].for", 7, '"faults[1].for" is not a varied parameter', "faults[0].for"],
   ["slots-work", 0, 'unknown name "slots-work"; subtraction requires spaces around "-"', "slots - work"],
   ["latncy p99 of c1", 0, '"latncy p99" is neither a varied parameter nor a metric', "latency p99"],
-  ["work + latency p99", 7, "a metric must be the whole cost, not part of a formula", undefined],
-  ["2 * metric(messages)", 4, "a metric must be the whole cost, not part of a formula", undefined],
+  [
+    "work + latency p99",
+    7,
+    "a cost formula cannot contain a metric; use either a single metric or a formula of varied parameters",
+    undefined,
+  ],
+  [
+    "2 * metric(messages)",
+    4,
+    "a cost formula cannot contain a metric; use either a single metric or a formula of varied parameters",
+    undefined,
+  ],
   ["work > 2", 0, "a cost must be a number, but found a boolean", undefined],
   ["work + 5ms", 5, "a number and a duration cannot be combined with +", undefined],
   ["5", 0, "a cost must depend on a varied parameter or a metric", undefined],

@@ -72,9 +72,9 @@ describe("toOperations", () => {
   });
 
   it("throws if internally generated entries cannot be paired", () => {
-    expect(() => toOperations([entry(0, "ok", "read")])).toThrow(/has not invoked/);
+    expect(() => toOperations([entry(0, "ok", "read")])).toThrow(/has no operation to complete/);
     expect(() => toOperations([entry(0, "invoke", "read"), entry(0, "invoke", "read")])).toThrow(
-      /invokes again/,
+      /already has an operation in progress/,
     );
   });
 });

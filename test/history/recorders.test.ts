@@ -62,7 +62,9 @@ describe("processes", () => {
 it("rejects an unpaired info entry for a client operation, even from a process that invokes nothing", () => {
   const lines = [entry("alice", "invoke"), entry("alice", "ok"), entry("bob", "info")];
   const result = readRecording(lines.join("\n"), "h");
-  expect(!result.ok && result.error[0]!.problem).toMatch(/info of read by bob, which has no open operation/);
+  expect(!result.ok && result.error[0]!.problem).toMatch(
+    /bob completes read with info, but has no operation in progress/,
+  );
 });
 
 describe("timestamps", () => {

@@ -9,6 +9,7 @@ import {
   sweep,
   type CustomProgram,
 } from "../../src/index.ts";
+import { type Context } from "../../src/runtime/index.ts";
 
 /** Each node adds `increment` to its count at every tick. The first node leads from its second tick on. */
 function counter(increment: number): CustomProgram {
@@ -138,4 +139,31 @@ test("an exception in a handler is the cause of the rejection", async () => {
     },
   });
   await expect(simulate(scenario, { programs: [broken] })).rejects.toMatchObject({ cause, seed: "1" });
+});
+
+test.each<[string, (ctx: Context) => unknown]>([
+  [
+    'the delay of the timer "tick" must be a number of microseconds, not 5s',
+    (ctx) => ctx.setTimer("tick", "5s" as never),
+  ],
+  [
+    'the delay of the timer "tick" must be a number of microseconds, not NaN',
+    (ctx) => ctx.setTimer("tick", Number.NaN),
+  ],
+  [
+    "must be one of ok, fail, info, redirect, not OK",
+    (ctx) => ctx.respond(0, { session: 0, id: 0, outcome: "OK" as never }),
+  ],
+  ["onTimer returned a promise", () => Promise.resolve()],
+])("a handler that misuses its context fails with: %s", async (message, misuse) => {
+  const program = defineProgram({
+    ...minimal,
+    timers: ["tick"],
+    init(_, ctx) {
+      ctx.setTimer("tick", 1);
+      return {};
+    },
+    onTimer: (_state, _name, ctx) => misuse(ctx),
+  });
+  await expect(simulate(scenario, { programs: [program] })).rejects.toThrow(message);
 });

@@ -105,7 +105,7 @@ network: { latency: 1ms }`;
 clients: { users: { calls: orders, count: [c], script: [{ at: 100ms, client: c, cas: [k1, 999, 1] }, ${writes.join(", ")}] } }
 checks: ${checks}
 run: { until: 3s }`);
-      expect(summary).toMatchObject({ status: "degraded", title: "3 updates not yet delivered" });
+      expect(summary).toMatchObject({ status: "degraded", title: "3 updates still pending" });
     },
   );
 

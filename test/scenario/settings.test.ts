@@ -121,18 +121,15 @@ run: {until: 1s}
   it.each<[SettingText[], string[]]>([
     [
       [["network.los", "1"]],
-      ['--set network.los=1:0:0 the scenario has no parameter and no path "network.los" ~network.loss'],
+      ['--set network.los=1:0:0 unknown parameter or scenario path "network.los" ~network.loss'],
     ],
-    [
-      [["timeuot", "1s"]],
-      ['--set timeuot=1s:0:0 the scenario has no parameter and no path "timeuot" ~timeout'],
-    ],
+    [[["timeuot", "1s"]], ['--set timeuot=1s:0:0 unknown parameter or scenario path "timeuot" ~timeout']],
     [
       [["faults[7].at", "1s"]],
-      ['--set faults[7].at=1s:0:0 the scenario has no parameter and no path "faults[7].at" ~faults[0].at'],
+      ['--set faults[7].at=1s:0:0 unknown parameter or scenario path "faults[7].at" ~faults[0].at'],
     ],
-    [[["", "1s"]], ['--set =1s:0:0 the scenario has no parameter and no path ""']],
-    [[["a..b", "1"]], ['--set a..b=1:0:0 the scenario has no parameter and no path "a..b"']],
+    [[["", "1s"]], ['--set =1s:0:0 unknown parameter or scenario path ""']],
+    [[["a..b", "1"]], ['--set a..b=1:0:0 unknown parameter or scenario path "a..b"']],
     [[["network.loss", "3"]], ['--set network.loss=3:0:0 "3" is not a probability from 0 to 1']],
     [[["timeout", "soon"]], ['--set cluster.options.electionTimeout=soon:0:0 "soon" is not a duration']],
     [

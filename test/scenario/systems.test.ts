@@ -142,7 +142,7 @@ describe("a multi-system scenario is rejected", () => {
     [
       "that nobody calls",
       `${store}  spare: { program: raft }\n${people}`,
-      '6: no client or system calls the system "spare"',
+      '6: the system "spare" is unused; it must be called by a client or by another system',
     ],
     [
       "with a call to a system that is not there",
@@ -167,7 +167,7 @@ describe("a multi-system scenario is rejected", () => {
     [
       "with an invariant of a program that is not there",
       `${store}${people}checks: [primary-backup/log-matching]\n`,
-      '8: "primary-backup/log-matching" is an invariant of the program "primary-backup", which no system here runs: the closest match is "raft/log-matching"',
+      '8: "primary-backup/log-matching" is an invariant of the program "primary-backup", which this scenario does not use: the closest match is "raft/log-matching"',
     ],
     [
       "with a leader of nobody knows which",

@@ -82,7 +82,10 @@ export function lastOf<T>(list: AppendList<T>): T | undefined {
 
 /** Truncates the list to `length` values. Does nothing if it is no longer than that. */
 export function truncate<T>(list: AppendList<T>, length: number): void {
-  assert(length >= (list.fold?.count ?? 0), "cannot truncate a list below its folded prefix");
+  assert(
+    length >= (list.fold?.count ?? 0),
+    "cannot truncate values that foldList has already replaced with a summary",
+  );
   if (length < list.length) list.length = Math.max(0, length);
 }
 

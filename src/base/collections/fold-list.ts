@@ -16,7 +16,7 @@ const RETAINED_VALUES = 512;
  * list's length does not change. Neither does its hash, because each chunk's hash is cached before the chunk is freed.
  */
 export function foldList(list: AppendList<unknown>, count: number, result: unknown): void {
-  assert(count <= list.length, "cannot fold more values than the list contains");
+  assert(count <= list.length, "the number of values to summarize must not exceed the length of the list");
   const known = list.fold?.chunks ?? 0;
   const folded = Math.max(known, Math.floor((count - RETAINED_VALUES) / CHUNK_SIZE));
   if (list.spineShared) list.chunks = list.chunks.slice();

@@ -112,7 +112,11 @@ function newValueOf(cas: Operation): string {
 
 function findMismatch(operation: Operation): ModelMismatch | undefined {
   if (operation.f === "append" && typeof operation.input !== "string")
-    return { part: "input", problem: "append takes text", accepted: ['text, such as "x 0 1 y"'] };
+    return {
+      part: "input",
+      problem: "the value of an append must be a string",
+      accepted: ['text, such as "x 0 1 y"'],
+    };
   return findMisplacedValue(operation, { isRead: isGet(operation), isWrite: isPut(operation) });
 }
 

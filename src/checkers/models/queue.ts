@@ -40,13 +40,13 @@ function findQueueMismatch(operation: Operation): ModelMismatch | undefined {
   if (f === "drain" && type === "ok" && output !== null && !Array.isArray(output))
     return {
       part: "output",
-      problem: "a drain must return the elements",
+      problem: "a drain must return a list of the removed elements",
       accepted: ["[1 2]", "nil for none"],
     };
   if (operation.f !== "enqueue" || operation.input !== null) return undefined;
   return {
     part: "input",
-    problem: "nil means an empty queue, so an enqueued element must be another value",
+    problem: "nil is reserved for an empty queue, so an enqueue requires a non-nil value",
     accepted: ["any value but nil"],
   };
 }

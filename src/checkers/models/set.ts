@@ -47,7 +47,7 @@ function findMismatch(operation: Operation): ModelMismatch | undefined {
     return undefined;
   return {
     part: "output",
-    problem: "a read must return the elements",
+    problem: "a read must return a list or set of elements",
     accepted: ["[1, 2]", "#{1 2}", "nil for an empty set"],
   };
 }

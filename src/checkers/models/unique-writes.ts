@@ -187,13 +187,13 @@ export function findMisplacedValue(
   if (type === "ok" && kind.isWrite && input === null && output !== null)
     return {
       part: "output",
-      problem: `this ${f} has no value in its invocation, which is where the written value belongs; the value in its completion must then be null`,
+      problem: `the written value belongs in the invocation; this ${f} was invoked without a value, so its completion value must be null`,
       accepted: ["the written value in the invocation", "null"],
     };
   if (f !== "cas" || (Array.isArray(input) && input.length === 2)) return undefined;
   return {
     part: "input",
-    problem: "a cas takes a pair of expected and new value",
+    problem: "the value of a cas must be an [expected, new] pair",
     accepted: ["[expected, new]"],
   };
 }

@@ -153,7 +153,7 @@ function findStepMismatch(step: Value, style: TransactionStyle, isResult: boolea
   const names = ["r", WRITES[style]];
   if (!isList(step) || step.length !== 3) {
     const accepted = [`["r", key, value]`, `["${WRITES[style]}", key, value]`];
-    return { problem: "it must be a name, a key and a value", accepted, found: step };
+    return { problem: "expected a list of three items (operation, key, value)", accepted, found: step };
   }
   const [f, , value] = step as readonly [Value, Value, Value];
   if (typeof f !== "string" || !names.includes(f)) {
@@ -161,7 +161,7 @@ function findStepMismatch(step: Value, style: TransactionStyle, isResult: boolea
   }
   if (f === "w" && value === null) {
     return {
-      problem: "nil is the initial value, so a write requires another value",
+      problem: "nil is reserved for the initial value, so a write requires a non-nil value",
       accepted: ["a value"],
       found: step,
     };

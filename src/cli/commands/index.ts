@@ -121,7 +121,9 @@ export const COMMAND_GROUPS: readonly {
       {
         name: "fuzz",
         summary: "Search random faults and operations for a violation",
-        examples: ["fuzz known-bad/abd-no-write-back --time-limit 30s --out failing.yaml"],
+        examples: [
+          'fuzz known-bad/abd-no-write-back --set "checks=[linearizable]" --time-limit 30s --out failing.yaml',
+        ],
         load: async () => (await import("./fuzz/fuzz.ts")).defineFuzz,
       },
       {

@@ -57,9 +57,11 @@ export function defineRerun(command: Command, exit: (code: ExitCode) => void): v
       if (!record.ok) return exit(printInputErrors(record.error, flags.includes("--json")));
       const missing = checkPlugins(file, record.value?.rerun.plugins ?? [], plugin);
       if (missing.length > 0) return exit(printInputErrors(missing, flags.includes("--json")));
+      // The only file that `run` writes is its trace.
+      const outFlag = (record.value?.rerun.command ?? "run") === "run" ? "--trace" : "--out";
       const extra = [
         ...flags,
-        ...(out === undefined ? [] : ["--out", out]),
+        ...(out === undefined ? [] : [outFlag, out]),
         ...plugin.map((one) => `--plugin=${one}`),
       ];
       // A result file records the command that produced it. A file without that record (a scenario, saved run or trace)
@@ -123,7 +125,7 @@ function readRecord(name: string): Result<Recorded | undefined, readonly InputEr
     return err([{ file: name, line: 0, column: 0, problem: "there is no such file" }]);
   if (sidecar !== undefined && !existsSync(sidecar))
     return fail(
-      `there is no such file; rerun requires this metadata file, which --out writes next to ${name}. CSV from standard output or from the web app cannot be rerun`,
+      `there is no such file; rerun requires this metadata file, which was written next to ${name}. CSV from standard output or from the web app cannot be rerun`,
     );
   const bytes = readInput(file);
   if (!bytes.ok) return bytes;
@@ -147,6 +149,7 @@ function readRecord(name: string): Result<Recorded | undefined, readonly InputEr
  * scenario, saved run or trace, which needs no record because `lightcone run` opens it directly.
  */
 function explainMissingRecord(text: string, file: string): string | undefined {
+  if (text.trim() === "") return "the file is empty";
   if (/\.ya?ml$/.test(file) || isRunFile(text) || readTraceFile(text, file) !== undefined) return undefined;
   if (/^(?:.*,)?seed,fingerprint,/.test(text))
     return "CSV from standard output has no record of how it was computed; write it with --out, or save the --json output";

@@ -123,7 +123,9 @@ export function readHistoryFiles(
   if (paths.length === 1) return readHistoryInput(paths[0]!);
   if (paths.length > 0) return readAll(paths);
   const accepted = ["history.edn", "history.bincode", "jepsen.log", "T0.log", "client-1/operations.json"];
-  return err([{ file: path, line: 0, column: 0, problem: "there is no history in this folder", accepted }]);
+  return err([
+    { file: path, line: 0, column: 0, problem: "this folder contains no recognized history file", accepted },
+  ]);
 }
 
 /** Returns the files that make up the history in a directory, or undefined if `path` is not a directory. */

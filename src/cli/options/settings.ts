@@ -33,7 +33,7 @@ export function parseVaried(text: string): readonly [path: string, values: strin
   const [path, values] = splitAssignment(text);
   if (path === "" || values === undefined || values === "")
     throw new InvalidArgumentError(
-      `${path === "" ? "no parameter is named" : "no values are given"}; ${VARIED_FORMS}`,
+      `${path === "" ? "the parameter name is missing" : "no values are given"}; ${VARIED_FORMS}`,
     );
   return [path, values];
 }

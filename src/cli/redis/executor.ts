@@ -38,7 +38,7 @@ class WorkerMonitor {
     const text = [
       ...others.map(
         ([engine, count]) =>
-          `${pluralize(count, "worker")} of ${engine} cannot be used: this experiment requires ${ENGINE}`,
+          `${pluralize(count, "worker")} running ${engine} cannot be used: this experiment requires ${ENGINE}`,
       ),
       ...(this.#count > 0
         ? []

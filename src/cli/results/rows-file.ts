@@ -75,7 +75,7 @@ export class RowsReader {
       if (stats.isFIFO() || stats.isCharacterDevice())
         return err({
           ...location,
-          problem: "a shard is read more than once, so it cannot be a pipe or device",
+          problem: "a shard cannot be a pipe or device, because it has to be read more than once",
           accepted: ["a regular file"],
         });
       const lines = wholeLines(file);
@@ -117,7 +117,9 @@ export class RowsReader {
     const line = this.#lines.next().value;
     if (line === undefined || line.text === END) {
       if (this.#rows < this.#minRows)
-        throw this.#damaged(`it had ${pluralize(this.#minRows, "row")}, but now ends after this line`);
+        throw this.#damaged(
+          `it had ${pluralize(this.#minRows, "row")} when it was first read, but now ends after this line`,
+        );
       this.#isComplete ||= line !== undefined;
       this.#lines.return(undefined);
       return undefined;
@@ -155,7 +157,7 @@ export class RowsReader {
    * @throws DamagedRowsError if another row follows.
    */
   expectEnd(): void {
-    if (this.next() !== undefined) throw this.#damaged("this row follows the last run of the sweep");
+    if (this.next() !== undefined) throw this.#damaged("unexpected row after the last run of the sweep");
   }
 
   /** Closes the file and returns an error located at the last line read. */

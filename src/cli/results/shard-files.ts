@@ -67,7 +67,10 @@ function findForeign(readers: readonly RowsReader[]): InputError[] {
   const { engine } = first!.header;
   if (engine !== ENGINE)
     return [
-      shardError(first!, `written by ${engine}; this is ${ENGINE}, which may compute different results`),
+      shardError(
+        first!,
+        `this shard was written by ${engine} and must be merged with that version; ${ENGINE} may compute different results`,
+      ),
     ];
   return readers.flatMap((reader) => {
     const differences = differencesOf(reader.header, first!.header);

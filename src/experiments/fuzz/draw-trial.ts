@@ -107,7 +107,7 @@ export function branchTrial(
 
 function timeOf({ at }: RawScenario): number {
   const us = parseDuration(at as string);
-  assert(us.ok, "trials have plain times");
+  assert(us.ok, "the `at` time in a fuzz trial must be a fixed duration");
   return us.value;
 }
 

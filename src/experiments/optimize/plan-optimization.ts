@@ -144,7 +144,8 @@ const UNITS = [
   [parseBytes, 1],
 ] as const;
 
-const METRIC_IN_FORMULA = "a metric must be the whole cost, not part of a formula";
+const METRIC_IN_FORMULA =
+  "a cost formula cannot contain a metric; use either a single metric or a formula of varied parameters";
 
 /**
  * Parses the cost that an optimization minimizes. It has one of two forms:
@@ -210,7 +211,8 @@ function unknownParameter(
   const name = metricNameOf(text);
   if (knownMetric(name) !== undefined) return parseError(METRIC_IN_FORMULA, token, [], text);
   const paths = varied.filter((path) => path.endsWith(`.${text}`));
-  if (paths.length > 0) return parseError(`"${text}" requires its full path`, token, paths, text, paths[0]);
+  if (paths.length > 0)
+    return parseError(`"${text}" must be written as a full path`, token, paths, text, paths[0]);
   const nearest = nearestName(text, varied);
   return isWholeCost
     ? parseError(

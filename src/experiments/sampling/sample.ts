@@ -116,7 +116,7 @@ const TO_FRACTION = 1 / 4_294_967_296;
 export function sobolPoints(dimensions: number, count: number, from = 1): number[][] {
   assert(
     dimensions <= MAX_SOBOL_DIMENSIONS,
-    `the Sobol sequence has ${MAX_SOBOL_DIMENSIONS} dimensions here`,
+    `Sobol sampling supports at most ${MAX_SOBOL_DIMENSIONS} dimensions`,
   );
   const directions = Array.from({ length: dimensions }, (_, index) => directionsOf(index));
   return Array.from({ length: count }, (_, index) => {

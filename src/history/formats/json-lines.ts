@@ -69,7 +69,7 @@ function skipComma(cursor: Cursor, start: number): void {
   if (cursor.offset >= cursor.text.length) throw unterminatedArray(start);
   if (cursor.text[cursor.offset] !== ",") {
     const found = excerpt(cursor.text, cursor.offset);
-    throw new HistorySyntaxError(cursor.offset, `${found} does not belong between two entries`, {
+    throw new HistorySyntaxError(cursor.offset, `unexpected ${found} between two entries`, {
       found,
       accepted: [", or ]"],
     });

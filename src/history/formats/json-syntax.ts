@@ -130,7 +130,7 @@ function readString(cursor: Cursor): string {
     if (Number.isNaN(code) || code === 0x0a)
       throw new HistorySyntaxError(start, "this string is not closed before the end of its line");
     if (code < 0x20)
-      throw new HistorySyntaxError(offset, "a control character inside a string", {
+      throw new HistorySyntaxError(offset, "a control character inside a string must be escaped", {
         accepted: ["\\t, \\n or \\u00XX"],
       });
     if (code === 0x5c) {
@@ -208,7 +208,7 @@ function unexpected(
     return new HistorySyntaxError(start, `the file ends inside the ${kind} that begins here`, { accepted });
   }
   const found = excerpt(cursor.text, cursor.offset);
-  return new HistorySyntaxError(cursor.offset, `${found} does not belong in this ${kind}`, {
+  return new HistorySyntaxError(cursor.offset, `unexpected ${found} in this ${kind}`, {
     found,
     accepted,
   });

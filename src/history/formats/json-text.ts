@@ -116,7 +116,7 @@ function skipComma(cursor: Cursor, start: number, label: string, close: string):
   if (cursor.offset >= cursor.text.length) throw unterminated(start, label, close);
   if (cursor.text[cursor.offset] !== ",") {
     const found = excerpt(cursor.text, cursor.offset);
-    throw new HistorySyntaxError(cursor.offset, `${found} does not belong in ${label}`, {
+    throw new HistorySyntaxError(cursor.offset, `unexpected ${found} in ${label}`, {
       found,
       accepted: [",", close],
     });

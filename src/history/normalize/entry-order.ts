@@ -121,7 +121,7 @@ type PairingError = Pick<InputError, "problem" | "found" | "accepted">;
 function checkInvocation(entry: LocatedEntry, open: LocatedEntry | undefined): PairingError | undefined {
   if (open === undefined) return undefined;
   return {
-    problem: `${callerName(entry)} invokes ${entry.f} while its ${open.f} of line ${open.line} is still open`,
+    problem: `${callerName(entry)} invokes ${entry.f} before its ${open.f} in line ${open.line} has completed`,
     accepted: ["a completion (ok, fail or info) of the earlier operation first"],
   };
 }
@@ -135,7 +135,7 @@ function checkCompletion(
     const ended =
       before === undefined ? "" : `: its ${before.f} ended as ${before.type} in line ${before.line}`;
     return {
-      problem: `${entry.type} of ${entry.f} by ${callerName(entry)}, which has no open operation${ended}`,
+      problem: `${callerName(entry)} completes ${entry.f} with ${entry.type}, but has no operation in progress${ended}`,
       accepted: ["an invoke of the same process before it"],
     };
   }

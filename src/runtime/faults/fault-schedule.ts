@@ -51,7 +51,7 @@ function schedule(
   firstSequence: number,
   afterUs: number,
 ): void {
-  assert(faults.length <= FIRST_NEMESIS_SEQUENCE, "more than 32768 faults in one plan");
+  assert(faults.length <= FIRST_NEMESIS_SEQUENCE, "a plan must have at most 32768 faults");
   faults.forEach((planned, index) => {
     if (planned.atUs > afterUs) scheduleFault(cluster, planned, firstSequence + index);
   });

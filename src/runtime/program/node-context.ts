@@ -11,6 +11,8 @@ import { cancelTimer, setTimer } from "../node/timers.ts";
 import type { WrittenValue } from "../faults/fault.ts";
 import type { ClientEntry } from "../recording/recorder.ts";
 
+const OUTCOMES: readonly ClientResponse["outcome"][] = ["ok", "fail", "info", "redirect"];
+
 /** The implementation of `Context` for one node. */
 export class NodeContext implements Context {
   // The fields that every event reads come first, for cache locality: with a thousand nodes, memory access dominates
@@ -84,10 +86,19 @@ export class NodeContext implements Context {
   }
 
   respond(to: NodeId, response: ClientResponse): void {
+    if (!OUTCOMES.includes(response.outcome))
+      throw new BugError(
+        `the outcome of a response must be one of ${OUTCOMES.join(", ")}, not ${response.outcome}`,
+      );
     this.#cluster.send(this.self, to, replyOf(response));
   }
 
   setTimer(name: string, delayUs: number, key = 0): void {
+    // A custom program can pass anything, and NaN would corrupt the order of events.
+    if (typeof delayUs !== "number" || Number.isNaN(delayUs))
+      throw new BugError(
+        `the delay of the timer "${name}" must be a number of microseconds, not ${String(delayUs)}`,
+      );
     setTimer(this.#cluster, this.#node, name, delayUs, key);
   }
 

@@ -193,7 +193,7 @@ export function expandChecks(
         { ...unknownAt(path, "check", name, accepted), ...foreignInvariant(name, accepted), ...location },
       ];
     if (verdict === "valid" && violations.includes(name))
-      return [{ ...location, problem: `"${name}" is expected to be both valid and invalid` }];
+      return [{ ...location, problem: `"${name}" cannot be expected to be both valid and invalid` }];
     const invariants = aliases.get(name);
     if (invariants === undefined || verdict !== "invalid") return [];
     const problem = `"${name}" matches several checks: name the one that is violated`;
@@ -213,7 +213,7 @@ function foreignInvariant(name: string, accepted: readonly string[]): Partial<Di
   if (entry === undefined || !invariantNames(entry.program).includes(name)) return {};
   const similar = accepted.find((one) => one.endsWith(`/${property}`));
   return {
-    problem: `"${name}" is an invariant of the program "${program}", which no system here runs`,
+    problem: `"${name}" is an invariant of the program "${program}", which this scenario does not use`,
     ...(similar === undefined ? {} : { getHint: () => `the closest match is "${similar}"` }),
   };
 }

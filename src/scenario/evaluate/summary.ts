@@ -442,9 +442,8 @@ function concludeUnconfirmed({ discards = [], lostUpdates }: RunFacts): Conclusi
 
 function concludeUndelivered({ undelivered = 0 }: RunFacts): Conclusion | undefined {
   if (undelivered === 0) return undefined;
-  const detail =
-    "still queued, in flight, dead-lettered or on the disk of a crashed node at the end of the run";
-  return { status: "degraded", title: `${pluralize(undelivered, "update")} not yet delivered`, detail };
+  const detail = "queued, in flight, dead-lettered or on the disk of a crashed node at the end of the run";
+  return { status: "degraded", title: `${pluralize(undelivered, "update")} still pending`, detail };
 }
 
 /**

@@ -120,11 +120,14 @@ export const serviceMetrics: readonly Metric[] = [
     "arrived",
     "Requests that arrived at services, balancers, queues and streams, paused or not, including retries but not health checks or heartbeats. A request counts at each node on its way; select one system with `of`. Caches count hits and misses instead. A request that waits for the node's `cpuPerEvent` counts when its turn comes, unless it arrived during a pause.",
   ),
-  counterMetric(
-    "requests-retried",
-    "arrived-retries",
-    "The `requests` that were retries, hedges or redeliveries of their caller or of a balancer on their way. The calls that a service or cache makes for such a request are new requests, and so is a change that an outbox publishes again after its own restart. Duplicates made by the network are not retries.",
-  ),
+  {
+    ...counterMetric(
+      "requests-retried",
+      "arrived-retries",
+      "The `requests` that were retries, hedges or redeliveries of their caller or of a balancer on their way. The calls that a service or cache makes for such a request are new requests, and so is a change that an outbox publishes again after its own restart. Duplicates made by the network are not retries.",
+    ),
+    note: noteUncountedCaches,
+  },
   {
     ...sampledMetricFields(
       "requests-queued",
@@ -336,6 +339,16 @@ export function counterMetric(name: string, measure: string, description: string
     compute: (view) => counterIncrease(view, measure),
     whyNone: () => "none of these nodes runs a program that reports it",
   };
+}
+
+/** Warns that a count of arriving requests leaves out those at the selected caches, which do not report them. */
+function noteUncountedCaches(view: RunView): string {
+  const hasCache = view.cluster.nodes.some(
+    ({ id, program }) => program.forwarding?.isProxy === true && view.replicas?.has(id) !== false,
+  );
+  return hasCache && counterIncrease(view, "arrived-retries") !== null
+    ? "retries that arrive at a cache are not counted; compare `attempts` with `operations`"
+    : "";
 }
 
 function globalCounterMetric(name: string, measure: string, description: string): Metric {

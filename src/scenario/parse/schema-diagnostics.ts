@@ -123,6 +123,12 @@ export function unknownKey(path: Path, data: unknown): Diagnostic {
       names: accepted,
       getHint: () => misplacedKeyHint(path, data) ?? otherProgramHint(path),
     };
+  if (suggestion === "maxAttempts" && /retries$/i.test(key))
+    return {
+      ...unknown,
+      problem: `${problem}: "maxAttempts" includes the first attempt, so add 1`,
+      nearest: suggestion,
+    };
   return suggestion.includes(".")
     ? { ...unknown, getHint: () => nestedKeyHint(map, suggestion.split("."), data) }
     : { ...unknown, nearest: suggestion };

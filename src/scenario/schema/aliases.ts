@@ -8,6 +8,9 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   retries: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts", "requests-retried"],
   maxretries: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts", "most"],
   numretries: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts", "most"],
+  backoffmultiplier: ["multiplier"],
+  retryablestatuscodes: ["retryOn"],
+  maxpendingrequests: ["queueSize", "maxInFlight"],
   retrypolicy: ["retry", "retries", "policy.retry"],
   slidingwindowsize: ["window"],
   waitdurationinopenstate: ["openDuration"],
@@ -74,6 +77,7 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   upstream: ["calls", "consumer"],
   // Caches and queues
   coalesce: ["singleFlight"],
+  coalescing: ["singleFlight"],
   requestcoalescing: ["singleFlight"],
   maxentries: ["capacity"],
   maxitems: ["capacity", "maxInFlight", "maxLength"],
@@ -103,6 +107,7 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   get: ["read"],
   set: ["write"],
   put: ["write"],
+  produce: ["write"],
   // Terms for network settings, fault kinds and durations.
   delay: ["latency", "slow-link"],
   lag: ["latency", "consumer-lag max"],

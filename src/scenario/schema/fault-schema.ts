@@ -37,7 +37,11 @@ export const drift = z
     const ppm = match === null ? Number.NaN : Number(match[1]) * (match[2] === "%" ? 10_000 : 1);
     if (ppm > -1_000_000 && ppm <= 1_000_000_000) return ppm;
     const params = { found: JSON.stringify(value), accepted: ["200ppm", "-200ppm", "0.1%"] };
-    context.addIssue({ code: "custom", message: `${JSON.stringify(value)} is not a drift`, params });
+    context.addIssue({
+      code: "custom",
+      message: `${JSON.stringify(value)} is not a valid clock drift rate`,
+      params,
+    });
     return z.NEVER;
   })
   .meta({ type: "string", title: "a drift", forms: ["200ppm", "-200ppm", "0.1%"] })

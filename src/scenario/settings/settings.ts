@@ -74,7 +74,7 @@ function unknownPath(yaml: ScenarioData, name: string): SettingError {
   const params = [...paramPaths(yaml.data).keys()];
   const nearest = nearestName(name, params) ?? nearestPath(name, yaml.data);
   return {
-    problem: `the scenario has no parameter and no path "${name}"`,
+    problem: `unknown parameter or scenario path "${name}"`,
     found: name,
     accepted: [...params, "a path such as network.loss, cluster.options.… or faults[0].at"],
     ...(nearest === undefined ? {} : { nearest }),

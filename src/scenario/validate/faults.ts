@@ -158,7 +158,13 @@ function checkGroups(fault: FaultEntry, path: Path): Diagnostic[] {
     if (shared !== undefined)
       return [{ path: errorPath, problem: `"${shared}" is in two groups of the partition`, found: shared }];
     if (!group.includes("all")) return [];
-    return [{ path: errorPath, problem: `"all" leaves no replica for the other groups`, found: "all" }];
+    return [
+      {
+        path: errorPath,
+        problem: `"all" cannot be used in a partition group, because the other groups would have no replicas`,
+        found: "all",
+      },
+    ];
   });
 }
 
@@ -171,7 +177,13 @@ function checkLinkEndpoints(fault: FaultEntry, path: Path): Diagnostic[] {
     const names = new Set([...ends.from, ...ends.to]);
     const [name] = names;
     if (names.size === 1 && !MULTI_NODE_SELECTORS.includes(name!))
-      return [{ path: [...path, key], atKey: true, problem: `there is no link from "${name}" to itself` }];
+      return [
+        {
+          path: [...path, key],
+          atKey: true,
+          problem: `a link must connect two different nodes, but both ends are "${name}"`,
+        },
+      ];
   }
   return [];
 }

@@ -167,7 +167,7 @@ function checkParams({ params = {} }: Sections, yaml: DataToValidate): Diagnosti
     return [
       {
         path: ["params", name, "path"],
-        problem: `the scenario has no path "${params[name]!.path}"`,
+        problem: `unknown scenario path "${params[name]!.path}"`,
         found: params[name]!.path,
         accepted,
         nearest: nearestPath(params[name]!.path, yaml.data),

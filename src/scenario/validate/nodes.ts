@@ -99,7 +99,7 @@ function checkSameCallees({ calls }: ProgramEntry, common: unknown, own: unknown
     .filter(({ system }) => !callees.includes(system))
     .map(({ at, system }) => ({
       path: [...path, ...at],
-      problem: `this node cannot call "${system}", because the other nodes of its system do not; move the node to a separate system`,
+      problem: `this node cannot call "${system}", because the other nodes in its system do not call "${system}"; move this node to a separate system`,
       found: system,
       accepted: callees,
     }));

@@ -80,7 +80,7 @@ function checkCalls({ systems, groups, areClientsKnown }: Nodes): Diagnostic[] {
     ...unused.map(({ name, path }) => ({
       path,
       atKey: true,
-      problem: `no client or system calls the system "${name}"`,
+      problem: `the system "${name}" is unused; it must be called by a client or by another system`,
       found: name!,
       accepted: [`clients with calls: ${name}`],
     })),

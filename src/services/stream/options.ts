@@ -122,7 +122,7 @@ export const streamOptions = z.strictObject({
             .optional()
             .describe("Maximum number of messages retained per partition. The oldest are deleted first."),
         })
-        .refine((config) => Object.keys(config).length > 0, "a retention requires `duration` or `messages`")
+        .refine((config) => Object.keys(config).length > 0, "`retention` requires `duration` or `messages`")
         .transform((config): Retention => ({
           duration: config.duration ?? Infinity,
           messages: config.messages ?? Infinity,

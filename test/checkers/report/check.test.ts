@@ -40,7 +40,7 @@ describe("checkHistory", () => {
   });
 
   it.each([
-    ["a history that is none", [read(1)[1]!], "register", /^history:1:1: ok of read by bob/],
+    ["a history that is none", [read(1)[1]!], "register", /^history:1:1: bob completes read with ok/],
     [
       "a model that does not exist",
       write,

@@ -31,10 +31,10 @@ describe("transaction validation", () => {
     [
       "list-append",
       "[[:append 1 2] 3]",
-      "h.edn:1:1: micro-operation 2 of this transaction: it must be a name, a key and a value, not 3",
+      "h.edn:1:1: micro-operation 2 of this transaction: expected a list of three items (operation, key, value), not 3",
     ],
     ["list-append", "[[:append 1]]", "h.edn:1:1: micro-operation 1 of this transaction: it must be a name"],
-    ["rw-register", "[[:w :x nil]]", "so a write requires another value"],
+    ["rw-register", "[[:w :x nil]]", "so a write requires a non-nil value"],
     ["list-append", "[[:w :x 1]]", 'in a list-append history, it must be a read or a write, not "w"'],
     ["list-append", "[[:apend :x 1]]", 'not "apend"\n  did you mean "append"?\n  expected: r, append'],
   ])("%s: %s", (model, value, report) => {

@@ -73,7 +73,9 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
     process.emit("SIGINT", "SIGINT");
     const { code, err } = await sweep;
     expect(code).toBe(2);
-    expect(err).toContain(`4 workers of lightcone/0.1.0 cannot be used: this experiment requires ${ENGINE}`);
+    expect(err).toContain(
+      `4 workers running lightcone/0.1.0 cannot be used: this experiment requires ${ENGINE}`,
+    );
     expect(err).toContain(`no worker of ${ENGINE} is connected yet`);
     expect(await tasks("wait")).toBe(0);
     expect(await server.withClient((redis) => redis.keys("experiment-*"))).toEqual([]);

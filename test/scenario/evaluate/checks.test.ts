@@ -112,7 +112,10 @@ describe("a check that expects a violation", () => {
     ["liniarizable: invalid", 'unknown check "liniarizable"'],
     ["raft/*: invalid", '"raft/*" matches several checks: name the one that is violated'],
     ["linearizable: vaild", 'unknown verdict "vaild"'],
-    ["linearizable: invalid, linearizable: valid", '"linearizable" is expected to be both valid and invalid'],
+    [
+      "linearizable: invalid, linearizable: valid",
+      '"linearizable" cannot be expected to be both valid and invalid',
+    ],
   ])("rejects %s", (checks, problem) => {
     const parsed = parseScenario(withChecks(checks), "t.yaml");
     expect(parsed.ok ? [] : parsed.error.map((error) => error.problem)).toEqual([problem]);

@@ -313,7 +313,7 @@ describe("settings and faults from links and command lines", () => {
 
   it("reject an old parameter name if the scenario lacks the new one", () => {
     expect(parseScenario(scenario(2, "{}"), "test.yaml", { set: [["room", "4"]] })).toMatchObject({
-      error: [{ problem: 'the scenario has no parameter and no path "room"' }],
+      error: [{ problem: 'unknown parameter or scenario path "room"' }],
     });
   });
 

@@ -291,7 +291,7 @@ const malformed: readonly (readonly [
       '7:31 unknown node "leader"',
       "7:50 the message is sent at 1ms, not before the fault at 1ms",
       "8:54 the duration must be greater than 0",
-      '9:16 there is no link from "n1" to itself',
+      '9:16 a link must connect two different nodes, but both ends are "n1"',
       '9:65 unknown message type "AppendEntry" ~AppendEntries',
       '10:5 "sent" is missing',
     ],
@@ -352,10 +352,7 @@ const malformed: readonly (readonly [
   [
     "params that set nothing",
     `${HEAD}params:\n  a: { path: network.los }\n  b: { path: "faults[0].at" }\n`,
-    [
-      '6:14 the scenario has no path "network.los" ~network.loss',
-      '7:14 the scenario has no path "faults[0].at"',
-    ],
+    ['6:14 unknown scenario path "network.los" ~network.loss', '7:14 unknown scenario path "faults[0].at"'],
   ],
   [
     "params with too many limits",
@@ -415,7 +412,7 @@ const malformed: readonly (readonly [
     [
       '6:38 "n2" is in two groups of the partition',
       '7:42 "rest" is in two groups of the partition',
-      '8:34 "all" leaves no replica for the other groups',
+      '8:34 "all" cannot be used in a partition group, because the other groups would have no replicas',
     ],
   ],
   [
@@ -429,7 +426,10 @@ const malformed: readonly (readonly [
   [
     "links from a node to itself",
     `${HEAD}faults: [{ at: 1ms, cut: [n1, n1] }, { at: 1ms, packet-loss: [leader, leader], probability: 1 }, { at: 1ms, cut: [random, random] }]\n`,
-    ['5:21 there is no link from "n1" to itself', '5:49 there is no link from "leader" to itself'],
+    [
+      '5:21 a link must connect two different nodes, but both ends are "n1"',
+      '5:49 a link must connect two different nodes, but both ends are "leader"',
+    ],
   ],
   [
     "faults that change nothing",

@@ -129,3 +129,9 @@ it.each(["warm", "warmUp", "preload"])("explains how to fill a cache instead of 
   );
   expect(errorsOf(source)[0]!.problem).toContain('start "rate" with a ramp');
 });
+
+it("says that a number of retries is one less than maxAttempts", () => {
+  expect(errorsOf(SOURCE.replace("1/s", "1/s, policy: { retry: { maxRetries: 2 } }"))).toMatchObject([
+    { problem: expect.stringContaining("so add 1"), nearest: "maxAttempts" },
+  ]);
+});

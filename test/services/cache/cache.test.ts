@@ -36,6 +36,27 @@ describe("a cache in front of a service with a latency of 1 s", () => {
     ]);
   });
 
+  it("shortens the TTL with ttlJitter, by at most that fraction", () => {
+    // The entry is stored at 2 s, so it expires between 4.5 s and 7 s.
+    const lastResponse = (atMs: number): unknown =>
+      collectResponses(before("ttl: 5s, ttlJitter: 50%"), people([1000, "read: a"], [atMs, "read: a"])).at(
+        -1,
+      );
+    expect(lastResponse(4_400)).toEqual(["a", 4_400]);
+    expect(lastResponse(6_999)).toEqual(["a", 7_999]);
+  });
+
+  it("is named in a caveat of requests-retried, which does not count its requests", () => {
+    const { metricNotes } = runOf(
+      before("ttl: 5s"),
+      twice,
+      "metrics: [requests-retried, requests-retried of t]",
+    ).result();
+    expect(metricNotes).toEqual({
+      "requests-retried": expect.stringContaining("at a cache are not counted"),
+    });
+  });
+
   it("resets the TTL on each hit with slidingTtl", () => {
     const often = people(...[1, 6, 10, 14, 20].map((s) => [1000 * s, "read: a"] as const));
     expect(collectResponses(before("ttl: 5s"), often).map(([, at]) => at)).toEqual([

@@ -147,7 +147,7 @@ function formatPrecisionStatus(
   const stopNote = ended === undefined ? "" : `stopped early: ${STOP_REASON_TEXT[ended]}`;
   if (precision === undefined) return stopNote === "" ? "all requested runs finished" : stopNote;
   if (Object.keys(result.metrics).length === 0)
-    return `not applicable: the scenario names no metrics (see --metric)${stopNote === "" ? "" : `; ${stopNote}`}`;
+    return `not applicable: the scenario has no metrics (add one with --metric)${stopNote === "" ? "" : `; ${stopNote}`}`;
   const target = formatPrecision(precision, Object.keys(result.metrics));
   const slowestNote = slowest === undefined ? "" : `; ${slowest} needs the most runs`;
   if (isPrecise === true) return `${target} reached${slowestNote}`;

@@ -131,7 +131,7 @@ const NO_METRIC_ERROR: InputError = {
   file: "--metric",
   line: 0,
   column: 0,
-  problem: "the scenario names no metrics",
+  problem: "at least one metric is required; pass --metric or add `metrics` to the scenario",
   accepted: ['--metric "latency p99"'],
 };
 

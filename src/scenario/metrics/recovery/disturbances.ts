@@ -232,7 +232,7 @@ function derive(cluster: Cluster): Derived {
   );
   const isSetting = ({ fault }: Note): boolean =>
     fault!.fault.do === "load" || fault!.fault.do === "reconfigure";
-  const spares = started.find((note) => stopsSpares(note, cluster));
+  const spares = started.find((note) => isInitialCrash(note, cluster));
   const sparePeriods = spares === undefined ? [] : faultPeriods(cluster, notes, [spares], endsUs);
   const faultNotes = started.filter(
     (note) => note !== spares && !isSetting(note) && !isRepair(note.fault!.fault, cluster),
@@ -278,10 +278,10 @@ function derive(cluster: Cluster): Derived {
 }
 
 /**
- * Returns whether a note is the crash at time 0 that implements `initiallyDown`. That crash is the initial state of the
+ * Returns whether a recorded fault is the crash at time 0 that implements `initiallyDown`. That crash is the initial state of the
  * run, not a fault.
  */
-function stopsSpares({ fault, timeUs }: Note, { nodes }: Cluster): boolean {
+function isInitialCrash({ fault, timeUs }: Note, { nodes }: Cluster): boolean {
   return timeUs === 0 && fault?.fault.do === "crash" && fault.nodes.every((id) => nodes[id]!.spec.isSpare);
 }
 

@@ -22,7 +22,7 @@ export const deliveryMetrics: readonly Metric[] = [
       "lost",
       "Updates that were acknowledged, or took effect elsewhere, but are missing from the log of the store's latest leader, and compare-and-sets that fail in it but succeed in another store. Updates that are in flight, queued or on the disk of a crashed node are not lost, unless a new leader has replaced that node. Stores behind a call with `only: reads` or `probability` are left out.",
     ),
-    note: describeBypassedStores,
+    note: (view) => [describeBypassedStores(view), describePending(view)].filter(Boolean).join("; "),
     whyNone: (view) => describeBypassedStores(view) || undefined,
   },
   anomalyMetric(
@@ -36,6 +36,11 @@ export const deliveryMetrics: readonly Metric[] = [
     "Updates that first took effect after another update of the same key that started after their acknowledgment.",
   ),
 ];
+
+function describePending(view: RunView): string {
+  const hasPending = deliveriesIn(view).some(({ isRequired, pending }) => isRequired && pending.length > 0);
+  return hasPending ? "counts lost updates only; others are still queued, in flight or dead-lettered" : "";
+}
 
 function anomalyMetric(name: string, anomaly: Anomaly, description: string): Metric {
   const why = (view: RunView): string | undefined =>

@@ -24,7 +24,7 @@ export class Columns {
   append(chunk: TraceColumns): void {
     if (chunk.count === 0) return;
     if (chunk.from !== this.length) {
-      throw new Error(`records from ${chunk.from} cannot follow ${this.length} records`);
+      throw new Error(`the next trace chunk must start at index ${this.length}, not ${chunk.from}`);
     }
     this.#reserve(this.length + chunk.count);
     this.timeUs.set(chunk.timeUs, this.length);

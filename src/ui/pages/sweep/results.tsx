@@ -65,7 +65,7 @@ export function Results({
   if (measure === undefined)
     return (
       <p className="sweep-empty">
-        This scenario names no metrics, checks or claims: there is nothing to compare. Add{" "}
+        This scenario has no metrics, checks or claims, so there is nothing to compare. Add{" "}
         <code>metrics</code> to it.
       </p>
     );

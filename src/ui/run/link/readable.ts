@@ -51,7 +51,7 @@ export function fromReadable(
   if (!seenUs.ok) return seenUs;
   if (event !== undefined && !/^\d{1,15}$/.test(event)) return err(`"${event}" is not an event number`);
   const selected = select === undefined ? selection : parseSelection(select, nodes);
-  if (selected === undefined) return err(`there is nothing called "${select}" to select`);
+  if (selected === undefined) return err(`cannot select "${select}": it is not part of this run`);
   return ok({
     timeUs: timeUs.value,
     ...(event === undefined ? (at === undefined ? { event: -1 } : {}) : { event: Number(event) }),
@@ -74,7 +74,7 @@ export function versionOf(engine: string): string {
 function parseTime(text: string): Result<number, string> {
   const us = parseDuration(text);
   if (us.ok && us.value >= 0) return us;
-  return err(us.ok ? `"${text}" is before the start` : us.error.problem);
+  return err(us.ok ? `the time "${text}" must not be negative` : us.error.problem);
 }
 
 function parseSelection(value: string, nodes: readonly string[]): Selection | undefined {

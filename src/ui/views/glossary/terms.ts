@@ -122,7 +122,7 @@ export const terms: readonly Term[] = [
   {
     names: ["partition", "network partition"],
     description:
-      "A network failure in which groups of nodes keep running but cannot communicate with each other.",
+      "A network failure in which groups of nodes keep running but cannot communicate with each other. In a stream, a partition is instead one of the ordered logs that hold its messages.",
     lesson: "consensus/leader-partition",
   },
   {

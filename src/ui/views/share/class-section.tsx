@@ -11,6 +11,7 @@ import { useView } from "../../run/state/view-store.ts";
 import { DownloadRun } from "./downloads.tsx";
 import { onlyShownBranch } from "./shown-branch.ts";
 import { toAbsoluteUrl } from "./use-shared.ts";
+import { setShareOpen } from "./share-store.ts";
 
 /** Student permissions, as pairs of URL keyword and label. */
 const PERMISSIONS = [
@@ -89,7 +90,7 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
       </label>
       <p className="share-actions">
         <ClassLinkButton state={prepared} />
-        <a className="textual second" href="#/class">
+        <a className="textual second" href="#/class" onClick={() => setShareOpen(false)}>
           Collect answers
         </a>
       </p>

@@ -37,7 +37,7 @@ test("preserves records that are appended in several chunks", () => {
 
 test("rejects a noncontiguous chunk, which would belong to another run", () => {
   expect(() => columnsOf([{ timeUs: 0, node: 0 }]).append(chunkOf([{ timeUs: 1, node: 0 }], 5))).toThrow(
-    "cannot follow",
+    "the next trace chunk must start at index",
   );
 });
 

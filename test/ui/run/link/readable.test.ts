@@ -79,10 +79,10 @@ test("returns no readable URL for state that requires a packed link", () => {
 test("names the invalid value in a URL parameter", () => {
   const wrong = [
     [{ at: "soon" }, '"soon" is not a duration'],
-    [{ at: "-1s" }, '"-1s" is before the start'],
+    [{ at: "-1s" }, 'the time "-1s" must not be negative'],
     [{ at: "1s", event: "-3" }, '"-3" is not an event number'],
-    [{ select: "n9" }, 'there is nothing called "n9" to select'],
-    [{ select: "link.n1.n9" }, 'there is nothing called "link.n1.n9" to select'],
+    [{ select: "n9" }, 'cannot select "n9": it is not part of this run'],
+    [{ select: "link.n1.n9" }, 'cannot select "link.n1.n9": it is not part of this run'],
   ] as const;
   for (const [words, error] of wrong)
     expect(fromReadable({ name: "a/b", ...words }, known)).toEqual({ ok: false, error });

@@ -88,7 +88,7 @@ describe("connections", () => {
   });
   it("cannot be removed if that leaves a store without callers", () => {
     expect(() => after(text, (data) => disconnect(data, "orders", "store"))).toThrow(
-      "no client or system calls",
+      "is unused; it must be called by a client or by another system",
     );
   });
   it("are rejected with an explanation if they form a cycle", () => {

@@ -73,7 +73,7 @@ export async function runSensitivityAnalysis(
   const { source, columns, units } = prepared.value;
   const scenarioMetrics = columns.results.flatMap(({ kind, name }) => (kind === "metric" ? [name] : []));
   const metrics = requestedMetrics.length > 0 ? requestedMetrics : scenarioMetrics;
-  if (metrics.length === 0) return "The scenario names no metrics. Name one to measure.";
+  if (metrics.length === 0) return "The scenario has no metrics. Enter a metric to measure.";
   const factors = resolved.value;
   const common = { seeds: 1, confidence: 0.95 };
   const search = new Sensitivity({
