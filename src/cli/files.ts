@@ -66,9 +66,9 @@ export function readScenarioFile(
   return err(bytes.error.map((error) => ({ ...error, ...(nearest === undefined ? {} : { nearest }) })));
 }
 
-/** Resolves a name from `lightcone list` to its file. An existing path takes precedence. */
+/** Resolves a name from `lightcone list` to its file, with or without `scenarios/` and `.yaml`. An existing path takes precedence. */
 export function scenarioPath(name: string): string {
-  const inGallery = `${scenarioFolder}/${migrateScenarioName(name.replace(/\.yaml$/, ""))}.yaml`;
+  const inGallery = `${scenarioFolder}/${migrateScenarioName(name.replaceAll(/^scenarios\/|\.yaml$/g, ""))}.yaml`;
   return !pipedInputs.has(name) && !existsSync(name) && existsSync(inGallery) ? inGallery : name;
 }
 

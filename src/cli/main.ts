@@ -28,6 +28,11 @@ try {
   const { execute } = await import("./command-line.ts");
   process.exitCode = await execute(process.argv.slice(2));
   await pollSignals();
+  // A plugin can leave a timer or a socket open, which would keep the process alive.
+  setInterval(
+    () => process.stdout.writableLength + process.stderr.writableLength === 0 && process.exit(),
+    GRACE_MS / 2,
+  ).unref();
   if (Cancellation.isSignalLate)
     process.stderr.write("The signal came too late to stop the command: the output is complete.\n");
   // After a signal, exit once the grace period ends even if stdout still has unread output, which would otherwise keep

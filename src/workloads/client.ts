@@ -1,4 +1,5 @@
 import {
+  BugError,
   countBetween,
   DenseMap,
   PersistentMap,
@@ -430,6 +431,11 @@ class Client {
   onEnd(state: ClientState, ended: CallResult | undefined, ctx: Context): void {
     if (ended === undefined) return;
     const { session, call, type, value, error } = ended;
+    // Such a response would count as a success, because it is how a store reports a failed comparison.
+    if (type === "fail" && hasDefiniteResult(ended) && call.f !== "cas")
+      throw new BugError(
+        `a "fail" response to a ${call.f} requires an \`error\`; only a cas can fail without one`,
+      );
     state.outcomes[type]++;
     if (type === "ok") state.seen.set(call.key, this.#workload.generator.resultOf(call, value));
     const entry = entryOf(type, session, call, value);

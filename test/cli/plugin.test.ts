@@ -91,6 +91,11 @@ test.each([
   });
 });
 
+test("exits although a plugin leaves a timer running", () => {
+  const source = `${IMPORT}\nsetInterval(() => {}, 1000);\nexport default defineProgram({ name: "a", messages: [], init: () => ({}), onMessage() {} });`;
+  expect(runAlone("run", "consensus/first-election", "--plugin", write("timer.mjs", source)).code).toBe(0);
+});
+
 test("reports a missing plugin as JSON", () => {
   const { code, out } = runAlone("run", SCENARIO, "--plugin", "absent.js", "--json");
   expect([code, JSON.parse(out)]).toMatchObject([3, { errors: [{ file: "absent.js" }] }]);

@@ -9,7 +9,7 @@ import {
   sweep,
   type CustomProgram,
 } from "../../src/index.ts";
-import { type Context } from "../../src/runtime/index.ts";
+import { type ClientRequest, type Context } from "../../src/runtime/index.ts";
 
 /** Each node adds `increment` to its count at every tick. The first node leads from its second tick on. */
 function counter(increment: number): CustomProgram {
@@ -166,4 +166,23 @@ test.each<[string, (ctx: Context) => unknown]>([
     onTimer: (_state, _name, ctx) => misuse(ctx),
   });
   await expect(simulate(scenario, { programs: [program] })).rejects.toThrow(message);
+});
+
+test("a read that fails without an error is rejected instead of counting as a success", async () => {
+  const failing = defineProgram<object, ClientRequest>({
+    ...minimal,
+    messages: ["Request", "Response"],
+    contents: () => new Map(),
+    onMessage: (_, from, { session, id }, ctx) => ctx.respond(from, { session, id, outcome: "fail" }),
+  });
+  const reads = {
+    lightcone: 2,
+    title: "Reads",
+    cluster: { program: "counter" },
+    workload: { rate: "100/s", mix: { read: 1 } },
+    run: { until: "1s" },
+  };
+  await expect(simulate(reads, { programs: [failing] })).rejects.toThrow(
+    'a "fail" response to a read requires an `error`',
+  );
 });

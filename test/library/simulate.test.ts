@@ -53,6 +53,9 @@ test("a simulation advances in steps and ends with the result of simulate", asyn
   const leaders = (): number => simulation.nodes().filter(({ role }) => role === "leader").length;
   simulation.runUntil("100ms");
   expect([leaders(), simulation.isDone, simulation.result().verdict]).toEqual([0, false, "unknown"]);
+  const eventsBefore = simulation.result().events;
+  simulation.step();
+  expect(simulation.result().events).toBe(eventsBefore + 1);
   while (leaders() === 0) simulation.step();
   const expected = await simulate(NAME);
   expect(simulation.nowUs / 1000).toBe(expected.metrics["time-to-leader"]);

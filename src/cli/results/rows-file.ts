@@ -168,7 +168,9 @@ export class RowsReader {
       line: this.#rows + 1,
       column: 1,
       problem: `the file is damaged: ${problem}`,
-      accepted: ["the file as `lightcone sweep` wrote it; otherwise, delete it and repeat that command"],
+      accepted: [
+        "an unmodified file from `lightcone sweep`; to start over, delete this file and repeat the sweep",
+      ],
     });
   }
 }

@@ -124,7 +124,7 @@ export const serviceMetrics: readonly Metric[] = [
     ...counterMetric(
       "requests-retried",
       "arrived-retries",
-      "The `requests` that were retries, hedges or redeliveries of their caller or of a balancer on their way. The calls that a service or cache makes for such a request are new requests, and so is a change that an outbox publishes again after its own restart. Duplicates made by the network are not retries.",
+      "The `requests` that were retries, hedges or redeliveries of their caller or of a balancer on their way. The calls that a service or cache makes for such a request are new requests, and so is a change that an outbox publishes again after its own restart. Duplicates made by the network are not retries. Requests that arrive at a cache or a store are not counted.",
     ),
     note: noteUncountedCaches,
   },

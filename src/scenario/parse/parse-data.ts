@@ -16,8 +16,8 @@ import type { ScenarioData, ValueParser } from "./yaml-text.ts";
 /**
  * Creates a scenario from text that has already been parsed as YAML.
  *
- * @returns Undefined if the data is invalid, or if the YAML parser is still needed. It is needed if a claim overrides a
- *   setting with a string that itself contains YAML, such as `"{ timeout: 1s }"`. `parseScenario` handles both cases.
+ * @returns Undefined if the caller must use `parseScenario` instead. That is the case for invalid data, and for a claim
+ *   that sets a value with a string of YAML, such as `"{ timeout: 1s }"`.
  */
 export function scenarioFromData(source: ScenarioData): Scenario | undefined {
   let needsParser = false;

@@ -48,14 +48,14 @@ const fields = z.strictObject({
 /** An algorithm name, or the full set of options. */
 export const adaptiveLimitSchema = z
   .union([algorithmName.transform((algorithm) => fields.parse({ algorithm })), fields])
-  .transform(({ latencyThreshold, ...room }, context): AdaptiveLimitPolicy => {
-    if (room.initialLimit < room.minLimit || room.initialLimit > room.maxLimit)
+  .transform(({ latencyThreshold, ...limits }, context): AdaptiveLimitPolicy => {
+    if (limits.initialLimit < limits.minLimit || limits.initialLimit > limits.maxLimit)
       context.addIssue({
         code: "custom",
-        message: `\`initialLimit\` (${room.initialLimit}) must be between \`minLimit\` (${room.minLimit}) and \`maxLimit\` (${room.maxLimit})`,
+        message: `\`initialLimit\` (${limits.initialLimit}) must be between \`minLimit\` (${limits.minLimit}) and \`maxLimit\` (${limits.maxLimit})`,
         path: ["initialLimit"],
       });
-    return { ...room, latencyThresholdUs: latencyThreshold };
+    return { ...limits, latencyThresholdUs: latencyThreshold };
   });
 
 /**

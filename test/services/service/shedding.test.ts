@@ -76,10 +76,10 @@ describe("an adaptive concurrency limit", () => {
   });
 
   it("with gradient grows by 0.8 per request and shrinks when latency exceeds the recent mean", () => {
-    const room = createAdaptiveLimit(netflix);
+    const limiter = createAdaptiveLimit(netflix);
     const sizes = [10, 10, 10, 100, 10].map((ms) => {
-      updateAdaptiveLimit(room, netflix, ms * 1_000, 20, false);
-      return Math.round(room.size * 100) / 100;
+      updateAdaptiveLimit(limiter, netflix, ms * 1_000, 20, false);
+      return Math.round(limiter.size * 100) / 100;
     });
     // After the fourth request, the mean is 32.5 ms and the gradient 1.5 × 32.5 / 100 is clamped to 0.5: 22.4 × (0.8 +
     // 0.2 × 0.5) + 0.8.
@@ -87,16 +87,16 @@ describe("an adaptive concurrency limit", () => {
   });
 
   it("does not grow while less than half used, and stays within its bounds", () => {
-    const room = createAdaptiveLimit(netflix);
-    updateAdaptiveLimit(room, netflix, 10_000, 9, false);
-    expect(room.size).toBe(20);
-    for (let request = 0; request < 500; request++) updateAdaptiveLimit(room, netflix, 10_000, 200, false);
-    expect(room.size).toBe(200);
+    const limiter = createAdaptiveLimit(netflix);
+    updateAdaptiveLimit(limiter, netflix, 10_000, 9, false);
+    expect(limiter.size).toBe(20);
+    for (let request = 0; request < 500; request++) updateAdaptiveLimit(limiter, netflix, 10_000, 200, false);
+    expect(limiter.size).toBe(200);
     const aimd = { ...netflix, algorithm: "aimd" } as const;
-    updateAdaptiveLimit(room, aimd, 10_000, 200, true);
-    expect(room.size).toBe(180);
-    for (let request = 0; request < 50; request++) updateAdaptiveLimit(room, aimd, 6_000_000, 200, false);
-    expect(room.size).toBe(20);
+    updateAdaptiveLimit(limiter, aimd, 10_000, 200, true);
+    expect(limiter.size).toBe(180);
+    for (let request = 0; request < 50; request++) updateAdaptiveLimit(limiter, aimd, 6_000_000, 200, false);
+    expect(limiter.size).toBe(20);
   });
 });
 
@@ -110,6 +110,7 @@ it.each([
   ],
   ["maxInFlight: 0", "expected a whole number of at least 1, found 0"],
   ["maxInFlight: { algorithm: aimd, initialLimit: 5 }", "`initialLimit` (5) must be between"],
+  ["maxInFlight: { algorithm: aimd, initialLimit: 50, maxLimit: 40 }", "`initialLimit` (50) must be between"],
 ])("rejects %s", (options, problem) => {
   const [found] = problemsOf(`s: { ${options} }`);
   expect(found).toContain(problem);

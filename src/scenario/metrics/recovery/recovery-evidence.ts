@@ -1456,9 +1456,8 @@ function maskOf(
       // bring the client in `stopped` back.
       ...(scheduledFaults(cluster).length === 0 && { advice: KEEP_SENDING }),
     };
-  // Look for a system that is still down although the clients appear healthy. Simulated callers never fall back to
-  // another system when a call fails. So if the clients appear healthy, few of their requests can be reaching the
-  // system that is down.
+  // Clients can appear healthy while a system that they depend on is still down, if few of their requests reach it.
+  // That is not a recovery, so look for such a system.
   const outages = findOutages(cluster.nodes, names, groups);
   const outageOf = (node: Node) => outages.get(node.spec.group ?? "");
   const reached = nodes.flatMap((node) => (node.isReplica ? [] : (outageOf(node) ?? [])));

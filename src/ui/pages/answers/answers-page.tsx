@@ -4,7 +4,7 @@ import { renderSVG } from "uqr";
 import { pluralize } from "../../../base/index.ts";
 import { PageHead } from "../../shared/components/page-head.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
-import { isFile } from "../../shared/navigation/url.ts";
+import { isFile, linkTo } from "../../shared/navigation/url.ts";
 import { encodeAnswers } from "./submission-code.ts";
 import {
   questionKey,
@@ -68,7 +68,7 @@ function AnswerItem({ answer }: { readonly answer: GivenAnswer }): ReactNode {
 
 function SubmitAnswers({ answers }: { readonly answers: Answers }): ReactNode {
   const text = useSubmissionCode(answers);
-  const link = `${location.href.replace(/#.*/, "")}#/class/${text}`;
+  const link = linkTo(`#/class/${text}`);
   return (
     <section aria-label="Submit answers">
       <h2>Submit {pluralize(answers.given.length, "answer")}</h2>

@@ -4,7 +4,7 @@ import { CheckedHistory } from "../../views/check-report/checked-history.tsx";
 import { ErrorLine } from "../run/error-line.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { saveFile } from "../../shared/browser/save-file.ts";
-import { isFile, replaceUrl } from "../../shared/navigation/url.ts";
+import { isFile, linkTo, replaceUrl } from "../../shared/navigation/url.ts";
 import { historyHash, type LinkedHistory } from "./history-link.ts";
 import { CheckOptionsForm } from "./check-options-form.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
@@ -56,7 +56,7 @@ export function CheckResultPage({ opened }: { readonly opened: LinkedHistory }):
           {isFile() ? "Links are unavailable in a local file" : "Too large for a link"}: send the report
         </span>
       ) : (
-        <CopyButton className="outline" itemName="link" text={location.href.replace(/#.*$/, hash)}>
+        <CopyButton className="outline" itemName="link" text={linkTo(hash)}>
           Copy link
         </CopyButton>
       )}

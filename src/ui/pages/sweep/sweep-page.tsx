@@ -9,7 +9,7 @@ import {
   type SetStateAction,
 } from "react";
 import { PageHead } from "../../shared/components/page-head.tsx";
-import { goTo, historyEntryState, replaceUrl } from "../../shared/navigation/url.ts";
+import { goTo, historyEntryState, linkTo, replaceUrl } from "../../shared/navigation/url.ts";
 import { OptimizeView } from "./optimize/optimize-view.tsx";
 import { SensitivityView } from "./sensitivity/sensitivity-view.tsx";
 import { parseSamplePlan, parseSweepPlan } from "./form/parse-plan.ts";
@@ -248,7 +248,7 @@ function SweepDetails({ document, urlParams, sweep, onChange }: Props): ReactNod
         <button type="button" className="outline" onClick={onChange}>
           {sweep.phase === "running" ? "Cancel and change" : "Change and run again"}
         </button>
-        <CopyButton text={location.href} itemName="link" className="textual">
+        <CopyButton text={linkTo(location.hash)} itemName="link" className="textual">
           Copy link
         </CopyButton>
       </p>

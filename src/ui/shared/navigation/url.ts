@@ -152,3 +152,11 @@ function onHashChange(): void {
 
 /** Returns whether the app was loaded from a local file, in which case its links do not work on other devices. */
 export const isFile = (): boolean => location.protocol === "file:";
+
+/** Returns a link to the app with the given URL fragment. It omits `?watch=1`, which would open the served file instead. */
+export function linkTo(hash: string): string {
+  const url = new URL(location.href);
+  url.searchParams.delete("watch");
+  url.hash = "";
+  return url.href + hash;
+}

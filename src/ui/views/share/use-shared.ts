@@ -2,6 +2,7 @@ import { useEffect, useState } from "react";
 import type { LinkState } from "../../run/link/link-state.ts";
 import { captureLinkState, resetLinkPosition, shortestHashFor } from "../../run/link/capture-state.ts";
 import { pause } from "../../run/state/player.ts";
+import { linkTo } from "../../shared/navigation/url.ts";
 
 /** A snapshot of the paused run, taken when the dialog opens. */
 export interface Shared {
@@ -52,5 +53,5 @@ export function useShared(): Shared | "late" | undefined {
 }
 
 export function toAbsoluteUrl(hash: string): string {
-  return location.href.replace(/#.*$/, "") + hash;
+  return linkTo(hash);
 }
