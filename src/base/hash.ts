@@ -25,11 +25,11 @@ export function mix(digest: Digest, word: number): void {
 }
 
 /**
- * Mixes four 32-bit integers into the digest. This runs for every event, so for speed it combines them into two
- * integers and calls `mix` only twice.
+ * Mixes four 32-bit integers into the digest. This runs for every event, so for speed it combines the four into two, by
+ * multiplying them by constants, and calls `mix` only twice.
  *
- * Flipping the top bit of an input flips only the top bit of its product, so two such flips could cancel out. Rotating
- * the products of `b` and `d` moves their top bits elsewhere.
+ * The rotations prevent a collision. Without them, flipping the top bit of both `c` and `d`, for example, would leave
+ * the digest unchanged.
  */
 export function mixFour(digest: Digest, a: number, b: number, c: number, d: number): void {
   mix(digest, a ^ rotate(Math.imul(b, 0x9e3779b1)));
@@ -139,11 +139,12 @@ function mixRecord(digest: Digest, record: Readonly<Record<string, unknown>>): v
 }
 
 /**
- * Hashes an object whose keys are already encoded as integers in the array `words`. This is the fast path of
- * `mixRecord`.
+ * Hashes an object using a prebuilt array of its encoded keys, `words`. This is the fast path of `mixRecord`.
  *
- * The array has two spare elements after each key: [key count, key 1, _, _, key 2, _, _]. Most values are small
- * integers or booleans and are written into the spare elements, so that one loop hashes both keys and values.
+ * The array leaves a gap after each key: [key count, key 1, _, _, key 2, _, _].
+ * - A boolean or 32-bit integer value is written into the gap and hashed in the same loop as its key. The gap has two
+ *   elements because an integer is encoded as a type tag followed by the number.
+ * - Any other value is hashed by a call to `mixValue`, and its gap is skipped.
  */
 function mixShape(
   digest: Digest,

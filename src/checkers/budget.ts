@@ -99,8 +99,8 @@ export class Budget {
   }
 
   /**
-   * Adds the steps used by a finished subtask's budget to this budget. If `shouldStop` ended the subtask, this budget
-   * is also marked as exceeded. A subtask that only exceeded its own step or memory limit does not have that effect.
+   * Charges the steps that a finished subtask used to this budget. If `shouldStop` canceled the subtask, this budget
+   * stops too. If the subtask merely hit its own step or memory limit, this budget remains usable.
    */
   absorb(childBudget: Budget): void {
     if (childBudget.exceeded?.kind === "stopped") this.exceeded ??= childBudget.exceeded;

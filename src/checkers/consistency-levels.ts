@@ -110,9 +110,14 @@ export const OBJECT_LEVELS: readonly ConsistencyLevel[] = [
 ];
 
 /**
- * Levels for multi-object transactions, strongest first. A level constrains session order (the order of one process's
- * transactions) only if its name says so. The exceptions are causal and prefix, which are defined in terms of session
- * order. See decision 25 in `docs/decisions.md`.
+ * Levels for multi-object transactions, strongest first.
+ *
+ * Only these levels require each process's transactions to take effect in the order in which it ran them (session
+ * order):
+ * - Levels whose names start with "strict" or "strong".
+ * - Causal and prefix, whose definitions include session order.
+ *
+ * See decision 25 in `docs/decisions.md`.
  */
 export const TRANSACTION_LEVELS: readonly ConsistencyLevel[] = [
   {

@@ -147,11 +147,12 @@ function keysOf({ f, key, input }: Operation, model: AnyModel): readonly string[
 const MAX_SUGGESTED_KEYS = 8;
 
 /**
- * Infers an initial value from values that were read from a key but never written to it. Returns a single value if all
- * keys agree, or else an object with one value per key, as `resolveInitialValue` accepts.
+ * Guesses the initial value of the keys. If a read returned a value that was never written to its key, the key probably
+ * started with that value.
  *
- * Returns undefined if every value read was also written, or if reads of one key returned several different unwritten
- * values.
+ * Returns one value, such as `0`, if the guess is the same for every key. Otherwise, returns the guesses by key, such
+ * as `{"x": 1, "y": 2}`. Returns undefined if there is no guess, if one key has conflicting guesses, or if there are
+ * too many keys to list.
  */
 export function suggestInitial(operations: readonly Operation[]): Value | undefined {
   const written = new Set<string>();

@@ -65,11 +65,12 @@ export interface Model<State> {
   isObserver(operation: Operation): boolean;
 
   /**
-   * Functions that return the string that an operation read or wrote. Define them only if the model's state is a single
-   * string, initially `init`, and a read returns that whole string.
+   * Functions that extract the string that an operation read or wrote. Checkers for consistency levels weaker than
+   * linearizability use the strings to match each read to the writes that it observed.
    *
-   * The checks for levels weaker than linearizability use these strings to determine which writes each read observed.
-   * Without them, such a level must be decided by a search or inferred from a stronger level that holds.
+   * Define this member only if the model's state is a single string, initially `init`, and a read returns that whole
+   * string. If the member is omitted, the weaker levels must be decided by a search or inferred from a stronger level
+   * that holds.
    */
   readonly texts?: TextAccess;
   /**

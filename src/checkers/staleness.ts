@@ -20,8 +20,8 @@ export interface Staleness {
    */
   readonly us: number;
   /**
-   * The index of the history entry that acknowledged the write of the returned value. It is -1 for the initial value
-   * and Infinity for an indeterminate write.
+   * The history index at which the write that `read` observed was acknowledged. It is -1 if the read returned the
+   * initial value, and Infinity if that write is indeterminate.
    */
   readonly since: number;
 }
@@ -49,9 +49,9 @@ function measureKey(operations: readonly Operation[], initial: Value): Staleness
   if (operations.some(({ f }) => f === "append")) return [];
   const writes = operations.filter((one) => one.type !== "fail" && writtenText(one) !== undefined);
   const initialTexts = initial === null ? ["null", '""'] : [toCanonicalJson(initial)];
-  // For each value, list its writes in invocation order. If a value was written several times, assume that a read saw
-  // the write that was acknowledged last, so that staleness is never overestimated. `since` is the history index of
-  // that acknowledgment, among the value's writes so far.
+  // For each value, list its writes in invocation order. Each list entry also stores, in `since`, the latest
+  // acknowledgment (as a history index) of that write and the ones listed before it. If a value was written several
+  // times, a read is thereby assumed to have seen the freshest write, so staleness is never overestimated.
   const sources = new Map(initialTexts.map((text) => [text, [{ invokeEntry: -1, since: -1 }]]));
   for (const write of writes.toSorted((a, b) => a.invokeEntry - b.invokeEntry)) {
     const text = writtenText(write)!;
@@ -78,9 +78,12 @@ function measureKey(operations: readonly Operation[], initial: Value): Staleness
 }
 
 /**
- * The acknowledged writes to one key, indexed by invocation. Queries must arrive in time order. Each write is inserted
- * into a Fenwick tree (1994) at the first query after its acknowledgment, so a query takes O(log n) time regardless of
- * how stale the read is.
+ * Counts the writes to one key that a read missed: those that began after a given time and were acknowledged before the
+ * read began.
+ *
+ * Reads must be queried in the order in which they began. As the queries move forward in time, acknowledged writes are
+ * added to a Fenwick tree that is ordered by the writes' start times. A query therefore takes O(log n) time, however
+ * stale the read is.
  */
 class Overwrites {
   readonly #acknowledged: readonly Operation[];

@@ -29,8 +29,10 @@ const ASYNC_SIGNALS = ["SIGTERM", "SIGHUP"] as const;
 const SIGNALS = ["SIGINT", ...ASYNC_SIGNALS] as const;
 
 /**
- * The grace period after a signal, in milliseconds: how long a command may spend producing its partial result. The
- * value leaves enough time to produce a smaller fallback result and still exit within one second.
+ * How long a command may spend producing its partial result after a termination signal, in milliseconds.
+ *
+ * The goal is to exit within one second of the signal. If this period runs out, the command uses the rest of that
+ * second to print a minimal result, such as only the totals.
  */
 export const GRACE_MS = 400;
 
@@ -129,18 +131,20 @@ export class Cancellation<Other extends string = never> {
    * Runs synchronous work so that Ctrl+C (SIGINT) can abort it. An ordinary signal listener cannot do that, because
    * Node.js calls listeners only between tasks.
    *
+   * - If no termination signal has arrived yet, SIGINT aborts `work`, and SIGTERM or SIGHUP kills the process
+   *   immediately.
+   * - If a signal has already arrived, `work` is aborted `GRACE_MS` after that signal. The listeners for SIGTERM and
+   *   SIGHUP stay installed.
+   *
    * `work` can be stopped at any statement, so it must follow these rules:
    *
-   * - Write files only through an `AtomicFile`, so that a destination file is never half written. SIGTERM and SIGHUP
-   *   kill the process immediately during the work.
+   * - Write files only through an `AtomicFile`, so that a destination file is never half written.
    * - Do not rely on `finally` blocks, which an abort skips. To leave a partial result, build the value first and store
    *   it with a single assignment.
    *
-   * This method can also be called after a termination signal. The work is then aborted `GRACE_MS` after that signal,
-   * and SIGTERM and SIGHUP are handled as usual.
-   *
-   * Do not call this in a loop. Node.js replaces its SIGINT handler on every entry and exit, and can mishandle a signal
-   * that arrives at that moment. Use `withTaskThread` instead, or short steps with `pollSignals` between them.
+   * Do not call this method in a loop. Node.js swaps its SIGINT handler whenever `work` starts or ends, and can
+   * mishandle a signal that arrives at that moment. Use `withTaskThread` instead, or short steps with `pollSignals`
+   * between them.
    *
    * @param deadlineMs - Value of `performance.now()` at which the work times out.
    * @returns The result of `work`, or undefined if it was aborted.

@@ -18,8 +18,8 @@ export function addHooks(command: Command): void {
 }
 
 function possiblePipes(command: Command): readonly string[] {
-  // Preload nothing for these commands: `check` reads its pipes itself, one at a time, and `merge` does not accept
-  // pipes.
+  // Returns the arguments that may name a pipe, so that the pipe can be read into memory before the command starts. Two
+  // commands need none of that: `check` reads its pipes itself, one at a time, and `merge` does not accept pipes.
   if (["check", "merge"].includes(command.name())) return [];
   return command.name() === "rerun" ? command.args.slice(0, 1) : command.args;
 }

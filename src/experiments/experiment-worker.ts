@@ -71,9 +71,10 @@ export interface ExperimentWorker {
   /** Returns the fuzz target of a scenario, with its title and the engine version. */
   readFuzzTarget(source: SweepSource): Result<FuzzedScenario, readonly InputError[]>;
   /**
-   * Returns the setting changes (mitigations) to try on a run that does not recover. A scenario lists them as claims of
-   * the form "with these settings, the system recovers" (or does not). If the scenario in `source` has no such claims,
-   * uses those of `next`, the scenario of the following lesson.
+   * Returns the setting changes (mitigations) to try on a run that does not recover from a fault. They come from the
+   * scenario's claims about whether the system recovers with different settings.
+   *
+   * If `source` has no such claims, uses those of `next`, the scenario that follows it in the series of lessons.
    */
   findMitigations(source: SweepSource, next: SweepSource | undefined): MitigationSet | undefined;
   runMitigation(source: SweepSource, mitigation: Mitigation, seed: string): MitigationRun;

@@ -1,6 +1,9 @@
 /**
- * Counts the failed requests and discarded messages in an experiment's runs. A search condition may ignore both, so
- * they are reported alongside the setting that the search recommends.
+ * Counts the failed requests and discarded messages in an experiment's runs.
+ *
+ * The `threshold` and `optimize` commands recommend parameter values that meet a user's condition, such as a latency
+ * limit. Those values may meet the condition while the system loses work, so these counts are reported with the
+ * recommendation.
  */
 import { pluralize, formatPercent } from "../base/index.ts";
 import type { SweepRow } from "./sweep/sweep.ts";
@@ -61,8 +64,10 @@ export function addRequests(
 }
 
 /**
- * Describes the failed requests and the lost messages or writes in the runs that used the parameter values named in
- * `setting`. Returns undefined if few requests failed and nothing was lost.
+ * Returns a sentence about failed requests and lost messages or writes, such as "With load = 500/s, 3% of the completed
+ * requests failed or timed out." Returns undefined if few requests failed and nothing was lost.
+ *
+ * @param setting - The text that follows "With", such as `load = 500/s`.
  */
 export function formatFailedRequests(setting: string, counts: RequestCounts | undefined): string | undefined {
   if (counts === undefined) return undefined;

@@ -39,8 +39,9 @@ const DEFAULT_RANGE_FACTORS = [0.25, 2] as const;
  * not apply to the scenario, returns a sentence that explains why. `range` has the form `100/s..900/s`.
  */
 export function planLoadSearch(source: SweepSource, range?: string): Result<LoadSearchPlan, string> {
-  // Replace the scenario's metrics and claims, which are not needed here. They were written for the scenario's default
-  // values and may be invalid with the overrides in `source.set`.
+  // Parse the scenario with its metrics and claims replaced by the single metric `recovered`, which is all that this
+  // search needs. The original ones were written for the scenario's default values and may be invalid with the
+  // overrides in `source.set`.
   const read = parseCombination(source, conditionSettings(RECOVERED_CONDITION));
   if (!read.ok) return err(read.error.map(formatInputError).join("\n"));
   const scenario = read.value;

@@ -14,9 +14,9 @@ import type { LongRun, SweepRow } from "./sweep/sweep.ts";
 export interface LongRunResult {
   readonly untilUs: number;
   /**
-   * Number of long runs in which the search's condition, such as a latency limit, held over the whole run. A run does
-   * not count if the condition fails when measured over the run's final time window alone, because a whole-run metric
-   * can hide a late failure.
+   * How many of these longer runs met the user's condition, such as a latency limit. The condition is checked both over
+   * the whole run and over its final time window, because a whole-run metric can hide a late failure. A run that fails
+   * either check is not counted.
    */
   readonly passed: number;
   /** Total number of runs, including `undecided` ones. */
@@ -30,8 +30,8 @@ export interface LongRunResult {
    */
   readonly contradiction?: "fails-later" | "fails-early";
   /**
-   * A sentence about the first long run that did not confirm the search's result. It says why the condition held,
-   * failed or was undecided in that run.
+   * A sentence that explains the first long run with an unexpected outcome. For example, if the short runs passed, it
+   * says why this long run failed or was undecided. If the short runs failed, it may say why this one passed.
    */
   readonly evidence?: string;
 }
@@ -107,8 +107,8 @@ export class LongRunCheck {
   }
 
   /**
-   * Why verification with longer runs was abandoned after the first attempt, such as an exceeded run limit. Otherwise
-   * undefined.
+   * The reason that the first long run could not finish, such as exceeding `run.limits`. No further long runs are tried
+   * in that case. Undefined if there was no such problem.
    */
   get skipReason(): string | undefined {
     return this.#skipReason;
@@ -138,8 +138,7 @@ export class LongRunCheck {
   #contradicts(): boolean {
     const expectation = this.#expectation;
     const { length } = this.#runs;
-    // The search concluded that its condition fails. Overturn that only if at least one long run passed, not merely
-    // because all long runs were undecided.
+    // The short runs failed, so only a long run that passes can contradict them. Undecided runs prove nothing.
     if (expectation.kind === "fails" && this.#count(true) === 0) return false;
     if (expectation.kind !== "reliable")
       return length >= MIN_RUNS && this.#unexpectedRuns().length === length;
@@ -153,15 +152,14 @@ export class LongRunCheck {
 }
 
 /**
- * Returns whether the search's condition, such as a latency limit, held in a long run, or undefined if that is
- * undecided.
+ * Returns whether a long run met the user's condition, such as a latency limit, or undefined if that is undecided.
  *
- * The condition is evaluated over the whole run (`whole`) and over its final time window (`last`). If it holds only
- * over the whole run, the result depends on what the search expects:
+ * The condition is evaluated over the whole run (`whole`) and over its final time window (`last`). Passing the first
+ * but failing the second is weak evidence, so it never counts as a pass:
  *
- * - If the search expects a pass, the run is undecided, because a whole-run metric can hide a late failure.
- * - If the search expects a failure, the run fails, because its length alone may explain the pass. For example, any
- *   long enough run satisfies "at least 1,000 requests succeed".
+ * - If the short runs passed, the run is undecided, because the whole-run metric may hide a late failure.
+ * - If the short runs failed (`kind` is `fails`), the run fails too, because its length alone may explain the whole-run
+ *   pass. For example, any long enough run satisfies "at least 1,000 requests succeed".
  */
 function outcomeOf({ whole, last }: LongRun, { kind }: Expectation): boolean | undefined {
   if (whole === "invalid" || (kind === "fails" && last === "invalid")) return false;
@@ -183,8 +181,8 @@ export interface Scope {
 }
 
 /**
- * Adds one run's result to `scope`, the summary of a search's run durations. Records the run's planned duration and, if
- * the run was extended, keeps the longest extended duration so far.
+ * Updates a search's record of how long its runs were, given the result of one more run. For example, if a 30 s run had
+ * to be repeated for 60 s because the system had not settled, `untilUs` becomes 30 s and `extendedToUs` at least 60 s.
  */
 export function widenScope(scope: Scope, { untilUs, extendedTo }: SweepRow): Scope {
   if (untilUs === undefined) return scope;

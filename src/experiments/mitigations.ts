@@ -12,15 +12,15 @@ import { variedLoad } from "./load-search.ts";
 import { parseCombination, type SweepSet, type SweepSource } from "./sweep/sweep.ts";
 
 /**
- * A change to a scenario's settings that might help the system recover from overload after a fault. It comes from a
- * claim in the scenario, which states whether the system recovers with that change.
+ * A change to a scenario's settings that might help the system recover from overload after a fault. Each mitigation is
+ * taken from one of the scenario's claims, which states whether the system recovers with that change.
  */
 export interface Mitigation {
   readonly description: string;
   readonly set: SweepSet;
   /**
-   * The time from which `MitigationRun` counts operations, errors and retries. This is when the mitigation is applied
-   * or, if it is in place from the start of the run, when the last fault begins.
+   * The time from which `MitigationRun` counts operations, errors and retries. Normally, this is when the mitigation is
+   * applied. If `isFromStart` is set, it is when the last fault begins.
    */
   readonly atUs: number;
   /** Whether the mitigation is in place from the start of the run, as opposed to being applied partway through. */
@@ -29,14 +29,15 @@ export interface Mitigation {
 
 export interface MitigationSet {
   /**
-   * The scenario that the mitigations modify. This is the scenario that the caller asked about, unless it defines no
-   * mitigations. In that case, it is the scenario of the lesson that follows.
+   * The scenario that defines the mitigations and that they modify. Normally, this is the `source` argument of
+   * `findMitigations`. If `isFromNextLesson` is set, it is the `next` argument: the next scenario in the series of
+   * lessons.
    */
   readonly source: SweepSource;
   readonly isFromNextLesson: boolean;
   /** The scenario's seed. */
   readonly seed: string;
-  /** Requests per second. */
+  /** The rate at which the scenario's clients send requests, per second. */
   readonly load: number;
   readonly list: readonly Mitigation[];
 }
@@ -58,10 +59,10 @@ export interface MitigationRun {
 
 /**
  * Returns the setting changes (mitigations) that might help a scenario's system recover, or undefined if there are
- * none. They come from claims of the form "with these settings, the system recovers" (or does not).
+ * none. They come from the scenario's claims about whether the system recovers with different settings.
  *
- * @param next - The scenario of the following lesson. If `source` has no such claims and `next` has the same services
- *   and clients, the mitigations come from `next`. They then run at the request rate of `source`.
+ * @param next - The next scenario in the series of lessons. It is used instead if `source` has no such claims and both
+ *   have the same services and clients. Its request rate is then set to that of `source`.
  */
 export function findMitigations(source: SweepSource, next?: SweepSource): MitigationSet | undefined {
   const asked = parseCombination(source, []);
@@ -118,9 +119,10 @@ export function runMitigation(source: SweepSource, { set, atUs }: Mitigation, se
 }
 
 /**
- * Returns one mitigation for each claim in the scenario of the form "with these settings, the system recovers" (or does
- * not). The claim's settings are the mitigation. Skips claims that change the request rate, which is the parameter
- * named by `load`.
+ * Finds the scenario's claims about whether the system recovers with different settings, and returns each claim's
+ * settings as a fix to try (a mitigation). Skips claims that change the request rate.
+ *
+ * @param load - The name of the scenario parameter that sets the request rate.
  */
 function mitigationsOf(source: SweepSource, scenario: Scenario, load: string): Mitigation[] {
   const baseline = enabledFaults(scenario);

@@ -181,7 +181,10 @@ export function cannotBeHistory(head: Uint8Array): boolean {
   return findFatalHeadError(text.value, "") !== undefined;
 }
 
-/** Returns an error in the first line that no further input could fix, if there is one. */
+/**
+ * Checks the start of a file (`head`) and returns the error in its first line, if any. Ignores errors that may be due
+ * only to `head` being cut off, such as an unclosed bracket.
+ */
 function findFatalHeadError(head: string, fileName: string): InputError | undefined {
   if (
     isWrappedList(head) ||

@@ -44,13 +44,17 @@ const WORDS = 6;
 const STALE_SLOT = "cannot cancel or reschedule a slot that has no pending event";
 
 /**
- * The queue of pending events, ordered by (time, sequence number).
+ * The queue of pending events, ordered by (time, sequence number). An event must not be scheduled before the last
+ * popped event.
  *
- * It is a monotone radix heap over the hexadecimal digits of the time, relative to a base time called the floor. An
- * event is in bucket (level, digit), where `level` is the most significant position at which its time differs from the
- * floor, and `digit` is its digit at that position. No event may be scheduled before the last popped event, so buckets
- * only split into lower ones and each event moves at most once per digit. The earliest events are held outside the
- * buckets, in a short sorted array (`#run`).
+ * It is a monotone radix heap, which resembles a hierarchical timing wheel. Events are kept unsorted in buckets that
+ * cover wider time ranges the farther they are from a base time, called the floor. With a floor of 0x1200:
+ *
+ * - An event at 0x1234 is in the bucket for 0x1230 to 0x123f (level 1, digit 3).
+ * - An event at 0x1534 is in the bucket for 0x1500 to 0x15ff (level 2, digit 5).
+ *
+ * When a bucket's turn comes, its events move into a short sorted array (`#run`), or into narrower buckets if there are
+ * too many. An event thus moves at most once per hexadecimal digit of its time.
  *
  * Each event occupies one index, its "slot", in a set of parallel typed arrays. This avoids allocating an object per
  * event. A canceled event is removed immediately, so timers that are reset on every heartbeat do not accumulate.
@@ -355,11 +359,12 @@ export class EventQueue {
   }
 
   /**
-   * Keeps insertion into the sorted array `#run` fast by moving its future events back into the radix heap's buckets.
-   * Only the events due at `nowUs` stay. Returns whether any event was moved.
+   * Shortens the sorted array `#run`, to keep insertion fast, by moving all events later than `nowUs` back into the
+   * radix heap's buckets. Returns whether any event was moved.
    *
-   * Buckets can hold only events at or after the heap's base time (the floor), which this method advances to `nowUs`.
-   * Nothing is moved if the floor is already past `nowUs`, as it can be after `earliestUs` has looked ahead.
+   * This sets the heap's base time (the floor) to `nowUs`. The floor must never move backward, so nothing is moved if
+   * it is already later. That can happen after `earliestUs`, which advances the floor toward the next event without
+   * advancing `nowUs`.
    */
   #spill(): boolean {
     const lastUs = this.time[this.#run[this.#runTail - 1]!]!;
@@ -412,8 +417,8 @@ export class EventQueue {
   #drain(first: number, size: number): void {
     if (size > this.#run.length) this.#run = new Int32Array(size * 2);
     const run = this.#run;
-    // Skip the insertion sort for a large bucket, and sort by sequence number after the loop instead. That is enough
-    // because a large bucket gets here only if all of its events have the same time.
+    // Above `DRAIN_LIMIT` events, skip the insertion sort, which would be slow, and sort after the loop instead.
+    // `#refill` passes that many events only if they all have the same time, so sorting by sequence number is enough.
     const sortedFrom = size <= DRAIN_LIMIT ? 0 : Infinity;
     let tail = 0;
     for (let slot = first; slot !== NONE; slot = this.#next[slot]!) {
@@ -447,11 +452,11 @@ export class EventQueue {
   }
 
   /**
-   * Prepares to take the events out of the bucket that `level` and `digit` identify. For example, if the bucket covers
-   * the times 0x1200 to 0x12ff:
+   * Advances the radix heap to the time range of the bucket that is being emptied, identified by `level` and `digit`:
    *
-   * - The floor, the time relative to which events are assigned to buckets, becomes 0x1200.
-   * - `#runEndUs` becomes 0x1300, so that new events before that time go directly into the sorted array `#run`.
+   * - The floor, the base time from which buckets are computed, becomes the start of the range, such as 0x1200.
+   * - `#runEndUs` becomes the end of the range, such as 0x1300. New events before that time bypass the buckets and go
+   *   into the sorted array of earliest events (`#run`).
    */
   #raiseFloor(level: number, digit: number): void {
     if (level < LOW_LEVELS) {
@@ -542,8 +547,9 @@ export class EventQueue {
 }
 
 /**
- * Returns the index of an event's bucket, `16 * level + digit`. `word` is the low or high 32-bit half of the event's
- * time, and `floor` is the same half of the heap's reference time.
+ * Returns the index of an event's bucket, `16 * level + digit`. `word` is the event's time, and `floor` is the queue's
+ * base time, a lower bound on the times in all buckets. Both are 32-bit halves: the caller passes the high halves if
+ * those differ, and otherwise the low halves.
  *
  * `level` is the highest hexadecimal position at which the two differ, and `digit` is the digit of `word` there. For
  * example, 0x1534 with a floor of 0x1200 has level 2 and digit 5.

@@ -109,7 +109,11 @@ function createGenerator(seed: string, name: string): AleaGenerator {
  */
 const LAYERS = 256;
 
-/** The area of one layer and the start of the tail, for f(x) = e^-x and f(x) = e^(-x²/2) with 256 layers. */
+/**
+ * Constants of the ziggurat method for the densities e^-x and e^(-x²/2). The method covers a density curve with 256
+ * stacked horizontal layers of equal `area`. `tail` is the x at which the bottom layer's rectangle ends and the
+ * distribution's unbounded tail begins.
+ */
 const EXPONENTIAL = { tail: 7.69711747013105, area: 0.003949659822581557 };
 const NORMAL = { tail: 3.6541528853610088, area: 0.00492867323399 };
 
@@ -171,8 +175,11 @@ function isUnderCurve(heights: Float64Array, layer: number, uniform: number, den
 }
 
 /**
- * Computes the right edges of the layers, widest first. x[0] is the base strip's virtual width, x[1] is `tail`, and
- * x[256] is 0.
+ * Builds the table for ziggurat sampling: the widths of 256 rectangles of equal `area`, stacked from bottom to top to
+ * cover the curve `density`. x[1] is `tail`, and x[256] is 0.
+ *
+ * The bottom layer includes the distribution's unbounded tail, so x[0] is the width that a rectangle of the same area
+ * would have.
  */
 function layers(
   tail: number,

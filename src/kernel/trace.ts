@@ -51,7 +51,13 @@ const WORDS = 3;
 
 interface Chunk {
   readonly timeUs: Float64Array;
-  /** Three words per record: node and peer, cause, and kind and tag. */
+  /**
+   * Three 32-bit words per record, holding these fields of `TraceColumns`:
+   *
+   * - Word 0: `node` (low 16 bits) and `peer` (high 16 bits).
+   * - Word 1: `cause`.
+   * - Word 2: `kind` (low 8 bits) and `tag`, the ID of the message or timer name.
+   */
   readonly words: Int32Array;
   readonly payload: unknown[];
   /**

@@ -17,7 +17,10 @@ export interface CheckHistoryOptions {
   readonly consistency?: string;
   /** Also checks bounded staleness: a number of versions, or a duration such as `"50ms"`. */
   readonly maxStaleness?: number | string;
-  /** The initial value of every object, or an object with one value per key. Default: null. */
+  /**
+   * The initial value of every key, such as `0`, or a map with a value for each key, such as `{ x: 1, y: 2 }`. Default:
+   * null.
+   */
   readonly initial?: Value;
   /** Whether values are `[key, value]` pairs, as in `jepsen.independent`. Default: inferred from the values. */
   readonly independent?: boolean;

@@ -92,8 +92,8 @@ export class ResponseCountSeries implements ResponseCounts {
  * Estimates the request rate, per µs, that a client group would have had before the run began. An alert needs this rate
  * because its window, such as 1 hour, can be longer than the run so far.
  *
- * `answers` is the group's time series of request counts, and `at` is the index of the latest data point to use. `at`
- * must not decrease from one call to the next.
+ * @param answers - The group's cumulative counts of successful and failed requests over time.
+ * @param at - The index of the latest data point to use. It must not decrease from one call to the next.
  */
 export type PriorRate = (answers: ResponseCounts, at: number) => number;
 
@@ -105,26 +105,28 @@ const OUTAGE_FAILURES = 4;
 const HEALTHY_FAILURE_RATE = 0.1;
 
 /**
- * Closed-loop clients count as slowed down once they have completed `MISSING_REQUESTS` fewer requests than they would
- * have at `MIN_THROUGHPUT` times their normal rate. This is a CUSUM test.
+ * Thresholds of the CUSUM test that detects a drop in the throughput of closed-loop clients. While throughput is below
+ * 2/3 of normal, the shortfall accumulates, and a total of 10 requests counts as a drop. For example, if 30 requests
+ * per second is normal, one second with only 10 is 10 short of the required 20.
  */
 const MISSING_REQUESTS = 10;
 const MIN_THROUGHPUT = 2 / 3;
 /**
- * The longest that a client group must stay healthy before its traffic counts as normal load, in microseconds. A group
- * that joins 3 s into the run must stay healthy for 3 s, but one that joins at 60 s needs only these 10 s.
+ * A client group that joins mid-run counts as normal load only after it has stayed healthy for as long as the run had
+ * lasted when it joined. This is the cap on that period, in microseconds. For example, a group that joins at 3 s needs
+ * 3 s, but one that joins at 60 s needs only 10 s.
  */
 const MAX_SETTLING_US = 10_000_000;
 
 /**
- * Returns an estimator of the request rate that a client group had before the run started. It uses the first of these
- * that is available:
+ * Returns a function that estimates a client group's normal request rate, which is assumed for the time before the run.
+ * It uses the first of these that is available:
  * 1. The group's `priorRate` setting.
- * 2. Its configured rate after any warm-up.
- * 3. The rate measured up to its first outage, drop in throughput or load change.
+ * 2. The group's configured rate after any warm-up.
+ * 3. The rate measured before the first outage, drop in throughput or load change.
  *
- * A group that joins mid-run just before an outage may have caused that outage, so its load is not considered normal.
- * Its estimate is capped at the total rate of the clients that were already calling the same system.
+ * If a group joins mid-run and an outage follows soon after, the group is treated as a traffic spike. Its normal rate
+ * is then capped at the total rate of the clients that were already calling the same system.
  *
  * The estimate does not depend on fault times or on the length of the run.
  *
@@ -154,8 +156,9 @@ export function priorRateOf(group: readonly ClientLoadPlan[], all: readonly Clie
       const timeUs = timesUs[row]!;
       const [succeeded, failed] = [good[row]! - (good[row - 1] ?? 0), bad[row]! - (bad[row - 1] ?? 0)];
       if (succeeded + failed > 0) firstUs = Math.min(firstUs, timeUs);
-      // Skip outage detection for the first `MIN_BASELINE_US` of traffic. Failures during a cold start, such as before
-      // the first election, must not end the measurement of the normal rate.
+      // This loop measures the normal request rate and stops at the first outage. Ignore the first `MIN_BASELINE_US` of
+      // traffic when detecting that outage, so that cold-start failures, such as before the first election, do not stop
+      // the loop.
       if (timeUs >= firstUs + MIN_BASELINE_US) {
         const expected = isConfigured ? 0 : (perUs ?? 0) * (timeUs - timesUs[row - 1]!);
         excess = Math.max(0, excess + failed - HEALTHY_FAILURE_RATE * (succeeded + failed));
@@ -179,19 +182,20 @@ export function priorRateOf(group: readonly ClientLoadPlan[], all: readonly Clie
 }
 
 /**
- * Returns a client's normal request rate, given its configured rate over time. It is the first of these that applies:
+ * Picks a client's normal request rate from `curve`, its configured rate over time. It is the first of these that
+ * applies:
  * 1. The rate at which the curve levels off, if it does so before the first outage (`outageUs`). A rate reached later
- *    may be the result of a ramp that caused the outage.
- * 2. The starting rate, at `fromUs`, if it is positive.
- * 3. The rate that the curve reaches as it ramps up from zero.
+ *    may be what caused the outage.
+ * 2. The rate when the client starts (`fromUs`), if it is positive.
+ * 3. The curve's first positive point, such as 100/s for a ramp from 0 to 100/s.
  */
 function normalRate(curve: RateCurve, fromUs: number, outageUs: number): number {
   const settledUs = settlingTimeUs(curve, fromUs);
   if (settledUs < Infinity && settledUs + MIN_BASELINE_US <= outageUs) return rateAt(curve, settledUs);
   if (rateAt(curve, fromUs) > 0) return rateAt(curve, fromUs);
   const [warmUs, perUs] = curve.find(([us, rate]) => us >= fromUs && rate > 0) ?? [0, 0];
-  // The rate ramps up from zero to `perUs`, which is returned as the normal rate. If the first outage begins during
-  // that ramp, return the rate reached by then instead.
+  // The client's request rate ramps up from zero to `perUs`. If requests start to fail during the ramp (at `outageUs`),
+  // the normal rate is the rate at that time instead of `perUs`.
   return (warmUs >= outageUs && rateAt(curve, outageUs)) || perUs;
 }
 

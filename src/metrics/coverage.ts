@@ -5,7 +5,7 @@ export interface Coverage {
   /** Requests that started in the metric's time span. */
   readonly requests: number;
   /**
-   * The requests that the value is computed from: successful requests for a latency metric, completed requests for
+   * The number of requests that the metric includes: successful requests for a latency metric, completed requests for
    * availability.
    */
   readonly covered: number;
@@ -33,7 +33,10 @@ export function formatCoverage(coverage: Coverage | undefined): string {
   return `covers ${percent}% of ${pluralize(requests, "request")}${inFlight === 0 ? "" : `; ${groupDigits(inFlight)} in flight`}`;
 }
 
-/** A healthy run also ends with a few requests in flight, so a fraction up to this is not reported. */
+/**
+ * The fraction of a metric's requests that may still be in flight at the end of a run before the user is warned that
+ * the metric may be biased. Even a healthy run ends with a few requests in flight.
+ */
 export const MAX_NORMAL_IN_FLIGHT = 0.05;
 /** A request must have been in flight for at least this long to count as overdue (unlikely ever to complete), µs. */
 export const MIN_OVERDUE_US = 500_000;

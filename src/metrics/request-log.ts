@@ -22,7 +22,10 @@ export interface RequestBins {
   readonly longestUs: number[];
 }
 
-/** Completed requests of a similar duration per bin of completion time, as parallel columns. Plain data. */
+/**
+ * Totals over time for the completed requests in one duration range, such as 1,024 to 2,047 µs. The arrays are parallel
+ * columns, with one row per time bin. Plain data.
+ */
 export interface DurationBins {
   /**
    * The earliest completion time in each row, µs, in ascending order. A row holds the requests that completed within
@@ -40,7 +43,11 @@ export interface RequestSeries {
   readonly byStart: RequestBins;
   /** The totals of the completed requests, binned by completion time. */
   readonly byEnd: RequestBins;
-  /** Buckets by powers of two. The key is the bit length of the duration in µs, negated for failed requests. */
+  /**
+   * The completed requests, grouped into duration ranges whose bounds are powers of two. The key is the number of bits
+   * in the duration in µs. For example, key 11 holds the successful requests that took 1,024 to 2,047 µs, and key -11
+   * holds the failed ones.
+   */
   readonly byDuration: Map<number, DurationBins>;
 }
 

@@ -15,8 +15,8 @@ export interface TallyScope {
 }
 
 /**
- * The counts for the operations that certain clients invoked in a certain time span (`scope`), regardless of when those
- * operations completed.
+ * Operation and request counts for one time span and set of clients (`scope`). An operation belongs to the time span in
+ * which it was invoked, even if it completed later.
  */
 export interface Tally {
   readonly scope: TallyScope;
@@ -39,8 +39,9 @@ interface RequestCounts {
    */
   readonly spentUs: number[];
   /**
-   * The total latency of the successful requests that spent all their time in the data store, µs. Such requests carry
-   * no breakdown into queueing, backoff and so on, so they are not included in `spentUs`.
+   * The total latency of the successful requests that have no latency breakdown, µs. A client omits the breakdown if
+   * the request had no other delay, such as queueing or backoff, than the call to the data store. This total and
+   * `spentUs` together cover all successful requests.
    */
   storeOnlyUs: number;
   /** The number of requests that succeeded within the time span being counted, regardless of when they started. */
@@ -128,8 +129,9 @@ export class RunMetrics implements Observer {
   }
 
   /**
-   * Returns a new, empty `RunMetrics` into which a checkpoint of this one can be restored. It counts only the
-   * operations and requests that start at or before `lastStartUs`.
+   * Creates the `RunMetrics` for simulating a copy of this run past its end, so that requests in flight can finish. The
+   * new object's tallies ignore operations and requests that start after `lastStartUs`. It starts empty, and the caller
+   * then restores this run's checkpoint into it.
    */
   forRequestsUntil(lastStartUs: number): RunMetrics {
     const scopes = this.tallies.map(({ scope }) => scope);

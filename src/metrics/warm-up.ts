@@ -2,8 +2,8 @@
 import { countLeading, rateAt, type RateCurve } from "../base/index.ts";
 
 /**
- * The minimum time for which the load must be constant to serve as the reference for normal behavior, µs. If the load
- * changes sooner than this after the clients start, the change is treated as part of their initial ramp-up.
+ * How long the load must stay constant for the system's normal behavior to be measured, in microseconds. A load change
+ * within this time after the clients start counts as part of their initial ramp-up.
  */
 export const MIN_BASELINE_US = 2_000_000;
 
@@ -26,9 +26,11 @@ export interface ClientLoadPlan {
 }
 
 /**
- * Merges an early, permanent `load` fault into a client's configured load (`plan`). A load change that comes before the
- * load has been steady for `MIN_BASELINE_US` leaves no normal behavior to compare with, so it counts as part of the
- * initial ramp-up. For a later change, returns `plan` unchanged.
+ * Adds a permanent `load` fault to a client's configured load (`plan`) if the fault comes early enough to count as part
+ * of the initial ramp-up. Otherwise returns `plan` unchanged.
+ *
+ * A fault is early if the load has been steady for less than `MIN_BASELINE_US`. There is then no normal behavior to
+ * compare with.
  *
  * @param atUs - The time at which the request rate starts to change.
  * @param overUs - The duration of the change.

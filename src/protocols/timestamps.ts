@@ -10,7 +10,10 @@ import type { Context, WrittenValue } from "../runtime/index.ts";
 export interface LamportStamp {
   /** The clock value, which is at least 1. */
   readonly counter: number;
-  /** The node, which breaks ties (the paper's total order ⇒). */
+  /**
+   * The node of the event. It breaks ties between equal clock values, which gives the total order that Lamport 1978
+   * writes as ⇒.
+   */
   readonly node: number;
 }
 
@@ -158,9 +161,9 @@ export function isAhead(timeUs: number, now: TrueTime): boolean {
 }
 
 /**
- * Records in the trace that a client's write was assigned a timestamp. The analysis of the run counts each such record
- * as one execution of the write. A retried write can be executed several times, so discarding one of its versions does
- * not mean that the write was lost.
+ * Records in the trace that a new version was created for a client's write. A retried write can create several
+ * versions. The analysis of the run counts these records so that it does not report a write as lost when only one of
+ * its versions was discarded.
  */
 export function noteVersion({ operationId }: WrittenValue, ctx: Context): void {
   if (operationId !== undefined) ctx.annotate("version", "assigns a timestamp to the write", operationId);

@@ -60,23 +60,29 @@ export interface Call extends Operation, Omit<CallOptions, "node"> {
    */
   sentUs: number;
   /**
-   * Backoff times, in microseconds. `pausedUs` is the total time that the call had spent in backoff when its latest
-   * attempt was sent. Like `sentUs`, it refers to the answered attempt once a response arrives. `pausedSinceUs` is the
-   * time at which the current backoff began.
+   * Backoff times, in microseconds:
+   * - `pausedUs` is the total time spent in backoff before the latest attempt. If an earlier attempt is the one that
+   *   gets the response, it is reset to the total before that attempt.
+   * - `pausedSinceUs` is the time at which the current backoff began.
    */
   pausedUs: number;
   pausedSinceUs: number;
   /** The time spent queued for the bulkhead, in microseconds. */
   poolWaitUs: number;
   /**
-   * The timing of earlier attempts, oldest first. A response can turn out to belong to one of them, even to one that
-   * has timed out, and the latency breakdown then needs that attempt's timing. If the caller has a resilience policy,
-   * an attempt is added here only when it fails. Until then it is in `GuardedCall.open`.
+   * The timing of earlier attempts, oldest first. A late response can belong to one of them, and the latency breakdown
+   * then needs that attempt's timing.
+   *
+   * Without a resilience policy, an attempt is added when the next one is sent. With a policy, it is added when it
+   * fails.
    */
   earlierAttempts: AttemptTiming[] | undefined;
   /** The timing data from the response. */
   timing: Pick<ClientResponse, "spent" | "queuedUs" | "cpuUs"> | undefined;
-  /** Whether the response reported that the request reached no stateful system, so that no data was read or changed. */
+  /**
+   * True if the request was answered without a data store, for example by a service that makes no downstream calls. No
+   * data was read or changed.
+   */
   isStateless: boolean;
 }
 
@@ -92,7 +98,10 @@ type AttemptTiming = Pick<Call, "sentUs" | "pausedUs">;
  *   redirected it.
  */
 export interface CallResult {
-  /** The call's session. It is free for reuse unless the outcome is indeterminate. */
+  /**
+   * The ID of the session that the call used. A session carries one call at a time. After an `ok` or `fail` result, the
+   * caller can use the session for its next call. After an `info` result, the session is never used again.
+   */
   readonly session: number;
   readonly call: Call;
   readonly type: "ok" | "fail" | "info";

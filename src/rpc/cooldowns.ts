@@ -12,8 +12,8 @@ export function isAdaptiveCaller({ options: { policy } }: RpcClient): boolean {
 }
 
 /**
- * Returns how many times a caller's circuit breaker has opened, and how many times its rate limit has started to reject
- * all calls for `blockDuration`.
+ * Returns two counts for a caller: how often its circuit breaker has opened, and how often its rate limit has imposed a
+ * block. During a block, which lasts `blockDuration`, all calls are rejected.
  */
 export function reactionsOf({ layers, options: { policy } }: RpcClient): Reaction[] {
   const reactions = limitReactions(layers?.limit === undefined ? [] : [layers.limit], policy?.rateLimit);
@@ -31,8 +31,9 @@ export function reactionsOf({ layers, options: { policy } }: RpcClient): Reactio
 }
 
 /**
- * Returns how often the given rate limits have started a `blockDuration` block, as a `Reaction`. Empty if the policy
- * never blocks.
+ * Counts the blocks that the given rate limits have imposed. A block is a period of `blockDuration` in which a limit
+ * rejects all requests. Returns a list with one report entry that holds the total, or an empty list if there are no
+ * limits or the policy has no `blockDuration`.
  */
 export function limitReactions(
   limits: Iterable<RateLimitState>,
@@ -76,18 +77,19 @@ export function callerBurst({ layers, options: { policy } }: RpcClient, nowUs: n
 }
 
 /**
- * The tolerance for predicting that a rate limit's quota will run out before its window ends, in requests. Example: with
- * a quota of 1000 per minute, a steady client has used 500 after 30 s. If it has used 10 more than that, the quota is
- * predicted to run out. For a quota below 100, the tolerance is a tenth of the quota.
+ * How many requests a client may be ahead of a steady pace before its rate limit quota is predicted to run out early.
+ * For example, with a quota of 1000 per minute, a steady pace uses 500 in the first 30 s. A client that has used 505 by
+ * then is within this margin, and one that has used 520 is not. For a quota below 100, the margin is a tenth of the
+ * quota.
  */
 const MAX_BORROWED_REQUESTS = 10;
 
 /**
- * Describes how the given rate limits are restricting traffic at `nowUs`, or soon may. The result has up to three
- * entries, each present if it applies to any of the limits:
- * - A limit is rejecting all requests for `blockDuration`.
- * - A limit has exhausted its quota for the current window.
- * - A limit is using up its quota much faster than its sustained rate.
+ * Lists the ways in which the given rate limits restrict traffic at `nowUs`, or may restrict it soon. The list has one
+ * entry for each of these conditions that at least one limit meets:
+ * - The limit is rejecting all requests for `blockDuration`.
+ * - The limit has exhausted its quota for the current window.
+ * - The limit's quota is being used so fast that it may run out before the window ends.
  */
 export function limitCooldowns(
   limits: Iterable<RateLimitState>,
@@ -116,8 +118,9 @@ export function limitCooldowns(
 }
 
 /**
- * Describes the temporary states, such as an open circuit breaker, in which a caller's policy restricts traffic at
- * `nowUs` or is about to. Covers the rate limit, adaptive throttling and the circuit breaker.
+ * Lists the temporary restrictions that a caller's rate limit, adaptive throttling and circuit breaker place on its
+ * calls at `nowUs`, such as an open breaker. The list includes restrictions that may begin soon, such as a quota that
+ * is running out.
  */
 export function layerCooldowns({ layers, options: { policy } }: RpcClient, nowUs: number): Cooldown[] {
   const { limit, throttle, breaker } = layers!;

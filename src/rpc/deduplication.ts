@@ -54,8 +54,8 @@ export function findOriginal(
     if (byOperation.get(expired.operationId)?.expiresUs === expired.expiresUs)
       byOperation.delete(expired.operationId);
   }
-  // The loop above stops at the first unexpired idempotency key. After a backward clock step, a newer key can expire
-  // before older keys, so check this key's expiration time too.
+  // Check the expiration time of the request's own idempotency key, because the loop above may have missed it. The loop
+  // stops at the first unexpired key, but after a backward clock step, newer keys can expire before older ones.
   const original = operationId === undefined ? undefined : byOperation.get(operationId);
   return original !== undefined && original.expiresUs > nowUs ? original : undefined;
 }

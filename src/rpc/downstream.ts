@@ -26,9 +26,11 @@ export interface Downstream {
   readonly to: string;
   readonly caller: RpcClient;
   /**
-   * For each call in flight, the number that identifies the incoming request on whose behalf the call was made. It is
-   * returned with the call's result. Each concurrent call uses its own session, and the array is indexed by that
-   * session's position (0, 1, 2 and so on).
+   * Maps each call in flight to the incoming request that caused it. The value is the node's handle for that request,
+   * which is returned with the call's result.
+   *
+   * The index is the call's slot (0, 1, 2 and so on). Concurrent calls have different slots, and a slot can be reused
+   * after its call ends.
    */
   readonly upstreamHandles: number[];
 }
@@ -215,15 +217,19 @@ class ScopedCallContext implements CallContext {
 /**
  * The maximum number of downstream systems per node.
  *
- * The limit comes from the layout of session IDs. A node calls other systems through sessions, as a client does, and
- * each session ID encodes the node, the downstream system and the concurrent call. The layout reserves this many values
- * for the downstream system. These IDs count down from -1, so that they never collide with those of clients.
+ * The limit exists because the downstream system's index is packed into the session ID of each call that a node makes:
+ *
+ * session ID = -1 - (65,536 × slot + 16 × node ID + index)
+ *
+ * The slot (0, 1, 2 and so on) distinguishes a node's concurrent calls to one system. Session IDs are negative here so
+ * that they never collide with those of clients.
  */
 export const MAX_DOWNSTREAM_SYSTEMS = 16;
 
 /**
- * The difference between the IDs of two consecutive sessions that a node has with one downstream system. It is negative
- * because the session IDs of services count down from -1, so that they never collide with those of clients.
+ * A node uses a separate session for each concurrent call to a downstream system. This is the step from one such
+ * session ID to the next, as in -1, -65,537, -131,073. The gap leaves room for the sessions of 4,096 nodes with 16
+ * downstream systems each. The step is negative so that these IDs never collide with those of clients.
  */
 const SESSION_STEP = -65_536;
 

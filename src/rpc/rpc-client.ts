@@ -94,8 +94,9 @@ export interface RpcClient {
   /** Whether the client has ever waited for `backoffUs`. Used to report that the option had no effect. */
   hasBackedOff: boolean;
   /**
-   * Whether an attempt has ever lost its connection, or timed out before the call's deadline. Only then does the
-   * `retry` option decide anything, so if this stays false, the option is reported as having had no effect.
+   * Whether the `retry` option has ever been needed to decide if a call continues. That happens when an attempt loses
+   * its connection, or when it times out and the call still has time left. If this stays false, the option is reported
+   * as having had no effect.
    */
   hasNeededRetry: boolean;
   /**
@@ -110,8 +111,8 @@ export interface RpcClient {
   /** The calls in flight, by slot: the index of the call's session among this caller's sessions. */
   calls: DenseMap<Call>;
   /**
-   * The node that is presumed to be the leader. It is updated both when a node serves a call and when a redirect names
-   * a leader, and the latest update wins. With the target `named`, only service discovery sets it.
+   * The node that is presumed to be the leader: the node that most recently served a call or was named in a redirect.
+   * If the caller uses service discovery (its `target` option is `named`), only discovery announcements set this field.
    */
   hint: NodeId | undefined;
   /**
@@ -147,7 +148,10 @@ export interface Route {
   readonly ctx: CallContext;
   /** The replicas of the target system, in order. Never empty. */
   readonly replicas: readonly NodeId[];
-  /** The number of callers of the target system. They partition the session numbers among themselves. */
+  /**
+   * The number of callers of the target system. It is used to keep session IDs unique across callers: with 3 callers,
+   * caller 1 uses the IDs 1, 4, 7 and so on.
+   */
   readonly callers: number;
 }
 
@@ -317,21 +321,21 @@ export function onCallTimer(
     call.hops = 0;
   }
   sendPlainAttempt(caller, slot, call, route, nowUs);
-  // Update the total backoff time only after sending. `sendPlainAttempt` saves the total as part of the previous
-  // attempt's timing, in case that attempt gets a late response. The backoff that just ended came after the previous
-  // attempt, so it must not be in the saved value.
+  // Add the backoff that just ended to the call's total backoff time, `pausedUs`. This must come after
+  // `sendPlainAttempt`, which saves a copy of `pausedUs` in case the previous attempt still gets a response. That copy
+  // must include only the backoffs before the previous attempt.
   if (name === "backoff") call.pausedUs += nowUs - call.pausedSinceUs;
   return undefined;
 }
 
 /**
- * Handles a lost connection to a node. The node may have been unreachable or killed, or may have stopped acknowledging
- * messages.
+ * Handles a lost connection to `node`, which may have been unreachable or killed, or may have stopped acknowledging
+ * messages. This affects every call that is waiting for a response from that node:
  *
- * - If retries are enabled, the calls that wait for that node move to the next node immediately, as after a timeout.
- *   They back off once they have tried every node.
- * - If retries are disabled, those calls end. The outcome of a write is then indeterminate, because the request may
- *   have arrived before the disconnect.
+ * - If retries are enabled, the call is immediately resent to the next replica. A call that has tried every replica
+ *   backs off first.
+ * - If retries are disabled, the call ends. The outcome of a write is then indeterminate, because the request may have
+ *   arrived before the disconnect.
  *
  * @returns The results of the calls that ended.
  */

@@ -276,7 +276,11 @@ export class Cluster {
     return this.run(this.spec.untilUs, before + 1) ? this.kernel.events > before : true;
   }
 
-  /** Schedules a future fault as if it had been at the given index of the fault schedule from the start. */
+  /**
+   * Adds a future fault to a run in progress. `planIndex` is the fault's position in the fault schedule, which
+   * determines the order of faults that start at the same time. The result is the same as if the fault had been in the
+   * schedule from the start.
+   */
   addFault(planned: PlannedFault, planIndex: number): void {
     assert(planned.atUs > this.nowUs, "a fault must be scheduled before its start time");
     scheduleFault(this, planned, planIndex);

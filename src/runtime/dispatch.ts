@@ -175,8 +175,8 @@ function deferIfBusy(
   } else if (kind === EventKind.disconnect) {
     queued |= ARRIVED;
   } else if (kind === EventKind.disk) {
-    // The disk keeps working while the node is paused or busy. The writes are durable now, and the program is notified
-    // later.
+    // A disk sync has just finished. The disk keeps working while the node is paused or busy, so complete the sync
+    // immediately. Only the notification to the program is deferred.
     completeSync(node.disk, flushInterval(cluster, node));
     queued |= ARRIVED;
   }

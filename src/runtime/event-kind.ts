@@ -32,11 +32,14 @@ export const EventKind = {
 
 export type EventKind = (typeof EventKind)[keyof typeof EventKind];
 
-/** Flag on a queued event that has already been scheduled on its node's CPU. */
+/**
+ * Flag on a queued event whose CPU time is already accounted for: the event is due when the node's CPU finishes it. The
+ * flag keeps the event from being queued for the CPU a second time.
+ */
 export const PROCESSED = 128;
 /**
  * Flag on a queued message that has already reached its node and is waiting there, so network faults no longer affect
- * it. The event queue's `since` field then holds its arrival time.
+ * it. The event queue's `scheduledAtUs` field then holds its arrival time.
  */
 export const ARRIVED = 64;
 

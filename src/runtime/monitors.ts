@@ -31,7 +31,10 @@ interface InvariantMonitor {
 
 interface MonitoredGroup {
   readonly replicas: readonly NodeId[];
-  /** Set only if all of the program's invariants are checked. */
+  /**
+   * The program's optional fast path, which checks all of its invariants in one call. Undefined if this run checks only
+   * some of those invariants.
+   */
   readonly checkAll: CheckAll;
   readonly invariants: readonly Pick<InvariantMonitor, "name" | "invariant">[];
 }
@@ -75,11 +78,11 @@ export class Monitors {
   violations: Violation[] = [];
   readonly #groups: readonly MonitoredGroup[];
   readonly #monitors: readonly InvariantMonitor[];
-  /** Indexed by node ID. Empty for clients. */
+  /** The invariant monitors to run after an event at each node, indexed by node ID. The list is empty for a client. */
   readonly #monitorsByNode: readonly (readonly InvariantMonitor[])[];
   /**
-   * For each node ID, the program's function that checks all of its invariants in one call, if that function can be
-   * used.
+   * For each node ID, the fast path that checks all of the program's invariants in one call. Undefined if the program
+   * has no such function, or if this run checks only some of its invariants.
    */
   readonly #checkAllAt: readonly CheckAll[];
   readonly #names: NodeNames;
@@ -123,8 +126,8 @@ export class Monitors {
   check({ id, state }: Node, kernel: Kernel): void {
     const watches = this.#monitorsByNode[id]!;
     const checkAll = this.#checkAllAt[id];
-    // `checkAll` is a fast path that checks all of a program's invariants in one call. It cannot skip an invariant that
-    // is already violated, so it is used only until the first violation.
+    // Use the fast path, `checkAll`, only until the first violation. It always checks every invariant, so it would
+    // report the same violation again after later events.
     if (checkAll !== undefined && this.violations.length === 0) {
       const messages = checkAll(watches, state, id, this.#names);
       messages?.forEach((message, index) => this.#report(watches[index]!, message, id, kernel));

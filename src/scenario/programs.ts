@@ -1,12 +1,12 @@
 /**
- * Resolves the `program` names of a scenario, such as `raft`, using the thread's current table of available programs
- * (the registry).
+ * Looks up the `program` names of a scenario, such as `raft`, in the registry, the table of available programs. Each
+ * thread has its own registry.
  *
  * A program's code is imported on demand, but parsing is synchronous and sees only the programs that have already been
  * imported. So every entry point first awaits `loadPrograms`.
  *
- * The web app at first imports only the programs that a scenario names. If the scenario then fails validation, the web
- * app imports all the others.
+ * The web app starts by importing only the programs that a scenario names. If validation fails, a missing program may
+ * be the cause, so the app imports the rest and tries again.
  */
 import { err, ok, type Result } from "../base/index.ts";
 import { protocols } from "../protocols/index.ts";

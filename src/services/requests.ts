@@ -29,8 +29,8 @@ export function respond(
   const { session, id, attempt } = request;
   const spent = time === undefined ? undefined : withReceiverTime(time, request);
   const { value, error, retryAfterUs, isStateless } = result;
-  // If the network duplicated the request, a failure is reported as indeterminate, because the other copy may succeed.
-  // That does not apply to an unsupported operation, for which both copies fail.
+  // If the network duplicated the request, one copy can fail while the other succeeds, so report a failure as an
+  // unknown outcome. An unsupported operation remains a definite failure, because both copies fail.
   const outcome =
     result.outcome === "fail" && error !== "unsupported" ? failureOutcome(request) : result.outcome;
   const reply: { -readonly [field in keyof ClientReply]: ClientReply[field] } =

@@ -28,7 +28,10 @@ export interface SessionApi {
   prepare(): Promise<void>;
   /** Opens a scenario at time 0 with a single branch, `main`. On failure, the previous scenario stays open. */
   open(source: ScenarioSource): Promise<Result<RunInfo, readonly InputError[]>>;
-  /** Restores a branch tree from a link, a file or browser storage. The active branch is recomputed. */
+  /**
+   * Restores a branch tree from a link, a file or browser storage. A saved tree contains no simulation results, so its
+   * active branch is simulated again.
+   */
   restore(saved: SavedRun): Promise<Result<RunInfo, readonly InputError[]>>;
   /** Returns the branch tree as JSON data for `restore`. */
   save(): Promise<SavedRun>;
@@ -42,7 +45,7 @@ export interface SessionApi {
    * digest.
    */
   frame(at: { readonly event: number; readonly hash?: boolean; readonly branch?: number }): Promise<Frame>;
-  /** Returns the details of an event, or undefined if it has not been computed. */
+  /** Returns the details of an event, or undefined if the simulation has not reached that event yet. */
   event(index: number, branch?: number): Promise<EventDetail | undefined>;
   /**
    * Edits the scenario. An edit never changes the current run. It creates and activates a new branch, which is a
@@ -98,8 +101,11 @@ export type Change =
   | { readonly do: "set"; readonly path: string; readonly value: string }
   | { readonly do: "seed"; readonly seed: string }
   /**
-   * Replaces the scenario text. With `usesFileSeed`, the run switches to the seed in the new text if that seed has
-   * changed or the text is a different scenario.
+   * Replaces the scenario text. The run normally keeps its current seed. With `usesFileSeed`, it switches to the seed
+   * in the new text in either of these cases:
+   *
+   * - The new text specifies a different seed than the old text.
+   * - The new text is an entirely different scenario.
    */
   | { readonly do: "text"; readonly text: string; readonly usesFileSeed?: boolean | undefined };
 
@@ -143,8 +149,8 @@ export interface SavedRun {
   readonly seed: string;
   readonly set: readonly (readonly [path: string, value: string])[];
   /**
-   * All branches except `main`, with parents before children. In each, `parent` is 0 for `main`, or i for
-   * `branches[i - 1]`.
+   * All branches except `main`, with parents before children. A branch's `parent` field counts `main` as 0,
+   * `branches[0]` as 1, `branches[1]` as 2, and so on.
    */
   readonly branches: readonly SavedBranch[];
   /** The active branch: 0 for `main`, or i for `branches[i - 1]`. */
@@ -213,8 +219,8 @@ export interface RunInfo {
     | { readonly branch: number; readonly text: string; readonly seed: string }
     | undefined;
   /**
-   * The lesson's claims about other variants of this scenario. Each lists the settings of its variant, by parameter
-   * name or path.
+   * The lesson's claims that apply to this scenario with other settings, such as another parameter value, rather than
+   * to this run. `set` lists those settings, each as a parameter name or path with its value.
    */
   readonly claimsElsewhere: readonly {
     readonly description: string;
@@ -250,8 +256,8 @@ export interface RunInfo {
    */
   readonly keyEvents: readonly string[];
   /**
-   * This run's branch ID, and the list of all branches. The list omits a branch that was replaced by a later edit of
-   * the same setting or fault.
+   * This run's branch ID, and the list of all branches. If the user edits one setting or fault several times in a row,
+   * only the branch from the last of those edits is listed.
    */
   readonly branch: number;
   readonly branches: readonly BranchInfo[];

@@ -23,7 +23,10 @@ export interface Branch extends Recipe {
   readonly description: string;
   readonly editKey: string | undefined;
   readonly divergeUs: number;
-  /** The IDs of the branches that undo (`before`) and redo (`after`) activate. */
+  /**
+   * Links in the undo history. Undo switches to the branch with ID `before`, and redo switches to the branch with ID
+   * `after`.
+   */
   readonly before: number | undefined;
   after: number | undefined;
   /**
@@ -130,11 +133,12 @@ export function toBranchInfo(branch: Branch): BranchInfo {
 }
 
 /**
- * Returns whether `after` is a different scenario rather than an edit of `before`. All of these must hold:
+ * Returns whether `after` is a different scenario rather than an edit of `before`. It counts as an edit if the two have
+ * any of these in common:
  *
- * - The titles differ.
- * - The simulated systems differ.
- * - The two do not link to the same tutorial file with their `lesson` key.
+ * - the title
+ * - the simulated systems
+ * - the tutorial file that their `lesson` key links to
  */
 export function isReplacement(before: Scenario, after: Scenario): boolean {
   const systems = ({ document }: Scenario): string => JSON.stringify([document.cluster, document.services]);

@@ -25,7 +25,7 @@ const MAX_REPLACED = 300;
 /** The functions that apply and describe changes. They are loaded lazily on the first change and passed in. */
 export type ChangeFunctions = typeof changes;
 
-/** Limits on the computed runs that a session caches. Tests lower them. */
+/** Limits on how much simulation output a session keeps in memory. Tests use lower limits than the defaults. */
 export interface RetentionLimits {
   /** Initial number of events between checkpoints. */
   readonly interval?: number;
@@ -97,8 +97,9 @@ export class Branches {
       !this.#hasChildren(from.id) &&
       !keepsOwnQuestion(change, from, this.get(from.parent)!);
     const parent = amends ? this.get(from.parent)! : from;
-    // A `text` change contains the whole scenario, so it is saved as the new branch's only change. Apply it to
-    // `parent`, as restoring the saved run will do. Other changes build on the active branch (`from`).
+    // Most changes apply to the active branch (`from`). A `text` change replaces the whole scenario, so the new branch
+    // is saved as just `parent` plus this one change. Apply it to `parent` here too, so that restoring the saved run
+    // gives the same result.
     const changed = applyChange(change.do === "text" ? parent : from, change);
     if (!changed.ok) return changed;
     if (!amends && this.listed(this.active).length >= MAX_BRANCHES) return err([tooManyBranches]);
@@ -223,9 +224,11 @@ export class Branches {
   }
 
   /**
-   * Returns the branch that undo activates: the one that was active when `branch` was created. For example, if the user
-   * moves a crash from 2.1s to 2.4s, it is the hidden branch with the crash at 2.1s. Falls back to the parent of
-   * `branch` if that earlier branch has been deleted.
+   * Returns the branch that undo switches to, which is the one that was active when `branch` was created. If that
+   * branch has been deleted, returns the parent of `branch`.
+   *
+   * The result can differ from the parent. For example, if the user adds a crash at 2.1s and then moves it to 2.4s, the
+   * two branches are siblings, and undo goes back to the one with 2.1s.
    */
   before(branch: Branch): Branch | undefined {
     const before = branch.before === undefined ? undefined : this.get(branch.before);
@@ -259,8 +262,8 @@ export class Branches {
   }
 
   /**
-   * When the same setting or fault is edited repeatedly, each new branch replaces and hides the previous one. Returns
-   * the hidden branches that led up to `branch`, newest first.
+   * Returns the earlier versions of `branch`, newest first. When the user edits one setting or fault several times in a
+   * row, each edit creates a new version. Only the latest is shown in the tree, and the others are kept for undo.
    */
   #versionsBefore(branch: Branch): Branch[] {
     const versions: Branch[] = [];
@@ -298,8 +301,8 @@ export class Branches {
   }
 
   /**
-   * Estimates how expensive it would be to reopen a saved run with these branches, which requires reapplying all of
-   * their edits. One edit to a short scenario costs about 30.
+   * Estimates the work of reopening a saved run with these branches, which requires reapplying all of their edits. The
+   * result is in the arbitrary units of `changeCost`, where 30 units take 1 to 3 ms.
    *
    * @param replaced - A branch to leave out, because the current edit supersedes it and it will not be saved.
    */
@@ -317,9 +320,10 @@ export class Branches {
   }
 
   /**
-   * Marks a branch as used, and frees memory if the inactive branches hold more simulated events than allowed (by
-   * default, `MAX_CACHED_EVENTS`). The least recently used branches lose their simulated run (`timeline`), but stay in
-   * the tree. The most recently used inactive branch is exempt, because it may be under comparison with the active one.
+   * Records an access to a branch, and evicts the least recently used simulation results (`timeline`) if the inactive
+   * branches hold too many events. The default limit is `MAX_CACHED_EVENTS`. An evicted branch stays in the tree.
+   *
+   * The most recently used inactive branch is never evicted, because the user may be comparing it with the active one.
    */
   #touch(branch: Branch): void {
     branch.usedAt = ++this.#useCounter;

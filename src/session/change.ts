@@ -99,11 +99,13 @@ export function subjectOf(change: Change, before: Scenario): string | undefined 
 }
 
 /**
- * Returns whether `change` edits the scenario text but keeps a quiz question (`predict`) that the user wrote in the
- * current branch.
+ * Returns whether both of these hold:
  *
- * Two text edits in a row are normally merged into one branch. In this case they must stay separate, so that the
- * current branch preserves the settings for which the question's answer is correct.
+ * - The user added or changed the quiz question (`predict`) in the current branch.
+ * - `change` edits the scenario text and leaves that question as it is.
+ *
+ * Two text edits in a row are normally merged into one branch. If this function returns true, they stay separate, so
+ * that the current branch preserves the settings for which the question's answer is correct.
  *
  * @param recipe - The scenario and seed of the current branch.
  * @param parent - The scenario and seed of its parent.

@@ -27,8 +27,8 @@ export function findBranchDivergence(a: Timeline, b: Timeline, equal: CommonPref
   equal.records = at;
   const earlier = historyDivergence(a, b, equal);
   if (earlier !== undefined) return earlier;
-  // If the two traces match up to the end of the shorter one, the shorter run may simply not have been simulated as far
-  // yet. Report a divergence in that case only if the shorter run has finished.
+  // One trace may be a prefix of the other. That counts as a divergence only if the shorter run has finished.
+  // Otherwise, the shorter run just has not been simulated as far yet.
   const isOpen = at === end && !(left.length > at ? b.isOver : right.length > at ? a.isOver : false);
   if (isOpen) return undefined;
   const timeUs = Math.min(timeAt(a, at), timeAt(b, at));

@@ -18,9 +18,9 @@ import type { RunReport } from "./api.ts";
 import type { Branch } from "./branch.ts";
 
 /**
- * Maximum total number of events in the additional runs that confirm a verdict. The session handles no other calls
- * during these runs. The limit is in events because a wall-clock limit would make the verdict depend on the machine's
- * speed.
+ * Maximum total number of events in the additional runs that confirm a verdict. A limit is needed because these runs
+ * block all other calls from the UI to the simulation worker. The limit is in events because a wall-clock limit would
+ * make the verdict depend on the machine's speed.
  */
 const MAX_EXTRA_EVENTS = 10_000_000;
 

@@ -10,7 +10,11 @@ import type { FaultSpan } from "./api.ts";
 import type { Branch } from "./branch.ts";
 import type { Timeline } from "./timeline.ts";
 
-/** Fault kinds that change a setting. They are shown as an instant rather than a span, unless they are later undone. */
+/**
+ * Fault kinds that put a node or setting into a new state that can be permanent, such as a new load or a restarted
+ * node. A permanent change is shown as an instant, rather than as a span that lasts to the end of the run. A temporary
+ * change is shown as a span.
+ */
 const SETTINGS: readonly string[] = ["load", "reconfigure", "clock-step", "restart"];
 
 /**

@@ -109,8 +109,9 @@ function withHeldRequests(
 }
 
 /**
- * Requests that arrive at a paused node are held until it resumes. For each node that has resumed at this very instant,
- * counts the held requests that have not been delivered to its program yet.
+ * Counts, for each node, the requests that were held during a pause and are about to be delivered, because the node
+ * resumes at the current simulated time (`nowUs`). The node's program has not seen these requests yet, so the frame
+ * must add them to the queue length that it shows.
  */
 function releasedRequests({ kernel: { queue }, nowUs }: Cluster): ReadonlyMap<number, number> {
   const counts = new Map<number, number>();

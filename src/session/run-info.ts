@@ -42,8 +42,8 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
   const groups = clientGroupsOf(scenario.document);
   const groupOf = new Map(groups.flatMap((group) => group.clients.map((name) => [name, group] as const)));
   const [clients, ...others] = groups;
-  // The client history can be checked against a data model, such as a register, only if all clients call the same
-  // system.
+  // The UI checks the clients' history for consistency against a data model, such as a register. That check is
+  // meaningful only if all clients call the same system, so `historyModel` is left undefined otherwise.
   const isOneSystem = others.every(({ calls }) => calls === clients?.calls);
   const store = calledReplicas(cluster).find(({ program }) => program.store?.contents !== undefined);
   const front = clients?.calls === store?.spec.group ? undefined : clients?.calls;
@@ -147,7 +147,7 @@ function limitedSystems(
       )
       .map(({ spec }) => spec.group),
   );
-  // Set iteration also visits the systems added during the loop.
+  // A `for...of` loop over a `Set` also visits the entries added during the loop, so this finds indirect callees too.
   for (const name of limited) for (const { from, to } of calls) if (from === name) limited.add(to);
   return limited;
 }
@@ -176,9 +176,11 @@ function nodeInfo(
   const { name, spec, program, costUs } = node;
   const { kind, group, calls, options } = spec;
   const termLabel = program.replication?.termLabel;
-  // Check whether anything other than `concurrency` can limit the node's throughput, either initially or after
-  // `reconfigure` faults. Also try every pair of those faults. For example, one fault may lower `maxInFlight` and
-  // another may raise `concurrency` above it.
+  // The load analysis estimates a node's capacity from its `concurrency`, so it needs to know if anything else can
+  // limit the node's throughput. Check the initial settings and the settings after each `reconfigure` fault.
+  //
+  // Also check every pair of those faults, because two changes can create a limit that neither creates alone. For
+  // example, one fault lowers `maxInFlight` and another raises `concurrency` above it.
   const variants = [{}, ...changes];
   const hasOtherBottleneck =
     costUs > 0 ||

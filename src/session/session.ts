@@ -198,8 +198,8 @@ async function advance(
   const hasStopped = done || exceeded !== undefined;
   if (faultSpans === undefined) {
     const loading = import("./fault-spans.ts").then((module) => (faultSpans = module));
-    // Wait for `fault-spans.ts` to load only if the run has stopped, because the last result of `advance` must include
-    // the faults. While the run is in progress, return without the faults and ignore a failure to load.
+    // If the run has stopped, this is the last call to `advance`, and its result must include the faults. In that case,
+    // wait for the module to load. Otherwise, do not wait, and ignore a load error: a later call reports the faults.
     await (hasStopped ? loading : void loading.catch(() => undefined));
   }
   const faults = faultSpans?.updatedSpans(timeline, branch.sent, hasStopped);

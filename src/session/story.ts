@@ -41,9 +41,11 @@ const LASTING_EFFECT = /^(clock-step|drop-message|delay-message) /;
  * - the leaders
  * - the value of the affected key on each replica
  *
- * If the violation occurs at a specific `event`, such as a stale read, the values are from the time at which the server
- * sent the offending response. Otherwise, as for replicas that never converge, they are from the end of the run.
- * Without a witness, the affected key is the first one on which the replicas disagree.
+ * For a violation at a specific `event`, such as a stale read, the values are those at the time of the server's
+ * response.
+ *
+ * A violation without an `event`, such as replicas that never converge, shows the values at the end of the run. If it
+ * has no witness either, it shows the first key on which the replicas disagree.
  */
 export function storyOf(
   { event, witness = [] }: Pick<CheckView, "event" | "witness">,

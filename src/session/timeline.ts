@@ -47,8 +47,9 @@ class TickTrace {
   }
 
   /**
-   * Returns the index of the tick, that is, the interval of simulated time, that contains the event with the number
-   * `event`. If that interval has not ended yet, returns the number of ticks so far.
+   * Returns the index of the trace record that covers the event with the number `event`. For example, with one record
+   * per 100 ms, an event at 250 ms maps to index 2. If that record has not been added yet, returns the length of the
+   * trace.
    */
   recordOf(event: number): number {
     return countLeading(this.#events.length, (index) => this.#events[index]! <= event);
@@ -77,9 +78,11 @@ const MAX_CHECKPOINTS = 512;
 export interface TimelineOptions {
   readonly interval?: number | undefined;
   /**
-   * If set, the run collects only metrics instead of tracing every event (`run.record: metrics`). The function returns
-   * the metrics to collect. It is a factory because each simulated cluster needs its own result, including the copies
-   * that are restored from checkpoints.
+   * Creates the object that collects a cluster's metrics. Passing this function makes the run collect only metrics
+   * instead of tracing every event (`run.record: metrics`).
+   *
+   * Each cluster needs its own collector, so the function is called again for each cluster that is restored from a
+   * checkpoint.
    */
   readonly counting?: ((spec: ClusterSpec) => Recording) | undefined;
 }

@@ -58,9 +58,11 @@ function Page(): ReactNode {
   const route = parseRoute(visit.hash, firstScenario?.name ?? "");
   const page =
     routeError?.visit === visit.count ? <NotFoundPage what={routeError.why} /> : renderRoute(route, visit);
-  // Without the key, the previous page stays mounted while the next page loads. A run would keep playing on the old
-  // page, and its updates would prevent React from rendering the new page. All run routes share one key, so the current
-  // run stays open if the next scenario is invalid.
+  // The React `key` unmounts the previous page as soon as the user navigates. Otherwise, a run could keep playing while
+  // the next page loads, and its constant updates would keep React from rendering that page.
+  //
+  // All run routes use the same key, so the run page stays mounted between scenarios. If the next scenario is invalid,
+  // the current run is then still open.
   return <Suspense key={page?.type === RunPage ? "run" : route.page}>{page}</Suspense>;
 }
 

@@ -88,11 +88,11 @@ export interface ClientState extends RpcClient {
   readonly seen: PersistentMap<string, Value>;
   outcomes: { ok: number; fail: number; info: number };
   /**
-   * Request counts by outcome. They differ from `outcomes` for a read-modify-write, which is one request but at least
-   * two operations (a read and a `cas`).
+   * Counts of requests by outcome. A read-modify-write counts as one request here, whereas the `outcomes` field counts
+   * each of its reads and `cas` operations.
    *
-   * `attempts` is the number of attempts, including retries, summed over all completed requests. For a
-   * read-modify-write, only the attempts of its final operation are included.
+   * `attempts` is the total number of attempts of all completed requests, including retries. A read-modify-write
+   * contributes only the attempts of its final operation.
    */
   readonly requests: {
     started: number;
@@ -111,11 +111,13 @@ export interface ClientState extends RpcClient {
 }
 
 /**
- * When the client will start its next operation, for a request rate that varies over time.
+ * Describes the wait for the client's next operation when the request rate can vary over time.
  *
- * `count` is the length of the wait, measured in expected operations instead of in time. The wait starts at `fromUs`
- * and ends at `dueUs`. For example, at a steady 100 operations per second, a `count` of 1.5 takes 15 ms. Both times
- * keep their fractions of a microsecond, so that rounding errors do not accumulate.
+ * The wait starts at `fromUs` and ends at `dueUs`. `count` is its length as a multiple of the mean interval between
+ * operations. For example, at 100 operations per second, the mean interval is 10 ms, so a `count` of 1.5 takes 15 ms.
+ * If the rate varies, the wait ends when the integral of the rate reaches `count`.
+ *
+ * Both times keep their fractions of a microsecond, so that rounding errors do not accumulate.
  */
 interface Arrival {
   readonly fromUs: number;
@@ -184,9 +186,8 @@ export function createClient(
         ...(layers === undefined
           ? {
               timeout: neverFired("timeout"),
-              // An operation can reach its deadline in two ways: while it waits for a response, which fires the
-              // `timeout` timer, or while it backs off before a retry, which fires no such timer. Report `deadline` as
-              // unused only if neither a timeout nor a backoff ever occurred.
+              // Report the `deadline` setting as unused if the `timeout` timer never fired. The exception is a client
+              // that has backed off before a retry: a deadline can expire during a backoff without firing that timer.
               deadline: !hasBackedOff && neverFired("timeout"),
               backoff: !hasBackedOff && "no call backed off",
               retry: !hasNeededRetry && "no call could have been retried",
@@ -431,7 +432,9 @@ class Client {
   onEnd(state: ClientState, ended: CallResult | undefined, ctx: Context): void {
     if (ended === undefined) return;
     const { session, call, type, value, error } = ended;
-    // Such a response would count as a success, because it is how a store reports a failed comparison.
+    // A `fail` response without an `error` means that the comparison of a `cas` failed, and the metrics count it as a
+    // successful request. For any other operation, such a response is a bug in the store and would inflate the success
+    // count, so throw.
     if (type === "fail" && hasDefiniteResult(ended) && call.f !== "cas")
       throw new BugError(
         `a "fail" response to a ${call.f} requires an \`error\`; only a cas can fail without one`,
@@ -540,8 +543,11 @@ class Client {
 }
 
 /**
- * For evenly spaced arrivals, returns the fraction of an interarrival time that remains until the next arrival.
- * Arrivals that the client missed while paused are skipped.
+ * Returns how much of the interval between two operations is left at `nowUs`, as a fraction. For example, with one
+ * operation every 10 ms, the result is 0.3 if the next one is due in 3 ms. Operations that the client missed while
+ * paused are skipped.
+ *
+ * Used for constant (not Poisson) arrivals, so that they keep their phase after a pause or a rate change.
  */
 function remainingCount(arrival: Arrival, curve: RateCurve, nowUs: number): number {
   const count = arrival.count - countBetween(curve, arrival.fromUs, nowUs);
@@ -553,12 +559,13 @@ function faultCurveOf({ loads }: ClientState): RateCurve | undefined {
 }
 
 /**
- * Updates the stack of `load` faults in `state.loads`. The fault on top determines the client's request rate.
+ * Applies a change of the client's request rate. `state.loads` is a stack of `load` faults, and the fault on top
+ * determines the rate. There are three cases:
  *
- * - A new fault is pushed. The rate ramps from its current value to the fault's target rate.
- * - A fault that is already on the stack is resuming because later faults have ended. Those are popped, and its
- *   original ramp applies again.
- * - If `load` is undefined, the stack is cleared, which restores the workload's own rate.
+ * - `load` is new: pushes it. The rate ramps from its current value to the fault's target rate.
+ * - `load` is already on the stack: pops the faults above it, which have ended. The rate follows the original ramp of
+ *   `load` again.
+ * - `load` is undefined: clears the stack, which restores the workload's own rate.
  *
  * @param perUs - The current request rate, in operations per microsecond.
  */
@@ -580,7 +587,10 @@ function setLoad(state: ClientState, load: Load | undefined, perUs: number, nowU
     });
 }
 
-/** Adds the latency breakdown of a successful request to the client's totals and to the request's last entry. */
+/**
+ * Adds the latency breakdown of a successful request to the client's totals. Also attaches it to `entry`, the history
+ * entry that records the request's completion, unless all of the time was spent in the store.
+ */
 function recordLatency(state: ClientState, entry: NewEntry, time: LatencyBreakdown): void {
   for (let part = 0; part < time.length; part++) {
     state.time[part]! += time[part]!;

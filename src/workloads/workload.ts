@@ -32,12 +32,12 @@ export type Arrivals =
       readonly kind: "open";
       readonly gap: Distribution;
       /**
-       * Set if the client computes its arrival times from the rate curve in `LoadShape.rate`. That is needed if the
-       * rate varies over time, or is so high that rounding each delay to whole microseconds would distort it.
+       * Set if the delays between operations are computed from the rate curve in `LoadShape.rate`. That is needed if
+       * the rate varies over time, or is so high that rounding each delay to whole microseconds would distort it.
        *
-       * With this flag, a sample of `gap` is not the delay itself. It is a multiple of the mean delay, with 1 s
-       * standing for 1×. For example, at 100 operations per second, a sample of 1.5 s gives a delay of 15 ms. If the
-       * rate varies, the delay lasts until the integral of the rate reaches 1.5 (time rescaling).
+       * `gap` then has a mean of 1 s and supplies only a random factor. For example, a sample of 1.5 s means 1.5 times
+       * the mean delay, which is 15 ms at 100 operations per second. If the rate changes during the wait, the rest of
+       * the wait shrinks or stretches to match.
        */
       readonly followsCurve?: true;
     }
@@ -211,14 +211,23 @@ export interface WorkloadKind<O = unknown> {
 }
 
 export interface WorkloadContext {
-  /** The number of clients in earlier groups that call the same system. Default: 0. */
+  /**
+   * The number of clients that call the same system and belong to client groups listed before this one in the scenario.
+   * Default: 0.
+   *
+   * This group's clients are numbered from here on. A client's number varies its backoff jitter and, with the target
+   * `sticky`, its initial replica.
+   */
   readonly earlierCallers?: number;
   /**
    * The node IDs of the replicas that the clients call, keyed by replica name. The map iterates in the order in which
    * the scenario defines the replicas.
    */
   readonly nodeIds: ReadonlyMap<string, NodeId>;
-  /** The discovery nodes. Omitted if clients find the replica themselves. */
+  /**
+   * The nodes of the service discovery system that tells the clients which replica to send requests to. Omitted if the
+   * clients choose a replica themselves.
+   */
   readonly discovery?: readonly NodeId[];
   /**
    * Whether the system that the clients call has no leader, so that any replica can serve a request. If so, clients

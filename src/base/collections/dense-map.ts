@@ -1,10 +1,12 @@
 /**
- * A map for mostly small, nonnegative integer keys with frequent insertions and deletions, such as in-flight calls or
- * active timers.
+ * A map optimized for small, nonnegative integer keys that are often added and deleted, such as the IDs of in-flight
+ * calls or active timers.
  *
- * A built-in Map rehashes every few deletions, and V8 retains the chain of old tables and their contents until the next
- * full garbage collection. That accounted for a third of a busy client's allocations. This map stores small keys as
- * array indexes, so deletions do not reallocate. Iteration is in insertion order and requires a sort.
+ * It uses small keys as array indexes, so deleting an entry allocates nothing. A built-in Map rebuilds its table every
+ * few deletions, and V8 keeps the old tables until the next full garbage collection. With a built-in Map, those tables
+ * make up a third of a busy client's allocations.
+ *
+ * Iteration is slow, because it first sorts the entries into insertion order.
  */
 export class DenseMap<V> implements ReadonlyMap<number, V> {
   #size = 0;

@@ -3,17 +3,20 @@ import { blocksOf, CHUNK_SIZE, type AppendList } from "./append-list.ts";
 import { cacheBlockDigest } from "../hash.ts";
 
 /**
- * Minimum number of the most recently summarized values that `foldList` still keeps in memory, because users inspect
- * the tail of a log.
+ * When `foldList` compacts the start of a list, it keeps at least this many of the newest compacted values in memory,
+ * so that users can still inspect the tail of a log.
  */
 const RETAINED_VALUES = 512;
 
 /**
- * Compacts a list by replacing its first `count` values with the summary `result`, like replacing a log prefix with a
- * snapshot. Callers must not read the replaced values again.
+ * Compacts a list, like taking a snapshot of a log. Stores `result` as the snapshot of the first `count` values and
+ * frees the memory of the older ones.
  *
- * Memory is freed in whole chunks of 256 values, and the last `RETAINED_VALUES` replaced values are always kept. The
- * list's length does not change. Neither does its hash, because each chunk's hash is cached before the chunk is freed.
+ * Program logic must use the snapshot instead of those values from then on. The newest `RETAINED_VALUES` of them stay
+ * in memory only for users to inspect.
+ *
+ * Memory is freed in whole chunks of 256 values. A freed chunk leaves a placeholder with its hash, so the list's
+ * indexes, length, and hash do not change.
  */
 export function foldList(list: AppendList<unknown>, count: number, result: unknown): void {
   assert(count <= list.length, "the number of values to summarize must not exceed the length of the list");

@@ -2,20 +2,19 @@ import { createAppendList, forkList, pushTo, valueAt, type AppendList } from "./
 import { assert } from "../assert.ts";
 
 /**
- * A map that forks in constant time, so that checkpoints need not copy a store's contents.
+ * A map with a cheap copy-on-write copy, `fork`, so that a checkpoint does not have to copy every entry of a store.
  *
  * Iteration is in insertion order. Callers must not mutate stored values (replace them with `set`) or add keys during
  * iteration.
  *
- * Most runs take no checkpoints and never fork. Until the first fork, the entries are therefore stored in a built-in
- * Map, which is twice as fast.
+ * Most runs never fork a map, so the entries start in a built-in Map, which is twice as fast. The first fork numbers
+ * the entries 0, 1, 2, and so on. An entry's number is called its slot. From then on, the map has three parts:
+ * - A 16-way tree holds the value in each slot. A write copies only the shared nodes on its path.
+ * - A list holds the key in each slot.
+ * - An index gives the slot of each key. Forks share the index until they give the same key different slots.
  *
- * From the first fork on, each key has a fixed position, called its slot, and the map has three parts:
- * - A 16-way tree stores the values by slot. Its nodes are copied on the first write after a fork.
- * - A list stores the keys by slot.
- * - An index maps keys to slots. Forks share the index, so it may include keys that only another fork has added. A
- *   lookup therefore confirms the slot in this map's own key list. The index is copied only when two forks assign
- *   different slots to the same key.
+ * The shared index can contain keys that only another fork has added. A lookup therefore also checks that this map's
+ * list has the key in that slot.
  */
 export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
   /** The most recently set key, for observers that inspect each change. It is not part of the map's contents. */
@@ -174,10 +173,11 @@ export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
   }
 
   /**
-   * Adds a new key at the next free position (slot).
+   * Adds a key that this map does not contain, at the next free position (slot).
    *
-   * @param indexedSlot The slot that the key-to-slot index already lists for the key, if any. The index keeps deleted
-   *   keys and is shared between forks, so it can list keys that this map does not contain.
+   * @param indexedSlot The key's current slot in the key-to-slot index. It is defined if the key was deleted earlier or
+   *   was added by another fork. If it differs from the new slot, this map first gets its own index, so as not to
+   *   overwrite an entry that other forks use.
    */
   #insert(key: K, value: V, indexedSlot: number | undefined): void {
     // Compact the map when deleted slots outnumber live ones.

@@ -4,8 +4,8 @@ interface KeyOrder {
   readonly keys: readonly string[];
   readonly sorted: readonly string[];
   /**
-   * The sorted keys, already encoded as the 32-bit integers that the hash function consumes. Undefined if this list of
-   * keys is not cached.
+   * The sorted keys, encoded in advance as 32-bit integers to speed up hashing. Undefined if the object's keys were not
+   * worth caching (fewer than two) or did not fit in the cache.
    */
   readonly words: KeyHashInput | undefined;
   /**
@@ -22,9 +22,9 @@ interface KeyOrder {
 export interface KeyHashInput {
   readonly words: Int32Array;
   /**
-   * For each sorted key, the index in `words` of the two elements that follow the key. While an object is hashed, the
-   * key's value is written there if it is a boolean or a 32-bit integer, so that one loop over `words` hashes both keys
-   * and values.
+   * For each sorted key, the index in the array `words` where the hash function can write that key's value. Two array
+   * elements are reserved there, because an integer is encoded as a type tag followed by the number. A boolean uses one
+   * element, and other types are hashed separately.
    */
   readonly valueOffsets: Int32Array;
   /**

@@ -72,7 +72,8 @@ function singular(word: string): string {
 }
 
 /**
- * Returns whether two words have a common prefix of at least five letters that is longer than either remaining suffix.
+ * Returns whether two words share a prefix that has at least five letters and covers more than half of each word. For
+ * example, "elections" and "elected" share "elect".
  */
 function hasCommonStem(a: string, b: string): boolean {
   let same = 0;

@@ -16,8 +16,9 @@ export class Configurations {
   readonly stride: number;
 
   /**
-   * The number of leading words in a configuration's bit set that cover pending (in-flight) operations. The remaining
-   * words cover open (indeterminate) operations.
+   * The size, in 32-bit integers, of the first part of the bit set that records which operations the search has
+   * applied. The first part is for in-flight operations that complete later in the history. The second part is for
+   * indeterminate (`info`) operations.
    */
   readonly #pendingWords: number;
   readonly #bitWords: number;
@@ -62,12 +63,11 @@ export class Configurations {
   }
 
   /**
-   * Returns whether the search can skip the given partial linearization, because it has already visited one that leaves
-   * at least the same options. The visited one must have:
+   * Returns whether the search can skip the given partial linearization because an earlier one makes it redundant.
    *
-   * - The same position in the history, the same state, and the same in-flight operations applied.
-   * - A subset of the given one's indeterminate operations applied. An unused indeterminate operation can still be
-   *   applied later or never, so using fewer of them only leaves more options.
+   * The earlier one must have the same position in the history, the same state, and the same in-flight operations
+   * applied. It may have applied fewer of the indeterminate operations. For example, if it applied only A, it covers a
+   * partial linearization that applied A and B, because B is optional and can still be applied later.
    *
    * @param level - The position in the history. At level 5, the first 5 operations to complete have all been
    *   linearized.
@@ -127,7 +127,10 @@ export class Configurations {
   }
 }
 
-/** Word offsets within a configuration. Word 0 links to the next configuration in the same bucket. */
+/**
+ * Field offsets within a search node, which is stored as a run of 32-bit integers in `Configurations.words`. Offset 0
+ * holds the ID of the next node in the same hash table bucket.
+ */
 export const LEVEL = 1;
 export const STATE = 2;
 export const PARENT = 3;

@@ -16,36 +16,38 @@ import { PendingOperations, type SearchProblem } from "./search-problem.ts";
  * Searches for a linearization of the operations on one key: an order that the model accepts and that places every
  * operation between its invocation and its completion.
  *
- * This is the algorithm of Wing & Gong (1993) with the memoization of Lowe (2017), in Lowe's just-in-time form: an
- * operation is linearized only when a completion forces it. No order is missed, because any valid order can be split
- * into one segment per completion.
+ * This is the algorithm of Wing & Gong (1993) with the memoization and just-in-time linearization of Lowe (2017). The
+ * search walks through the history. When it reaches the completion of an operation that it has not applied yet, it
+ * tries the ways to apply that operation, possibly after other in-flight operations. It backtracks if none works.
+ * Postponing operations like this misses no valid order.
  *
  * Terms:
  *
  * - Level: a position in the history. Completed operations are numbered in completion order. At level L, operations 0
  *   to L - 1 are linearized and operation L is about to complete. The highest level reached shows how much of the
  *   history is linearizable.
- * - Pending operation: one that is in flight at that position and completes later.
- * - Open operation: an indeterminate (`info`) one. It may take effect at any time after its invocation, or never.
- * - Configuration: a step of the search. It consists of a level, a state, and the pending and open operations applied
+ * - Pending operation: an operation that is in flight at that position and completes later.
+ * - Open operation: an indeterminate (`info`) operation. It may take effect at any time after its invocation, or never.
+ * - Configuration: a node of the search. It consists of a level, a state, and the pending and open operations applied
  *   so far, so it stays small even in a long history.
  *
  * Six rules speed up the search without affecting the verdict:
  *
  * 1. Apply a read-only operation (observer) as soon as its result matches the state.
  * 2. Try identical operations (twins) in only one order: by completion, or by invocation if they are open.
- * 3. Skip a configuration that equals a visited one except for having used up additional open operations. It has fewer
- *    options left.
+ * 3. Do not revisit a configuration with extra open operations applied. For example, after a visit with only the open
+ *    operation A applied, skip the same configuration with A and B. The first visit was still free to use B.
  * 4. Skip a configuration in which some operation can no longer take effect (see `Lookahead`).
- * 5. Do not overwrite the effect of an open operation before anything has observed it. Leaving the open operation out
- *    reaches the same state.
+ * 5. Overwrite the effect of an open operation only after it has been observed. For example, never try an open write(1)
+ *    directly followed by write(2), because write(2) alone gives the same state.
  * 6. Try pending operations first, in completion order, and then open ones.
  */
 export class LinearizationSearch {
   /** The number of configurations tried so far. */
   steps = 0;
   /**
-   * The highest level that the search has reached, that is, the number of leading completions that can be linearized.
+   * How far into the history the search has gotten. For example, 5 means that it has found an order that includes the
+   * first 5 operations to complete.
    */
   maxLevel = 0;
   /**
@@ -151,11 +153,11 @@ export class LinearizationSearch {
   }
 
   /**
-   * Continues the search from a new partial linearization, whose applied operations are in `#bits`. The search skips it
-   * in two cases:
+   * Adds a search node for the partial linearization in `#bits` and makes it the current node. Adds nothing if
+   * exploring the node would be pointless:
    *
-   * - Some remaining operation can no longer take effect.
-   * - An equivalent one was already visited, with the same or fewer indeterminate operations used up.
+   * - It is a dead end, because some remaining operation can no longer take effect.
+   * - A node that was visited earlier makes it redundant (see `Configurations.covers`).
    */
   #enter(parent: number, operation: number, state: number, from: number): void {
     this.#observersApplied = 0;
@@ -224,12 +226,12 @@ export class LinearizationSearch {
   }
 
   /**
-   * Applies every in-flight read-only operation whose result matches `state`. This is always safe, because such
-   * operations do not change the state. Then advances through the history past each completion whose operation has
-   * taken effect.
+   * Moves forward through the history as far as possible without changing `state`. Applies in-flight reads as soon as
+   * their results match `state`. Stops when the next operation to complete has not been applied yet.
    *
-   * `from` is the number of completions passed so far, and the return value is the new number. The applied operations
-   * are appended to `log`.
+   * @param from - The starting position in the history, as the number of operations that have completed.
+   * @param log - If defined, receives the reads that were applied.
+   * @returns The new position.
    */
   #settle(from: number, state: number, log: number[] | undefined): number {
     const { levels, transitions } = this.problem;
@@ -253,7 +255,8 @@ export class LinearizationSearch {
   }
 
   /**
-   * Appends to `order` the operations that took effect between a configuration's parent and the configuration itself.
+   * Reconstructs one step of the linearization that the search found. Appends to `order` the operations that the search
+   * applied to get to the search node with ID `number` from its parent node.
    */
   #replay(number: number, order: number[]): void {
     const { words, stride } = this.#configurations;

@@ -16,15 +16,17 @@ export class Lookahead {
   readonly #mutators: PendingOperations;
   readonly #neededValues: NeededValues | undefined;
   /**
-   * Lookup table for finding the next read-only operation. Operations are numbered in completion order. For example, if
-   * operations 2 and 3 of 5 are read-only, the table is [2, 2, 2, 3, 5, 5], where 5 (the operation count) means none.
+   * Element i is the number of the first read-only operation at or after operation i. Operations are numbered from 0 in
+   * completion order. If there is no such operation, the element holds the operation count. One extra element at the
+   * end allows a lookup just past the last operation.
    *
-   * The table is empty if the model cannot predict whether a read can still succeed (`Model.canLeadTo`).
+   * The array is empty if the model cannot predict whether a read can still succeed (`Model.canLeadTo`).
    */
   readonly #nextObserver: Int32Array;
   /**
-   * Element L counts the completed overwriting operations that were invoked before operation L completed. Operations
-   * are numbered in completion order.
+   * A running count of the operations that replace the whole state, such as puts. At index i, the array holds how many
+   * of them have been invoked by the time operation i completes. Operations are numbered in completion order, and
+   * indeterminate operations are not counted.
    */
   readonly #overwritesUpTo: Int32Array;
   readonly #hasOpenOverwrites: boolean;
@@ -142,13 +144,13 @@ class NeededValues {
   }
 
   /**
-   * Checks whether a write has overwritten a value too early. For example, the write replaces 1 with 2, but a read that
-   * returned 1 has yet to be linearized. Unless another write of 1 can take effect before that read completes, the read
-   * is impossible.
+   * Checks whether the write that the search just applied destroyed a value that a read still needs.
+   *
+   * For example, the write replaced 1 with 2, and the search has yet to apply a read that returned 1. That read is now
+   * impossible, unless another write of 1 can take effect before the read completes.
    *
    * @param state - The object's state before the write.
-   * @param level - The search's position in the history. At level 5, the first 5 operations to complete have all been
-   *   linearized.
+   * @param level - The search's position in the history, as the number of operations that have completed.
    * @param isDone - Reports whether an already invoked operation has taken effect.
    * @returns The impossible read (or cas), or -1 if none is found.
    */
@@ -171,8 +173,9 @@ class NeededValues {
   }
 
   /**
-   * Returns an operation that completed before any write of the value it needs was invoked, or -1. No order can explain
-   * such an operation.
+   * Finds a read (or cas) that saw a value too early to be valid in any order. For example, a read returned 3, but 3 is
+   * not the initial value and no write of 3 had started by then. Returns the operation's number, or -1 if there is
+   * none.
    */
   findUnsatisfiableReader(): number {
     const { transitions, invoked, completed } = this.#problem;

@@ -16,7 +16,7 @@ import { Transitions } from "./transitions.ts";
 export interface Partition {
   /** Undefined for operations without a key. */
   readonly key: string | undefined;
-  /** All operations on the key, including those that impose no constraint. */
+  /** All operations on the key, including those that the linearization search ignores, such as failed writes. */
   readonly operations: readonly Operation[];
   /** The completed operations, in completion order. */
   readonly completed: readonly Operation[];

@@ -11,10 +11,7 @@ import { Transitions } from "./transitions.ts";
 export interface SearchProblem extends Schedule {
   readonly operations: readonly Operation[];
   readonly transitions: Transitions;
-  /**
-   * The history entry of each operation's invocation. `completed` holds the completion entries of the completed
-   * operations.
-   */
+  /** For each operation, the index of its invocation entry in the history. */
   readonly invoked: Int32Array;
   readonly completed: Int32Array;
   /** For each completed operation L, the number of indeterminate operations that were invoked before L completed. */
@@ -23,9 +20,9 @@ export interface SearchProblem extends Schedule {
   readonly isMutator: Uint8Array;
   readonly overwrites: Uint8Array;
   /**
-   * Links interchangeable operations, such as two writes of the same value, so that the search tries them in only one
-   * order. For each operation, this holds the number of the previous such operation, or -1. Completed and indeterminate
-   * operations are linked separately.
+   * For each operation, the number of the closest lower-numbered operation that is identical to it, or -1. Two writes
+   * of the same value are an example. Swapping identical operations changes nothing, so the search uses this array to
+   * try them in only one order. A completed operation is never paired with an indeterminate one.
    */
   readonly twin: Int32Array;
   /**
@@ -136,8 +133,9 @@ export class PendingOperations {
   }
 
   /**
-   * Builds any missing lists of in-flight operations, up to and including the list for the moment just before operation
-   * number `level` completes. `level` must be the number of a completed operation.
+   * Ensures that the lists of in-flight operations numbered 0 through `level` have been built. List n holds the
+   * operations that are in flight just before operation n completes. `level` must be less than the number of completed
+   * operations.
    */
   buildThrough(level: number): void {
     while (this.#levels <= level) this.#buildLevel(this.#levels++);
@@ -170,8 +168,8 @@ export class PendingOperations {
 }
 
 /**
- * Describes how invocations and completions interleave in the history, for the completed operations only. These are
- * numbered in completion order, and `levels` is their count.
+ * The order in which operations start and finish in the history. It covers only operations that completed. They are
+ * numbered from 0 to `levels - 1` in completion order.
  */
 interface Schedule {
   readonly levels: number;

@@ -11,7 +11,7 @@ import { toSearchProblem } from "./search-problem.ts";
 export interface Witness {
   /** The key with the violation. Absent if the operations have no keys. */
   readonly key?: string;
-  /** The length, in history entries, of a prefix that is not linearizable. */
+  /** How far into the history the violation appears: the first `entries` entries are already not linearizable. */
   readonly entries: number;
   /** Whether every shorter prefix is linearizable. False if the budget ran out before this was established. */
   readonly isShortest: boolean;
@@ -55,7 +55,10 @@ const ORDER_STEPS = 1_000_000;
 /** The step limit for enumerating the object's possible states. */
 const EXPLAIN_STEPS = 50_000;
 const EXPLAIN_BYTES = 64 * 1024 * 1024;
-/** An explanation lists more than three possible states only if the list fits in this many characters. */
+/**
+ * The maximum length, in characters, of the list of possible states in an explanation. A longer list is replaced by a
+ * count ("one of 12 states"). Lists of up to three states are always shown.
+ */
 const MAX_STATE_LIST_LENGTH = 40;
 
 /**
@@ -155,8 +158,12 @@ function describeCulprit(
 }
 
 /**
- * Returns every state that the object can be in at the last completion of a non-linearizable partition, or undefined if
- * the search exceeds its budget. The search disables `Model.narrow` and lookahead, so it misses no state.
+ * Lists the states that the object could have been in when the offending operation completed, for use in the
+ * explanation. Returns undefined if the search exceeds its budget.
+ *
+ * The search runs without the optimizations that merge or skip states, so that the list is complete.
+ *
+ * @param partition - The operations on one key, up to the completion of the offending operation.
  */
 function findStates(
   partition: ReturnType<typeof toPartition>,
@@ -216,9 +223,9 @@ export function findShortestBadPrefix(
 }
 
 /**
- * Guesses where the shortest non-linearizable prefix of the history ends, so that this prefix can be tested first. The
- * guess is the latest completion of any operation that the earlier, unsuccessful search (`failed`) was unable to
- * linearize.
+ * Chooses the first prefix to test in the search for the shortest non-linearizable prefix of the history. The violation
+ * is probably where the linearization search `failed` got stuck, so this chooses the prefix that ends there. If the
+ * search got stuck on several operations, the one that completes last is used.
  *
  * @param ends - The candidate prefix lengths. The result is an index into this list.
  */

@@ -71,7 +71,7 @@ function findMismatch(operation: Operation): ModelMismatch | undefined {
       ? undefined
       : { part: "output", problem: "a read of a counter must return a number", accepted: ["7", "nil for 0"] };
   if (Number.isSafeInteger(input) || (f !== "add" && input === null)) return undefined;
-  // A sum of fractions depends on the order of the additions and on the store's rounding.
+  // Reject fractions, because their sum depends on the order of the additions and on the store's rounding.
   if (typeof input === "number")
     return { part: "input", problem: `${f} takes a whole number`, accepted: ["150 for 1.50"] };
   return { part: "input", problem: `${f} takes a number`, accepted: ["5"] };

@@ -6,8 +6,8 @@ import { elementsOf } from "../sets/set-history.ts";
  * Decides linearizability of a grow-only set in O(n log n) time, where n is the total number of elements that reads
  * returned.
  *
- * In any linearization, each read is a superset of the earlier reads. This almost fixes the order, as a sequence of
- * blocks:
+ * The set only grows, so sorting the reads by size nearly determines the linearization. The operations fall into a
+ * sequence of groups, called blocks:
  *
  * - Reads of equal size form a block.
  * - Each block of reads is preceded by a block of the adds whose elements first appear in those reads.
@@ -15,12 +15,13 @@ import { elementsOf } from "../sets/set-history.ts";
  *
  * For example, reads of {a} and {a, b, c} give the blocks [add a], [read {a}], [add b, add c], [read {a, b, c}].
  *
- * Operations within a block commute. A linearization exists if and only if the reads form a chain under inclusion and
- * no operation completed before an operation in an earlier block was invoked.
+ * The order within a block does not matter. The history is linearizable if and only if both of these hold:
  *
- * If an element is added several times, the add that was invoked first inserts it. A duplicate add changes nothing, so
- * it can move to any later block. It always fits just before the first operation that was invoked after it completed.
- * Its invocation time is therefore ignored.
+ * - Each read contains all elements of the reads before it.
+ * - The blocks respect real time: no operation completed before an operation in an earlier block was invoked.
+ *
+ * If an element is added several times, the add that was invoked first counts as inserting it. The other adds change
+ * nothing and can take effect at any later point, so they are allowed to start late.
  */
 export function decideGrowOnlySet(
   operations: readonly Operation[],
@@ -94,9 +95,12 @@ function findFirstSizes(reads: readonly Read[], count: number): Float64Array | u
 }
 
 /**
- * An operation and its place in the linearization. Operations take effect in ascending order of `block`, and in any
- * order within a block. `isDuplicate` marks an add of an element that was already added. Such an add changes nothing,
- * so it may also take effect in a later block.
+ * An operation and its place in the linearization. `block` is a sort key derived from the size of the set: a read of n
+ * elements gets 2n + 1, and the adds that such a read is the first to observe get 2n. Operations with the same `block`
+ * can take effect in any order.
+ *
+ * `isDuplicate` marks an add of an element that was already added. Such an add changes nothing, so it may also take
+ * effect later than `block` indicates.
  */
 interface BlockOperation {
   readonly block: number;

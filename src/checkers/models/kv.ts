@@ -130,13 +130,10 @@ function step(state: string, operation: Operation): string | undefined {
 }
 
 /**
- * Returns a filter that drops an indeterminate put or append if no get returned its text.
+ * Returns a filter that drops an indeterminate put or append if no get returned its text. Such a write is not needed to
+ * explain any result, so the search can assume that it never took effect.
  *
- * Dropping such a write is safe. For example, suppose that an append of "x" took effect. Every get from then until the
- * next put would have returned a value that contains "x". No get did, so there was no get in that interval, and the
- * append affected no result.
- *
- * If the history contains a cas, all operations are retained, because a cas can observe a value without returning it.
+ * If the history contains a cas, the filter keeps everything, because a cas can observe a value without returning it.
  */
 function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   if (operations.some(isCas)) return () => true;
@@ -152,8 +149,8 @@ function findUseful(operations: readonly Operation[]): (info: Operation) => bool
 }
 
 /**
- * Removes strings that are prefixes of others, since the longer string contains everything they do. Usually one string
- * remains.
+ * Removes each string that is a prefix of another, which leaves fewer strings to search for substrings. For example,
+ * ["a", "ab", "abc"] becomes ["abc"].
  */
 function removePrefixes(texts: readonly string[]): string[] {
   const sorted = [...new Set(texts)].sort((a, b) => (a < b ? -1 : 1));

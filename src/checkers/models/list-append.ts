@@ -67,10 +67,7 @@ function step(state: string, operation: Operation): string | undefined {
 
 const seenBy = memoizeByOperation((read) => listText(read.output));
 
-/**
- * Encodes the list that a read returned. An appended element may itself be a list, so appends use `elementText`
- * instead.
- */
+/** Encodes the list that a read returned in the format of the model's state. For example, [1, 2] becomes "1,2,". */
 function listText(value: Value): string {
   return value === null ? "" : (value as readonly Value[]).map(elementText).join("");
 }
@@ -80,8 +77,8 @@ function elementText(value: Value): string {
 }
 
 /**
- * Returns a filter that drops an indeterminate append whose element no read returned, because no read could take effect
- * after such an append.
+ * Returns a filter that drops an indeterminate append if no read returned its element. Such an append is not needed to
+ * explain any result, so the search can assume that it never took effect.
  */
 function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   const seen = new Set(

@@ -1,8 +1,8 @@
 import type { Operation } from "../../history/index.ts";
 
 /**
- * Memoizes a function of an operation. A search needs the result of a long read in every state that it tries, but that
- * result depends only on the operation.
+ * Caches the result of `compute` for each operation. The linearization search examines the same operation many times,
+ * so costly work, such as encoding the long list that a read returned, should be done only once.
  */
 export function memoizeByOperation<T>(compute: (operation: Operation) => T): (operation: Operation) => T {
   const known = new WeakMap<Operation, { readonly value: T }>();

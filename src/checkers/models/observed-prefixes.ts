@@ -12,24 +12,26 @@ interface Appendable {
   isObserver(operation: Operation): boolean;
   overwrites(operation: Operation): boolean;
   /**
-   * `seen` converts a read's result to a string, and `written` converts a write's input to a string. Appending must
-   * correspond to concatenation. For example, after a put of a and an append of b, a read must convert to
-   * `written(a) + written(b)`.
+   * `seen` encodes a read's result as a string, and `written` encodes a write's input. The strings let the search test
+   * whether the writes so far form a prefix of what a read returned.
+   *
+   * The two encodings must agree. For example, if a read follows a put of `a` and an append of `b`, then `seen(result)`
+   * must equal `written(a) + written(b)`.
    */
   seen(output: Value): string;
   written(input: Value): string;
 }
 
 /**
- * A compact representation of the string held by an object that supports appends and overwrites.
+ * The current string value of an object, stored as three integers instead of as text.
  *
- * A state matters only if appends can turn it into a string that some read returned, that is, if it is a prefix of such
- * a string. All strings that reads returned are kept in one sorted list. The strings that start with the state occupy
- * the index range [low, high), and the state is their first `length` characters. For example, with the list ["ab",
- * "ac", "b"], the state "a" is {low: 0, high: 2, length: 1}.
+ * The integers refer to the sorted list of all strings that reads returned. For example, if that list is ["ab", "ac",
+ * "b"], the value "a" is {low: 0, high: 2, length: 1}:
+ * - [low, high) is the range of list entries that start with the value, here "ab" and "ac".
+ * - `length` is the length of the value.
  *
- * All other states share one representation, the empty range. No read can succeed in such a state until an overwrite
- * replaces it, so the search need not distinguish these states.
+ * If no entry starts with the value, as with "x", the range is empty. No read can match such a value until it is
+ * overwritten, so the search treats all such values as one state.
  */
 interface Prefix {
   readonly low: number;
@@ -40,8 +42,9 @@ interface Prefix {
 const DEAD_STATE: Prefix = { low: 0, high: 0, length: 0 };
 
 /**
- * Returns a model that is equivalent to `model` on these operations and whose states are prefixes of the values that
- * reads returned.
+ * Returns a faster version of `model` that gives the same verdict for `operations`. The faster model has fewer states:
+ * it tracks the object's value only while that value is a prefix of some read's result, and it merges all other values
+ * into one state.
  */
 export function narrowToPrefixes<State>(
   model: Model<State>,

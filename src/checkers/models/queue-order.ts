@@ -10,17 +10,20 @@ interface Element {
 }
 
 /**
- * Decides linearizability of a queue in O(n log n) time, provided that no element is enqueued twice. With distinct
- * elements, a linearization exists if and only if none of these violations occurs (Henzinger, Sezgin and Vafeiadis,
- * "Aspect-oriented linearizability proofs", CONCUR 2013):
+ * Creates a fast linearizability check for a queue. The check takes a number of history entries and returns whether
+ * that prefix of the history is linearizable, in O(n log n) time. It cannot always tell, because an unfinished dequeue
+ * may have taken any element. In that case, the check returns undefined.
+ *
+ * The check looks for these violations (Henzinger, Sezgin and Vafeiadis, "Aspect-oriented linearizability proofs",
+ * CONCUR 2013):
  *
  * - An element is dequeued without having been enqueued, or is dequeued twice.
  * - x is enqueued before y, but y is dequeued before x (FIFO queues only).
- * - A dequeue finds the queue empty, although at every point during that dequeue some element was definitely present:
- *   enqueued and not yet being dequeued.
+ * - A dequeue reports an empty queue, although the queue definitely held an element at every point during that dequeue.
  *
- * An unfinished dequeue may have taken any element. If the verdict depends on that, the decision function returns
- * undefined. If an element is enqueued twice, no decision function is returned.
+ * This list is complete only if all enqueued elements are distinct.
+ *
+ * @returns The check, or undefined if an element is enqueued twice.
  */
 export function decideQueue(
   operations: readonly Operation[],

@@ -54,8 +54,8 @@ function findQueueMismatch(operation: Operation): ModelMismatch | undefined {
 /**
  * Returns the queue's contents after a dequeue, or undefined if the dequeue cannot take effect in `state`.
  *
- * An indeterminate dequeue removes the oldest element, whatever it is. It is rejected on an empty queue, where it would
- * change nothing: the search already tries leaving it out.
+ * An indeterminate dequeue removes the oldest element, whatever it is. If the queue is empty, the result is undefined.
+ * This saves work, because a dequeue that removes nothing is the same as one that never took effect.
  */
 function applyDequeue(state: readonly string[], operation: Operation): readonly string[] | undefined {
   if (isEmptyDequeue(operation)) return state.length === 0 ? state : undefined;
@@ -66,10 +66,8 @@ function applyDequeue(state: readonly string[], operation: Operation): readonly 
 }
 
 /**
- * Returns a filter that drops an indeterminate enqueue whose element no dequeue returned. Proof: take a linearization
- * that contains the enqueue. If the element is never dequeued, nothing behind it is dequeued either and the queue is
- * never empty again, so removing the enqueue changes no result. If an indeterminate dequeue takes the element, remove
- * both operations.
+ * Returns a filter that drops an indeterminate enqueue if no dequeue returned its element. Such an enqueue is not
+ * needed to explain any result, so the search can assume that it never took effect.
  */
 function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   const seen = new Set(
@@ -81,12 +79,15 @@ function findUseful(operations: readonly Operation[]): (info: Operation) => bool
 }
 
 /**
- * The state of a queue, extended to record which elements have been enqueued so far. This lets the search reject an
+ * The state of a queue, plus a record of which elements have ever been enqueued. The record lets the search reject an
  * enqueue early if another element must be enqueued first.
  *
- * `items` is the queue's contents. The other two fields track the elements that the history enqueues once and dequeues
- * once, numbered from 0 in order of dequeue completion. For example, if elements 0, 1 and 4 have been enqueued, `next`
- * is 2 and `ahead` is [4].
+ * The record covers the elements that the history enqueues once and dequeues once. They are numbered 0, 1, 2, and so
+ * on, in the order in which their dequeues completed.
+ *
+ * - `items`: the queue's contents.
+ * - `next`: the lowest number that has not been enqueued yet.
+ * - `ahead`: the numbers above `next` that have already been enqueued.
  */
 interface OrderedQueueState {
   readonly items: readonly string[];
@@ -150,11 +151,12 @@ interface DequeueWindow {
 }
 
 /**
- * Computes when each element may have left the queue: between the invocation and the completion of the dequeues that
- * returned it. Times are indexes into the history.
+ * Computes, for each element, the earliest and latest time at which it may have left the queue. Times are indexes into
+ * the history.
  *
- * If an element was enqueued more often than it was returned, an indeterminate dequeue may have taken it. Its interval
- * is then extended back to include the invocation of the first indeterminate dequeue.
+ * Normally, these are the start and end of the dequeues that returned the element. If the element was enqueued more
+ * often than it was returned, an indeterminate dequeue may have taken it. The earliest time is then no later than the
+ * start of the first indeterminate dequeue.
  */
 function findDequeueWindows(operations: readonly Operation[]): Map<string, DequeueWindow> {
   const dequeueWindows = new Map<string, DequeueWindow>();
@@ -232,8 +234,10 @@ function enqueue(state: readonly string[], element: string): readonly string[] {
 }
 
 /**
- * Removes the most recently enqueued copy of `element`. Older copies are kept because an earlier indeterminate dequeue
- * may need to have taken one of them, and it cannot have taken a copy that was enqueued after it.
+ * Removes the newest copy of `element`, or returns undefined if there is none.
+ *
+ * Removing the newest copy leaves the older ones to account for indeterminate dequeues. For example, in [a, TAKEN, a],
+ * the indeterminate dequeue `TAKEN` must have taken the first a, so only the second a can be removed.
  */
 function removeElement(state: readonly string[], element: string): readonly string[] | undefined {
   const at = state.lastIndexOf(element);
@@ -260,9 +264,9 @@ function normalize(state: readonly string[]): readonly string[] | undefined {
 /**
  * Replaces each `drain`, which dequeues until the queue is empty, with individual dequeues.
  *
- * - A successful drain becomes one dequeue per returned element, each spanning the drain's interval. One more dequeue
- *   is added that must find the queue empty at some time before the history ends. This detects a lost element, which
- *   would stay in the model's queue forever.
+ * - A successful drain becomes one dequeue per returned element, each with the drain's start and end, plus a final
+ *   dequeue that returns nil (empty). The final dequeue lasts until the end of the history. It detects lost elements,
+ *   because the model's queue never becomes empty if an element was lost.
  * - An indeterminate drain may have taken any number of elements, so it becomes one indeterminate dequeue for each
  *   enqueue in the history.
  * - A failed drain is dropped.

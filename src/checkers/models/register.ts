@@ -131,13 +131,12 @@ function narrow(operations: readonly Operation[], init: string): Model<string> {
 }
 
 /**
- * Returns a filter that drops an indeterminate write or cas if no read returned its new value and no cas expected it.
+ * Returns a filter that keeps an indeterminate write or cas only if its new value was observed, that is, returned by a
+ * read or expected by a cas. An unobserved write is not needed to explain any result, so the search can assume that it
+ * never took effect.
  *
- * Dropping such a write is safe. If it took effect, then the next operation cannot be a read or a cas, which would have
- * observed the value. The next operation is therefore a write, and the value affected no result.
- *
- * A failed cas is the exception: it may have failed because of that value. If the history contains a failed cas, all
- * operations are retained.
+ * If the history contains a failed cas, the filter keeps everything, because an unobserved write may be the reason that
+ * the cas failed.
  */
 function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   if (operations.some(isMismatch)) return () => true;

@@ -86,9 +86,8 @@ function add(state: readonly string[], element: string): readonly string[] {
 }
 
 /**
- * Returns a filter that drops an indeterminate add whose element no read returned. Elements are never removed, so any
- * read after the add would have returned the element. The add thus took effect after all reads or never, and it
- * explains no result.
+ * Returns a filter that drops an indeterminate add if no read returned its element. The reads are consistent with that
+ * add never taking effect, so the search can ignore it.
  */
 function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   const seen = new Set(operations.filter(isSetRead).flatMap((read) => [...seenBy(read)]));

@@ -55,7 +55,10 @@ interface Clusters {
   readonly readOf: Int32Array;
   readonly readInvoked: Float64Array;
   readonly readCompleted: Float64Array;
-  /** The invocation, completion and failure entries of each cluster's write. `NEVER` marks a missing entry. */
+  /**
+   * For each value ID, the history indexes at which the write of that value was invoked, succeeded, and failed. `NEVER`
+   * means that the event did not occur.
+   */
   readonly writeInvoked: Float64Array;
   readonly writeCompleted: Float64Array;
   readonly writeFailed: Float64Array;
@@ -128,8 +131,11 @@ function isLinearizable(clusters: Clusters, entries: number): boolean {
 }
 
 /**
- * Returns the clusters sorted by the start of their zones (see `decideUniqueWrites`). Each sort key packs two integers
- * as `start * count + cluster`, which is exact because starts are history entry indexes.
+ * Returns the IDs of the register's values in chronological order. A value's time is the earlier of its entries in
+ * `latestInvoked` and `earliestCompleted`, which summarize the value's write and reads.
+ *
+ * To allow a plain numeric sort, each time and ID are packed into one number, `time * count + ID`. Times are integer
+ * history indexes, so the packing is exact.
  */
 function byStart(
   count: number,

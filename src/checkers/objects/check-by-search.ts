@@ -86,8 +86,9 @@ export function checkCausalBySearch(
  * Checks the consistency level `name` for a counter or a queue by examining the returned values, without searching
  * through orders of the operations.
  *
- * - For a counter, each read must return the sum of adds that it may have observed.
- * - For a queue, every dequeued element must have been enqueued. This is tested only for the causal levels.
+ * - Counter: for each read, there must be some set of adds that the level allows the read to observe and whose sum
+ *   matches the result.
+ * - Queue (causal levels only): every dequeued element must have been enqueued.
  *
  * Returns undefined if the values are inconclusive.
  */

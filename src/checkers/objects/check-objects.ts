@@ -77,8 +77,8 @@ const STRONGEST_LEVELS = ["linearizable", "sequential"];
  */
 const PROBE_STEPS_PER_OPERATION = 16;
 /**
- * The step limit for a preliminary check of sequential consistency. That check skips every read whose value could have
- * come from more than one write.
+ * The step limit for a quick attempt to find a sequential consistency violation before the full search. The attempt
+ * uses only the reads whose values identify a single write, so it can prove a violation but can also miss one.
  */
 const MAX_RELAXED_SEARCH_STEPS = 200_000;
 /**
@@ -200,11 +200,14 @@ class ObjectChecker {
 
   /**
    * Checks a consistency level when the results do not reveal which writes each read observed, as with a counter or a
-   * queue.
+   * queue. The method depends on the level:
    *
-   * PRAM and the causal levels can still be decided by search. A session guarantee has no search of its own, so it is
-   * inferred from PRAM or causal consistency if possible. Otherwise, it is checked from the returned values alone,
-   * which may be inconclusive.
+   * - PRAM and the causal levels are checked by a backtracking search for an ordering that explains the results, or
+   *   from the returned values alone (`checkByContent`).
+   * - A session guarantee, such as read-your-writes, holds if a stronger level that implies it (PRAM or causal) holds.
+   *   Failing that, it is checked from the returned values alone.
+   *
+   * If these checks are inconclusive, the verdict is `unknown`, with `why` as the reason.
    */
   #checkWithoutReadsFrom(name: string, why: string): LevelResult {
     const isSearched = name === "pram" || isCausal(name);

@@ -52,9 +52,11 @@ export class Decomposer {
   }
 
   /**
-   * Returns the ID (version) of every sequence of writes that produces `text`, in order of write invocation. A sequence
-   * is a put or the initial value, followed by any appends. The result is empty if no sequence produces the string.
-   * Returns undefined if the search exceeds its limits.
+   * Finds the sequences of writes that could have produced `text`. For example, "ab" could come from put "ab", or from
+   * put "a" followed by append "b".
+   *
+   * @returns One ID from `Versions` per sequence, with the writes that were invoked earlier listed first. The list is
+   *   empty if no sequence produces `text`. Undefined if the search exceeds its limits.
    */
   versionsOf(text: string): readonly number[] | undefined {
     if (!this.#cache.has(text)) this.#cache.set(text, this.#find(text));
@@ -100,9 +102,9 @@ export class Decomposer {
   #decomposeGreedily(text: string): readonly number[] {
     const ends = this.#ends;
     const common = countLeading(ends.length, (index) => text.startsWith(this.#last.slice(0, ends[index])));
-    // `common` is the number of leading pieces that this string shares with the previous one. Start over if the only
-    // shared piece is empty, such as the initial value "". Every string starts with "", but this one may have come from
-    // a put.
+    // `common` counts the leading writes that `text` shares with the previous string, which need not be matched again.
+    // An empty initial value does not count on its own. Every string starts with "", but `text` may have come from a
+    // put instead, so match it from the beginning.
     const shared = common === 1 && ends[0] === 0 ? 0 : common;
     ends.length = this.#pieceVersions.length = shared;
     this.#last = text;
@@ -126,8 +128,9 @@ export class Decomposer {
   }
 
   /**
-   * Returns the ID of every way to build `text` from a put (or the initial value) followed by appends, using no write
-   * twice.
+   * Finds, by backtracking, all sequences of distinct writes that produce `text`. A sequence is a put (or the initial
+   * value) followed by appends. Returns each sequence's ID in `Versions`, or undefined if the search reaches
+   * `MAX_STEPS` or `MAX_DECOMPOSITIONS`.
    */
   #decomposeExhaustively(text: string): readonly number[] | undefined {
     const found: number[] = [];

@@ -57,8 +57,8 @@ function unknown({ budget }: LinearizableResult, size: string): LevelResult {
 }
 
 function explainWitness({ because, key, culprit, isShortest }: Witness): string {
-  // If the operation that cannot be linearized is a failed one, the violation is that other operations observed its
-  // effect. `because` already says so. Omit the sentences below, which are about an operation's result.
+  // Special case: the operation was reported as failed, but other operations observed its effect. The text in `because`
+  // explains this fully. The extra sentences below apply only to an operation that returned a wrong result.
   if (culprit.type === "fail" && !isObservedMismatch(culprit)) return `${because}.`;
   const on = key === undefined ? "" : ` on ${key}`;
   const without = isShortest ? ` Without the ${culprit.f}, a valid order exists.` : "";

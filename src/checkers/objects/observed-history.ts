@@ -11,11 +11,9 @@ export const THIN_AIR = -2;
  * that definitely took effect, plus indeterminate writes. A successful cas atomically reads its expected value and
  * writes the new one. Failed cas operations are omitted.
  *
- * It is harmless to include an indeterminate write that no read observed, because the write can go at the very end of
- * any valid order:
- *
- * - As in Jepsen, an indeterminate operation is the last one of its process.
- * - Consistency levels weaker than linearizability ignore real time.
+ * Including an indeterminate write that no read observed cannot cause a false violation. A checker can always treat
+ * that write as happening after all other operations, because it is the last operation of its process (as in Jepsen)
+ * and these checkers ignore real time.
  */
 export interface ObservedHistory {
   readonly layout: Layout;
@@ -36,10 +34,11 @@ interface Seen {
 
 /**
  * Returns a history that contains only the operations in `retained`. Reads are adjusted so that removing a write never
- * introduces a violation. For example, take put "a", append "b", and a read that returned "ab":
+ * introduces a violation. For example, take put "a", append "b", and an operation that observed "ab":
  *
- * - If the append is removed, the read returns "a".
- * - If the put is removed, the read is removed too. A cas in the read's place would become a plain write.
+ * - If the append is removed, the operation observes "a" instead.
+ * - If the put is removed and the operation is a read, the read is removed too.
+ * - If the put is removed and the operation is a cas, the cas becomes a plain write.
  */
 export function restrict(history: ObservedHistory, retained: Iterable<number>): ObservedHistory {
   const { layout, versions, reads } = history;

@@ -33,9 +33,12 @@ export interface UnknownReadsFrom {
 }
 
 /**
- * Finds, for each operation, the writes that may have produced the value that it read. Each candidate is a version: a
- * write (or the initial value) followed by any appends. Omits failed operations and indeterminate operations that write
- * nothing. An empty append does not count as a write.
+ * Finds the possible sources of the value that each operation read. A source is a sequence of writes: a put (or the
+ * initial value) followed by any appends. For example, a read of "ab" may come from put "ab", or from put "a" and
+ * append "b".
+ *
+ * Failed operations and indeterminate operations that write nothing are left out. Appending an empty string does not
+ * count as a write.
  */
 export function findReadCandidates(
   operations: readonly Operation[],
@@ -129,11 +132,11 @@ export function describeSiblings(read: Operation): string {
 }
 
 /**
- * Returns a filter that drops indeterminate writes that no read can have observed.
+ * Returns a filter that keeps an indeterminate write only if some read may have observed it. The others can be assumed
+ * never to have taken effect.
  *
- * As in Jepsen, a client gets a new process ID after a timeout, so an indeterminate write is the last operation of its
- * process. If unobserved, it can go at the end of any order and cannot change a verdict. Dropping these writes greatly
- * reduces the number of processes when most operations time out.
+ * This is an optimization. As in Jepsen, a client gets a new process ID after each timeout, so dropping these writes
+ * greatly reduces the number of processes when most operations time out.
  */
 function findUseful(operations: readonly Operation[], model: AnyModel): (operation: Operation) => boolean {
   if (!operations.some(({ type }) => type === "info")) return () => true;
@@ -217,9 +220,11 @@ export type AssignmentResult =
   | { readonly verdict: "unknown" };
 
 /**
- * Checks a history whose reads-from relation may be ambiguous because a value was written more than once. The history
- * is valid if and only if some assignment of ambiguous reads to writes is valid. A partial assignment with a violation
- * is not extended, because ignoring a read never makes a valid history invalid.
+ * Checks a history in which a read's source can be ambiguous because a value was written more than once. The history is
+ * valid if and only if there is a way to match each ambiguous read to a write without causing a violation.
+ *
+ * The search matches one read at a time and ignores the reads that are still unmatched. It backtracks as soon as it
+ * finds a violation, because matching more reads cannot make the violation go away.
  */
 export function tryAssignments(
   readCandidates: ReadCandidates,
@@ -244,13 +249,15 @@ const SEARCH_STEPS = 3_000_000;
 
 interface PartialAssignment {
   readonly history: ObservedHistory;
-  /** The earliest unassigned read, if any. */
+  /** The earliest read that has several possible source writes and has not been matched to one of them, if any. */
   readonly firstUnassigned: number | undefined;
 }
 
 /**
- * Builds a history in which each read is matched to the writes that it observed. If a read's value could have come from
- * more than one write, the map `chosen` gives the match. Such a read is ignored if it is not in the map yet.
+ * Builds a history in which each read is matched to the writes that it observed.
+ *
+ * @param chosen - The match to use for each ambiguous read, that is, a read whose value could have come from more than
+ *   one write. An ambiguous read that is missing from this map is treated as if it had read nothing.
  */
 export function applyAssignment(
   readCandidates: ReadCandidates,
@@ -299,10 +306,11 @@ function search(readCandidates: ReadCandidates, find: FindViolation, budget: Bud
 }
 
 /**
- * Guesses which write `read` observed, and returns the ID of the resulting value (version). The guess is the last
- * candidate write that was invoked before the read's completion or invocation, as selected by `entryField`.
+ * Guesses which of the candidate writes `read` observed: the last one that was invoked before a cutoff. A long
+ * candidate list is already sorted by invocation time, so a binary search finds that write.
  *
- * A long candidate list is already sorted by the writes' invocation times, so a binary search finds that write.
+ * @param entryField - Selects the cutoff: the read's completion or the read's invocation.
+ * @returns The chosen entry of the read's candidate list.
  */
 function findLikeliest(
   readCandidates: ReadCandidates,

@@ -24,12 +24,13 @@ const MAX_CYCLE_SEARCH_STEPS = 2_000_000;
 /**
  * Infers the order in which one process must have observed the writes (hb in Bouajjani et al., POPL 2017, §5.3).
  *
- * It starts from a known order and applies one rule until nothing changes. If write(x, 1) precedes a read of x that
- * returned 2, then write(x, 1) must also precede write(x, 2). Likewise, if a read returned a put followed by appends,
- * any preceding write that is absent from the result must precede the put.
+ * It starts from a known order and adds to it until nothing new can be inferred. For example, suppose that write(x, 1)
+ * precedes a read of x that returned 2. The 1 must have been overwritten, so write(x, 1) precedes write(x, 2). If the
+ * value that was read is a put followed by appends, the overwritten write precedes the put.
  *
- * An order that explains the reads exists unless the inferred order has a cycle or places a write before a read of the
- * initial value.
+ * The reads are consistent if and only if the resulting order meets both of these conditions:
+ * - It is acyclic.
+ * - Every read of a key's initial value is free of preceding writes to that key.
  *
  * As in `CausalOrder`, the order is stored as vector clocks, so each step is linear in the number of processes.
  */
@@ -65,8 +66,8 @@ export class Saturation {
   }
 
   /**
-   * Adds part of the causal order `order` to the order being inferred: the part that covers the operation `last` and
-   * everything that causally precedes it.
+   * Seeds the inference with known causal dependencies. Copies them from `order` for the operation `last` and for every
+   * operation in its causal past.
    */
   addPast(last: number, order: CausalOrder): void {
     for (let operation = 0; operation < this.#history.reads.length; operation++) {
@@ -77,10 +78,11 @@ export class Saturation {
   }
 
   /**
-   * Adds graph edges to the operation `reader` from the writes that it observed.
+   * Records in the graph that the writes observed by the operation `reader` precede `reader`.
    *
-   * For a value built by appends, the edges pass through a node that represents the value. All reads of the value share
-   * that node, so each needs only one edge. The node's vector clock is copied from the causal order `order`.
+   * A value built by appends, such as "abc", comes from many writes. To save edges, the value gets its own graph node:
+   * writes -> value node -> reads. Each read of the value then needs only one edge. Like every node, the value node has
+   * a vector clock, which is copied from the causal order `order`.
    */
   #addSeen(reader: number, order: CausalOrder): void {
     const { versions, reads } = this.#history;
@@ -121,8 +123,9 @@ export class Saturation {
     const version = reads[reader]!;
     if (version < 0 || versions.lastOf(version) < 0) return;
     this.#graph.add(versions.lastOf(version), reader, READS_FROM);
-    // Add an edge between each pair of consecutive writes in the value: for "abc", first b -> c and then a -> b. Stop
-    // early on reaching a prefix, such as "ab", that an earlier call already handled.
+    // Order the writes as they appear in the read's result, working backward. For example, if the result "abc" came
+    // from three writes, add the edge write "b" -> write "c" and then the edge write "a" -> write "b". Stop at a
+    // prefix, such as "ab", that an earlier call already handled.
     for (
       let at = version;
       versions.parentOf(at) >= 0 && !this.#orderedVersions.has(at);
@@ -212,12 +215,12 @@ export class Saturation {
   }
 
   /**
-   * Infers ordering edges from one read. A write that precedes the read but is absent from its result must have been
-   * overwritten. It is therefore ordered before the put that the result came from.
+   * Infers the order of writes from one read. For example, if write(x, 1) precedes a read of x that returned 2, this
+   * adds an edge from write(x, 1) to write(x, 2). If the value that was read includes appends, the edge leads to the
+   * put that the value starts with.
    *
-   * If the result came from the key's initial value, there is no such put, and the absent write is a violation.
-   *
-   * @returns The write that is a violation, or -1 if there is none.
+   * @returns Normally -1. If the read missed a preceding write and saw the key's initial value instead (possibly with
+   *   appends), that is a violation, and the missed write is returned.
    */
   #inferBeforeRead(reader: number, onNew: () => void): number {
     const { layout, versions, reads } = this.#history;

@@ -26,11 +26,11 @@ export interface Machine {
   /** Returns whether the operation has a known predecessor that has not taken effect according to `isDone`. */
   mustWait?(operation: number, isDone: (operation: number) => boolean): boolean;
   /**
-   * Returns the state in which the operation must run, such as the value that a read returned. The search then
-   * postpones overwriting that state until the operation has run.
+   * Returns the state that the operation requires its key to be in, such as the value that a read observed. The search
+   * does not overwrite that state until the operation has run.
    *
-   * Return a state only if the key can never return to it once it is overwritten. Otherwise, or if the operation can
-   * run in any state, return undefined.
+   * The result must be undefined if the operation can run in any state, or if the required state could be restored
+   * after being overwritten.
    */
   needs?(operation: number): number | undefined;
 }

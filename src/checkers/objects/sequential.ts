@@ -25,8 +25,11 @@ export interface FailedCasConstraints {
   /** The failed cas operations. `after` is the preceding operation of the same process, or -1. */
   readonly failedCas: readonly FailedCas[];
   /**
-   * For each operation, the IDs of the values that it may have read. This is used only for an indeterminate cas whose
-   * new value no read returned. The search may apply such a cas only while the key holds one of these values.
+   * For each operation, the IDs of the values that it may have read. For a cas, these are the values that match its
+   * expected value.
+   *
+   * The search uses this only for an indeterminate cas whose effect was never observed. Such a cas is not matched to
+   * one particular write, but it can still succeed only while the key holds its expected value.
    */
   readonly candidates: readonly (readonly number[] | undefined)[];
 }

@@ -71,8 +71,8 @@ function attempt(
 }
 
 /**
- * Returns the operations plus the base write of each version that they read. The base is the overwrite that the version
- * starts with, before any appends.
+ * Returns `operations` plus the writes that their results depend on, so that shrinking keeps those writes. For a value
+ * built by appends, only the initial put is added. For example, a read of "ab" adds put "a" but not append "b".
  */
 function withBases({ versions, reads }: ObservedHistory, operations: readonly number[]): Set<number> {
   const retained = new Set(operations);
@@ -104,9 +104,10 @@ export function toWitness({ history, violation }: ShrunkViolation): LevelWitness
 }
 
 /**
- * Shrinks a violating history whose reads-from relation is ambiguous. It removes chunks of operations, from half the
- * history down to single operations, as long as the violation remains. The following can be removed at any level
- * without creating a false violation:
+ * Shrinks a violating history when it is unclear which write each read observed. It removes chunks of operations, from
+ * half the history down to single operations, as long as the violation remains.
+ *
+ * To avoid creating a false violation, it makes only these removals, which are safe for every consistency model:
  *
  * - A read-only operation, since that leaves fewer results to explain.
  * - All writes of one value to a key, together with every operation that may have observed the value and every failed
@@ -165,8 +166,8 @@ export function removeWithDependents(
 }
 
 /**
- * An index of the operations that must be removed together with a write, such as the reads of its value. Each group of
- * operations is looked up by the written text.
+ * Indexes operations by key and by the value that they read or wrote. When shrinking removes a write, this index finds
+ * the operations that must be removed with it, such as the reads of its value.
  */
 class WriteDependents {
   readonly #texts: TextAccess;
@@ -201,15 +202,16 @@ class WriteDependents {
   }
 
   /**
-   * Returns the operations that must be removed from the history together with `write`. These are the following
-   * operations on its key:
+   * Returns the operations that must be removed from the history together with `write`. They all have the same key as
+   * `write`:
    *
-   * - Operations that read a value containing the written value.
+   * - Reads that may have observed the write. With appends, a substring match counts: a read of "ab" may have observed
+   *   append "b".
    * - Writes of the same value.
-   * - Failed cas operations.
+   * - Failed cas operations, because the write may be the reason that they failed.
    *
-   * To avoid repeated work, most of the returned operations are also removed from `#byKey`. A later call may therefore
-   * omit operations that an earlier call returned.
+   * To avoid repeated work, this also deletes the key's failed cas operations and the entry for the written value from
+   * the index. A later call may therefore omit operations that an earlier call returned.
    */
   take(write: Operation): Operation[] {
     const text = this.#texts.written(write);

@@ -21,12 +21,17 @@ export interface Span {
 const NONE = 0x7fffffff;
 
 /**
- * The values that reads observed, called versions. Each is represented as the list of writes that produced it. A
- * register's version is a single write. The version of an object that supports appends is a starting value followed by
- * appends. The starting value is either the initial value or an overwriting write, called the base.
+ * Assigns an ID to each value that reads observed and records which writes produced the value. Such a value is called a
+ * version.
  *
- * Versions form a tree in which each version is its parent plus one write. Queries identify a write by its process and
- * its rank, which is its zero-based position among that process's writes to the key.
+ * For example, after put "a" and append "b", "ab" is a version:
+ * - Its parent is the version "a", which is one write shorter.
+ * - Its base is put "a", the write that it starts with. A version that starts with the key's initial value has no base.
+ *
+ * For a plain register, a version is just one write or the initial value.
+ *
+ * Several methods identify a write by its process and its rank. A process's first write to a key has rank 0, its second
+ * has rank 1, and so on.
  */
 export class Versions {
   readonly #parents: number[] = [];
@@ -111,10 +116,9 @@ export class Versions {
   }
 
   /**
-   * A value is produced by one put (or the initial value) and any number of appends. Returns the latest of those writes
-   * that `process` issued, as an index into that process's writes to the key, or -1 if it issued none.
-   *
-   * @param version - The value's ID.
+   * Finds the last write that `process` contributed to the value with ID `version`, or returns -1 if it contributed
+   * none. A process's writes to a key are numbered from 0, and the result is that number. For example, if the value
+   * includes the process's writes 0 and 2, the result is 2.
    */
   newest(version: number, process: number): number {
     const rows = this.#rows[version];
@@ -123,16 +127,13 @@ export class Versions {
   }
 
   /**
-   * Returns the first write by `process` that is definitely newer than a value, as an index into that process's writes
-   * to the key. Returns `NONE` if no write can be shown to be newer.
+   * Returns the number of the first write by `process` that is provably newer than the value with ID `version`. A
+   * process's writes to a key are numbered from 0. For example:
    *
-   * - If the value came from the process's write 2, the result is 3, because a process's writes are ordered.
-   * - If the value is the key's initial value, the result is 0, because the initial value precedes every write.
-   *
-   * Appends that are part of the value are skipped. For example, if the value consists of writes 2 and 3, the result is
-   * 4.
-   *
-   * @param version - The value's ID.
+   * - The value is the key's initial value: the result is 0.
+   * - The value came from write 2 of `process`: the result is 3.
+   * - The value came from write 2 (a put) and write 3 (an append) of `process`: the result is 4.
+   * - The value came from another process's put: the result is `NONE`, because the order is unknown.
    */
   firstStaleRank(version: number, process: number): number {
     const fromInitial = this.#bases[version]! < 0;
@@ -158,11 +159,9 @@ export class Versions {
   }
 
   /**
-   * Returns the first write by `process`, at or after index `rank`, that is not part of a value. A process's writes to
-   * a key are numbered from 0. For example, if the value was built from writes 0, 1 and 3, and `rank` is 0, the result
-   * is 2.
-   *
-   * @param version - The value's ID.
+   * Returns the number of the first write by `process` that is missing from the value with ID `version`. A process's
+   * writes to a key are numbered from 0, and the search starts at the number `rank`. For example, if the value includes
+   * writes 0, 1 and 3, and `rank` is 0, the result is 2.
    */
   nextMissing(version: number, process: number, rank: number): number {
     const newest = this.newest(version, process);
@@ -249,9 +248,10 @@ interface Row {
    */
   readonly runFrom: number;
   /**
-   * The index of the first gap in one process's writes within a value built by appends. For example, it is 4 if the
-   * value includes that process's writes 2, 3 and 5. If the value starts with the key's initial value instead of a put,
-   * writes 0 and 1 count as gaps too, so it is 0.
+   * The number of the first of the process's writes that the value lacks. Writes that may have been overwritten by the
+   * put that starts the value do not count. For example, if the value includes the process's writes 2, 3 and 5:
+   * - If the value starts with a put, this is 4.
+   * - If the value starts with the key's initial value, nothing was overwritten, so this is 0.
    */
   readonly firstGap: number;
 }
@@ -271,8 +271,11 @@ function toRow(ranks: readonly number[], fromInitial: boolean): Row {
 }
 
 /**
- * Returns a copy of a `Row` that also covers the process's write with index `rank`. That index must be greater than
- * `newest`, as it is when a process's appends appear in the order in which it issued them. Otherwise, use `toRow`.
+ * Updates the summary of which of a process's writes a value includes, after the process appends its write number
+ * `rank`. Returns a new summary.
+ *
+ * This is a shortcut for the usual case, in which `rank` is higher than every write number already included. For other
+ * cases, use `toRow`.
  */
 function extendRow({ oldest, newest, runFrom, firstGap }: Row, rank: number): Row {
   return {
@@ -295,18 +298,15 @@ function packKey(version: number, write: number): number {
 }
 
 /**
- * Tests whether a read is stale with respect to the writes of one process. All four session guarantees use this test.
+ * Tests whether a read is provably stale because it missed a write by `process`. All four session guarantees use this
+ * test. Without a common clock, staleness is provable in only these cases:
  *
- * Without a common clock, a value is definitely older than a write w to its key in only two cases:
+ * - `process` wrote the key, but the read returned the initial value.
+ * - `process` wrote 1 and then 2, but the read returned 1.
+ * - `process` issued put "a", append "b" and append "c", but the read returned "ac".
  *
- * - It is the initial value.
- * - The process that issued w wrote it before w.
- *
- * Appends extend this rule. For example, if one process issues put "a", append "b" and append "c", then a read of "ac"
- * is stale because it lacks "b".
- *
- * A value that a process merely read before writing w does not count as older, because PRAM lets other processes
- * observe w first. The checks for read your writes and writes follow reads handle that case separately.
+ * If `process` only read 1 and then wrote 2, this test accepts a read of 1, because PRAM lets other processes see the 2
+ * first. The checkers for read your writes and writes follow reads have their own tests for that pattern.
  *
  * @param reader - The read operation.
  * @param limit - The last write to consider, as an index into the writes that `process` made to the key.

@@ -112,8 +112,8 @@ function findNeighborOperations(
   const keys = new Set(witness.flatMap(objectsOf));
   const found = new Set(witness.map(({ index }) => index));
   const limit = found.size + MAX_NEIGHBORS;
-  // Scan for neighbors only around the witness's last operations, because a witness that was not minimized can be the
-  // whole history.
+  // To bound the work, look for nearby operations only around the witness's last operations. A witness that was not
+  // minimized can be the whole history.
   const origins = witness.slice(-MAX_NEIGHBORS);
   for (let step = 1; step <= SEARCH_RADIUS && found.size < limit; step++) {
     for (const { index } of origins) {

@@ -69,8 +69,9 @@ export interface ReportedOccurrence {
    */
   readonly count: number;
   /**
-   * The number of items examined, if known, as in "3 of 200 reads". The items are reads for the violations `stale read`
-   * and `unwritten value`. For the violation `key not linearizable`, they are the keys whose check reached a verdict.
+   * The total that `count` is out of, if known: the 200 in "3 of 200 reads".
+   * - For `stale read` and `unwritten value`, it is the number of reads examined.
+   * - For `key not linearizable`, it is the number of keys whose check reached a verdict.
    */
   readonly of?: number;
   /** The first operation that exhibits the violation, and the last if there are several. */
@@ -153,8 +154,8 @@ export interface ExpectedReadResult {
   /** The write that produced the result shown in `text`. Absent if that result is the initial value. */
   readonly after?: ReportedOperation;
   /**
-   * True if this is the result that the read actually returned. A witness can include correct reads, which serve to
-   * show that another operation is wrong.
+   * True if the expected result in `text` equals the result that the read actually returned. This happens when the read
+   * itself is correct and appears in the witness only as evidence against another operation.
    */
   readonly isGiven?: true;
   /**

@@ -64,14 +64,14 @@ export interface ViolationContext {
 }
 
 /**
- * Finds the results that would have been correct for each read in a witness (the operations that show a violation).
+ * Finds what each read in a violation should have returned, so that the report can show expected and actual results.
+ * The reads come from the witness, the small set of operations that demonstrates the violation.
  *
- * The candidates are the object's latest value when the read began and the values of concurrent writes (a regular
- * register: Lamport, "On interprocess communication", 1986). Each candidate is tested by substituting it for the read's
- * result:
+ * The candidates are the object's latest value when the read began and the values of concurrent writes. These are the
+ * results that Lamport's regular register allows ("On interprocess communication", 1986).
  *
- * - For a single-object read, the history up to the read's completion must become linearizable.
- * - For a read in a transaction, the violation must disappear from the witness.
+ * A candidate is kept if using it as the read's result fixes the problem. For a single-object read, the history up to
+ * the read's completion must become linearizable. For a read in a transaction, the witness must become valid.
  */
 export function findExpectedValues(
   context: ViolationContext,
@@ -148,8 +148,9 @@ function findCandidates(
  * 2. Values written concurrently with the read.
  * 3. Values of indeterminate writes.
  *
- * @param observed - The values that the witness's reads of this key returned. They are kept first if the list must be
- *   cut to `MAX_CANDIDATES`, because this read may have to agree with those reads to be correct.
+ * @param observed - The values of this key that were returned by the reads involved in the violation. If the list must
+ *   be cut to `MAX_CANDIDATES`, these values have priority, because the correct result often has to match another
+ *   read's result.
  */
 function distinctVersions(
   versions: readonly Version[],
@@ -172,12 +173,11 @@ function distinctVersions(
 }
 
 /**
- * Returns the values in `versions` that would have been correct results for the read. Each value is substituted for the
- * read's result and tested:
+ * Returns the values in `versions` that would have been correct results for the read. A value is correct if, with the
+ * read returning that value, the operations on the key up to the end of the read are linearizable.
  *
- * 1. The value is correct if the key's history, up to the end of the read, becomes linearizable.
- * 2. If no value passes, the history may be too large to check or may have an earlier violation. A weaker test is then
- *    used: the violation must disappear from the witness.
+ * That test can fail for every value, because the history is too large to check or has an earlier violation. The
+ * function then falls back to rechecking only the few operations that demonstrate the violation (the witness).
  */
 function filterLinearizableVersions(
   versions: readonly Version[],
@@ -199,9 +199,9 @@ function filterLinearizableVersions(
     return versions
       .filter((_, index) => verdicts[index] === "valid")
       .map((version) => (isGiven(version) ? { ...version, isGiven: true } : version));
-  // The fallback below substitutes each written value for the read's result and checks whether the violation
-  // disappears. This does not work for the `kv` model, where a correct result may be the concatenation of several
-  // appends.
+  // No candidate result made the history linearizable. Fall back to the candidates that fix at least the operations in
+  // the reported violation. Give up for the `kv` model: each candidate comes from a single write, but a correct `kv`
+  // result may concatenate several appends.
   if (model.name === "kv") return [];
   const isValidBefore = verdictOf(past.filter(({ index }) => index !== read.index)) === "valid";
   return versions.filter(
@@ -222,8 +222,9 @@ function repairsWitness(
   { level, witness, model }: ViolationContext,
 ): boolean {
   const changed = witness.operations.map((one) => (one === read ? { ...read, output: value } : one));
-  // The read now returns a different value, so the write of that value (`after`) must be among the operations to check.
-  // Add a cas as a plain write, because the write of the value that it expected may be absent.
+  // The patched read returns `value`, so include the operation that wrote `value` (`after`) in the check. If that
+  // operation is a cas, turn it into a plain write. As a cas, it would also need the earlier write of its expected
+  // value, which may not be included.
   if (after !== undefined && !changed.some(({ index }) => index === after.index))
     changed.push(after.f === "cas" ? { ...after, f: "write", input: value, output: value } : after);
   changed.sort((a, b) => a.index - b.index);
@@ -264,9 +265,11 @@ function invariantCandidate(read: Operation, model: AnyModel): ExpectedValueCand
 }
 
 /**
- * Returns whether the violation disappears from the witness when the transaction `operation` reads `value` from `key`
- * instead of its recorded result. This does not work for lists, because a list depends on all its appends and a witness
- * contains only some of them.
+ * Returns whether the transactions in the reported violation become valid if the transaction `operation` reads `value`
+ * from `key` instead of its recorded result.
+ *
+ * Do not call this for a list value. A list depends on all of its appends, and the reported transactions include only
+ * some of them.
  */
 function repairsTransactionWitness(
   { value, after }: Version,

@@ -57,7 +57,7 @@ export interface Fault {
   readonly text?: string;
   readonly fromLine: number;
   readonly fromUs?: number;
-  /** Absent if the fault never ended. */
+  /** The line number of the nemesis entry that ended the fault. Absent if the fault never ended. */
   readonly toLine?: number;
   readonly toUs?: number;
 }

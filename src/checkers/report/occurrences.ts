@@ -43,8 +43,8 @@ interface ViolationContext {
 const MAX_KEY_COUNT_STEPS = 5_000_000;
 
 /**
- * Counts the violations in a non-transactional history: stale reads, reads of unwritten values, and non-linearizable
- * keys. Other kinds would need a separate search for each instance.
+ * Counts three kinds of violations in a non-transactional history: stale reads, reads of unwritten values, and
+ * non-linearizable keys. Other kinds are not counted, because finding each instance would take a separate search.
  */
 export function countObjectViolations(context: ViolationContext): FoundOccurrence[] {
   const { operations, measured, model, initial, linearization, limits } = context;

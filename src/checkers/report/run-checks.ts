@@ -53,7 +53,10 @@ export interface CheckOutcome {
   readonly levels: LevelsReport;
   readonly linearization?: LinearizableResult;
   readonly hints: readonly string[];
-  /** The remaining budget. */
+  /**
+   * The limits that the checks ran under. Follow-up analysis reuses them, so that it stops at the same wall-clock
+   * deadline.
+   */
   readonly limits: BudgetOptions;
 }
 

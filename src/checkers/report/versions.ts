@@ -29,8 +29,8 @@ interface Write {
  * Returns the values that an object may have held during a read, newest first. These are the values that were not
  * definitely overwritten before the read began.
  *
- * Only the `SEARCH_RADIUS` operations on each side of the read are examined, so the result is empty if the last write
- * is farther away. Only write, put, cas and list appends are recognized as writes, including those in transactions.
+ * For speed, this looks for writes only within `SEARCH_RADIUS` operations of the read, so it can miss older values and
+ * return an empty list. It recognizes write, put, cas and list append operations, including those in transactions.
  */
 export function findVersions(
   read: Operation,

@@ -4,10 +4,13 @@ import type { SetHistory } from "./set-history.ts";
 import { Tally, type ChooseAdd } from "./choices.ts";
 
 /**
- * Checks causal consistency for sets: a read must contain exactly the adds in its causal past. If a read contains an
- * element, its past includes that element's add and everything that the adding process had observed before. It suffices
- * to check the smallest causal order with this property. Adds commute, so causal memory and causal convergence impose
- * no further constraints (CC, CM and CCv in Bouajjani et al., POPL 2017).
+ * Checks causal consistency for sets: a read must return exactly the elements whose adds causally precede it.
+ *
+ * For example, a process reads x and then adds y. Any read that returns y must also return x. The checker assumes only
+ * the dependencies that process order and the read results force, since more dependencies could only add requirements.
+ *
+ * The order of adds does not affect a set, so this check also decides causal memory and causal convergence (CC, CM and
+ * CCv in Bouajjani et al., POPL 2017).
  */
 export function findCausalViolation(
   history: SetHistory,
@@ -35,9 +38,9 @@ class CausalSweep {
   readonly #clockIndexOf: Int32Array;
   #clockCount = 0;
   /**
-   * Two operation counts per process. `#limits` is how many of the process's operations the main loop has reached, and
-   * `#done` is how many of those have been processed. They differ while a read is blocked: a read can be processed only
-   * after all the adds that it observed.
+   * For each process, `#done` counts the operations that have been checked, and `#limits` counts the operations that
+   * `run` has released for checking. `#done` falls behind when a read is postponed because an add that it observed has
+   * not been checked yet.
    */
   readonly #done: Int32Array;
   readonly #limits: Int32Array;
@@ -63,8 +66,8 @@ class CausalSweep {
 
   run(): Violation | undefined {
     const { process, position } = this.#history.layout;
-    // Visit adds by invocation time and reads by completion time. An add is visible only after its invocation and a
-    // read observes nothing after its completion, so in this order few reads have to wait for an add.
+    // A read cannot be checked until the adds that it observed have been checked. Ordering adds by invocation time and
+    // reads by completion time usually puts those adds first, so few reads need to be postponed.
     for (const operation of this.#inOrder()) {
       const ownProcess = process[operation]!;
       this.#limits[ownProcess] = position[operation]! + 1;

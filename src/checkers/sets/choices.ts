@@ -19,9 +19,12 @@ export type FindSetViolation = (history: SetHistory, budget: Budget) => Violatio
 const MAX_ASSIGNMENTS = 2_000;
 
 /**
- * Extends a checker to histories in which an element was added more than once, which makes it ambiguous which add a
- * read observed. The checker first runs with such elements ignored. A violation found in that pass is definite.
- * Otherwise, the history is valid if at least one assignment of reads to adds is valid.
+ * Wraps a checker so that it handles elements that were added more than once. A read of such an element could have
+ * observed any of its adds.
+ *
+ * 1. Run the checker with those elements ignored. Any violation that it finds is definite.
+ * 2. If it finds none, try the possible ways to match each read to an add. The history is valid if at least one of them
+ *    passes.
  */
 export function withAssignmentSearch(
   find: (history: SetHistory, budget: Budget, choose: ChooseAdd) => Violation | undefined,
@@ -96,8 +99,8 @@ function toExhausted({ layout }: SetHistory, assignmentCount: number): Violation
 }
 
 /**
- * Selects which add `read` observed when an element in its result was added more than once. `first` is the element's
- * first add. Returns -1 if the check should not attribute the element to any add.
+ * A callback that matches a read to one add of an element that was added more than once. `read` returned the element,
+ * and `first` is the element's first add. Returns the chosen add, or -1 to leave the element unmatched.
  */
 export type ChooseAdd = (read: number, first: number) => number;
 
@@ -166,8 +169,8 @@ export class Tally {
 }
 
 /**
- * Checks that the operation `read` returned the first `limit` elements that the given `process` added to the set.
- * Returns the earliest add whose element is missing, or -1 if all are present.
+ * Checks that the result of the operation `read` includes at least the first `limit` elements that `process` added to
+ * the set. Returns the earliest add whose element is missing, or -1 if all are present.
  */
 export function findMissingAdd(
   { layout, reads, elementOf }: SetHistory,

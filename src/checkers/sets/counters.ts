@@ -17,12 +17,14 @@ const MAX_ADDS = 12;
 const MAX_ATTEMPTS = 5_000;
 
 /**
- * Checks a counter by reducing it to a set of adds, where each read returns the sum of the adds that it observed. The
- * counter satisfies a level if and only if each read can be assigned a subset of adds with the right sum such that the
- * resulting set history satisfies the level. Reads are assigned one at a time. A partial assignment with a violation is
- * not extended, because more reads only add constraints.
+ * Checks a counter against a consistency level by reusing the checker for sets, `find`.
  *
- * Returns undefined if there are too many assignments.
+ * Each add is treated as inserting a unique element into a set. For each read, the function guesses which adds the read
+ * observed. For example, after adds of 1, 2 and 3, a read of 3 observed either {1, 2} or {3}. The counter satisfies the
+ * level if some combination of guesses passes the set checker.
+ *
+ * The search guesses for one read at a time and backtracks at the first violation. Returns undefined if there are too
+ * many combinations to try.
  */
 export function isCounterConsistent(
   operations: readonly Operation[],
@@ -54,7 +56,10 @@ export function isCounterConsistent(
   return isPossible();
 }
 
-/** Builds a set history in which each element is the index of its add. */
+/**
+ * Converts counter operations to a history of a set, so that the set checkers can run on it. Each add inserts its own
+ * operation index as the element. Each read must already list, as its output, the indexes of the adds that it observed.
+ */
 function toHistory(adds: readonly Operation[], reads: readonly Operation[]): SetHistory {
   const elements = adds.map((add): Operation => ({ ...add, input: add.index }));
   const isRead = new Set(reads);

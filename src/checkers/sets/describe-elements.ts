@@ -34,8 +34,8 @@ export interface ElementHistory {
   readonly lastRead?: number;
   readonly lastMissing?: number;
   /**
-   * Whether the element became visible late. This is true if reads eventually always returned the element, but some
-   * read missed it despite starting after its add was acknowledged or after another read had returned it.
+   * Whether the element became visible late: its outcome is `stable`, but some read missed it after it was known to be
+   * present. An element is known to be present once its add is acknowledged or a read returns it.
    */
   readonly isStale: boolean;
   /**
@@ -46,13 +46,13 @@ export interface ElementHistory {
   /** A read that returned the element more than once. */
   readonly duplicated?: number;
   /**
-   * How long the element took to settle. The time starts when its add was acknowledged or a read returned it, whichever
-   * came first.
+   * How long the element took to become permanently visible or permanently lost. Measured from the add's
+   * acknowledgment, or from the first read that returned the element if that was earlier, to:
    *
-   * - For a `stable` element, this is how long reads kept missing it: until the start of the last read that lacked it.
-   *   It is 0 if the element was visible right away.
-   * - For a `lost` element, this is how long it stayed visible: until the start of the last read that contained it. It
-   *   is 0 if the element vanished right away.
+   * - For a `stable` element, the start of the last read that lacked it.
+   * - For a `lost` element, the start of the last read that contained it.
+   *
+   * The value is 0 if the element became visible or was lost right away.
    */
   readonly latencyUs?: number;
 }

@@ -73,8 +73,8 @@ export class ElementColumns {
   }
 
   /**
-   * Records the last read that lacked each element. Scans the key's reads backward, tracking the elements that every
-   * read so far contains.
+   * Records, for each element of the set `key`, the last read that lacked it. Scans the reads from last to first and
+   * stops tracking an element as soon as a read lacks it.
    */
   #findMissing(key: number, reads: readonly number[]): void {
     const { startOf, reads: sets } = this.#history;

@@ -56,12 +56,14 @@ function toFuture(read: number, add: number): Violation {
 }
 
 /**
- * Builds the PRAM violation for a read that should have returned the element of the add `missing`. The explanation
- * gives one of two reasons:
+ * Builds the PRAM violation for a read that lacks an element. `missing` is the operation that added the element. The
+ * explanation gives one of these reasons why the read had to contain it:
  *
- * - The reading process issued that add itself.
- * - The reading process has seen that add, or a later add from the process that issued it. The witness then includes
- *   the first read that saw it.
+ * - The reader added the element itself.
+ * - The reader had already seen the element.
+ * - The reader had seen an element that the same writer added later.
+ *
+ * In the last two cases, the violation also lists the read in which the reader first saw that element.
  */
 function toMissing(history: SetHistory, read: number, missing: number, choose: ChooseAdd): Violation {
   const { layout, reads } = history;

@@ -46,8 +46,10 @@ class GreedyScheduler {
   /** For each process, the number of its operations that have been placed in the total order. */
   readonly #done: Int32Array;
   /**
-   * The blocked processes, grouped by the state of a set that their next operation is waiting for. A read waits until
-   * the set equals its result. An add waits until all reads that lack its element have been ordered.
+   * Wait queues of blocked processes, one per condition. The map key identifies the condition that a process's next
+   * operation needs:
+   * - A read needs the set to equal the read's result.
+   * - An add needs all reads that lack its element to be placed in the total order first.
    */
   readonly #waiting = new Map<string, number[]>();
   readonly #ready: number[];
@@ -117,8 +119,11 @@ class GreedyScheduler {
   }
 
   /**
-   * Advances a set from one read result to the next, such as from {a} to {a, b}, and wakes the processes that can now
-   * continue. The set stays at {a} until the add of a and all reads of {a} have been placed in the total order.
+   * Updates the progress of the set `key` while the total order is being built.
+   *
+   * The order works through the set's read results from smallest to largest, such as {a} and then {a, b}. Once the add
+   * of a and all reads of {a} have been placed in the order, this method moves on to {a, b}. It also requeues the
+   * processes whose next operation can now be placed.
    */
   #advanceVersion(key: number): void {
     const { count, readsFrom, elementsFrom } = this.#keys[key]!;
@@ -142,9 +147,8 @@ class GreedyScheduler {
   }
 
   /**
-   * Explains why no total order exists. `start` is an operation that could not be placed in the order. The violation
-   * lists it, the operations that must come before it, those that must come before them, and so on. Together they
-   * contain a cycle.
+   * Explains why no total order exists. Begins at `start`, an operation that could not be placed in the order, and
+   * transitively collects the operations that it is waiting for. The collected operations contain a dependency cycle.
    */
   #explain(start: number): Violation {
     const visited = new Set<number>([start]);
@@ -205,15 +209,16 @@ function findVersionsOf(
 interface KeyVersions {
   readonly count: number;
   /**
-   * The key's reads, sorted by the size of their result. The reads that returned the v-th smallest distinct result
-   * start at index `readsFrom[v]`.
+   * The set's reads, sorted by result size, so that reads with the same result are adjacent. `readsFrom` holds the
+   * index at which each group of equal results starts. For example, reads of {a}, {a} and {a, b} form groups that start
+   * at 0 and 2.
    */
   readonly reads: readonly number[];
   readonly readsFrom: readonly number[];
   /**
-   * The set's elements, in the order in which the set gained them. `elementsFrom` holds the index at which each
-   * version's new elements start. For example, reads of {a} and {a, b, c} give the elements [a, b, c], with groups
-   * starting at 0 and 1. Elements that no read returned form a final group.
+   * The set's elements, grouped by the smallest read result that contains them. `elementsFrom` holds the index at which
+   * each group starts. For example, reads of {a} and {a, b, c} give the groups [a] and [b, c], which start at 0 and 1.
+   * Elements that no read returned form a final group.
    */
   readonly elements: readonly number[];
   readonly elementsFrom: readonly number[];

@@ -137,11 +137,11 @@ function toWritesFollowReadsViolation(
 }
 
 /**
- * Checks the elements in a read's result that were added more than once. The read may have observed any one of an
- * element's adds, so there is a violation only if `isWrong` is true for all of them. Returns the first add of such an
- * element, or undefined if there is none.
+ * Looks for a violation among the elements in a read's result that were added more than once. The read may have
+ * observed any of an element's adds, so an element is a violation only if `isWrong` is true for all of its adds.
  *
  * @param isWrong - Returns whether observing the given add would violate the guarantee being checked.
+ * @returns The first add of the violating element, or undefined if there is no violation.
  */
 function findUnexplained(
   history: SetHistory,
@@ -161,12 +161,11 @@ function findUnexplained(
 class PastReads {
   readonly #history: SetHistory;
   /**
-   * Linked lists of the reads that a process made of a set, newest first. Each operation holds the index of the next
-   * read in its list, or -1 at the end. Following the list from an add finds every element that its process had read
-   * from the set before the add.
+   * For each operation, the index of an earlier read of the same set by the same process, or -1. Starting at an add and
+   * following these links visits reads that together contain every element that the process had read before the add.
    *
-   * A read is skipped if a newer read contains all of its elements. For example, after reads of {a}, {b} and {b, c}, an
-   * add links to the read of {b, c}, which links directly to the read of {a}.
+   * The links skip a read that is a subset of the next newer one. For example, if a process reads {a}, {b} and {b, c}
+   * and then adds, the chain is add -> {b, c} -> {a}.
    */
   readonly #before: Int32Array;
 

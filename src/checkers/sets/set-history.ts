@@ -8,8 +8,8 @@ import { ElementNumbers, NumberSet } from "./element-numbers.ts";
  *
  * If an element was added only once, the reads that contain it are exactly those that observed that add.
  *
- * Indeterminate adds are safe to include. A process issues nothing after an indeterminate operation, so no later
- * operation depends on such an add unless a read returned its element.
+ * Including an indeterminate add that never took effect causes no false violation. Such an add is the last operation of
+ * its process, so no read is required to contain its element.
  */
 export interface SetHistory {
   readonly layout: Layout;

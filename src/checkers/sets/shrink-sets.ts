@@ -51,8 +51,9 @@ export function shrinkSets(
 }
 
 /**
- * Restricts a history to a subset of its operations. Elements whose adds are removed are also deleted from read
- * results, which preserves validity. An element with several adds retains all of them or none.
+ * Restricts a history to a subset of its operations. When an add is removed, its element is also deleted from all read
+ * results, so that the removal does not create a false violation. An element with several adds retains all of them or
+ * none.
  */
 function restrict(history: SetHistory, retained: readonly number[], isRead: IsRead): SetHistory {
   const wanted = new Set(retained);

@@ -19,8 +19,8 @@ import type { CheckState } from "./levels.ts";
  */
 const MAX_SEARCH_STEPS = 400_000;
 /**
- * The number of isolation checker steps that are charged as one step of the search budget (`MAX_SEARCH_STEPS`). A
- * checker step, such as visiting a graph edge, is much cheaper than a search step, which is the cost of inferring the
+ * Converts the isolation checker's step count to the units of `MAX_SEARCH_STEPS`. A checker step, such as visiting a
+ * graph edge, is cheap, so this many of them count as one search step. One search step stands for inferring the
  * dependencies of one read or write.
  */
 const CHECK_STEPS_PER_SEARCH_STEP = 8;
@@ -37,8 +37,8 @@ const MAX_SHRINK_STEPS = 50_000;
 interface Space {
   readonly assignments: Assignments;
   /**
-   * The check state for the history without the reads that could have observed more than one write. A violation in this
-   * history exists whichever writes those reads observed.
+   * The isolation checker's input for a version of the history that omits all ambiguous reads (reads that could have
+   * observed more than one write). Any violation found in this version is definite.
    */
   readonly certain: CheckState;
   /**
@@ -55,9 +55,14 @@ interface Space {
 type Outcome = "accepted" | "rejected" | "undecided";
 
 /**
- * Checks a history in which values repeat, so that a read does not identify its write. The history satisfies a level if some
- * assignment of reads to writes does, and has an anomaly if every assignment does. The problem is NP-complete (Gibbons &
- * Korach, SIAM J. Comput. 1997), so the search is bounded, and a large history may be `unknown`.
+ * Checks a history in which the same value is written more than once, so that a read does not identify its write. It
+ * searches over the possible assignments of reads to writes:
+ *
+ * - An isolation level holds if at least one assignment satisfies it.
+ * - An anomaly is reported only if it occurs under every assignment.
+ *
+ * The problem is NP-complete (Gibbons & Korach, SIAM J. Comput. 1997), so the search is bounded, and the verdict for a
+ * large history may be `unknown`.
  */
 export class AssignmentSearch {
   readonly #operations: readonly Operation[];
@@ -65,20 +70,19 @@ export class AssignmentSearch {
   readonly #context: CheckContext;
   readonly #findings: readonly Finding[];
   /**
-   * The ways to match each read to a write of its value, using committed writes wherever possible. Reading an aborted
-   * or intermediate write (a dirty read) already violates read committed, so that level and stronger ones need not try
-   * such writes.
+   * The ways to match each read to a write of its value, leaving out dirty reads (of aborted or intermediate writes)
+   * wherever a committed write also fits.
    *
-   * This is enough for a verdict, but not for naming the anomaly. If every match leads to a cycle, the real anomaly may
-   * still have been a dirty read instead.
+   * These matches suffice to decide read committed and all stronger levels, because those levels forbid dirty reads.
+   * Deciding read uncommitted or naming the anomaly requires the matches with dirty reads too, which are in `#all`.
    */
   readonly #committed: Space;
   #all: Space | undefined;
   #hasViolation = false;
 
   /**
-   * @param findings - The anomalies found in the original history, before its values were made unique. Only those that
-   *   hold for every assignment of reads to writes are retained.
+   * @param findings - The anomalies from a first pass over the history, which did not account for values being written
+   *   more than once. The constructor keeps only those that hold for every assignment of reads to writes.
    */
   constructor(operations: readonly Operation[], context: CheckContext, findings: readonly Finding[]) {
     this.#operations = operations;
@@ -103,8 +107,8 @@ export class AssignmentSearch {
   }
 
   /**
-   * Lists the anomalies that occur under every assignment of reads to writes. If a level is violated but no anomaly is
-   * common to all assignments, the list is `no-order`.
+   * Lists the anomalies that occur under every assignment of reads to writes. If a level is violated but the
+   * assignments have no anomaly in common, the result contains only the placeholder name `no-order`.
    */
   listAnomalies(isValid: boolean): Anomalies {
     if (isValid) return { names: new Set(), occurrences: [] };
@@ -120,8 +124,8 @@ export class AssignmentSearch {
       };
       return !known.names.has(name) && searchAssignments(assignments, lacksIt, budget) === "rejected";
     });
-    // Each anomaly in `shared` occurs no matter how the reads are matched to writes. Report only its name, because the
-    // transactions involved may differ from one match to another.
+    // The anomalies in `shared` occur however the reads are matched to writes, but different matchings may involve
+    // different transactions. There is no definite example to show, so report just their names.
     const names = new Set([...known.names, ...shared.map(({ name }) => name)]);
     if (this.#hasViolation && names.size === 0) names.add("no-order");
     for (const occurrence of known.occurrences) {
@@ -134,11 +138,11 @@ export class AssignmentSearch {
   /**
    * Checks an isolation level by trying the ways to match reads to writes. Returns:
    *
-   * - `valid` if some match satisfies the level.
-   * - `invalid`, with a witness, if the reads that have only one possible write already violate it.
+   * - `valid` if some matching satisfies the level.
+   * - `invalid`, with a witness, if the level is violated even without the ambiguous reads.
+   * - Undefined if every matching violates the level. This also means invalid, but each matching may fail for a
+   *   different reason, so there is no witness yet. The caller must build one.
    * - `unknown` if the budget runs out.
-   * - Undefined if the search tried every match and all of them violate the level. The caller must then build the
-   *   witness.
    */
   #decide(level: string, budget: Budget): LevelResult | undefined {
     const { assignments, certain } =
@@ -194,13 +198,14 @@ export class AssignmentSearch {
   }
 
   /**
-   * Builds the `invalid` result when a level is definitely violated but the anomaly is uncertain. This happens if a
-   * read's value was written both by a committed write and by an aborted or intermediate write:
+   * Builds the `invalid` result for a history that violates the isolation level in one of two ways, when it is unknown
+   * which.
    *
-   * - If the read observed the committed write, the anomaly is the one in the witness passed in.
-   * - Otherwise, the anomaly is a dirty read (G1a or G1b).
+   * For example, a read returned 5, and both a committed and an aborted transaction wrote 5. If the read saw the
+   * committed write, the history has the anomaly named by `pattern`. If it saw the aborted write, the history has a
+   * dirty read (G1a, or G1b for an intermediate write).
    *
-   * The result lists the transactions of that witness and every transaction whose writes they may have read.
+   * The result lists the transactions in `operations`, plus every transaction that wrote a value that one of them read.
    */
   #explainDirtyAlternative(level: string, { operations, pattern = "no-order" }: LevelWitness): LevelResult {
     const readers = operations.map(this.#untag);
@@ -318,11 +323,12 @@ function graphAnomalies(state: CheckState): Anomalies {
 }
 
 /**
- * Returns whether an anomaly is certain even though values are written more than once. For example, reading a value
- * that was never written is an anomaly no matter which writes the other reads observed.
+ * Returns whether an anomaly follows from the values alone, regardless of which write each read observed. For example,
+ * reading a value that was never written is always an anomaly.
  *
- * `incompatible-order` has two forms. Two reads that disagree on a list's order are certain evidence. The other form,
- * which has `relations`, depends on knowing which transaction appended an element, so it is uncertain.
+ * An `incompatible-order` finding qualifies if it only compares two reads that disagree on a list's order. If the
+ * finding has dependency edges (`relations`), it relies on knowing which transaction appended an element, so it does
+ * not qualify.
  */
 function dependsOnlyOnValues({ anomaly, relations }: Finding): boolean {
   if (anomaly === "incompatible-order") return relations.length === 0;

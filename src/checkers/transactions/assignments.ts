@@ -1,8 +1,9 @@
 /**
- * The transaction checkers require each written value to be unique, so that a read identifies the write that it
- * observed. This module handles histories that repeat values. It replaces each written value with a unique ID, called a
- * tag. Choosing one of the possible writes for each read, called an assignment, then produces a history that those
- * checkers accept.
+ * Prepares histories with repeated values for the transaction checkers, which require every written value to be unique.
+ *
+ * Each write's value is replaced with a unique ID, called a tag. For example, two writes of 5 become writes of the tags
+ * A and B. A read of 5 must then be rewritten as a read of either A or B. A set of such choices, one per read, is
+ * called an assignment. Each assignment yields a history with unique values, which can be checked as usual.
  */
 import { countLeading } from "../../base/index.ts";
 import {
@@ -23,8 +24,8 @@ export interface Choice {
   /** Formats the key and value for messages. */
   readonly describe: () => string;
   /**
-   * A choice that the search must make before this one, if any. For example, the search decides which append produced
-   * each element of a list from the first element to the last.
+   * Another choice that the search must make before this one, if any. For example, the search must choose the writer of
+   * a list's first element before it chooses the writer of the second.
    */
   readonly after: Choice | undefined;
   /**
@@ -114,17 +115,17 @@ interface Position {
   readonly previous: Position | undefined;
   readonly rank: number;
   /**
-   * The appends that claim this list element, because their own transaction read the list afterward and saw its
-   * appended value at this index. There can be several if different transactions appended the same value. If there are
-   * any, no other append is considered as the element's source.
+   * The appends that are assumed to have produced this list element, which rules out all other appends of the same
+   * value. For example, if a transaction appends 5 and then reads [1, 5], that append is an owner of the second
+   * element. An element has several owners if several transactions did this.
    */
   readonly owners: Write[];
   tag: Value;
   choice: Choice | undefined;
   /**
-   * The last decision that the search must make before it knows which appends produced the list up to and including
-   * this element. An element needs a decision only if several appends could have produced it. Undefined if no element
-   * so far needs one.
+   * The `choice` of this element or, if it has none, of the closest earlier element that has one. An element has a
+   * choice only if several appends could have produced it. The search resolves a list's choices from first to last, so
+   * once this choice is resolved, the writers of all elements up to here are known.
    */
   lastChoice: Choice | undefined;
 }
@@ -170,9 +171,9 @@ export class Assignments {
   apply(assignment: Assignment): Operation[] {
     return this.#transactions.map(({ operation, steps, keys, writes, reads }) => {
       const tagged: MicroOperation[] = [];
-      // A read is omitted if its write has not been chosen yet. In that case, also omit the transaction's earlier reads
-      // of that key. Cursor stability constrains only the last read before a write, and an earlier read would be
-      // mistaken for that last read.
+      // Leave a read out of the rewritten transaction if its write has not been chosen yet. Also leave out the
+      // transaction's earlier reads of the same key. Otherwise, one of them would become the last read before a write,
+      // and the cursor stability check would apply to the wrong read.
       const omitted = new Set<Key>();
       for (let at = steps.length - 1; at >= 0; at--) {
         const [f, name, plain] = steps[at]!;
@@ -314,9 +315,9 @@ export class Assignments {
       }
     }
     const isExplained = committedTags().next().done !== true;
-    // Ignore aborted or intermediate writes that began after the reading transaction ended, provided that the value has
-    // a more plausible source: the initial value, or a committed write that began in time. Otherwise, keep them,
-    // because most isolation levels ignore real time.
+    // Decide which aborted or intermediate writes count as possible sources of this read. Normally, only those that
+    // began before the reading transaction ended count. If the value is not the initial value and no committed write of
+    // it began by then, later ones count too, because most isolation levels ignore real time.
     const hasEarlierSource =
       before > 0 ||
       id === identity(key.initial) ||
@@ -329,9 +330,9 @@ export class Assignments {
       if (allowsDirty || !isExplained) yield* dirtyTags();
     }
     const [likely, second] = tags();
-    // At most one write can explain the read, so there is nothing to choose. If there is no such write (`likely` is
-    // undefined), only a later step of the reading transaction writes this value. Match the read to that write, so that
-    // the checker reports the anomaly.
+    // With fewer than two candidate writes, there is nothing to choose. Zero candidates means that the transaction read
+    // a value that it wrote itself only afterward. In that case, match the read to that later write, so that the
+    // checker reports the anomaly.
     if (second === undefined) return { tag: likely ?? (committed[0] ?? dirty[0]!).tag };
     return { likely: likely!, candidates: () => [...tags()] };
   }
@@ -350,9 +351,8 @@ export class Assignments {
       path.push(position);
     }
     if (path.length > key.longestRead.length) key.longestRead = path;
-    // A transaction that appends to a list and then reads it should see its own appends (`own`) at the end of the
-    // result. If the last values match, treat them as those appends, even if other transactions appended the same
-    // values.
+    // Match the end of the list to the transaction's own earlier appends (`own`). For example, if the transaction
+    // appended 5 and then read [1, 5], assume that it read its own 5, even if another transaction also appended 5.
     const start = path.length - own.length;
     const endsWithOwn = own.every((write, at) => {
       const position = path[start + at];

@@ -80,13 +80,13 @@ function checkCircularFlow(state: CheckState): LevelResult {
 }
 
 /**
- * Checks read uncommitted, which forbids G0 (write cycles). This level allows dirty reads, so a value that was read may
- * not have been committed. This has two consequences:
+ * Checks read uncommitted, which forbids G0: a cycle in the order in which transactions overwrite each other's writes.
  *
- * - A register history always passes. Only reads reveal the order of its writes, and dirty reads prove nothing about
- *   that order.
- * - In a list history, a cycle is a violation only if it still exists after all indeterminate transactions are removed,
- *   because they may have aborted.
+ * This level allows dirty reads, so reading a value does not prove that its writer committed. As a result:
+ *
+ * - A register history always passes. The order of register writes is inferred by assuming that reads return committed
+ *   data, so at this level the order is unknown.
+ * - In a list history, a cycle counts only if it consists of transactions that are known to have committed.
  */
 function checkReadUncommitted(state: CheckState): LevelResult {
   if (state.inference.style === "list-append") {
@@ -147,14 +147,14 @@ function checkLostUpdate({ inference, callerOf, anomalies }: CheckState): LevelR
 }
 
 /**
- * Rewrites the inferred dependencies so that the serializability check tests cursor stability (PL-CS in Adya, MIT 1999,
- * §4.1).
+ * Rewrites the inferred dependencies so that running the serializability check on them tests cursor stability (PL-CS in
+ * Adya, MIT 1999, §4.1).
  *
- * Cursor stability protects only a transaction's last read of a key before it writes that key: no other write may come
- * between the two. Those reads are left unchanged.
- *
- * Any other read must only follow the write that it observed. To express this, the read and a copy of that write are
- * moved to a new key. No other transaction writes the new key, so the read gets no anti-dependency (rw) edges.
+ * - If a transaction reads a key and then writes it, no other write may come between its last read and its write.
+ *   Serializability requires the same, so that read is left unchanged.
+ * - All other reads are allowed to be stale. Each is moved to a new, private key, along with a copy of the write that
+ *   it observed. The read still depends on that write, but nothing overwrites the new key, so the read gets no
+ *   anti-dependency (rw) edges.
  */
 function restrictToCursorReads(inference: Inference): Inference {
   const { transactions } = inference;

@@ -177,15 +177,15 @@ function classifyCycle(cycle: readonly Dependency[]): string {
 }
 
 /**
- * Returns Adya's name for a cycle, but reports G1c instead of G0 if the history cannot prove G0.
+ * Returns Adya's name for a cycle. A cycle of write-write edges (G0) is reported as G1c instead if either of these
+ * holds:
  *
- * G0 (a cycle of ww edges) violates even read uncommitted. At that level, reads may return uncommitted data, so they
- * cannot prove G0 in two cases:
+ * - The cycle includes an indeterminate transaction.
+ * - The history uses registers instead of lists.
  *
- * - The cycle includes an indeterminate transaction, which may have aborted even though its writes were read.
- * - The history uses registers, whose write order is known only from reads.
- *
- * Such a cycle still violates read committed, so it is named G1c, which that level forbids.
+ * In both cases, the cycle was inferred by assuming that reads return only committed data. It therefore proves a
+ * violation of read committed, as G1c does. The name G0 would also claim a violation of read uncommitted, where that
+ * assumption does not hold.
  */
 export function classifyCycleInHistory(
   { style, transactions }: Inference,

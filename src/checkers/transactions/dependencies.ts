@@ -15,7 +15,10 @@ export interface NodeLayout {
   readonly isSplit: boolean;
 }
 
-/** Returns a layout with one node per transaction, which executes atomically as under serializability. */
+/**
+ * Maps each transaction to a single node of the dependency graph. This suits serializability, under which a transaction
+ * takes effect at a single point in time.
+ */
 export function wholeLayout(transactions: number): NodeLayout {
   const same = (transaction: number): number => transaction;
   return { begin: same, end: same, nodes: transactions, isSplit: false };
@@ -120,14 +123,16 @@ function addOverwrites(
 }
 
 /**
- * Adds the rw edges of the transactions that both read a version and overwrote it (`readerWriters`). `later` lists all
- * transactions that overwrote it.
+ * Adds the anti-dependency (rw) edges for the transactions that both read and overwrote one version of a key.
  *
- * Other readers connect to `later` through one shared intermediate node. A transaction that is itself in `later`
- * cannot, because that node would lead back to it and form a false cycle. It gets direct edges instead.
+ * Ordinary readers reach the overwriting transactions through one shared intermediate node. These transactions get
+ * direct edges instead, because the shared node would lead back to them and form a false cycle.
  *
- * Only the first such transaction gets an edge to every other writer. A second one already means a lost update, so each
- * of the rest gets just one edge, to the previous entry in `readerWriters`. That is enough to form a cycle.
+ * The first of them gets an edge to every other overwriting transaction. To avoid a quadratic number of edges, each of
+ * the others gets only an edge to the one before it. That suffices to expose the lost update as a cycle.
+ *
+ * @param readerWriters - The transactions that read the version and overwrote it.
+ * @param later - All transactions that overwrote the version.
  */
 function addReadersThatWrite(
   readerWriters: readonly number[],
@@ -190,9 +195,9 @@ function visitSessions(transactions: readonly Operation[], visit: Visit): void {
 }
 
 /**
- * Orders each transaction before those that began after it ended. Visits only the transitive reduction: a completed
- * transaction T gets no more outgoing edges once a transaction that began after T ended has also ended (as in Elle,
- * §5.1).
+ * Calls `visit` for pairs of transactions in which the first ended before the second began. Skips the pairs that follow
+ * by transitivity, as in Elle (§5.1). For example, if A, B and C ran one after another, it visits (A, B) and (B, C),
+ * but not (A, C).
  */
 function visitRealTime(transactions: readonly Operation[], visit: Visit): void {
   const ends = sortByEnd(transactions);

@@ -12,7 +12,7 @@ export interface ExplainedDependency extends Dependency {
    * name, such as "T1", of either transaction or of a transaction in `evidence`.
    */
   readonly formatReason?: (names: (transaction: number) => string) => string;
-  /** Returns the other transactions that the explanation mentions. */
+  /** Returns the transactions, besides `from` and `to`, that the explanation mentions. */
   readonly evidence?: () => readonly number[];
 }
 
@@ -142,8 +142,8 @@ function findRead({ reads }: Inference, reader: number, writer: number): Version
 }
 
 /**
- * Returns the version in `versions` that the transaction `writer` overwrote, either directly or after other writes to
- * the same key.
+ * Returns an element of `versions` that is older than the version that the transaction `writer` wrote to the same key,
+ * or undefined if there is none.
  */
 function findLater({ writes }: Inference, versions: readonly Version[], writer: number): Version | undefined {
   const isWritten = (version: Version): boolean =>

@@ -10,15 +10,16 @@ import type { TransactionStyle } from "./steps.ts";
 export { styleOf, type TransactionStyle } from "./steps.ts";
 
 /**
- * The order in which levels are checked:
+ * `CHECK_ORDER`, below, lists the isolation levels in the order in which they are checked. The order follows these
+ * rules, most important first:
  *
- * 1. Levels that are cheap to check come first.
- * 2. Levels whose check always finishes precede those that may exhaust the budget.
- * 3. Otherwise, strong levels precede weak ones. If a strong level holds, the weaker levels that it implies need no
- *    check.
+ * 1. Cheap checks come before expensive ones.
+ * 2. Checks that always finish come before those that may exhaust the budget.
+ * 3. Strong levels come before weak ones, because a level that holds makes it unnecessary to check the levels that it
+ *    implies.
  *
- * The order depends on the workload. In a list-append history, reads reveal the order of the writes, so the strong
- * levels are cheap. In a register history, the strong levels require a search for that order.
+ * Each workload has its own order, because the costs differ. Strong levels are cheap for list-append histories, whose
+ * reads reveal the order of the writes. For register histories, they require a search for that order.
  */
 const TOTAL_ORDER_LEVELS = [
   "strict-serializable",

@@ -25,10 +25,14 @@ interface ExternalRead {
 
 /**
  * Infers the direct dependencies in a history of register transactions. It assumes that each value is written once per
- * key, so that a read identifies its writer. Only two facts about version order are known:
+ * key, so that a read identifies its writer.
  *
- * - The initial version comes first.
- * - If T2 reads anything from T1, then T2's version follows T1's on every key that both write.
+ * The history does not show in which order the writes to a key took effect, so that order is only partly inferred,
+ * using two rules:
+ *
+ * - A key's initial value precedes all writes to the key.
+ * - If T2 read any value that T1 wrote, T2 came after T1. On every key that both wrote, T2's write is therefore the
+ *   later one.
  */
 export function inferRegisters(operations: readonly Operation[], initial: Initial = null): Inference {
   const steps = readSteps(operations);
@@ -148,8 +152,8 @@ function joinVersions(
   const versionOf = (operation: number, { key, value }: Step): Version => {
     const write = writes[key]!.get(identity(value))!;
     if (write.operation === operation) return byWrite.get(write)!;
-    // Another transaction wrote the same value, and all reads of the value are attributed to that transaction. This
-    // write therefore gets a separate version with no readers.
+    // Another transaction wrote the same value to this key. The lookup by value finds only that transaction's write, so
+    // that write gets all the readers. Create a separate version, with no readers, for this write.
     const version = createVersion(key, value, numbers[operation]!);
     unread.push(version);
     return version;

@@ -19,11 +19,11 @@ export interface Version {
   /** The transactions that read this version, excluding its writer. */
   readers: number[];
   /**
-   * The transactions that are known to have overwritten this version.
+   * Transactions that are known to have written the key after this version.
    *
-   * - For a list, this is the transaction that appended the next element. If no read shows the next element, it is
-   *   every transaction whose append to the list was never read, since any of them may have been next.
-   * - For a register, it includes only some of the later writers.
+   * - For a list, this is the transaction that appended the next element. If no read shows a next element, the order of
+   *   the remaining appends is unknown, so all of their transactions are listed.
+   * - For a register, only some of the later writers are known.
    */
   later: number[];
 }
@@ -54,9 +54,9 @@ export interface Inference {
   readonly keys: readonly string[];
   readonly versions: readonly Version[];
   /**
-   * The writer, readers and later writers of each element of `versions`, in the same order. For list-append histories,
-   * this iterable recomputes its elements every time it is traversed, so that a long history need not store its
-   * versions.
+   * The same versions as in `versions`, in the same order, with only the fields needed to build the dependency graph.
+   * Iterating over `links` uses less memory for a list-append history, because the entries are generated on the fly
+   * instead of being stored.
    */
   readonly links: Iterable<VersionLinks>;
   /**
@@ -73,14 +73,17 @@ export interface Inference {
    */
   readonly shownBy: readonly (number | undefined)[];
   /**
-   * Whether some write stores a value that another write also stores in that key, or that equals the key's initial
-   * value. If so, a read's result does not identify the write that it observed. The dependencies in this object then
-   * rest on one arbitrary choice of writer; see `assignment-search.ts`.
+   * Whether a key received the same value twice, counting its initial value. If so, a read's result does not identify
+   * the write that it observed, and the dependencies in this object rest on an arbitrary choice of writer. See
+   * `assignment-search.ts` for how such histories are checked.
    */
   readonly hasRepeatedWrites: boolean;
 }
 
-/** The number of times that an anomaly was found, and the range of transactions in which it occurs. */
+/**
+ * Counts the occurrences of one kind of anomaly, and tracks the earliest and latest transactions (by invocation) that
+ * show it.
+ */
 export class Occurrence {
   /** The anomaly's name. */
   readonly name: string;

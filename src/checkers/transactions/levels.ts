@@ -44,8 +44,9 @@ const ORDERS = {
   // Checked in the same way as serializable. The two levels differ only in phantoms, which require predicate reads, and
   // the supported workloads read only by key.
   "repeatable-read": { isSplit: false, isExclusive: false, time: "none" },
-  // Cursor stability forbids another write between a transaction's last read of a key and its own write to that key. It
-  // is checked like serializable, after `restrictToCursorReads` has relaxed all other reads.
+  // Cursor stability protects only a read that the transaction follows with a write to the same key: no other write may
+  // come in between. It uses the serializability check, on input that `restrictToCursorReads` has rewritten to let
+  // unprotected reads be stale.
   "cursor-stability": { isSplit: false, isExclusive: false, time: "none" },
   "strong-snapshot-isolation": { isSplit: true, isExclusive: true, time: "real-time" },
   "strong-session-snapshot-isolation": { isSplit: true, isExclusive: true, time: "sessions" },
@@ -70,7 +71,10 @@ export function checkOnce(state: CheckState, cacheKey: string, runCheck: () => L
   return outcome;
 }
 
-/** Returns an `invalid` result for the first non-cyclic finding that violates the given level, if any. */
+/**
+ * Looks among the anomalies that were detected without a cycle search, such as aborted reads, for one that violates
+ * `violatedLevel`. Returns an `invalid` result for the first match, or undefined if there is none.
+ */
 export function checkFindings(
   { inference }: CheckState,
   violatedLevel: Finding["violatedLevel"],
@@ -186,9 +190,9 @@ export function checkTotalOrder(state: CheckState, level: OrderLevel): LevelResu
 }
 
 /**
- * Returns whether the order of the writers of every list is fully known. Reads reveal the order of the appends that
- * they returned, and all other appends come afterward. The order is therefore unknown only if two or more transactions
- * appended elements to one list that no read returned.
+ * Returns whether, for every list, the order in which transactions appended to it is fully known. Reads reveal the
+ * order of the elements that they returned, and unread elements come afterward. The order is therefore known unless a
+ * list has unread elements from two or more transactions.
  */
 function hasTotalVersionOrder({ versions }: Inference): boolean {
   return versions.every(({ later }) => later.length <= 1);
@@ -332,8 +336,11 @@ function invalid(
 }
 
 /**
- * Shortens a cycle that uses time order. The graph stores only the transitive reduction of real-time order, so a path
- * of several edges, of any kind, can often be replaced by one real-time or process-order edge.
+ * Shortens a dependency cycle to make it easier to read. For example, if the cycle contains A -> B -> C, and A ended
+ * before C began, those two edges become one edge A -> C. Such shortcuts are often absent from the graph, which omits
+ * the real-time edges that follow by transitivity.
+ *
+ * Only a cycle that already has a real-time or process-order edge is shortened.
  */
 function shortenByTime(
   cycle: readonly ExplainedDependency[],

@@ -64,9 +64,12 @@ class TimeCursor {
   }
 
   /**
-   * Moves forward through the history to the first completion of a transaction for which `isInOrder` is false. Calls
-   * `onBegin` for each transaction that was invoked before that completion and has not been reported by an earlier
-   * call.
+   * Lets more transactions start, now that the topological sort has made progress. Moves the cursor to the earliest
+   * completion of a transaction that the sort has not output yet.
+   *
+   * @param isInOrder - Returns whether the sort has already output a transaction.
+   * @param onBegin - Called for each transaction that was invoked before the cursor's new position and may therefore
+   *   start. No transaction is reported twice.
    */
   advance(isInOrder: (transaction: number) => boolean, onBegin: (transaction: number) => void): void {
     const ends = this.#inOrderOfEnds;

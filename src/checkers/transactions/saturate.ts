@@ -23,8 +23,10 @@ export type Saturation =
 
 /**
  * Looks for a dependency cycle by repeatedly inferring which of two writes to a key came first, until nothing new
- * follows. This is the saturation of Biswas & Enea (OOPSLA 2019, §4), extended to isolation levels such as
- * serializability, for which inference alone cannot decide every history.
+ * follows. This is based on the saturation algorithm of Biswas & Enea (OOPSLA 2019, §4).
+ *
+ * A cycle proves a violation. At strong isolation levels such as serializability, a history without a cycle may still
+ * be invalid.
  *
  * If transactions A and B write the same key, A's write comes first in either of these cases:
  *
@@ -114,7 +116,10 @@ class Saturator {
     return this.#form.writersSeeEachOther ? begin(writer) : end(writer);
   }
 
-  /** Makes one pass over the pairs of writers of a key. Returns whether it inferred a new order. */
+  /**
+   * Tries to infer, for each pair of writes to one key, which write came first. Returns whether it decided any pair
+   * that was undecided before.
+   */
   #decideKey(written: Written): boolean {
     let isNew = false;
     for (const first of written) {
@@ -197,8 +202,11 @@ class Saturator {
   }
 
   /**
-   * Returns a shortest path in the dependency graph from the transaction that wrote `first` to the transaction that
-   * wrote `second`. Only the graph's oldest edges are used, and `arrows` is their count.
+   * Returns a shortest path in the dependency graph from the writer of `first` to the writer of `second`, as evidence
+   * for why `first` came first.
+   *
+   * `arrows` is the number of edges that the graph had when that order was inferred. Later edges are ignored, because
+   * they may be consequences of that very order.
    */
   #pathBetween(first: Version, second: Version, arrows: number): readonly Arrow[] {
     const { begin, end } = this.#form.layout;

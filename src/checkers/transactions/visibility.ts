@@ -21,8 +21,11 @@ export type VisibilityResult = readonly ExplainedDependency[] | "valid" | "runni
 export type VisibilityRule = "monotonic" | "direct" | "transitive" | "causal";
 
 /**
- * An inferred order of two writes to a key. Transaction R (`reader`) observed transaction A (`before`), which wrote the
- * key. However, R read a version of that key (`read`) that transaction B wrote. A must therefore commit before B.
+ * The conclusion that transaction A (`before`) wrote a key before transaction B did. It follows from these steps:
+ *
+ * 1. Transaction R (`reader`) observed A, so R must read A's version of the key or a newer one.
+ * 2. R read B's version (`read`).
+ * 3. B's version is therefore the newer one, so A commits before B.
  */
 interface InferredOrder {
   readonly before: number;
@@ -91,13 +94,13 @@ function* inferMonotonicOrders(inference: Inference, reader: number): Generator<
 }
 
 /**
- * A reader R should have seen the write that transaction A (`before`) made to a key, but it read another version V
- * (`read`). That is legal only if V is newer than A's write. Returns true if V cannot be newer, for one of these
- * reasons:
+ * Returns whether a read is provably stale. The transaction `reader` should have seen the write that the transaction
+ * `before` made to a key, but it read a different version (`read`). That is legal only if this version is newer than
+ * the expected write. It cannot be newer in these cases:
  *
- * - V is the key's initial value.
- * - A is R itself, so R failed to read its own write.
- * - A read of the list shows V without A's append ahead of it.
+ * - It is the key's initial value.
+ * - The reader made the expected write itself.
+ * - The key holds a list, and reads of that list show that the expected append came later or is missing.
  */
 function isContradiction({ writes }: Inference, { before, read, reader }: InferredOrder): boolean {
   if (read.writer === INITIAL || before === reader) return true;
@@ -238,16 +241,17 @@ class VisibilityWalk {
 const MAX_CLOCK_CELLS = 1 << 24;
 
 /**
- * Vector clocks that record each transaction's causal past: how many transactions of each session precede it, through
- * reads and session order.
+ * Vector clocks that record each transaction's causal past, with one counter per session. A transaction's causal past
+ * consists of the transactions that it read from, the earlier transactions of its session, and their causal pasts.
  *
- * To detect a stale read of a key, it is enough to compare the read with each session's last write of that key in the
- * causal past. A version that is newer than that write is also newer than the session's earlier writes.
+ * The clocks speed up the search for stale reads. For example, if one session wrote a key three times in a reader's
+ * causal past, the read needs to be compared only with the third write.
  */
 export interface SessionClocks {
   /**
-   * Returns the writers that the transaction `reader` must have observed: for each key that it reads and each session,
-   * the session's last writer of that key in the reader's causal past.
+   * Returns the transactions whose writes the transaction `reader` must observe. These are the transactions in its
+   * causal past that wrote a key that it reads. If a session wrote such a key several times, only the latest of those
+   * writers is included.
    */
   readonly latestSeen: (reader: number) => readonly number[];
   readonly steps: number;

@@ -58,11 +58,12 @@ async function compareVariants(
     const { scenario, limits } = variant.value;
     const run = createRun(scenario, limits);
     await complete(run, limits.shouldStop, cancellation);
-    // A scenario can expect a violation, as in `linearizable: invalid`, and then fails if the violation does not occur.
-    // Different settings may well remove the violation, so `isVariant` makes it optional. Overrides that set `checks`
-    // state their own expectations, which remain mandatory.
+    // A scenario that expects a violation, as in `linearizable: invalid`, normally fails if the violation does not
+    // occur. But changed settings may fix the bug, so `isVariant` lets such a run pass with or without the violation.
+    // The exception is a run that overrides `checks`, because it states its own expectations.
     const isVariant = set.length > 0 && !set.some(([path]) => path.startsWith("checks"));
-    // Omit an interrupted variant, because its metrics cover less time than the others.
+    // If this run was interrupted, leave it out of the comparison. Its metrics would cover less simulated time than
+    // those of the finished runs.
     const result =
       cancellation.why === undefined
         ? await evaluate(run, { ...limits, isVariant }, cancellation)
@@ -108,7 +109,7 @@ function describe(
     ...metrics.map((name) => {
       if ((result.metrics[name] ?? null) === null) return "–";
       const { requests = 0, covered = 0 } = result.coverage[name] ?? {};
-      // The fraction of requests that the metric covers is rounded down, so that 100% means every request.
+      // Show what percentage of the requests the metric is based on. Round down, so that 100% means every request.
       const coverage = requests === 0 ? "" : ` (covers ${toPercent(covered / requests, 1, Math.floor)}%)`;
       return formatRunMetric(name, result) + coverage;
     }),

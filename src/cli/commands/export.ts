@@ -51,8 +51,8 @@ async function exportFile(
     if (saved !== undefined && facts.fingerprint !== undefined)
       warnOnFingerprintMismatch(saved, facts.fingerprint);
     if (cancellation.why !== undefined) {
-      // Tell the user how far the interrupted run got. Skip this for a run of more than `PREFIX_EVENTS` events, because
-      // `writeExport` has already printed a message about its output.
+      // Tell the user how far the interrupted run got. Omit this for a run of more than `PREFIX_EVENTS` events:
+      // `writeExport` cuts the export of such a large run short, and has printed its own message about that.
       const { events, nowUs } = run.cluster;
       const extent =
         events <= PREFIX_EVENTS && outcome !== "done"

@@ -34,8 +34,8 @@ export interface ExecutionOptions<Output> {
   /** Wall-clock limit. Default: none. */
   readonly timeLimitMs?: number | undefined;
   /**
-   * How long to keep waiting for the workers after cancellation, for jobs that return a partial result when canceled.
-   * The wait ends early, at the next progress update. Default: 0.
+   * The maximum time to wait for the workers after cancellation, so that canceled jobs can return a partial result. The
+   * wait ends as soon as any worker returns results. Default: 0.
    */
   readonly graceMs?: number;
   /** What the progress line counts. Default: `runs`. */

@@ -71,9 +71,8 @@ function readTextChunks(file: string): Generator<string> {
 }
 
 /**
- * Regroups chunks of bytes so that each ends at a line boundary. Every line is then decoded as part of one string. A
- * line that spans two chunks would have to be joined from two strings, and such concatenated strings parse half as
- * fast.
+ * Regroups chunks of bytes so that each ends at a line boundary. This is an optimization. Without it, the parser would
+ * have to concatenate two strings for a line that spans two chunks, and concatenated strings parse half as fast.
  */
 function* wholeLines(parts: Iterable<Uint8Array>): Generator<Uint8Array> {
   let pending: Uint8Array[] = [];
@@ -90,8 +89,9 @@ function* wholeLines(parts: Iterable<Uint8Array>): Generator<Uint8Array> {
 }
 
 /**
- * Decodes chunks as UTF-8. Invalid bytes become U+FFFD instead of causing an error here. The syntax of a history has no
- * such character, so a well-formed history can be affected only inside its values.
+ * Decodes chunks as UTF-8, replacing invalid bytes with U+FFFD instead of throwing an error. Inside a string value,
+ * that character becomes part of the value. In place of the history's own syntax, such as a bracket, it causes a parse
+ * error later.
  */
 function* decode(parts: Iterable<Uint8Array>): Generator<string> {
   const decoder = new TextDecoder("utf-8");

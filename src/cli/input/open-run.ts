@@ -18,7 +18,10 @@ export interface OpenedRun {
   readonly scenario: Scenario;
   readonly limits: Limits;
   readonly record: ResultRecord;
-  /** The fingerprint that a saved run expects. Absent if the flags change the run. */
+  /**
+   * The fingerprint stored in the file, if the input is a saved run. Absent if `--set`, `--seed`, `--until` or the
+   * command's own settings change the run, because the fingerprint would no longer match.
+   */
   readonly saved?: SavedFingerprint;
 }
 

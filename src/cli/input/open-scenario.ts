@@ -49,8 +49,8 @@ export function openScenario(
   if (!read.ok) return read;
   const { bytes, file } = read.value;
   const saved = readSaved(bytes, file);
-  // Warn only if there are no overrides. A command that passes overrides is opening the file a second time and has
-  // already warned.
+  // Warn about a truncated file only once. A command first opens the file without `overrides`. It may then open the
+  // file again to add its own settings, such as the metrics from `--metric`.
   if (saved?.ok === true && overrides.length === 0 && isTraceTruncated(new TextDecoder().decode(bytes)))
     printLine(
       `Warning: ${file} is truncated. The run is recomputed from its header; export it again for a complete file.`,
@@ -70,11 +70,11 @@ export function openScenario(
 }
 
 /**
- * Returns an error for each `--set` option that conflicts with another one, or with a value that the command sets
- * itself.
+ * Validates the `--set` options. Returns an error for each option that conflicts with another option, or with a setting
+ * that the command controls, such as the seed in a sweep.
  *
- * If there are no errors, also warns about parts of a `--set` map that have no effect. For example, the `rate` in
- * `--set workload={…}` has no effect if the command chooses the rate itself.
+ * If there are no errors, also prints warnings for values that will be overwritten. For example, if the command chooses
+ * the request rate, the `rate` in `--set workload={rate: 5/s, …}` has no effect.
  */
 function checkSettings(source: SweepSource, later: LaterSettings): InputError[] {
   const conflicts = findSettingConflicts(source, later);

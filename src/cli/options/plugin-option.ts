@@ -87,7 +87,8 @@ function locate(error: Error, url: string): Location | undefined {
     locateImport(error.message) ??
     locateName(error.message, url);
   if (location !== undefined || error.name !== "SyntaxError") return location;
-  // Node prints the position of a module's syntax error only if the error is uncaught.
+  // Import the plugin again in a child process, and read the position of the syntax error from its stderr. Node reveals
+  // that position only if the error is uncaught.
   const args = ["--input-type=module", "--eval", `import ${JSON.stringify(url)}`];
   return locateExcerpt(spawnSync(process.execPath, args, { encoding: "utf8", timeout: 10_000 }).stderr);
 }

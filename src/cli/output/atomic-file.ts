@@ -148,7 +148,11 @@ export class AtomicFile {
 
 // Keeps the partial result of an interrupted command from replacing a complete one. `NAME.incomplete` marks a file as partial.
 
-/** Returns a message if `out` may hold a complete result, or undefined if a partial result may overwrite it. */
+/**
+ * Checks whether it is safe to overwrite the file `out` with a partial result. Returns undefined if so, for example
+ * because the file is missing, empty or itself marked as partial. Otherwise, returns a message that explains why the
+ * file is kept.
+ */
 export function checkPartialOverwrite(out: string): string | undefined {
   const existing = statSync(out, { throwIfNoEntry: false });
   if (existing?.isFile() !== true || existing.size === 0) return undefined;

@@ -98,7 +98,10 @@ export function formatMetricCells(name: string, mean: MeanOfRuns, totalRuns: num
   ];
 }
 
-/** Formats a requested precision. It is relative to the mean, except for a boolean metric. */
+/**
+ * Formats a requested precision, such as `±2%` of the mean. For a boolean metric, whose mean is a fraction of the runs,
+ * the precision is absolute: `±2 percentage points`.
+ */
 export function formatPrecision(precision: number, metrics: readonly string[]): string {
   const percent = `±${formatPercent(precision)}`;
   const booleans = metrics.filter(isBooleanMetric);

@@ -36,9 +36,12 @@ const MAX_VARIANTS = 64;
 /**
  * Adds a hook that prints the scenario's warnings to stderr before an experiment command starts.
  *
- * With `--vary`, a warning is printed only if it applies to all variants, because a setting that has no effect in one
- * variant may take effect in another. The exception is a warning about a metric, which is printed if it applies to any
- * variant.
+ * With `--vary`, the scenario runs with several combinations of values:
+ *
+ * - A warning about a misleading metric is printed if it applies to any combination, because that combination's results
+ *   are affected.
+ * - Other warnings are printed only if they apply to all combinations. For example, a setting that is unused in one
+ *   combination may matter in another.
  */
 export function addWarnings(command: Command): void {
   if (!COMMANDS.includes(command.name())) return;

@@ -49,8 +49,8 @@ export async function writeExport(
       await Promise.race([once(process.stdout, "drain"), cancellation.whenCanceled]);
   };
   const writeUntilSignal = async (parts: Generator<string>): Promise<boolean> => {
-    // Generating the first part includes the format's setup, which can be slow, so it runs interruptibly. Later parts
-    // are quick, so polling for signals between them is enough.
+    // The first `parts.next()` call also sets up the export format, which can be slow, so let Ctrl+C abort it midway.
+    // Later calls are quick, so polling for signals between them is enough.
     let part =
       cancellation.why === undefined ? await cancellation.runInterruptibly(() => parts.next()) : undefined;
     while (part !== undefined) {
@@ -119,13 +119,13 @@ export function advanceSlice(
 }
 
 /**
- * Returns a short substitute for a run that is too large to process within a second after Ctrl+C. The substitute
- * simulates the start of the same run again, for at most `PREFIX_EVENTS` events or `PREFIX_MS` of wall-clock time. Also
- * tells the user how many events the output covers.
+ * Simulates only the start of a run again, for at most `PREFIX_EVENTS` events or `PREFIX_MS` of wall-clock time. After
+ * Ctrl+C, this short run is exported in place of the full one, so that the command can exit within a second. Also tells
+ * the user how many events the output covers.
  *
- * @param outputLabel - The output that will be generated from the substitute, such as "The export".
- * @param isSimulated - Whether the original simulation had finished before the interrupt. If false, the message also
- *   gives the `--until` value that reproduces the run up to where it stopped.
+ * @param outputLabel - The name of the output in that message, such as "The export".
+ * @param isSimulated - Whether the full simulation had finished before Ctrl+C. If false, the message also tells the
+ *   user how to reproduce the interrupted run with `--until`.
  */
 function replayPrefix({ scenario, seed, cluster }: Run, outputLabel: string, isSimulated: boolean): Run {
   const prefix = createRun(scenario, { seed, untilUs: cluster.spec.untilUs, record: "full", trace: "full" });

@@ -256,8 +256,10 @@ class RedisExecutor<Job, Output> implements ManagedExecutor<Job, Output> {
 }
 
 /**
- * Stores the digests of the first result of each task, to verify duplicate results. A duplicate must match, but may
- * cover more or fewer jobs, because workers return the results they have when their time limit expires.
+ * Detects when two workers return different results for the same task, by storing the hashes of the first result.
+ *
+ * A task is a list of jobs, and a worker that runs out of time returns results for only the first few. So if one worker
+ * finished 3 jobs and another finished 5, only the first 3 are compared.
  */
 export class ResultDigests {
   readonly #digests = new Map<string, string>();

@@ -12,7 +12,10 @@ interface Replays {
   readonly seed: string;
 }
 
-/** Publishes the hit count of each replay, ordered by policy and then by capacity. */
+/**
+ * Replays a trace of key accesses against a cache, once for each combination of eviction policy and capacity. Sends
+ * each replay's hit count to the main thread through `publish`, ordered by policy and then by capacity.
+ */
 export default function replayTrace(
   { trace, policies, capacities, rate, seed }: Replays,
   publish: (hits: number) => void,

@@ -13,7 +13,10 @@ export interface Shrunk {
   readonly failure: Failure;
 }
 
-/** Opens a scenario, reproduces its violation and shrinks it. Publishes each smaller failing scenario. */
+/**
+ * Opens a scenario, reproduces its violation and shrinks the scenario. Sends each smaller failing scenario to the main
+ * thread through `publish`, so that an interrupted command still has a result.
+ */
 export default function shrinkFile(
   { file, set, maxRuns }: { readonly file: string; readonly set: Settings; readonly maxRuns: number },
   publish: (smallest: Shrunk) => void,

@@ -49,9 +49,9 @@ export type HistorySearchResult =
       readonly holds: LevelResult;
       readonly broken: LevelResult;
     }
-  /** The model to satisfy implies the model to violate, so no history can match the query. */
+  /** The query is impossible: every history that satisfies the model `holds` also satisfies the model `broken`. */
   | { readonly kind: "implied" }
-  /** No history up to the maximum size matches. */
+  /** All histories up to the maximum size were tried, and none satisfies the first model while violating the second. */
   | { readonly kind: "none"; readonly operations: number; readonly checked: number }
   /** The search reached a limit or was stopped before it finished. */
   | { readonly kind: "stopped"; readonly operations: number; readonly checked: number };
@@ -66,8 +66,8 @@ const POLL_INTERVAL = 512;
  * their number of reads and writes, and then of their number of transactions. Skips histories that differ only in the
  * names of processes, keys and values.
  *
- * Timing matters only for models that respect real-time order, such as strict serializability. To violate such a model,
- * the search generates transactions that run one after another, because that imposes the most real-time constraints.
+ * If the model `broken` respects real-time order, as strict serializability does, the generated transactions never
+ * overlap in time. That imposes the most ordering constraints, so it gives the best chance of a violation.
  */
 export function findHistory(
   { family, holds, broken }: HistoryQuery,
@@ -128,8 +128,8 @@ function checkCandidate(
 }
 
 /**
- * A completed operation in a generated history. Time is divided into numbered slots of equal length, separated by gaps.
- * An operation lasts for its whole slot, so two operations overlap only if they have the same slot.
+ * A completed operation in a generated history. `slot` says when it runs: operations with the same slot number are
+ * concurrent, and all of them complete before the next slot begins.
  */
 interface TimedCall {
   readonly process: number;
@@ -158,9 +158,11 @@ function toOperations(shape: Shape): Operation[] {
 }
 
 /**
- * Converts a list of transactions into a history. With `inSequence`, transactions do not overlap, and the result is
- * undefined if a transaction would read a value before it is written. Otherwise the processes run concurrently, each
- * executing its transactions in order.
+ * Converts a list of transactions into a history.
+ *
+ * - If `inSequence` is false, the processes run concurrently, each executing its transactions in order.
+ * - If it is true, the transactions run one at a time in list order. Returns undefined if a transaction would then read
+ *   a value that has not been written yet.
  */
 function toTransactions(shape: TransactionShape, inSequence: boolean): Operation[] | undefined {
   if (inSequence && readsTheFuture(shape)) return undefined;

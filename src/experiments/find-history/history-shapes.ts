@@ -20,8 +20,8 @@ const MAX_PROCESSES = 3;
  *
  * - Names are fixed, so that no history is a renamed copy of another. The nth write writes n, and processes and keys
  *   are numbered in order of appearance.
- * - Every history has a read, and no read returns a value that is never written. All models agree on the other
- *   histories.
+ * - Histories that cannot tell two models apart are skipped: those without a read, and those that read a value that is
+ *   never written.
  * - Processes interleave only if `usesRealTime` is set. Otherwise they run one after another, because a model that
  *   ignores time treats all interleavings alike.
  */

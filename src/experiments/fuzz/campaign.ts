@@ -34,7 +34,10 @@ export interface CampaignResult {
   /** The first violation of each property. */
   readonly findings: readonly FuzzFinding[];
   readonly coverage: FuzzCoverage;
-  /** The coarse cluster states reached (see `abstractState`). */
+  /**
+   * The distinct cluster states that the runs reached, as a measure of coverage. Each state is reduced to a summary,
+   * such as which replicas are up, their roles and whose log is longest (see `abstractState`).
+   */
   readonly states: readonly string[];
   /**
    * Pairs of fault kind and message type, such as `crash × AppendEntries`, for which such a message was delivered or
@@ -170,8 +173,8 @@ interface BranchPoint {
   readonly atUs: number;
   readonly checkpoint: Checkpoint;
   /**
-   * How often the coarse cluster state at this checkpoint (see `abstractState`) was observed in any run of the
-   * campaign, plus the number of runs that resumed from this checkpoint.
+   * How well explored this checkpoint is. The fuzzer resumes from the checkpoints with the lowest count. The count
+   * grows whenever a run resumes from here, or is seen in a cluster state with the same summary (see `abstractState`).
    */
   visits: number;
 }

@@ -141,8 +141,8 @@ function smallerOf(
 }
 
 /**
- * Returns the highest client number that these sections refer to, such as 7 for a link from `c7`, or 0 if there is
- * none.
+ * Returns the highest client number that appears anywhere in the given scenario data, or 0 if no client appears. For
+ * example, returns 7 if the `network` section configures a link from `c7`.
  */
 export function highestClientIn(preserved: RawScenario): number {
   const names = JSON.stringify(preserved).matchAll(/"c(\d+)"/g);

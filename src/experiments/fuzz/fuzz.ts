@@ -192,12 +192,9 @@ export function whyInconclusive(
 ): string | undefined {
   if (runs === 0) return "no run finished";
   const unchecked = checked.filter((name) => coverage.undecided[name] === runs);
-  // The search is inconclusive in either of these cases:
-  // - None of the checks ever gave a verdict.
-  // - A check other than an invariant never gave a verdict.
-  //
-  // Invariants (the names with a slash) are excused because all of them are checked by default, even those that do not
-  // apply with the program's options.
+  // A check that never gave a verdict makes the search inconclusive, unless it is an invariant (a name with a slash).
+  // Every invariant of a program is enabled by default, so it is normal for some not to apply with the chosen options.
+  // However, at least one check or invariant must have given a verdict.
   const isMissing = unchecked.length === checked.length || unchecked.some((name) => !name.includes("/"));
   return isMissing ? `no run gave a verdict on ${unchecked.join(", ")}` : undefined;
 }

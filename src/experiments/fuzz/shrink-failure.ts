@@ -28,7 +28,10 @@ export function shrinkFailure(
 /** The input for shrinking one failure, as plain data. */
 export interface ShrinkJob {
   readonly finding: FuzzFinding;
-  /** All required checks, used to find the other properties that the shrunk scenario violates. */
+  /**
+   * The checks of the original scenario. After shrinking, they are run again to find any other properties that the
+   * shrunk scenario violates.
+   */
   readonly requiredChecks: readonly string[];
   /** Maximum number of runs. */
   readonly maxRuns: number;
@@ -56,9 +59,9 @@ export function reduce(
     ),
   );
   if (property === PROGRESS) return { ...stuckFinding(value), properties: [PROGRESS], isSmallest: isDone };
-  // Shrinking preserved only one violation. Rerun the shrunk scenario with all of the original checks, to find any
-  // others. If shrinking removed something that one of those checks needs, the scenario is rejected as invalid, so fall
-  // back to its own `checks`.
+  // While shrinking, only the check for `property` was run. Run the shrunk scenario with all of the original checks, to
+  // see whether it violates others too. That fails validation if shrinking removed something that one of those checks
+  // needs. In that case, run only the single check again.
   const violations = trialViolations(runner.run({ ...value, checks: requiredChecks }) ?? runner.run(value)!);
   const properties = violations.map((one) => one.property);
   const violation = violations.find((one) => one.property === property);
@@ -80,11 +83,12 @@ function expectViolations(data: RawScenario, properties: readonly string[]): Raw
 }
 
 /**
- * Runs a scenario unmodified and returns its first violation, or undefined if there is none. A scenario that the fuzzer
- * saved because the system never recovers (see `STUCK_CLAIM`) also counts as a violation.
+ * Prepares a scenario for shrinking. Runs it once, and returns its first violation together with a scenario that
+ * reproduces the violation. Returns undefined if there is no violation. A system that never recovers counts as a
+ * violation if the scenario has the fuzzer's claim about that (`STUCK_CLAIM`).
  *
- * Where possible, the returned scenario lists the run's operations instead of generating them at random, so that
- * shrinking can remove them one by one. That change alters the run's random numbers, so extra runs may be needed to
+ * Where possible, the reproducing scenario has a fixed list of operations instead of a random workload, so that
+ * shrinking can remove them one by one. The fixed list changes the run's random numbers, so extra runs may be needed to
  * find a seed that still fails.
  *
  * @param onReproduced - Receives the violation before those extra runs, for callers that may be interrupted.

@@ -6,8 +6,8 @@ import type { RawScenario } from "./fuzz-target.ts";
 /** Number of consecutive unsuccessful operations after which a system is considered unable to recover. */
 const ATTEMPTS = 12;
 /**
- * Minimum time between retries of the operation that tests whether the system has recovered. It covers the default
- * timeouts of all programs.
+ * Minimum time between retries of the operation that tests whether the system has recovered. It is long enough for the
+ * default timeouts of every program to expire.
  */
 const MIN_GAP_US = 3_000_000;
 
@@ -59,8 +59,8 @@ function withAttempts(data: RawScenario, gapUs: number): RawScenario {
 }
 
 /**
- * Returns the time between retries of the operation that tests for recovery. It is twice the longest duration, such as
- * a timeout or latency, in the scenario's `cluster`, `network` and `workload` sections, and at least `MIN_GAP_US`.
+ * A fuzz run ends with a client operation that tests whether the system has recovered. Returns how long to wait between
+ * retries of that operation: twice the scenario's longest timeout or delay, and at least `MIN_GAP_US`.
  */
 function requiredGapUs(data: RawScenario): number {
   const { script: _, ...clients } = (data["workload"] ?? {}) as RawScenario;
@@ -73,8 +73,8 @@ function requiredGapUs(data: RawScenario): number {
 const QUANTITY = /\d+(?:\.\d+)?(?:e[+-]?\d+)? *[a-zµ]+/g;
 
 /**
- * Returns whether a scenario keeps retrying for long enough after its last fault has ended to tell a stuck system from
- * one that recovers slowly.
+ * Returns whether a scenario gives the system enough time and enough retries to recover after the last fault. With too
+ * little of either, a system that recovers slowly would look stuck.
  */
 export function waitsLongEnough(data: RawScenario): boolean {
   const { script = [], clients } = (data["workload"] ?? {}) as Partial<Record<"script" | "clients", unknown>>;

@@ -10,8 +10,8 @@ export interface Bounds {
    * - `set`: a message stays in flight and can be delivered any number of times, as in most TLA+ specifications.
    * - `late`: like `once`, but a message that its receiver would ignore is not delivered and stays in flight.
    *
-   * `late` cannot check liveness, but it finds every invariant violation that `once` finds. For the nodes, a message
-   * that is ignored is the same as one that never arrives, and `late` explores the runs in which it never arrives.
+   * `late` cannot check liveness. It still finds every invariant violation that `once` finds, because the deliveries
+   * that it skips would not change any node's state.
    */
   readonly messages: "late" | "once" | "lossy" | "set";
   /** Whether an fsync completes in the step that issues it, so that no crash can intervene. */
@@ -25,10 +25,10 @@ export interface Bounds {
    */
   readonly maxDuplicates: number;
   /**
-   * Maximum number of timers that fire, across all nodes.
+   * Maximum number of timers that fire, across all nodes. Infinity means no limit.
    *
-   * If this is Infinity, heartbeats could pile up in flight and make the state space infinite. To prevent that, the
-   * `late` network model (see `messages`) keeps only one copy of identical in-flight messages when there is no limit.
+   * Unlimited timers can send unlimited heartbeats, which would make the state space infinite. So if this is Infinity
+   * and `messages` is `late`, identical in-flight messages are merged into one.
    */
   readonly maxTimeouts: number;
   /** The highest term, ballot or epoch that a node is allowed to reach. */

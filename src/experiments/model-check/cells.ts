@@ -97,11 +97,11 @@ export class Cells {
    */
   succeeded = 0;
   /**
-   * The client operations that succeed when a timer fires, as a bit mask. The key is the offset of the timer's
-   * transition in `moves`.
+   * For each transition that fires a timer, the client operations that succeed in that transition, as a bit mask. The
+   * key is the transition's offset in `moves`.
    *
-   * These bits are kept out of `succeeded` at first, because the transition may never be explored: the limit on fired
-   * timers (`maxTimeouts`) can rule it out. The search adds the bits to `succeeded` when it does fire the timer.
+   * These successes count only if the search really takes the transition, which the limit `maxTimeouts` may prevent. So
+   * they wait here, and the search copies them to the `succeeded` mask above when it fires the timer.
    */
   readonly succeededByTimeout = new Map<number, number>();
   /**
@@ -258,7 +258,8 @@ export class Cells {
     const isIdle =
       next === local && sent === 0 && (inbox === this.#inboxOf.data[cell] || this.#skipsIgnoredMessages);
     // Omit a transition in which the node changes nothing and sends nothing, because it leads to no new behavior. For
-    // example, if a node ignores a client request, the cluster continues as if the request had not arrived yet.
+    // example, anything that can happen after a node ignores a client request can also happen if that request is never
+    // delivered.
     if (isIdle && (isIgnored || cost !== Cost.none || this.#skipsIgnoredMessages)) return;
     if (cost === Cost.timeout && succeeded !== 0) this.succeededByTimeout.set(this.moves.length, succeeded);
     this.moves.push(isIdle ? cell : this.numberOf(next, inbox));

@@ -58,11 +58,11 @@ export interface LivenessViolation {
  * Checks that a condition eventually becomes true (an `eventually` property), once all states have been explored.
  * Returns a violation, or undefined if there is none.
  *
- * A violation is a path on which the condition never holds, and that ends in a dead end: a state from which only a
- * fault could still make the condition true. Faults are crashes, restarts, message losses and duplicates.
+ * The check looks for a path to a dead end, with the condition false at every step. A dead end is a state from which
+ * the condition cannot become true without a fault: a crash, restart, message loss or duplicate.
  *
- * Looking for dead ends is enough because the check assumes strong fairness for all steps except faults: a step that is
- * enabled infinitely often is eventually taken.
+ * A loop that has a fault-free way out to the condition is not a violation. The check assumes that the system
+ * eventually takes that way out (strong fairness).
  */
 export function findLivenessViolation(search: Search, condition: Condition): LivenessViolation | undefined {
   const canReach = findStatesReaching(search, condition);

@@ -95,9 +95,8 @@ class FaultPlanWriter {
   /**
    * Returns the `deliver` entry for the generated scenario's `faults` list, which delivers one in-flight message.
    *
-   * `isCopy` means that the message must still be in flight afterward, for example to be delivered again. If several
-   * identical messages are in flight, the entry simply delivers one of them. If there is only one, the entry delivers a
-   * copy of it.
+   * @param isCopy - Whether the message must still be in flight afterward, for example to be delivered again. If true,
+   *   the entry delivers a copy, unless an identical message is also in flight and can remain instead.
    */
   #deliver(to: string, message: number, isCopy: boolean): Entry {
     const same = this.#inFlight.filter((one) => one.message === message);
@@ -152,7 +151,7 @@ export interface PathStep {
    * `search.cells.events.all`.
    */
   readonly event: number;
-  /** Whether the delivered message stays in flight. */
+  /** Whether this step delivers a duplicate of a message. The original then stays in flight, to be delivered later. */
   readonly isCopy: boolean;
   /** The IDs of the messages that the node sent, in order. */
   readonly sent: readonly number[];

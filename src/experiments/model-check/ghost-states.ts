@@ -63,10 +63,7 @@ export class GhostStates {
     this.monitors = monitorsOf(spec);
   }
 
-  /**
-   * Returns the ID of the tuple that holds every invariant's initial history variable (ghost state), before any node
-   * has started.
-   */
+  /** Returns the ID of the initial combined state: what all invariants remember before any node has started. */
   start(): number {
     return this.#idOf(this.monitors.map((monitor) => ghostId(monitor, monitor.ghosts[1])));
   }

@@ -115,7 +115,9 @@ function spread(hash: number): number {
  * time and memory of a Map.
  */
 export class PairTable {
-  /** Three integers per slot: a + 1, b and the value. */
+  /**
+   * Three integers per slot: the first key plus 1, the second key, and the value. Adding 1 lets 0 mean an empty slot.
+   */
   #slots = new Int32Array(3 * 1_024);
   #mask = 1_023;
   #size = 0;

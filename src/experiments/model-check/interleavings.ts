@@ -16,11 +16,12 @@ interface Transition {
 const MAX_DEPTH = 2_000;
 
 /**
- * Counts the interleavings of events that continue until no further step is possible. Two interleavings count as one if
- * every node sees the same events in the same order. So n messages to n nodes have one interleaving, while n messages
- * to one node have n!. Sleep sets (Godefroid 1996) visit each interleaving once.
+ * Counts the different orders in which events can occur (interleavings), following each order until no step is left.
+ * Two orders count as one if every node sees the same events in the same order. So n messages to n nodes have one
+ * interleaving, while n messages to one node have n!. Sleep sets (Godefroid 1996) ensure that each interleaving is
+ * visited once.
  *
- * Returns -1 if counting takes more than `maxSteps` steps, as when a run need not terminate.
+ * Returns -1 if counting takes more than `maxSteps` steps, for example because the system can run forever.
  */
 export function countInterleavings(search: Search, maxSteps: number): number {
   const start = new Int32Array(search.table.width);
@@ -51,9 +52,10 @@ function countFrom(
       if (sleeping.some((one) => one.node === node && one.event === event && one.cost === cost)) continue;
       if (remaining.depth === 0) remaining.steps = 0;
       if (--remaining.steps < 0) return count;
-      // `sleeping` lists the steps to skip, because an interleaving that was already counted takes them first. Steps of
-      // different nodes commute, so keep skipping those of the other nodes. This node's steps do not commute with the
-      // step that it just took, so allow them again.
+      // `sleeping` lists the steps that were already tried first, and that are skipped to avoid counting an
+      // interleaving twice. Suppose that "A, then B" has been counted, and this call now takes B first:
+      // - If A is at another node, "B, then A" is the same interleaving, so keep skipping A.
+      // - If A is at the same node, "B, then A" is a new interleaving, so allow A again.
       const stillAsleep = sleeping.filter((one) => one.node !== node);
       remaining.depth--;
       count += countFrom(search, next, stillAsleep, remaining);

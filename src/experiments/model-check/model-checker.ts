@@ -79,8 +79,9 @@ export class ModelChecker {
    */
   readonly #conditions = new Map<Property, Condition>();
   /**
-   * For each invariant, the number of distinct ghost states (history variable values) after the nodes have started. If
-   * it never grows, the invariant may hold vacuously.
+   * For each invariant, how many distinct values its history variable (ghost state) had taken when exploration began.
+   * If the count is still the same at the end, no step changed the data that the invariant checks, so passing may prove
+   * nothing.
    */
   readonly #initialGhosts: readonly number[];
   #checked = 0;
@@ -230,7 +231,8 @@ export class ModelChecker {
       // lists the invariants first, in the order of `monitors`. Other properties get undefined.
       const monitor = this.search.ghostStates.monitors[index];
       if (monitor?.servesClients === true) {
-        // If no step changed the invariant's ghost state (history variable), the invariant may hold vacuously.
+        // `monitor.ghosts` lists every distinct value of the data that the invariant tracks. If exploration added no
+        // value, the invariant may never have had anything to check. Leave its finding `unknown`.
         if (monitor.ghosts.length === this.#initialGhosts[index]) {
           property.why =
             operations.length === 0

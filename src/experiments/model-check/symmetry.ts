@@ -34,11 +34,11 @@ export class Symmetry {
    */
   readonly #signatureIds = new Map<string, number>();
   /**
-   * Caches of signatures. A signature describes an item from the viewpoint of one node: that node's ID is replaced by
-   * "this node", and the IDs of the other interchangeable nodes by "another node".
+   * Caches of signatures for cells (a node's state and inbox), node states and messages. The row is the ID of the cell,
+   * state or message. The column is a node.
    *
-   * There is one cache each for cells (a node's state and inbox), node states and messages. The row is the item's ID,
-   * and the column is the node whose viewpoint is used.
+   * A signature hides node names. For example, the signature of a message from n1 says "from this node" in the column
+   * for n1, and "from another node" in the column for n2.
    */
   readonly #cellSignatures: Grid;
   readonly #localSignatures: Grid;
@@ -92,12 +92,11 @@ export class Symmetry {
   }
 
   /**
-   * Finds the nodes whose steps the search can skip because they mirror another node's steps. For example, if replicas
-   * n1 and n2 can swap IDs without changing the cluster state, exploring the steps of n1 is enough. n2 is then called a
-   * twin.
+   * Finds the replicas whose steps the search can skip. For example, if swapping the IDs of n1 and n2 leaves the
+   * cluster state unchanged, exploring the steps of n1 is enough. n2 is then marked as a twin.
    *
-   * Each replica is compared only with the one before it in `#interchangeable`, so `sort` must have put the state in
-   * canonical order.
+   * Call `sort` on the state first. Sorting puts equivalent replicas next to each other, and this method compares only
+   * neighbors.
    */
   findTwins(vector: Int32Array): void {
     const interchangeable = this.#interchangeable;
@@ -154,12 +153,11 @@ export class Symmetry {
   }
 
   /**
-   * Returns a number that describes how `node` appears in a cell, which is the state and inbox of any one node. The
-   * number identifies the cell's contents with the ID of `node` replaced by "this node", and the other interchangeable
-   * IDs by "another node".
+   * Returns an ID for what a cell (one node's state and inbox) says about `node`, regardless of node names. For
+   * example, if the cell belongs to a coordinator that holds the same information about n1 and n2, both get the same
+   * result.
    *
-   * For example, n1 and n2 get the same number from a coordinator's cell if the coordinator holds the same information
-   * about both.
+   * To hide the names, `node` is replaced by "this node", and the other interchangeable nodes by "another node".
    */
   #cellSignature(cell: number, node: NodeId): number {
     const known = this.#cellSignatures.get(cell, node);
@@ -262,8 +260,11 @@ function permuteImage(
 }
 
 /**
- * Renames the node IDs in cells (a node's local state and inbox), for symmetry reduction. Each permutation moves one
- * interchangeable node to an earlier position and shifts the nodes in between by one. Results are memoized.
+ * Renames the node IDs in cells (a node's local state and inbox), so that `Symmetry` can reorder the interchangeable
+ * nodes. Results are memoized.
+ *
+ * Each renaming is one step of an insertion sort. For example, moving n3 to the front of [n1, n2, n3] renames n3 to n1,
+ * n1 to n2, and n2 to n3.
  */
 class CellPermuter {
   readonly #cells: Cells;

@@ -52,10 +52,10 @@ export interface EvaluatedSetting {
    */
   readonly cost: number;
   /**
-   * The lowest and highest possible mean cost. Present if some runs could measure the cost only as a range, such as "at
-   * least 5 s" for an event that had not occurred by the end.
+   * The lowest and highest possible mean cost. Present if some runs could measure the cost only as a range.
    *
-   * For such an open-ended range, `high` is Infinity, and `cost` counts the run at its lower bound (5 s).
+   * For example, if an event had not occurred by the end of a run, that run's cost may be "at least 5 s". Then `high`
+   * is Infinity, and the mean in `cost` uses 5 s for that run.
    */
   readonly costBounds?: readonly [low: number, high: number];
   /**
@@ -90,9 +90,9 @@ export interface EvaluatedSetting {
    */
   readonly verdict: "holds" | "fails" | "undecided" | "open";
   /**
-   * A sentence that explains the constraint's outcome in one example run, which need not be typical. The example is the
-   * first run that supports `verdict`, such as the first failing run for `fails`. For `open`, the first passing run is
-   * preferred.
+   * A sentence that explains why the constraint held, failed or was undecided in one example run, which need not be
+   * typical. The example is the first run that agrees with `verdict`, such as the first failing run for `fails`. While
+   * more runs are needed for a verdict, the first passing run is preferred.
    */
   readonly evidence?: string;
   /**
@@ -109,9 +109,11 @@ export interface EvaluatedSetting {
    */
   readonly longRunsSkipped?: string;
   /**
-   * Describes a backlog that kept growing even though the run met the user's constraint, because the constraint does
-   * not measure that backlog. If these parameter values also passed in much longer runs, the description comes from
-   * those runs.
+   * Describes a backlog that kept growing even though the run met the user's constraint, which does not measure that
+   * backlog.
+   *
+   * A backlog that grows in a short run may level off later. So if a much longer run also met the constraint, that run
+   * determines this field.
    */
   readonly growingBacklog?: string;
 }
@@ -120,8 +122,9 @@ export interface OptimizeResult extends Scope {
   /**
    * The outcome of the search.
    *
-   * - `found`: `best` meets the constraint, and every cheaper combination of parameter values fails it. Measured costs
-   *   within `COST_TOLERANCE` count as equal.
+   * - `found`: `best` meets the user's constraint, such as a latency limit, and every cheaper combination of parameter
+   *   values fails it. If the cost is measured, "cheaper" means at least 1% (`COST_TOLERANCE`) below the cost of
+   *   `best`.
    * - `none`: every combination fails the constraint.
    * - `inconclusive`: anything else.
    */
@@ -175,17 +178,16 @@ interface Candidate {
   longSeeds: number;
 }
 
-/** Number of runs per setting in the first round. */
+/** Number of runs for each combination of parameter values in the first round. */
 const INITIAL_RUNS = 4;
 /**
- * A run can end without showing whether the constraint holds. If that happens too often for a parameter combination to
- * pass, the search gives up on the combination, but only after this many runs.
+ * The minimum number of runs before the search may abandon a parameter combination as `undecided`. That verdict means
+ * that too many of its runs ended without showing whether the constraint holds.
  */
 const MIN_RUNS_UNDECIDED = 16;
 /**
- * Maximum number of parameter combinations that violate the constraint and are tested again with much longer runs, in
- * case the violation is only temporary. The search picks those whose cost is just below that of the best passing
- * combination.
+ * How many failing parameter combinations get a second chance in much longer runs, in case their failure is only
+ * temporary. For example, if the best passing combination has 10 replicas, the search retests those with 6 to 9.
  */
 const MAX_PROBES = 4;
 /**
@@ -198,10 +200,13 @@ const COST_TOLERANCE = 0.01;
  * Finds the cheapest setting (combination of parameter values) that meets a constraint, by successive halving (after
  * Karnin, Koren & Somekh, "Almost optimal exploration in multi-armed bandits", 2013).
  *
- * All settings first run with a few seeds, and those that clearly fail are eliminated. The cheaper half of the rest
- * runs with twice as many seeds, and so on, until the cheapest remaining setting meets the constraint with the
- * requested confidence. The more expensive half is reconsidered if all cheaper settings fail. All settings use the same
- * seeds (common random numbers).
+ * 1. Run every setting with a few seeds.
+ * 2. Eliminate the settings that clearly fail.
+ * 3. Take the cheaper half of the remaining settings, and double their number of seeds.
+ * 4. Repeat from step 2 until the cheapest remaining setting meets the constraint with the requested confidence.
+ *
+ * If all of the cheaper settings fail, the search returns to the more expensive ones that it set aside. All settings
+ * use the same seeds (common random numbers).
  */
 export class Optimizer implements Experiment {
   readonly #plan: OptimizePlan;
@@ -264,8 +269,9 @@ export class Optimizer implements Experiment {
     for (const [index, row] of rows.entries()) {
       const one = this.#batch[index]!;
       if (this.#isLong) {
-        // Short runs cannot tell a backlog that grows forever from one that levels off later. If this long run met the
-        // constraint, trust it instead: overwrite the backlog warning, or clear it if the long run has none.
+        // A short run may warn about a growing backlog, such as a queue, that would level off later. A long run is more
+        // reliable. So if this long run met the constraint, its warning (or lack of one) replaces that of the short
+        // runs.
         if (row.longRun?.whole === "valid") one.growingBacklog = row.growingBacklog;
         one.longRuns!.take(row);
         continue;
@@ -357,8 +363,9 @@ export class Optimizer implements Experiment {
     );
     const behind = contenders.filter(({ runs }) => runs < leader.runs);
     if (behind.length > 0) return behind;
-    // Give the leader more runs only if they could show that it is cheaper than a contender. They cannot if both costs
-    // are known only as ranges and the ranges overlap.
+    // `leader` is the cheapest passing candidate so far, and `contenders` are those that might still be cheaper. Run
+    // `leader` again only if more data could settle one of these comparisons. More data does not help with costs that
+    // are known only as overlapping ranges, such as "at least 5 s" and "at least 6 s".
     const canSeparate = contenders.some((one) => (this.#excessOf(one, leader)?.high ?? 0) >= 0);
     return canSeparate && leader.runs < maxRuns ? [leader] : [];
   }
@@ -368,13 +375,13 @@ export class Optimizer implements Experiment {
    * this order:
    *
    * 1. The best parameter combination, if there is one, in case it fails later on.
-   * 2. The failing combinations that cost just less than the best, in case their failure is only temporary, such as
-   *    during a warm-up. Only combinations that passed at most half of their runs qualify.
+   * 2. Slightly cheaper combinations that failed and passed at most half of their runs. Their failure may be only
+   *    temporary, such as during a warm-up.
    */
   #nextLongRuns(best: Candidate | undefined): SweepJob[] {
     const { condition, probability, confidence } = this.#plan;
-    // Long runs work by extending the time window of a metric such as latency. A constraint that is just a boolean
-    // metric, such as `recovered`, has no window to extend, so it gets no long runs.
+    // Skip the double-check with longer runs if the constraint is just a boolean metric, such as `recovered`. The
+    // double-check works by extending the time window of a metric such as latency, and a boolean metric has no window.
     if (condition.kind === "metric") return [];
     if (best !== undefined && this.#verdictOf(best) === "holds")
       best.longRuns ??= new LongRunCheck({ kind: "reliable", probability, confidence });
@@ -404,9 +411,11 @@ export class Optimizer implements Experiment {
   }
 
   /**
-   * Returns whether a parameter combination is still under consideration. A combination that has no verdict after the
-   * maximum number of runs is dropped, unless it passed in every run. In that case no combination could have done
-   * better, and the maximum is simply too low to reach the requested confidence.
+   * Returns whether a parameter combination is still under consideration, which is true in any of these cases:
+   *
+   * - It has been shown to meet the constraint.
+   * - It has no verdict yet, and may still get more runs.
+   * - It passed in every run, and lacks a verdict only because `maxRuns` is too low for the requested confidence.
    */
   #isContender(one: Candidate): boolean {
     const verdict = this.#verdictOf(one);

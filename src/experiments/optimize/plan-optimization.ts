@@ -130,7 +130,10 @@ export function settingText(set: SweepSet): string {
   return set.map(([path, value]) => `${path}=${value}`).join("  ");
 }
 
-/** What a name or call in a cost refers to. */
+/**
+ * An operand of a cost formula: either a varied parameter, such as `replicas`, or a metric, such as
+ * `metric(in-flight mean)`.
+ */
 type Term = { readonly parameter: string } | { readonly metric: string; readonly offset: number };
 
 /**

@@ -50,11 +50,9 @@ export interface RareEstimate {
    */
   readonly maxLevel: number;
   /**
-   * Whether this splitting run gave up because the gauge (such as a queue length) stopped making progress. That means
-   * that the simulation ran out of events, or that one of these lasted over `MAX_EXCURSION_EVENTS` events:
-   *
-   * - Waiting for the gauge to rise above the baseline.
-   * - Waiting for it to either rise to its goal or fall back to the baseline.
+   * Whether this estimate was abandoned because a simulation stalled. Either the simulation had no events left, or the
+   * gauge (such as a queue length) stayed in the same range for more than `MAX_EXCURSION_EVENTS` events. For example, a
+   * queue may settle at a length that is above its healthy range but below the next value that the search waits for.
    */
   readonly isStuck: boolean;
   /**
@@ -96,14 +94,15 @@ interface Arrival {
  */
 const TARGET_PASS_FRACTION = 0.14;
 /**
- * The number of trial simulations per stage, as a fraction of `RarePlan.splits`. The search raises a gauge, such as a
- * queue length, to the threshold in stages. Before each stage, trial simulations show how far the gauge tends to rise,
- * which determines the stage's goal.
+ * The search raises a gauge, such as a queue length, to the threshold in stages. Before each stage, a few trial
+ * simulations show how far the gauge tends to rise, which determines where the stage ends.
+ *
+ * This is the number of trial simulations relative to the stage's regular ones (`RarePlan.splits`): 20 for every 100.
  */
 const PILOT_FRACTION = 0.2;
 /**
- * Maximum number of events to wait for the watched gauge to rise above its healthy range or, once above, to fall back
- * or reach its goal. Beyond this, the estimate is abandoned.
+ * The estimate is abandoned after this many events without progress. Progress means that the watched gauge (such as a
+ * queue length) leaves its healthy range, returns to it, or climbs to the value that ends the current stage.
  */
 const MAX_EXCURSION_EVENTS = 2_000_000;
 
@@ -125,14 +124,14 @@ export function startRun(
  * Estimates how often a gauge, such as a queue length, rises from its healthy baseline to `plan.threshold`. Uses
  * forward flux sampling (Allen, Frenkel & ten Wolde, J. Chem. Phys. 124, 024102, 2006).
  *
- * The rise is divided into stages that end at intermediate gauge values, called levels. Runs that reach one level are
- * resumed many times with new seeds, and each continuation is called a branch. If 10% of the branches get from 5 to 10
- * before falling back to the baseline, and 20% get from 10 to 20, the probability of getting from 5 to 20 is 2%.
- * Separate trial branches choose the levels, so that the choice does not bias the estimate.
+ * The rise is divided into stages. Runs that complete one stage are resumed many times with new seeds, to see how many
+ * complete the next. For example, if 10% get from 5 to 10 and 20% get from 10 to 20, the probability of getting from 5
+ * to 20 is 2%. The stage boundaries are chosen with separate simulations, so that the choice does not bias the
+ * estimate.
  *
- * To get the mean time until the threshold is reached, call this function with several seeds and divide the mean
- * `cycleUs` by the mean `probability`. Both means are unbiased, whereas averaging `cycleUs / probability` would be
- * biased.
+ * The result has the `probability` that a rise reaches the threshold, and `cycleUs`, the mean time from one rise to the
+ * next. To get the mean time until the threshold, call this function with several seeds and divide the mean `cycleUs`
+ * by the mean `probability`. Averaging the individual ratios would be biased.
  */
 export function estimateRareEvent(
   spec: ClusterSpec,
@@ -194,7 +193,8 @@ class Sampler {
     const { baseline, threshold, splits } = this.#plan;
     const arrivals: Arrival[] = [];
     let timeAtBaselineUs = 0;
-    // A system may never recover once the watched gauge reaches `threshold`, so start a new run whenever that happens.
+    // Start a new run each time that the watched gauge reaches `threshold`, because the system may never recover from
+    // such a state.
     for (let run = 0; arrivals.length < splits && !this.#isStuck; run++) {
       const seed = `${this.#seed}.0.${run}`;
       const { cluster, levelOf } = startRun(this.#spec, this.#plan, seed);
@@ -248,8 +248,8 @@ class Sampler {
     const cluster = Cluster.restore(spec, seed, checkpoint, new Trace("off"), NO_RECORDING);
     const levelOf = createGaugeReader(cluster, this.#plan.watched);
     let level = levelOf();
-    // One event can raise the gauge by more than 1, so the gauge may already be at or above `until` when the run
-    // resumes. In that case, there is nothing to simulate.
+    // The gauge may already have the target value `until` at the checkpoint, because one event can raise it by more
+    // than 1. In that case, there is nothing to simulate.
     if (level >= until) return { highest: level, durationUs: 0, arrival: from };
     let highest = level;
     while (this.#plan.baseline < level && level < until && this.#step(cluster, checkpoint.events)) {

@@ -1,6 +1,6 @@
 /**
- * Something that happens only occasionally in a scenario, such as a downstream call that a service makes for 0.1% of
- * its requests. If it happens only a few times in a run, results such as the mean latency can be misleading.
+ * A `Branch` is an event that occurs only occasionally in a scenario, such as a downstream call that a service makes
+ * for 0.1% of its requests. If it occurs only a few times in a run, results such as the mean latency can be misleading.
  */
 import { pluralize, formatDuration, pow, valuesOf } from "../../base/index.ts";
 import {
@@ -31,8 +31,8 @@ interface Branch {
 }
 
 /**
- * A run and its request counts, which are used to predict how often each random event occurs. For example, if a service
- * received 500 requests and calls a database for 1% of them, 5 database calls are expected.
+ * A run and its request counts, which are used to predict how often things that depend on chance will happen. For
+ * example, if a service received 500 requests and calls a database for 1% of them, 5 database calls are expected.
  */
 interface Sample extends Pick<Run, "scenario" | "cluster"> {
   /**
@@ -41,7 +41,7 @@ interface Sample extends Pick<Run, "scenario" | "cluster"> {
    */
   readonly scale: number;
   readonly estimand: Estimand;
-  /** By node, the requests that a client sent or a replica received. */
+  /** Request counts, indexed by node ID: the number sent for a client, and the number received for a replica. */
   readonly requests: readonly number[];
   /** Number of requests from all clients. `reads` counts the reads among them. */
   readonly total: number;
@@ -103,14 +103,18 @@ const FEEDBACK_MEASURES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Describes the rarest event that the scenario's configuration makes possible, if it is expected fewer than
- * `MIN_OCCURRENCES` times in the run. Such an event can dominate a mean or an extreme value without appearing in the
- * run. The run must have recorded its history. The events considered are:
+ * Checks whether the run is too short to sample everything that the scenario can do. Describes the rarest event, if it
+ * is expected fewer than `MIN_OCCURRENCES` times. Such an event can dominate a mean or an extreme value without
+ * appearing in the run. The run must have recorded its history.
  *
- * - The requests of a client group, each of its operations, and requests for its unpopular keys.
- * - Calls with a `probability`, and the choices of a weighted load balancer.
- * - Timers and message faults.
- * - The tails of all distributions.
+ * These events are considered:
+ *
+ * - A client group sends a request, uses a particular operation, or accesses a rarely used key.
+ * - A service makes a call that has a `probability`.
+ * - A weighted load balancer picks a particular backend.
+ * - A timer fires.
+ * - A network fault, such as loss, affects a message.
+ * - A random duration, such as a service time, is unusually long.
  *
  * @param spanUs - The run length to extrapolate to. Default: the run's own.
  */
@@ -136,11 +140,11 @@ export function findRareBranch(
 }
 
 /**
- * Describes a reaction of the system, such as a failover or a rebalance, that occurred but too few times to be sampled
- * well. Reactions are counted in the run, because their rate depends on the system's state and cannot be derived from
- * the scenario.
+ * Checks whether the run is too short to measure the average effect of the system's reactions to problems, such as
+ * failovers or rebalances. Describes a reaction that occurred at least once, but fewer than `MIN_OCCURRENCES` times.
  *
- * A reaction during the warm-up counts too, because it can recur. For example, a service that scales to zero has a cold
+ * This uses the actual counts from the run, because they cannot be predicted from the scenario's configuration.
+ * Reactions during the warm-up count too, because they can recur. For example, a service that scales to zero has a cold
  * start after every idle period.
  */
 export function findRareReaction(run: Run): string | undefined {
@@ -171,14 +175,15 @@ export function findRareReaction(run: Run): string | undefined {
 }
 
 /**
- * Describes a protective mechanism, such as a circuit breaker, that never triggered in the run but whose outages are
- * too long to dismiss. Returns undefined if there is none.
+ * Looks for a protective mechanism, such as a circuit breaker, that did not trigger in this run but would change the
+ * results noticeably if it did. Returns a description, or undefined if there is none.
  *
- * An event that was never seen may still average up to 3 occurrences per run (the rule of three, at 95% confidence). So
- * a mechanism is reported if 3 of its outages would cover more than `maxFraction` of the run.
+ * Each time that such a mechanism triggers, it rejects requests for a known time. An event that was never seen may
+ * still average 3 occurrences per run (the rule of three, at 95% confidence). So a mechanism is reported if triggering
+ * 3 times would reject requests for more than `maxFraction` of the run.
  *
- * @param stressed - A second run of the scenario under harsher conditions. A mechanism is ignored if neither run
- *   contains anything that could trigger it, such as a failed call for a circuit breaker.
+ * @param stressed - A second run of the scenario under harsher conditions. A mechanism is reported only if at least one
+ *   of the two runs contains a possible trigger, such as a failed call for a circuit breaker.
  */
 export function findUnseenOutage(run: Run, stressed: Run, maxFraction: number): string | undefined {
   const { untilUs } = run.cluster.spec;
@@ -198,11 +203,12 @@ export function findUnseenOutage(run: Run, stressed: Run, maxFraction: number): 
 }
 
 /**
- * Looks for early signs of a retry storm or a similar feedback loop. `longer` continues `run` past its end. If the
- * added time has a few retries or redeliveries (fewer than `MIN_OCCURRENCES`), the system is near such a loop, and
- * `run` is too short to measure the effect. Returns a description in that case.
+ * Checks whether `run` is too short to measure the effect of retries and redeliveries. Even rare ones matter, because
+ * they add load when the system is slow and can start a retry storm.
  *
- * Retries and redeliveries during `run` itself are not counted, because most of them occur at startup.
+ * `longer` is the same run with a later end. This function counts the retries and redeliveries after the end of `run`,
+ * which excludes the many that occur at startup. It returns a description if there are some, but fewer than
+ * `MIN_OCCURRENCES`. A higher count is enough to measure their effect.
  */
 export function findRareFeedback(run: Run, longer: Run): string | undefined {
   const counts = new Map<string, number>();
@@ -317,8 +323,8 @@ function clientBranches(group: ClientGroup, sample: Sample): Branch[] {
     ...tailBranches(group.workload, requests, owner, sample),
   ];
   const own = { description: `a request of ${owner}`, expected: requests };
-  // If the client group as a whole sends too few requests, return its total as the only rare event. Its individual
-  // operations and keys are rarer still, but naming one of them in the message would hide the real cause.
+  // If the client group sends too few requests overall, report only that. Its individual operations and keys are rarer
+  // still, but naming one of them in the message would hide the real cause.
   return requests * sample.scale < MIN_OCCURRENCES ? [own] : branches;
 }
 
@@ -332,9 +338,9 @@ function expectRequests({ name = "clients", workload, clients }: ClientGroup, sa
   const { rate = 0, thinkTime, from = 0 } = workload as Load;
   const activeUs = Math.max(0, cluster.spec.untilUs - from);
   const sent = clients.reduce((sum, one) => sum + requests[cluster.nodeNamed(one)!.id]!, 0);
-  // A closed-loop client sends at most one request per think time, so the group sends at most (clients × active time /
-  // think time) requests. It sends fewer if responses are slow, so also cap the result at the number actually sent plus
-  // one per client.
+  // A closed-loop client waits for a think time between requests. Estimate the group's request count as the smaller of:
+  // - clients × active time / think time, which is too high if responses are slow.
+  // - The number actually sent, plus one per client, which keeps the estimate above 0 if none was sent.
   if (thinkTime !== undefined)
     return activeUs && Math.min(sent + clients.length, (clients.length * activeUs) / meanUs(thinkTime));
   if (sent >= MIN_OCCURRENCES) return sent;
@@ -342,7 +348,10 @@ function expectRequests({ name = "clients", workload, clients }: ClientGroup, sa
   return activeUs * (load?.perUs ?? (typeof rate === "number" ? rate : rate[0]![1]));
 }
 
-/** Returns the fraction of requests that go to the less popular half of the keys under Zipf's law; 0 if all are equally popular. */
+/**
+ * Returns the fraction of requests that go to the less popular half of the keys under Zipf's law. As a special case,
+ * returns 0 for a uniform distribution (`alpha` is 0), because no key is then unpopular.
+ */
 function unpopularFraction(keys: number, alpha = 0): number {
   if (alpha === 0) return 0;
   let [all, unpopular] = [0, 0];
@@ -363,7 +372,8 @@ function networkBranches(sample: Sample): Branch[] {
     })),
     ...tailBranches(link, messages, "the network", sample),
   ];
-  // Every request sends at least two messages.
+  // Estimate the number of messages that the network could affect. Every request needs at least two: the request itself
+  // and its response.
   const messages = 2 * sample.total;
   return [
     ...linkBranches(network.defaults, messages),

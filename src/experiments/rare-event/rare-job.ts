@@ -89,8 +89,9 @@ export function prepareRare(
 ): Result<PreparedRare, readonly InputError[]> {
   const written = parseCombination(source, []);
   if (!written.ok) return written;
-  // The search is valid only if the load and configuration stay constant. It simulates past the scenario's `run.until`,
-  // so even a load that ends after that time counts as a change. Passing `untilUs: Infinity` catches such a load.
+  // The search is valid only if the load and configuration never change. It simulates past the scenario's `run.until`,
+  // so clients that stop sending after that time are a change too. To detect them, give `findTemporaryLoad` a scenario
+  // that never ends.
   const nonstationaryReason =
     findScheduledChange(written.value) ??
     findTemporaryLoad({ ...written.value, untilUs: Infinity }) ??
@@ -133,8 +134,8 @@ export function rareScenarioText(
   { seed, reseeds, reachedUs }: RarePath,
 ): string {
   const data = withoutLesson(dataOf(written.text));
-  // Normally, end the run 1 to 2 seconds after the rare event. If the scenario's load or configuration changes over
-  // time, keep its original duration instead, because it may schedule changes up to that time.
+  // Normally, end the run 1 to 2 seconds after the rare event. A scenario with scheduled changes, such as faults or
+  // load steps, keeps its original duration, so that all of those changes still fall within the run.
   const until = formatDuration(
     nonstationaryReason === undefined ? Math.ceil(reachedUs / 1e6 + 1) * 1e6 : written.untilUs,
   );
@@ -177,12 +178,11 @@ export class RareRunner {
 }
 
 /**
- * The results of ordinary simulation, as opposed to splitting, which resumes promising runs from checkpoints. These
- * terms apply:
+ * Statistics from simulating the scenario normally, without the checkpoints that `estimateRareEvent` uses to speed up
+ * rare events.
  *
- * - The level is the current value of the quantity that the search watches, such as a queue length.
- * - The baseline is the level up to which the system is healthy.
- * - An excursion lasts from when the level rises above the baseline until it falls back.
+ * They describe a gauge that the user chose, such as a queue length. In the field names, "level" is the gauge's value,
+ * and "baseline" is its highest healthy value. An "excursion" is one period above the baseline.
  */
 export interface DirectRun {
   /** The simulated time, summed over all runs. */
@@ -197,11 +197,13 @@ export interface DirectRun {
   readonly hitsUs: readonly number[];
   readonly maxLevel: number;
   /**
-   * How often the gauge (such as a queue length) reached certain high values. `count` is the number of times that it
-   * rose from the baseline to at least `level`.
+   * How often the gauge (such as a queue length) reached a few high values. For example, `{ level: 40, count: 5 }`
+   * means that it climbed from its healthy range to 40 or more on 5 occasions.
    *
-   * The levels are the gauge's highest, 5th, 20th and 100th highest peaks, and the first value above the highest peak
-   * (capped at the threshold).
+   * The values are chosen from the peaks of these climbs:
+   *
+   * - The highest peak, and the 5th, 20th and 100th highest.
+   * - The highest peak plus 1, or the threshold if that is lower.
    */
   readonly peaks: readonly { readonly level: number; readonly count: number }[];
   /**
@@ -236,11 +238,12 @@ const PEAK_RANKS = [1, 5, 20, 100];
 const BRANCH_SAMPLE_EVENTS = 10_000;
 
 /**
- * Simulates the scenario normally, without resuming runs from checkpoints, and records how high the watched gauge (such
- * as a queue length) rises. It executes at most `plan.splits * EVENTS_PER_SPLIT` events in total.
+ * Simulates the scenario normally, and records how high the watched gauge (such as a queue length) rises. It has a
+ * budget of `plan.splits * EVENTS_PER_SPLIT` events.
  *
- * A run ends when the gauge reaches `plan.threshold`, because the system may never recover from that. If the scenario's
- * load and configuration are constant, the remaining events go to further runs with new seeds.
+ * A run ends when the gauge reaches `plan.threshold`, because the system may never recover from that. New runs with new
+ * seeds then follow until the budget is spent. A scenario whose load or configuration changes over time gets only one
+ * run, because the search cannot estimate a steady rate for it.
  */
 function observeDirectly(
   { scenario, spec, plan, nonstationaryReason }: PreparedRare,
@@ -273,9 +276,9 @@ function observeDirectly(
   }
 
   heights.sort((one, other) => other - one);
-  // Count how often the gauge reached a few high values, so that the search can check the predictions of
-  // `estimateRareEvent` against these counts. Include the value just above the highest peak. Its count is 0, which
-  // exposes a prediction that is too high.
+  // Count how often the watched gauge reached each of its highest peaks (`PEAK_RANKS`). The search later compares these
+  // counts with the predictions of `estimateRareEvent`. Also include a value that was never reached. For example, if
+  // the highest peak is 40, a prediction that 41 is reached often must be wrong.
   const levels = new Set([
     Math.min(threshold, maxLevel + 1),
     ...PEAK_RANKS.flatMap((rank) => heights[rank - 1] ?? []),

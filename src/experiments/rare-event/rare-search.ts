@@ -34,7 +34,7 @@ export interface RareResult {
     readonly firstHitUs?: number;
     readonly maxLevel: number;
   };
-  /** Number of independent repetitions of forward flux sampling (see `estimateRareEvent`) that have completed. */
+  /** Number of independent estimates that have been computed, each by one call to `estimateRareEvent`. */
   readonly estimates: number;
   /**
    * The probability that the watched gauge (such as a queue length), once above its healthy range, climbs to the user's
@@ -211,8 +211,9 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
    * Returns advice for the user when the search cannot give an estimate because the scenario's load or configuration
    * changes over time.
    *
-   * The advice is to use the `time-until` metric instead if possible, or else to remove the changes. That metric can
-   * watch only one value on one node, such as its `queue-length`.
+   * If the search watches a single value on a single node, such as one server's queue length, the advice is to measure
+   * the `time-until` metric instead. That metric does not support sums, so in other cases the advice is to remove the
+   * changes.
    */
   #alternative(): string {
     const { expression, nodes } = this.#prepared.plan.watched;
@@ -237,13 +238,13 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
       return 2 * timeAtBaselineUs > durationUs
         ? `the level seldom rises above ${baseline}: --baseline is above its usual level, or the load is very low`
         : `the level seldom returns to ${baseline}: the system is overloaded, or --baseline is below its usual level`;
-    // Each `estimateRareEvent` call samples the system only until the gauge has risen above the baseline `splits` times
-    // (a count, such as 100). That period may be too short to average out a slow periodic effect, such as rare pauses
-    // or a long TTL.
+    // Reject a scenario with a slow periodic effect, such as rare pauses or a long TTL. Each `estimateRareEvent` call
+    // observes normal operation only briefly, so it could miss such an effect. The second argument is that observation
+    // time: how long the watched value, such as a queue length, takes to leave its healthy range `splits` times.
     const cycle = findSlowCycle(scenario, (durationUs * splits) / excursions);
     if (cycle !== undefined) return `${cycle.description}, so the risk varies over time`;
-    // Splitting follows a gradual rise of the gauge. It misses a target that is reached in one jump, by a single
-    // extreme random draw.
+    // Reject a scenario in which a single rare event, such as one extremely slow request, could push the watched value
+    // to the threshold. `estimateRareEvent` assumes that the value climbs gradually, so it would miss such a jump.
     const jump = findHeavyTail(scenario) ?? rareBranch;
     if (jump !== undefined) return `a single rare event may raise the level to the threshold: ${jump}`;
     return this.#estimates.some(({ isStuck }) => isStuck)
@@ -252,9 +253,9 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
   }
 
   /**
-   * Cross-checks `estimateRareEvent` against the ordinary simulation. The simulation counted how often a rise of the
-   * gauge reached each of a few high values (`peaks`), and `estimateRareEvent` predicted those frequencies. Returns a
-   * description of the first value for which the count and the prediction disagree, if any.
+   * Cross-checks `estimateRareEvent` against the ordinary simulation. For example, it may predict that a queue reaches
+   * length 40 about 50 times, while the simulation saw that only 5 times. Compares the two for each value in `peaks`,
+   * and describes the first significant disagreement, if any.
    */
   #findDisagreement({ excursions, peaks }: DirectRun): string | undefined {
     for (const [index, { level, count }] of peaks.entries()) {
@@ -270,8 +271,9 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
 
   #fromDirectRun({ hitsUs, durationUs, excursions }: DirectRun): Finding | undefined {
     const samples = hitsUs.map((atUs): RatioSample => [atUs / 1e6, 1]);
-    // The last run may have ended before the rare event occurred. Add its duration as a sample with 0 occurrences, so
-    // that it counts toward the total time. If that one sample dominates the total, `ratioInterval` returns no
+    // The mean time until the rare event is the total simulated time divided by the number of occurrences. The
+    // simulation may have ended partway through a run, before the event occurred. That time counts too, so add it as a
+    // sample with 0 occurrences. If it makes up most of the total, the data is too thin, and `ratioInterval` returns no
     // estimate.
     const censoredUs = hitsUs.reduce((leftUs, atUs) => leftUs - atUs, durationUs);
     if (censoredUs > 0) samples.push([censoredUs / 1e6, 0]);

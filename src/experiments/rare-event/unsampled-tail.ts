@@ -44,14 +44,14 @@ const NEGLIGIBLE_SQUARE = 0.01;
 const MAX_JUMP = 3;
 
 /**
- * Checks whether `draws` random draws sample a distribution's large values well enough. Returns undefined if so.
- * Otherwise, returns the number of draws needed, overestimated by at most 25%.
+ * Checks whether `draws` random draws are enough to capture the effect of a distribution's rare, large values. Returns
+ * undefined if so. Otherwise, returns the number of draws needed, overestimated by at most 25%.
  *
- * A value is poorly sampled if fewer than `MIN_OCCURRENCES` (30) draws are expected to reach it. With 3,000 draws, that
- * is the top 1% of the distribution. More draws are needed in either of these cases:
+ * The rare values are those that fewer than `MIN_OCCURRENCES` (30) draws reach, such as the top 1% for 3,000 draws.
+ * More draws are needed in either of these cases:
  *
- * - The poorly sampled values account for most of the variance.
- * - `estimand` is `extreme`, and the poorly sampled values rise abruptly (see `MAX_JUMP`).
+ * - The rare values cause most of the variance.
+ * - `estimand` is `extreme`, and there is a large gap among the rare values, such as a p99.9 over 3 times the p99.
  */
 export function drawsNeeded(
   distribution: Distribution,

@@ -20,7 +20,10 @@ import {
  * `queue-length + 2*active`, added up over the nodes in `nodes`.
  */
 export interface WatchedGauge {
-  /** The value at one node. A measure that the node does not have counts as 0. */
+  /**
+   * The formula to evaluate at each node, such as `queue-length + 2*active`. If a node does not report one of the
+   * gauges in the formula, that gauge counts as 0.
+   */
   readonly expression: Expression<string>;
   /** The names of the nodes whose values are added up. */
   readonly nodes: readonly string[];

@@ -45,8 +45,10 @@ export class BatchRunner {
   readonly #rareEvents = new RareRunner();
 
   /**
-   * Runs the jobs in order, and always at least the first. A job with an invalid scenario ends the batch. If that job
-   * is the first, its errors are returned. Otherwise the results of the earlier jobs are returned.
+   * Runs the jobs in order, and returns the results of those that ran. The batch ends early in two cases:
+   *
+   * - `shouldYield` returns true. It is checked after each job, so at least one job runs.
+   * - A job has an invalid scenario. Its errors are returned only if it is the first job of the batch.
    */
   run<Output>(
     { type, jobs }: JobBatch<Output>,

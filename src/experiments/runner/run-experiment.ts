@@ -2,7 +2,11 @@
 import { InvalidInputError, ok, type InputError, type Result } from "../../base/index.ts";
 import type { Experiment, ExperimentProgress } from "../experiment.ts";
 
-/** The results of the first jobs of a batch (at least one) in job order, or the input errors of its first job. */
+/**
+ * What a worker returns for a batch: results in job order, or input errors if the batch's first job is invalid. A
+ * worker may stop early, for example to report progress, so there may be fewer results than jobs. There is always at
+ * least one.
+ */
 export type BatchResult<Output> = Result<readonly Output[], readonly InputError[]>;
 
 /** Executes jobs on the calling thread, on other threads or on other machines. Results do not depend on the executor. */
@@ -43,8 +47,8 @@ const BATCHES_IN_FLIGHT_PER_WORKER = 2;
 /**
  * Runs an experiment until it is finished or `signal` is aborted.
  *
- * If it is aborted or fails, it does not wait for the batches in flight, so the executor may still be busy. The
- * experiment then receives the results up to the first unfinished job, and can report a partial result.
+ * After an abort or an error, this function does not wait for the batches in flight, so the executor may still be busy.
+ * The experiment receives the results up to the first unfinished job, and can report a partial result.
  *
  * @throws InvalidInputError for the first job, in job order, whose scenario is invalid.
  */
@@ -65,8 +69,8 @@ export async function runExperiment<Job, Output>(
   /**
    * Sends the next batch of jobs to the executor. Returns false if no job can be started now.
    *
-   * If none of the experiment's current jobs can be started, asks the experiment for more. Unless the experiment sets
-   * `isPipelined`, that must wait until all of its current jobs have finished.
+   * When it runs out of jobs to start, it asks the experiment for more. An experiment that sets `isPipelined` can be
+   * asked at any time. Other experiments are asked only after all of their current jobs have finished.
    */
   function startBatch(): boolean {
     for (const round of rounds) if (startBatchOf(round)) return true;
@@ -157,7 +161,10 @@ class Round<Job, Output> {
     return this.#batches.take(workers);
   }
 
-  /** Records the outcome of a batch, and returns the results that it adds to `results`. */
+  /**
+   * Records the outcome of a batch. Appends to `this.results` every result that no longer waits for an earlier job, and
+   * returns the appended results.
+   */
   finish(batch: Batch, outcome: BatchResult<Output>): readonly Output[] {
     const before = this.results.length;
     if (outcome.ok) this.finished += outcome.value.length;

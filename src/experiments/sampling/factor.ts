@@ -128,8 +128,11 @@ function interpolateLog(range: ValueRange, fraction: number, steps: number): num
   if (fraction <= 0) return low;
   if (fraction >= 1) return high;
   const value = low * exp(fraction * ln(high / low));
-  // If the value is an integer or a short decimal, such as 1024 or 1.331, apart from floating-point error, return that
-  // number. Otherwise, round it to three significant digits, or to more if rounding would move it by over 5% of a step.
+  // First remove floating-point noise: if the value is almost exactly an integer or a short decimal, such as
+  // 1023.9999999999999, return that number (1024).
+  //
+  // Otherwise, round to three significant digits. Use more digits if needed to keep the rounding error within 5% of the
+  // distance between neighboring values in the series.
   const exact = [Number(value.toPrecision(6)), Math.round(value)].find(
     (near) => Math.abs(near - value) <= 1e-13 * value,
   );

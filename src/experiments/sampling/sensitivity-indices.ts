@@ -25,8 +25,8 @@ export interface VarianceIndices {
   /**
    * Whether the runs show, beyond sampling error, that the metric varies with the parameters at all.
    *
-   * If false, the indices are only guesses, and each has the interval 0 to 1. A parameter then gets a nonzero index
-   * only if the earlier screening runs found that it has an effect.
+   * If false, all Sobol indices in this object are rough guesses with the confidence interval 0 to 1. The guess is 0
+   * for a parameter that had no detectable effect in the earlier one-at-a-time (screening) runs.
    */
   readonly isResolved: boolean;
   /** Standard deviation of the result between seeds at the same point. The Sobol indices exclude this variance. */
@@ -68,17 +68,18 @@ const aWith = (group: number): number => 2 + 2 * group;
 const bWith = (group: number): number => 3 + 2 * group;
 
 /**
- * Estimates the Sobol indices of each group of factors (varied parameters) that was passed to `sampleBlock`. Uses the
- * symmetric estimators of Azzini, Mara and Rosati (2021).
+ * Estimates Sobol indices: the fraction of a metric's variance that each varied parameter explains. Parameters that
+ * were passed to `sampleBlock` as one group share their indices. Uses the symmetric estimators of Azzini, Mara and
+ * Rosati (2021).
  *
- * Those estimators multiply two differences between metric values. If both differences came from the same seed, their
- * shared random noise would look like an effect of the factor. So they come from different seeds, and the noise
- * averages to 0. A factor that only changes which random numbers are drawn then has an expected index of 0.
+ * The estimators multiply two differences between metric values. Each of the two differences is measured with its own
+ * seeds, so that random noise averages to 0 instead of looking like an effect. For example, a parameter that only
+ * changes which random numbers are drawn has an expected index of 0.
  *
  * @param blocks - The metric's values for at least two independent samples from `sampleBlock`, without NaN.
  * @param detected - For each group, whether the earlier screening runs found that it affects the metric.
- * @param confidence - The probability that every first-order index lies within its confidence interval. The total
- *   indices and the second-order indices each get the same guarantee.
+ * @param confidence - The probability that all confidence intervals of one kind (first-order, total or second-order)
+ *   are correct together.
  */
 export function varianceIndices(
   blocks: readonly BlockResults[],
@@ -105,9 +106,10 @@ export function varianceIndices(
   const byPair = new SimultaneousIntervals(confidence, pairs.length);
   const isResolved = variances.every((variance) => byGroup.mean(variance).low > 0);
   const explained = groups.reduce((sum, i) => sum + (detected[i] ? Math.max(0, mean(totals[i]!)) : 0), 0);
-  // A parameter might matter only in a small region of the parameter space that no sample hit. `unseen` is the largest
-  // plausible size of such a region, such as about 6% after 64 samples at 95% confidence. To allow for it, each Sobol
-  // index's upper bound is at least `unseen`, and its lower bound is at most `1 - unseen`.
+  // The samples may have missed a small region of the parameter space, in which the metric behaves differently. So the
+  // confidence interval must never claim that a Sobol index is exactly 0 or exactly 1. The margin, `unseen`, is the
+  // largest share of the space that all samples could plausibly have missed. With 64 samples at 95% confidence, it is
+  // about 6%, so an interval of [0, 0] becomes [0, 0.06].
   const unseen = proportionInterval(0, blocks.length, confidence)!.high;
   const index = (terms: readonly number[], i: number, j = i): Estimate => {
     const ratio = isResolved ? (i === j ? byGroup : byPair).ratio(terms, variances[i]!) : undefined;
@@ -182,18 +184,19 @@ export function screeningLevels(factor: Factor): readonly string[] {
 }
 
 /**
- * Estimates how much one factor (varied parameter) changes a metric's mean. Uses elementary effects (Morris 1991) in a
- * radial design (Campolongo, Saltelli and Cariboni 2011).
+ * Estimates how much one varied parameter (factor) changes a metric: the largest difference between the metric's means
+ * at any two tested values. For example, if 1, 2 and 3 replicas give mean latencies of 50, 30 and 20 ms, the effect's
+ * size is 30 ms.
  *
- * Each trajectory is an independent repetition that measures the metric at every tested value (level) of the factor.
- * For each two levels, the signed differences are averaged over the trajectories. Noise of +1 and -1 thus averages to
- * 0, whereas absolute differences would suggest an effect of 1.
+ * Differences keep their sign when they are averaged, so that noise of +1 and -1 cancels out. The method is that of
+ * elementary effects (Morris 1991) in a radial design (Campolongo, Saltelli and Cariboni 2011).
  *
- * @param trajectories - The metric's values, by trajectory and then by level. NaN marks a missing value.
- * @param factors - The total number of factors in the analysis. The interval is widened so that the intervals of all
- *   factors are correct together with probability `confidence`.
- * @returns Undefined if there is too little data. At least one pair of levels needs values in `MIN_TRAJECTORIES`
- *   trajectories.
+ * @param trajectories - One row per independent repetition, with the metric at each tested value of the parameter. NaN
+ *   marks a missing value.
+ * @param factors - The total number of varied parameters. The interval is widened so that the intervals of all
+ *   parameters are correct together with probability `confidence`.
+ * @returns Undefined if there is too little data. At least two columns must both have values in `MIN_TRAJECTORIES`
+ *   rows.
  */
 export function mainEffect(
   trajectories: readonly (readonly number[])[],
@@ -226,9 +229,11 @@ export function mainEffect(
 }
 
 /**
- * Returns how much a metric varies across the tested values of one parameter (maximum minus minimum), like Morris's μ*.
- * The result is the average over the trajectories, each of which holds the other parameters at different fixed values.
- * It includes noise, so a small value rules an effect out but a large value does not prove one.
+ * Returns a rough measure of how much one parameter can change a metric, similar to μ* in Morris (1991). Each row of
+ * `trajectories` has the metric at every tested value of the parameter, with the other parameters held fixed. The
+ * result is the mean of each row's maximum minus its minimum.
+ *
+ * A small result shows that the parameter has little effect. A large result may be just random noise.
  */
 export function meanSpread(trajectories: readonly (readonly number[])[]): number {
   const spreads = trajectories.map((trajectory) => {
@@ -276,10 +281,11 @@ class SimultaneousIntervals {
     const residuals = numerators.map((numerator, index) => numerator - value * denominators[index]!);
     const t = this.#criticalValue(residuals);
     const weight = (t * t) / (count - 1) / count;
-    // Fieller's method: the confidence interval ends at `value + x` for the two roots x of this quadratic equation:
-    // (x · scale)² = weight · Σ (residuals[i] − x · (denominators[i] − scale))²
-    // Here `scale` is the mean denominator, `residuals[i]` is numerators[i] − value · denominators[i], and `weight` is
-    // t² / (n · (n − 1)) for n samples.
+    // Compute the confidence interval of `value`, the ratio of the two means, by Fieller's method. The interval
+    // contains every ratio r for which a t-test accepts that the mean of `numerator − r · denominator` is 0.
+    //
+    // With r = value + x, the interval's ends are the two roots of a·x² + 2b·x − c = 0, where c is `weight` times the
+    // sum of the squared `residuals`.
     const a = scale * scale - weight * squares;
     const b = weight * residuals.reduce((sum, one, index) => sum + one * (denominators[index]! - scale), 0);
     const root = Math.sqrt(b * b + a * weight * createMoments(residuals).squares);

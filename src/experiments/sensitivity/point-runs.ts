@@ -30,9 +30,9 @@ export interface BlockDesign {
 export class PointRuns {
   readonly #design: BlockDesign;
   /**
-   * For each metric, the running sums and counts that `meansOf` turns into means. Each array entry covers `seeds`
-   * consecutive runs of one parameter combination, which are averaged into one measurement. For example, if `seeds` is
-   * 3, entry 0 covers runs 0 to 2.
+   * For each metric, the running totals from which `meansOf` computes the means, as `sums[i] / counts[i]`. Each mean is
+   * taken over `seeds` consecutive runs of one parameter combination. For example, if `seeds` is 3, `sums[0]` adds up
+   * runs 0 to 2, and `sums[1]` adds up runs 3 to 5.
    */
   readonly #metrics: ReadonlyMap<string, { readonly sums: number[]; readonly counts: number[] }>;
   #done = 0;

@@ -100,7 +100,10 @@ export interface SensitivityResult {
   readonly runs: number;
   /** Number of runs that reached a limit before their end. They are excluded. */
   readonly stoppedEarly: number;
-  /** Indexes of the factors that have Sobol indices of their own. */
+  /**
+   * The factors that were important enough to be analyzed individually, as positions in `SensitivityPlan.factors`. The
+   * remaining factors are analyzed together as one group.
+   */
   readonly examined: readonly number[];
   readonly metrics: Readonly<Record<string, MetricSensitivity>>;
 }
@@ -121,8 +124,8 @@ const MIN_POINTS = 16;
  * 1. Morris screening changes one factor at a time, to find the factors with a negligible effect.
  * 2. A Sobol analysis computes the fraction of the metric's variance that each remaining factor explains.
  *
- * The negligible factors still vary in the second phase, as one group. The fractions therefore refer to the variance
- * from all factors, and the group's fraction shows what screening missed.
+ * The second phase also varies the negligible factors, as one group, so the total variance still includes their
+ * contribution. If that group explains a large fraction, screening has missed an important factor.
  *
  * Each independent sample in either phase has its own seeds, so the confidence intervals include the variation between
  * seeds.
@@ -142,8 +145,9 @@ export class Sensitivity implements Experiment {
    */
   readonly #censored = new Map<string, number>();
   /**
-   * Indexes of the factors that each get separate Sobol indices. The remaining factors are analyzed together as one
-   * group. Undefined until screening is complete.
+   * The factors that the Sobol analysis examines individually, as positions in `SensitivityPlan.factors`. The remaining
+   * factors are analyzed together as one group. Undefined until the first phase, which varies one factor at a time, has
+   * identified the important ones.
    */
   #examined: readonly number[] | undefined;
   #sobolRuns: PointRuns | undefined;

@@ -17,8 +17,10 @@ const GENERATOR_KEYS = [
 
 /**
  * Replaces the random workload with a script of the operations that the run started, so that they can be removed
- * individually. Returns undefined if there is no random workload. The new run may differ, because values that were
- * drawn in response to a result are now fixed.
+ * individually. Returns undefined if there is no random workload.
+ *
+ * The scripted run may behave differently. A random workload can choose an operation's arguments based on the responses
+ * to earlier operations, whereas the script always sends the same arguments.
  */
 export function asScript(data: RawScenario, cluster: ScriptedRun): RawScenario | undefined {
   const workload = data["workload"] as RawScenario | undefined;

@@ -29,9 +29,9 @@ const changes: readonly Pass<Sketch>[] = [
 ];
 
 /**
- * The shrink passes for scenarios. The last pass tries every two entries of `changes` in sequence, because two changes
- * together can give a smaller failing scenario when one alone does not. Without that pass, different starting points
- * would end in different local minima.
+ * The shrink passes for scenarios. The last pass applies two changes in a row, for every possible pair from `changes`.
+ * Two changes together can give a smaller failing scenario when one alone does not. Without that pass, different
+ * starting points would end in different local minima.
  */
 const scenarioPasses: readonly Pass<Sketch>[] = [
   ...changes,
@@ -255,9 +255,11 @@ function* simplerTransactions(steps: readonly MicroOperation[]): Iterable<RawSce
 }
 
 /**
- * Yields variants that remove some or all faults, and move one operation to a new client instead. That client always
- * calls the same replica, and each replica except the first is tried. Reading from a different replica can reproduce a
- * stale read without the fault that originally caused it.
+ * Tries to replace faults with a simpler cause of the same violation. For example, a stale read that needed a fault may
+ * also occur if the read simply goes to a different replica.
+ *
+ * Each variant removes some or all faults, and moves one operation to a new client that always calls one fixed replica.
+ * The first replica is never chosen, because scripted operations already go there by default.
  */
 function* withPinnedClient(sketch: Sketch, replicas: readonly string[]): Iterable<Sketch> {
   const workload = sketch.rest["workload"] as RawScenario | undefined;
@@ -275,9 +277,11 @@ function* withPinnedClient(sketch: Sketch, replicas: readonly string[]): Iterabl
 }
 
 /**
- * Yields variants in which two clients exchange names, such as `c1` and `c2`. Each variant is then put in a canonical
- * form, so that equivalent scripts shrink to the same text: simultaneous operations are sorted by client, and values
- * are renumbered in order of use.
+ * Yields variants in which two clients exchange names, such as `c1` and `c2`. This lets two scenarios that differ only
+ * in their client names shrink to the same text.
+ *
+ * For the same reason, each variant's simultaneous operations are sorted by client, and its values are renumbered in
+ * order of use.
  */
 function* withClientsSwapped(sketch: Sketch): Iterable<Sketch> {
   const { clients = 1 } = (sketch.rest["workload"] ?? {}) as { readonly clients?: unknown };
@@ -315,8 +319,8 @@ function renumber(value: unknown, values: readonly number[]): unknown {
  * Searches for the smallest scenario that still shows a violation, such as one with fewer faults, operations and nodes
  * (see `isSmaller`).
  *
- * `data` must list the violation as expected, as in `linearizable: invalid`. The run's verdict is then `valid` if the
- * violation occurs, so shrinking keeps the candidates that are `valid`.
+ * `data` must be written as a regression test that expects the violation, as in `linearizable: invalid`. Shrinking
+ * keeps a candidate if that test still passes, so the verdict `valid` here means "still reproduces the violation".
  *
  * @param accepts - A filter for candidates. A candidate for which it returns false is discarded without being run.
  */

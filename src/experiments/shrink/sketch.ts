@@ -149,8 +149,11 @@ export function complexityOfTimes(sketch: Sketch): number {
 const ROUND_MS = [0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 50_000];
 
 /**
- * Returns simpler replacements for the duration `us`, simplest first. They are all values in `ROUND_MS` that are
- * shorter than `us`. If `us` is not itself in that list, the next longer value is included too.
+ * Returns simpler replacements for the duration `us`, simplest first. A round duration (see `ROUND_MS`) is simpler than
+ * any longer round duration, and simpler than any duration that is not round.
+ *
+ * For example, 5 ms gives 0, 1 and 2 ms, while 7 ms gives 0, 1, 2, 5 and 10 ms. The list goes no higher than `us`
+ * rounded up.
  */
 function rounderThan(us: number): readonly number[] {
   const ceilingIndex = ROUND_MS.findIndex((ms) => ms * 1_000 >= us);

@@ -66,8 +66,10 @@ export const MIN_EFFECTIVE_SAMPLES = 20;
  * Returns E[numerator] / E[denominator] for skewed samples, with a t interval on the logarithmic scale (delta method).
  *
  * A skewed sample usually lacks its rare large values, which makes both its mean and its variance too small. To
- * compensate, the upper limit counts the observation that raises the ratio the most twice. The lower limit does the
- * same with the observation that lowers it the most. Fay & Feuer (1997) use this approach for weighted counts.
+ * compensate, each limit is computed with a duplicate of one extreme observation, as in Fay & Feuer (1997):
+ *
+ * - The upper limit duplicates the observation that most raises the ratio.
+ * - The lower limit duplicates the observation that most lowers the ratio.
  *
  * @returns Undefined if the effective sample size of either sum is below `MIN_EFFECTIVE_SAMPLES`.
  */

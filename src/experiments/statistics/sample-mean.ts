@@ -44,12 +44,11 @@ export function addToTally(tally: Tally, value: number): void {
 }
 
 /**
- * Returns the mean with Student's t interval, corrected for rare events, which often make the sample variance too
- * small.
+ * Returns the mean of a metric over runs, with Student's t interval, widened to allow for rare events.
  *
- * If most runs gave the same minimum or maximum value, the interval is widened. For example, suppose that 29 runs gave
- * 0 and one gave 5. At 95% confidence, up to 17% of all runs could be nonzero (exact binomial interval), so the upper
- * limit is at least 0.17 × 5.
+ * The interval is widened if more than half of the runs tie for the lowest value, or for the highest. For example,
+ * suppose that 29 runs gave 0 and one gave 5. At 95% confidence, the true share of nonzero runs could be as high as 17%
+ * (exact binomial interval). The mean would then be 0.83 × 0 + 0.17 × 5 = 0.85, so the upper limit is at least 0.85.
  *
  * If all runs gave the same value, nothing is known about how much another run could differ. The result then has no
  * interval, only an upper limit on the fraction of runs that could differ (`maxDifferingFraction`).
@@ -96,8 +95,8 @@ export function differenceInterval(
  * Returns the distance from the mean to the far end of its confidence interval, relative to the mean.
  *
  * If most runs gave the same value, the interval can be misleadingly narrow, because the sample may have missed a rare
- * outcome. For example, after 30 identical runs, up to 12% of all runs could still differ (at 95% confidence). If those
- * runs gave 0, the mean would be off by 12%, so the result is at least 0.12.
+ * outcome. For example, suppose that all 30 runs gave 100. At 95% confidence, up to 12% of future runs could still give
+ * another value. If that value were 0, the true mean would be 88, so the result is at least 0.12.
  *
  * @returns Infinity for fewer than two values and for a mean of 0.
  */

@@ -3,8 +3,10 @@ import type { Estimate } from "./estimate.ts";
 import { createMoments, exp, ln } from "../../base/index.ts";
 
 /**
- * An estimate of a series' steady-state mean, which excludes the first `warmUp` values. If the series is too short for
- * a reliable estimate, `atLeast` gives the number of values needed instead.
+ * The result of estimating the steady-state mean of a series of `values` measurements:
+ *
+ * - `found`: the mean was computed after discarding the first `warmUp` measurements.
+ * - `too-short`: there is no estimate, because a reliable one needs `atLeast` measurements.
  */
 export type SteadyMean =
   | (Estimate & { readonly kind: "found"; readonly values: number; readonly warmUp: number })
@@ -28,9 +30,9 @@ const LENGTH_MARGIN = 2;
  * `pilot` is an independent series of the same process and about the same length. It is used to find the warm-up, and
  * to decide whether `values` is long enough.
  *
- * Letting `values` judge itself would bias the result. A series that happens to contain no long busy period looks long
- * enough, but it underestimates both the mean and the variance. For M/M/1 at ρ = 0.8 with 16,000 requests, only about
- * half of the intervals accepted that way contain the true mean.
+ * Making that decision from `values` would bias the result. A series that happens to contain no long busy period looks
+ * long enough, but it underestimates both the mean and the variance. For M/M/1 at ρ = 0.8 with 16,000 requests, only
+ * about half of the resulting confidence intervals would contain the true mean.
  */
 export function steadyMean(
   values: readonly number[],
@@ -40,8 +42,9 @@ export function steadyMean(
   const tooShort = (atLeast: number): SteadyMean => ({
     kind: "too-short",
     values: values.length,
-    // Always recommend more values than `values` already has. The required length (`atLeast`) is estimated from the
-    // pilot series, so it can be lower than that. In that case, recommend `LENGTH_MARGIN` times the current length.
+    // This is the series length that the user is told to collect next, so it must exceed the current length. The
+    // argument is estimated from a different series (`pilot`) and may be too low. In that case, ask for `LENGTH_MARGIN`
+    // times the current length.
     atLeast: Math.max(
       MIN_VALUES,
       Math.ceil((atLeast > values.length ? atLeast : LENGTH_MARGIN * values.length) / 1000) * 1000,
@@ -84,10 +87,10 @@ export function seriesMean(values: readonly number[], confidence: number): Estim
   const means = binMeans(values.slice(values.length - batchSize * BATCHES), batchSize);
   const { value, low, high } = correctedInterval(means, confidence);
   if (low === high) return { value, low, high };
-  // With a heavy-tailed distribution, a typical sample has too few of the rare large values, so its mean is too low.
-  // The interval above is computed from only `BATCHES` averages, which is too few to detect a heavy tail. So measure
-  // the skewness on up to `MAX_BINS` finer averages, and raise the upper limit in proportion to skewness² / sample
-  // size, the ratio in Cochran's rule (Sampling Techniques, 1977, §2.15).
+  // Raise the upper confidence limit if the series is skewed: a sample from a heavy-tailed distribution usually lacks
+  // the rare large values, so its mean is too low. The increase is proportional to skewness² / sample size, as in
+  // Cochran's rule (Sampling Techniques, 1977, §2.15). Skewness is measured on up to 2,000 bin averages, because the 20
+  // batch means above are too few to reveal a heavy tail.
   const skewness = skewnessOf(binsOf(values));
   const allowance = (TAIL_WEIGHT * skewness * skewness) / effectiveSamples(values);
   return { value, low, high: high + (high - value) * allowance };
@@ -199,9 +202,12 @@ const BATCH_SIZE = 5;
 const MIN_BATCHES = 10;
 
 /**
- * Finds the warm-up with MSER-5 (White, Cobb & Spratt, "A comparison of five steady-state truncation heuristics for
- * simulation", WSC 2000). Over batch means of five values, it picks the truncation point d that minimizes the marginal
- * standard error Σ(x − x̄)² / (n − d)². If that point is in the second half, the series is too short.
+ * Finds the end of a series' warm-up with MSER-5 (White, Cobb & Spratt, "A comparison of five steady-state truncation
+ * heuristics for simulation", WSC 2000).
+ *
+ * The series is averaged in n batches of five values. The warm-up is the first d batches, where d minimizes the
+ * marginal standard error of the remaining batches, Σ(x − x̄)² / (n − d)². If the warm-up would cover more than half of
+ * the series, the result is `too-short`.
  */
 export function findWarmUp(values: readonly number[]): WarmUp {
   const batches = Math.floor(values.length / BATCH_SIZE);

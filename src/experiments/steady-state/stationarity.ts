@@ -60,9 +60,9 @@ export function findTemporaryLoad(
 ): string | undefined {
   for (const { name = "workload", workload } of groups) {
     const { rate, from = 0, until = Infinity, maxOperations, overrides = {} } = workload as LoadSchedule;
-    // Allow a group to start late by up to the mean time between its own requests, such as 100 ms at 10 requests per
-    // second. Such a short delay only shifts its requests slightly, so the group still counts as active for the whole
-    // run.
+    // A group that starts less than one request interval after time 0 still counts as active for the whole run, because
+    // such a delay only staggers its requests. For example, a group that sends 10 requests per second may start at 100
+    // ms.
     const maxPhaseUs = typeof rate === "number" && rate > 0 ? Math.round(1 / rate) : 0;
     if (from > Math.max(maxPhaseUs, warmUpUs) || until < untilUs)
       return `"${name}" sends requests during only part of the run`;

@@ -80,8 +80,9 @@ const MIN_SUCCESS_RATIO = 0.999;
 /** To confirm that the estimated mean latency is stable, the run is continued to this multiple of its duration. */
 const LOOKAHEAD_FACTOR = 4;
 /**
- * The confidence level for the internal cross-checks of an estimated mean latency, such as comparing it with a longer
- * run of the same scenario. The interval that is reported to the user has its own level.
+ * The confidence level of the internal checks that validate an estimated mean latency, such as whether the mean stays
+ * the same when the simulation is continued. It is independent of the confidence level that the user requests for the
+ * reported interval.
  */
 const LOOKAHEAD_CONFIDENCE = 0.99;
 /**
@@ -100,13 +101,14 @@ const MIN_VALUES_FOR_TREND = 500;
  */
 const MAX_START_FRACTION = 0.1;
 /**
- * Decides whether a closed-loop client's requests count as periodic or random.
+ * The threshold above which a closed-loop client's request times count as random instead of periodic.
  *
- * If the time between requests varies, the client gradually drifts away from a fixed schedule. Its requests count as
- * random if the variance of that drift reaches this value by the end of the run. The unit is the mean time between
- * requests, so 5 means a typical drift of √5 ≈ 2.2 requests.
+ * A client whose time between requests varies drifts away from an evenly spaced schedule. The drift is measured in
+ * request intervals, and this is a threshold on its variance at the end of the run. For example, with one request per
+ * second, 5 means that the client typically ends up √5 ≈ 2.2 s ahead of or behind schedule.
  *
- * The timing is already unpredictable at a variance of 1 / (2π²). This value is about 100 times that.
+ * The threshold is conservative. It is about 100 times the variance at which periodicity is already lost, 1 / (2π²), or
+ * a drift of about a quarter of an interval.
  */
 const MIN_PHASE_VARIANCE = 5;
 const TOO_RARE = "the run is too short to sample a rare event";
@@ -212,9 +214,11 @@ function findCollapse(
 }
 
 /**
- * Checks whether a client group's estimated mean latency still holds for later requests. Those requests come from
- * continuing the run, or from the end of a run in which the servers were paused (see `createStressRun`). Returns a
- * description if too many of them fail or their mean latency differs from the estimate, and undefined otherwise.
+ * Checks whether a client group's estimated mean latency still holds for later requests. The caller takes these
+ * requests from a continuation of the run, or from the last quarter of a stress test (see `createStressRun`).
+ *
+ * @returns A description of the problem if the mean latency has changed, or if significantly more than 0.1% of the
+ *   later requests failed or are still in flight. Otherwise undefined.
  */
 function findLaterChange(
   { low, high, values }: Extract<SteadyMean, { kind: "found" }>,
@@ -229,9 +233,9 @@ function findLaterChange(
     return `${toPercent(1 - succeeded / requests, 1)}% of the later requests fail or are still in flight`;
   if (succeeded === 0) return undefined;
   const [currentMs, laterMs] = [(low + high) / 2, sum("latencyUs") / succeeded / 1000];
-  // `margin` is the largest difference between the two means that sampling error can explain. It starts from twice the
-  // estimate's margin of error (`high - low`). The square root adds the error of the later mean, which is larger if
-  // there are fewer later requests.
+  // `currentMs` and `laterMs` may differ by up to `margin` from sampling error alone. `high - low` covers the error of
+  // `currentMs`, with a safety factor of 2. The square root enlarges it to also cover the error of `laterMs`, for
+  // example by √2 if both means are based on equally many requests.
   const margin = Math.max((high - low) * Math.sqrt(1 + values / succeeded), MIN_SHIFT * currentMs);
   return Math.abs(laterMs - currentMs) > margin
     ? `the mean latency changes from ${Number(currentMs.toPrecision(3))} ms to ${Number(laterMs.toPrecision(3))} ms`
@@ -254,9 +258,9 @@ function estimate(
 ): SteadyLatency {
   if (pilot.kind === "inconclusive") return inconclusive(`in a pilot run with another seed, ${pilot.reason}`);
   const { values } = main;
-  // If a run with another seed (`pilot`) has exactly the same latencies, the scenario is deterministic, so give no
-  // confidence interval. An interval assumes random errors. It would also be misleading: periodic events can drift into
-  // step and change the latency after any length of time.
+  // Give no confidence interval if the scenario is deterministic, that is, if a run with another seed (`pilot`) has
+  // exactly the same latencies. An interval assumes random errors. Also, the latency could still change at any later
+  // time, for example when two timers with slightly different periods begin to fire together.
   if (
     values.length === pilot.values.length &&
     values.every((value, index) => value === pilot.values[index])
@@ -362,10 +366,9 @@ function regularCycles({ cluster }: Run, groups: ClientGroups): Map<string, numb
   return new Map(
     closed.flatMap(({ name = "clients", clients }) => {
       const { count, mean, squares } = gaps.get(name)!;
-      // A group is regular if its clients' requests stay close to evenly spaced times for the whole run. Each gap
-      // between requests deviates a little from the mean gap, and these deviations add up to a drift.
-      // `squares / clients.length` is the variance of one client's total drift, and dividing by `mean * mean` expresses
-      // it in mean gaps.
+      // Test whether the clients stay close to an evenly spaced schedule for the whole run. `squares / clients.length`
+      // is the variance of how far a client ends up ahead of or behind that schedule, in µs². `MIN_PHASE_VARIANCE` is
+      // in squared request intervals, so `mean * mean` converts it to µs².
       const isRegular = count > 0 && squares / clients.length < MIN_PHASE_VARIANCE * mean * mean;
       return isRegular ? [[name, mean] as const] : [];
     }),

@@ -25,8 +25,8 @@ export interface StressRun {
   readonly run: Run;
   readonly stallUs: number;
   /**
-   * The time from which the system should be back to normal: 75% of the way through the run. The last stall starts at
-   * 50%.
+   * The time by which the system should have recovered from the injected server pauses. It is 75% of the way through
+   * the run; the last pause starts at 50%.
    */
   readonly settledUs: number;
 }
@@ -35,8 +35,8 @@ export interface StressRun {
  * Returns a run like `original`, except that the servers are paused repeatedly during its first half, to test whether
  * the system recovers.
  *
- * Queues and streams keep running. They must be able to time out the paused consumers (visibility and session
- * timeouts).
+ * Message brokers (queues and streams) are not paused. A running broker notices that its consumers have stalled,
+ * through a visibility or session timeout, and that reaction is part of the test.
  *
  * @param longer - The same run as `original`, simulated for longer and already finished. Its largest latency spike
  *   determines the length of the pauses.

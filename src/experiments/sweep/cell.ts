@@ -56,11 +56,11 @@ export interface MeanOfRuns extends Partial<SampleMean> {
   /** Number of runs that finished but gave no value. */
   readonly missing: number;
   /**
-   * Number of runs that could measure the metric only as a range, such as "at least 5 s" for an event that had not
-   * occurred by the end. Absent if there are none.
+   * Number of runs in which the metric's exact value is unknown and only bounds are known, such as "at least 5 s" for
+   * an event that had not occurred by the end. Absent if there are none.
    *
-   * If such a run also reports a single value, the mean uses that value as if it were exact. Otherwise, the run is left
-   * out of the mean and also counts toward `missing`.
+   * Some metrics report a provisional value along with the bounds, and the mean treats that value as exact. A run that
+   * reports only bounds is left out of the mean and also counts toward `missing`.
    */
   readonly bounded?: number;
   /**
@@ -83,7 +83,7 @@ export interface MeanOfRuns extends Partial<SampleMean> {
   readonly tooFew?: TooFew;
 }
 
-/** The fraction of runs in which a check or claim was valid. */
+/** The fraction of runs in which a check or claim passed (had the verdict `valid`). */
 export interface ProportionOfRuns extends Partial<Estimate> {
   readonly passed: number;
   /** Number of runs whose verdict was neither `unknown` nor `inapplicable`. */
@@ -163,11 +163,15 @@ export function observedValue(row: SweepRow, { kind, name }: SweepColumns["resul
 }
 
 /**
- * Returns the range of a metric's possible values, if a finished run could not measure the metric exactly. For example,
- * the time until an event that never occurred has only a lower bound. Otherwise returns undefined.
+ * Returns the lower and upper bound of a metric that a run could not measure exactly. For example, the time until an
+ * event that never occurred has only a lower bound.
  *
- * Also returns undefined for latency and availability metrics. Their uncertainty comes from requests that are still in
- * flight at the end of the run, and `isCensored` handles it separately.
+ * Returns undefined in these cases:
+ *
+ * - The value is exact.
+ * - The run stopped early.
+ * - The metric is a latency or availability. `isCensored` handles the uncertainty of those metrics, which comes from
+ *   requests still in flight at the end of the run.
  */
 export function observedBounds(
   row: SweepRow,

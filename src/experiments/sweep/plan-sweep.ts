@@ -95,9 +95,10 @@ function invalidSweepErrors(
 }
 
 /**
- * Changes an error's location from `--set` to `--vary` if the offending value came from `--vary`. The match is by value
- * instead of by name, because the location contains the parameter's scenario path, which may differ from the name that
- * the user gave.
+ * Makes an error message blame `--vary` instead of `--set` if the offending value came from `--vary`.
+ *
+ * `file` is the error's location, in the form `--set path=value`. Only its value is looked up in the `--vary` options,
+ * because `path` is the full path in the scenario and may differ from the name that the user typed.
  */
 export function attributeToVary(file: string, { vary, set }: Pick<SweepQuestion, "vary" | "set">): string {
   const hasValue = (value: string): boolean => file.endsWith(`=${value}`);

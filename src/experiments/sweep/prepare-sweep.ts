@@ -167,8 +167,10 @@ export function withMetrics(
 }
 
 /**
- * Attributes errors in the generated `metrics` setting to the `--metric` option. `requested` holds the values of that
- * option. If it is empty, the errors are returned unchanged.
+ * Makes errors blame the `--metric` option that the user typed. Internally, `withMetrics` turns that option into
+ * `--set metrics=…`, so the parser reports errors under that name.
+ *
+ * @param requested - The values of `--metric`. If there are none, the errors are returned unchanged.
  */
 export function asMetricErrors(
   errors: readonly InputError[],

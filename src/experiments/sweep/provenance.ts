@@ -21,8 +21,8 @@ export interface Invocation {
   readonly command: string;
   readonly flags: readonly string[];
   /**
-   * The `--plugin` files. They only identify the code: `rerun` never loads a plugin merely because a result file lists
-   * it here.
+   * The `--plugin` files that the command loaded. `rerun` uses this list only to verify that the user passes the same
+   * plugins again. It does not load them itself, because that would let a result file execute arbitrary code.
    */
   readonly plugins?: readonly {
     readonly file: string;

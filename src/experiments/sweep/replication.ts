@@ -71,9 +71,9 @@ const MAX_GROWTH = 3;
  * Runs a scenario with the seeds 1, 2, 3, … until every metric's confidence interval is narrow enough or the run limit
  * is reached. This is the stopping rule of Chow & Robbins (1965), with Law's correction (see `adjustedPrecision`).
  *
- * Testing the intervals after every run would often stop at one that is narrow by chance and misses the true mean. So
- * the first test comes after 30 runs, and later tests are spaced out. Their timing depends only on the results, so the
- * number of workers does not affect when the experiment stops.
+ * The intervals are first checked after 30 runs, and then after each batch of further runs. Checking after every run
+ * would often end the experiment when an interval is narrow by chance and misses the true mean. Batch sizes depend only
+ * on the results, so the total number of runs is the same for any number of workers.
  */
 export class Replication implements Experiment {
   readonly #plan: ReplicationPlan;
@@ -141,8 +141,8 @@ export class Replication implements Experiment {
   }
 
   /**
-   * Estimates the number of runs that the least precise metric needs. The half-width shrinks with the square root of
-   * that number.
+   * Estimates the total number of runs needed for every metric to reach the requested precision. For example, if the
+   * widest confidence interval is twice as wide as allowed, four times as many runs are needed.
    */
   #expected(): number {
     const { precision, maxRuns } = this.#plan;
@@ -173,9 +173,9 @@ export class Replication implements Experiment {
     const cell = this.#cell;
     if (tooFewIn(cell, metric, this.#plan.confidence) !== undefined) return true;
     if (cell.runs >= INITIAL_RUNS && cell.stoppedEarly === cell.runs) return true;
-    // Runs that measure the metric only as a range, such as "between 2 s and 5 s", add an error that more runs cannot
-    // reduce. The sampling error must fit into what is left of the requested precision. Give up if less than half is
-    // left, because that already takes four times as many runs, and the number grows without limit from there.
+    // Give up if inexact measurements, such as "between 2 s and 5 s", use up more than half of the allowed error. More
+    // runs cannot reduce that part of the error. For example, if ±10% is allowed and inexact measurements add ±5%, the
+    // sampling error must shrink to ±5%, which takes four times as many runs as ±10%.
     if (cell.runs >= INITIAL_RUNS && biasOfMean(cell, metric) > (this.#plan.precision ?? Infinity) / 2)
       return true;
     if (cell.runs < MAX_RUNS_WITHOUT_EVIDENCE) return false;

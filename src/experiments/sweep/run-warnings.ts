@@ -9,9 +9,9 @@ import type { SweepRow } from "./sweep.ts";
  */
 interface Candidate {
   /**
-   * The reference runs for testing whether one parameter, such as `loss`, has any effect. Runs share a key if they have
-   * the same seed and differ only in `loss`. The entry holds the first such run's value of `loss` and its serialized
-   * results, which later runs are compared with.
+   * The first run seen for each combination of seed and other parameters. A later run with the same combination is
+   * compared with it. `value` is this parameter's value in the first run, and `outcome` is that run's serialized
+   * results.
    */
   readonly first: Map<string, { readonly value: string; readonly outcome: string }>;
   /**
@@ -22,16 +22,19 @@ interface Candidate {
 }
 
 /**
- * Maximum number of runs that are stored to test whether one varied parameter has any effect. This bounds memory use.
- * If a parameter needs more, the test is dropped and no "changed no run" warning is given for it.
+ * Maximum number of run results to store per varied parameter while checking whether the parameter has any effect. This
+ * bounds memory use. Beyond this limit, the check is abandoned and gives no warning for that parameter.
  */
 const MAX_STORED_RUNS = 50_000;
 
-/** Finds varied settings that changed no run, by comparing the runs that have the same seed and differ only in that setting. */
+/**
+ * Detects parameters of a sweep that have no effect on the results. It compares runs that have the same seed and differ
+ * in only one parameter.
+ */
 class IdenticalRuns {
   /**
-   * For each varied parameter, by path, the earlier runs that new runs are compared with. Null once a "changed no run"
-   * warning is ruled out for the parameter, for example because it did change a run.
+   * For each varied parameter, by path, the earlier results that new runs are compared with. The entry becomes null
+   * once the parameter is known to affect the results, or can no longer be checked.
    */
   readonly #candidates = new Map<string, Candidate | null>();
 

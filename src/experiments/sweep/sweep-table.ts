@@ -101,9 +101,9 @@ const AFTER_RESULTS: readonly TableColumn[] = [
  */
 export function sweepColumns(parameters: readonly string[], scenarios: readonly Scenario[]): SweepColumns {
   const results = new Map<string, Pick<Column, "kind" | "name">>();
-  // Some claims apply only to specific settings, such as "with loss=0.1, the system recovers". A sweep that varies
-  // parameters runs with other settings, so those claims would not apply to its rows. If the scenario has any such
-  // claim, that sweep's table has no claim columns at all.
+  // Omit all claim columns if the sweep varies parameters and the scenario has a claim that is tied to specific
+  // settings, such as "with loss=0.1, the system recovers". The sweep chooses its own settings, so such a claim would
+  // not apply to its rows.
   const haveClaims =
     parameters.length === 0 || scenarios.every(({ variantClaims }) => variantClaims.length === 0);
   for (const { kind, name } of scenarios.flatMap(columnsOf))

@@ -57,18 +57,20 @@ export interface SweepJob {
   readonly seed: string;
   readonly set: SweepSet;
   /**
-   * Set if the run belongs to a search, such as `threshold` or `optimize`, that tests a condition in each run. The
-   * condition is the scenario's only claim or, if there is none, its first metric. Setting this has two effects:
+   * Set if the run belongs to a search, such as `threshold` or `optimize`, which tests a user-supplied condition in
+   * each run. Such a run differs in two ways:
    *
-   * - The claim and metrics are evaluated more strictly. For example, failed requests can count as infinitely slow (see
+   * - It is evaluated more strictly. For example, failed requests can count as infinitely slow (see
    *   `EvaluateOptions.isObjective`).
-   * - A run that ends before the system has recovered or settled is repeated with a later end.
+   * - If it ends before the system has recovered or settled, it is repeated with a longer duration.
+   *
+   * The condition is passed in as the scenario's only claim, or else as its first metric.
    */
   readonly isSearch?: true;
   /**
-   * Set for the runs with which a `threshold` or `optimize` search verifies its result. They last `LONG_RUN_FACTOR`
-   * times the scenario's duration. Their result has a `longRun` field if the condition that the search tests can be
-   * evaluated in such a run.
+   * Requests a run that lasts `LONG_RUN_FACTOR` times the scenario's duration. A `threshold` or `optimize` search uses
+   * such runs to verify its conclusion. The verdicts are returned in `SweepRow.longRun`, which is absent if the user's
+   * condition cannot be evaluated over the longer duration.
    */
   readonly isLong?: true;
 }
@@ -126,8 +128,8 @@ export interface SweepRow {
    */
   readonly evidence?: string;
   /**
-   * Describes a backlog, such as a queue, that kept growing even though the run met the user's condition, because the
-   * condition does not measure that backlog. Present only in a `threshold` or `optimize` search.
+   * Describes a backlog, such as a queue, that kept growing in a run that met the user's condition. This warns of an
+   * overload that the condition does not measure. Present only in a `threshold` or `optimize` search.
    */
   readonly growingBacklog?: string;
   /**
@@ -142,8 +144,8 @@ export interface SweepRow {
   readonly untilUs?: number;
   readonly longRun?: LongRun;
   /**
-   * If the job asked for a run of `LONG_RUN_FACTOR` times the scenario's duration, why that run gave no usable verdict.
-   * For example, it exceeded a limit, or the clients stopped sending before its end.
+   * Explains why a requested extra-long run (`SweepJob.isLong`) gave no usable verdict. For example, the run exceeded a
+   * limit, or the clients stopped sending before its end.
    */
   readonly longRunSkipped?: string;
 }
@@ -334,9 +336,10 @@ export class JobRunner {
    * If the run ends too early for a verdict, for example while the system is still recovering, it is repeated with a
    * longer duration. `factors` lists the multiples of the duration to try.
    *
-   * If a 10 s run is repeated for 80 s, the condition is evaluated over all 80 s and over the last 10 s. Either can
-   * mislead: the 80 s change averages and counts, and the last 10 s miss earlier events. So the run gives a verdict
-   * only if both agree.
+   * If a 10 s run is repeated for 80 s, the condition is evaluated twice, and both verdicts must agree:
+   *
+   * - Over all 80 s. This alone could mislead, because averages and counts depend on the duration.
+   * - Over the last 10 s. This alone could miss earlier events.
    */
   #decide(source: SweepSource, scenario: Scenario, job: SweepJob, factors: readonly number[]): SweepRow {
     const first = this.#execute(scenario, job);
@@ -350,9 +353,9 @@ export class JobRunner {
       const verdicts = new Set(result.claims.map(({ verdict }) => verdict));
       const isUndecided = verdicts.has("unknown") || (verdicts.size === 0 && needsLongerRun(result));
       if (!isUndecided && verdicts.size < 2) {
-        // Only the longer rerun (`result`) gave a verdict, but take the metrics from the original run (`first`).
-        // `optimize` ranks parameter values by a metric, so all of them must be measured over the same duration.
-        // Recovery metrics are the exception, and come from the rerun.
+        // Take the verdict from the longer run (`result`), but the metrics from the original run (`first`). `optimize`
+        // compares metrics across runs, which is fair only if the runs have the same duration. Recovery metrics are the
+        // exception, and come from the longer run.
         const sources = scenario.metrics.map(
           ({ name, text }) => [text, knownMetric(name)!.readsRecovery ? result : first] as const,
         );
@@ -379,8 +382,9 @@ export class JobRunner {
   /**
    * Repeats a run with `factor` times its duration.
    *
-   * A longer run changes averages and counts. So a condition such as `metric(latency p99) < 50` is evaluated twice, and
-   * `result.claims` has both verdicts: first for the whole run, then for a final window as long as the original run.
+   * `result.claims` has two verdicts on the user's condition. For example, if a 10 s run is repeated for 80 s, the
+   * first verdict covers all 80 s. The second covers only the last 10 s, so that its averages and counts are comparable
+   * to those of the original run.
    *
    * @returns The result, a message if the run stopped early, or undefined if the scenario is invalid with the longer
    *   duration.
@@ -409,9 +413,11 @@ export class JobRunner {
       seed: job.seed,
       trace: "off",
       record: "least",
-      // Enable the recovery analysis, which also detects growing backlogs, in two kinds of search:
-      // - The user's condition is a comparison, such as `metric(latency p99) < 50`. It is stored as a claim.
-      // - The search minimizes a metric. That metric is listed second, after a boolean condition such as `recovered`.
+      // A search that compares or minimizes a metric needs the recovery analysis to detect growing backlogs, which the
+      // metric may hide. The two cases appear in the scenario as follows:
+      // - A comparison, such as `metric(latency p99) < 50`, is an entry in `scenario.claims`.
+      // - With a boolean condition such as `recovered`, the metric to minimize is the second entry in
+      //   `scenario.metrics`.
       analyzesRecovery: job.isSearch === true && (scenario.claims.length > 0 || scenario.metrics.length > 1),
       ...(used === undefined ? {} : { used }),
     });

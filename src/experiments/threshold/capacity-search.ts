@@ -81,9 +81,8 @@ export class CapacitySearch implements Experiment {
       const load = this.#loads[index]!;
       this.#baseline ??= row.metrics["availability"] ?? 0;
       const hasFailed = isSatisfied(this.#condition, row) === false || isShedding(row, this.#baseline);
-      // Only a rate above the starting rate can become the upper bound on the capacity. An earlier search found that
-      // the system recovers from the fault at rates up to `#from`, so the run at that rate is used only to measure
-      // goodput.
+      // Ignore a failure at the starting rate (`#from`), because an earlier search already showed that the system can
+      // handle that rate. A failure at a higher rate is an upper bound on the capacity.
       if (load > this.#from * 1.01 && hasFailed) {
         this.#high = load;
         return;
@@ -98,8 +97,8 @@ export class CapacitySearch implements Experiment {
   }
 
   #isFinished(): boolean {
-    // Measuring the capacity requires runs without faults. Randomly generated faults cannot be turned off, so skip the
-    // search.
+    // Skip the capacity search if the scenario generates random faults. Capacity is measured without faults, and random
+    // ones cannot be turned off.
     if (this.#plan.faultFreeSettings === undefined) return true;
     if (this.#rounds > 0 && this.#high === Infinity) return true;
     return this.#rounds === MAX_ROUNDS || this.#highestPassingLoad >= (1 - RESOLUTION) * this.#high;

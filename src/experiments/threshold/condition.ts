@@ -20,8 +20,9 @@ export function parseSearchCondition(text: string): Condition {
 const CLAIM_NAME = "holds";
 
 /**
- * Returns scenario overrides that replace all checks, metrics and claims with the given search condition. Without
- * checks, a run need not record its history, which makes it several times faster.
+ * Returns the scenario overrides for a search such as `threshold` or `optimize`. They remove all checks, metrics and
+ * claims, so that each run evaluates only the given condition. Without checks, a run need not record its history, which
+ * makes it several times faster.
  */
 export function conditionSettings({ kind, text }: Condition): (readonly [path: string, value: string])[] {
   const isClaim = kind === "expression";

@@ -38,8 +38,8 @@ export interface ThresholdEstimate extends ThresholdInterval {
   readonly assumes: "falling" | "logistic";
   readonly isPrecise: boolean;
   /**
-   * Whether the threshold's confidence interval meets the requested precision, or would if the runs without a verdict
-   * were ignored.
+   * Whether the search can stop narrowing the threshold's confidence interval. This is true if the interval meets the
+   * requested precision. It is also true if the interval is too wide only because some runs gave no verdict.
    */
   readonly isSettled: boolean;
 }
@@ -87,9 +87,9 @@ export function reconcile(
 ): ThresholdEstimate {
   const falling = toDecreasing(trials, estimate.isFalling);
   const probability = estimate.isFalling ? plan.probability : 1 - plan.probability;
-  // Compute the range in which the pass counts alone place the threshold, to within one standard error. An estimate
-  // outside this range is corrected below. Allow two standard errors for an estimate from a logistic fit, because the
-  // fit averages out the noise at single parameter values.
+  // Find the range of thresholds that is consistent with the observed pass counts. The code below moves the estimate
+  // into this range. The range extends one standard error to each side, or two if the estimate comes from a logistic
+  // fit, which is less affected by noise than individual counts are.
   const allowed = likelihoodInterval(falling, probability, estimate.assumes === "logistic" ? 2 : 1);
   const low = Math.max(estimate.low ?? -Infinity, allowed.low ?? -Infinity);
   const high = Math.min(estimate.high ?? Infinity, allowed.high ?? Infinity);
@@ -134,7 +134,7 @@ function isNarrow({ low, high }: ThresholdInterval, plan: ThresholdPlan): boolea
   return (high - low) / 2 <= toleranceAt((low + high) / 2, plan) || (plan.isInteger && high - low <= 1);
 }
 
-/** Returns true unless the search condition holds more often at higher values of the varied parameter. */
+/** Returns whether the pass rate falls as the varied parameter increases. A flat pass rate counts as falling. */
 function isDecreasing(trials: readonly Trials[]): boolean {
   const all = pool(trials);
   if (all.passed === 0 || all.passed === all.runs) return true;

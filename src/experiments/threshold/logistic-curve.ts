@@ -92,11 +92,12 @@ const MAX_DISTANCE_WIDTHS = 2;
 /** The logistic model is rejected if its deviance relative to the isotonic (monotonic) fit exceeds this value. */
 const MAX_DEVIANCE = 12;
 /**
- * Parameter values that are closer than this multiple of the logistic curve's `width` are merged when testing whether
- * the curve matches the data.
+ * When testing whether the logistic curve fits the data, parameter values that are closer together than this are merged
+ * into one. The unit is the curve's `width`.
  *
- * The test compares the curve with a step function that may have a different pass rate at each value. Given many values
- * (about thirty), the step function follows the noise so closely that even a correct curve would be rejected.
+ * The test rejects the curve if a step function, with one step per value, fits much better. Without merging, the step
+ * function could have so many steps (about thirty) that it would fit the noise, and even a correct curve would be
+ * rejected.
  */
 const POOL_WIDTHS = 0.5;
 /**
@@ -105,23 +106,24 @@ const POOL_WIDTHS = 0.5;
  */
 const SEARCH_ITERATIONS = 12;
 /**
- * When the logistic curve is refitted to compute the confidence interval, it may be at most this many times as steep as
- * the curve from `fitCurve`.
+ * The maximum slope of the logistic curves that are tried when computing the threshold's confidence interval, as a
+ * multiple of the slope that `fitCurve` found.
  */
 const MAX_SLOPE = 20;
 
 /**
- * Returns a confidence interval for the threshold, assuming that the pass rate follows a logistic curve. The threshold
- * is the parameter value at which the pass rate equals `probability`. This needs fewer runs than `thresholdInterval`,
- * which assumes only a falling pass rate.
+ * Returns a confidence interval for the threshold: the parameter value at which the pass rate equals `probability`. It
+ * assumes that the pass rate follows a logistic curve, so it needs fewer runs than `thresholdInterval`. The method is
+ * profile likelihood (Williams, "Interval estimation of the median lethal dose", Biometrics 1986).
  *
- * The method is profile likelihood (Williams, "Interval estimation of the median lethal dose", Biometrics 1986). The
- * search checks the interval repeatedly, so the error probability is halved: a `confidence` of 95% gives a 97.5%
- * interval.
+ * A `confidence` of 95% gives a 97.5% interval. This compensates for the search stopping as soon as the interval is
+ * narrow enough, which favors intervals that are narrow by chance.
  *
  * `point` and `width` are the threshold and curve width from an initial fit. Only the trials near `point` are used.
- * Returns undefined if they deviate from a logistic curve, or if the interval extends beyond them. `trials` must be
- * sorted by parameter value.
+ *
+ * @param trials - Must be sorted by parameter value.
+ * @returns Undefined if the trials near `point` deviate from a logistic curve, or if the interval extends beyond those
+ *   trials.
  */
 export function curveInterval(
   trials: readonly Trials[],
@@ -144,8 +146,10 @@ export function curveInterval(
 }
 
 /**
- * Returns the log-likelihood of the best decreasing logistic curve that has the given logit at `at`. Finds the slope by
- * bisection on the derivative.
+ * Measures how well the trials support a threshold at the parameter value `at`. It fits a decreasing logistic curve to
+ * the trials, with the log odds of passing fixed to `logit` at that value, and returns the fit's log-likelihood.
+ *
+ * Only the curve's slope is free. Bisection finds the slope at which the derivative of the log-likelihood is zero.
  */
 function profileLogLikelihood(trials: readonly Trials[], at: number, width: number, logit: number): number {
   const points = trials.map((one) => ({ x: (at - one.at) / width, passed: one.passed, runs: one.runs }));

@@ -29,8 +29,9 @@ const MIN_PROBABILITY = 0.95;
 /** Number of runs per batch. An unsafe candidate is usually rejected within the first few runs. */
 const BATCH_SIZE = 16;
 /**
- * A parameter value is rejected as unsafe once ln(P(results | safe) / P(results | unsafe)) falls to this level. If 95%
- * of the runs must pass, "unsafe" means that 5% fail, and "safe" means that a tenth as many (0.5%) fail.
+ * A candidate parameter value is rejected once the log-likelihood ratio of its runs, ln(P(results | safe) / P(results |
+ * unsafe)), falls to this number. At −1, the results are about 2.7 times as likely for an unsafe value as for a safe
+ * one. `SafeValueSearch` defines the two hypotheses.
  */
 const REJECT_BELOW = -1;
 
@@ -43,25 +44,24 @@ export function safeProbability(share: number): number {
 }
 
 /**
- * Searches for a safe parameter value: one at which the user's condition holds in nearly all runs. It starts near the
- * threshold, on the side where the condition holds. After each rejected candidate, it moves farther from the threshold,
- * in steps that double.
+ * Searches for a safe parameter value: one at which the user's condition holds in nearly all runs, such as 95%. It
+ * starts near the threshold, on the side where the condition holds. After each rejected candidate, it moves farther
+ * from the threshold, in steps that double.
  *
- * Each candidate is tested with fresh runs, using Wald's sequential probability ratio test on two hypotheses:
+ * Each candidate must pass two tests:
  *
- * - Unsafe: runs fail at the highest allowed rate, such as 5%.
- * - Safe: runs fail at a tenth of that rate.
+ * 1. Wald's sequential probability ratio test on fresh runs. For a target of 95%, it decides between a failure rate of
+ *    5% ("unsafe") and a tenth of that, 0.5% ("safe").
+ * 2. A check that the condition also holds in much longer runs.
  *
  * At 95% confidence, the risk of accepting an unsafe value is 2.5% for the first candidate, 1.25% for the second, and
- * so on. The total risk thus stays below 5%. An accepted candidate is still rejected if the condition fails in much
- * longer runs.
+ * so on. The total risk thus stays below 5%.
  */
 export class SafeValueSearch {
   readonly #plan: ThresholdPlan;
   readonly #probability: number;
   /**
-   * The direction in which to move the varied parameter so that the condition holds more often: −1 for lower values, 1
-   * for higher ones.
+   * The direction in which to move the varied parameter so that more runs pass: −1 for lower values, 1 for higher ones.
    */
   readonly #direction: number;
   #stride: number;
@@ -78,9 +78,9 @@ export class SafeValueSearch {
     this.#direction = isFalling ? -1 : 1;
     this.#errorProbability = (1 - confidence) / 2;
     const [edge, far] = isFalling ? [low ?? range.low, range.high] : [high ?? range.high, range.low];
-    // `margin` is how far from the threshold the fitted logistic curve predicts that nearly all runs pass. The curve is
-    // meaningless if the condition holds over the whole range. In that case, the last value known to pass (`edge`) is
-    // the very end of the range (`far`).
+    // `margin` is the distance from the threshold to a value at which nearly all runs should pass, according to the
+    // fitted logistic curve. It is 0 if runs pass over the whole range (`edge === far`), because the curve is then
+    // meaningless.
     const margin =
       edge === far ? 0 : width * (logitOf(1 - (1 - this.#probability) / 5) - logitOf(probability));
     const distance = Math.min(
@@ -148,9 +148,9 @@ export class SafeValueSearch {
     this.#longRuns = undefined;
     const { low, high } = this.#plan.range;
     const remaining = this.#direction < 0 ? this.#candidate! - low : high - this.#candidate!;
-    // `remaining` is the distance to the end of the range that the search is moving toward. Cover at most half of it
-    // per step, until the last eighth of the range, so that the end is tried last. An extreme value, such as a request
-    // rate of 0, can be a useless recommendation or give runs without a verdict.
+    // Approach the end of the parameter's range gradually, so that the extreme value is tried last. An extreme value,
+    // such as a request rate of 0, can be a useless recommendation or give runs without a verdict. Each step covers at
+    // most half of the remaining distance, until that distance is down to an eighth of the range.
     const stride = remaining > (high - low) / 8 ? Math.min(this.#stride, remaining / 2) : this.#stride;
     const next = this.#rounded(this.#candidate! + this.#direction * stride);
     this.#candidate = next === this.#candidate ? undefined : next;

@@ -17,11 +17,11 @@ export interface ThresholdInterval {
  * "Likelihood ratio tests for monotone functions" (Annals of Statistics 2001), and for values on a grid, Tang, Banerjee
  * & Kosorok (2012).
  *
- * The interval is conservative in three ways:
+ * The interval errs on the wide side in three ways:
  *
- * - The papers derive different distributions for the test statistic. The one with the larger critical value is used:
- *   χ² with one degree of freedom.
- * - A `confidence` of 95% gives a 97.5% interval, because the search uses earlier results to choose values and to stop.
+ * - The test uses the χ² distribution with one degree of freedom, the more conservative of the options in these papers.
+ * - A `confidence` of 95% gives a 97.5% interval. The test assumes runs that were planned in advance, but the search
+ *   picks values and stops based on earlier results.
  * - Runs without a verdict count as failures for `low` and as passes for `high`.
  */
 export function thresholdInterval(
@@ -105,9 +105,11 @@ export function fallingBlocks(trials: readonly Trials[]): readonly Block[] {
 }
 
 /**
- * Returns the binomial log-likelihood of groups of runs. Each group is assumed to pass at its observed rate, clamped to
- * the given bounds. If the observed rates fall from group to group, this is the highest likelihood that any falling
- * rates within those bounds can reach.
+ * Returns the binomial log-likelihood of groups of runs, assuming that each group's true pass rate is its observed
+ * rate, clamped to the given bounds.
+ *
+ * Callers use the bounds to test a hypothesis such as "all of these groups pass at least half of the time". A group
+ * that passed 3 of 10 runs is then scored at a rate of 0.5, which lowers the result.
  */
 export function logLikelihood(blocks: readonly Block[], lowerBound = 0, upperBound = 1): number {
   let sum = 0;

@@ -78,7 +78,10 @@ export interface ThresholdResult extends Scope {
    * enough to be valid whether these runs would have passed or failed.
    */
   readonly undecided: number;
-  /** The reason that the most recent undecided run could not decide the condition. */
+  /**
+   * Explains why a run could not tell whether the user's condition held. If there are several such runs, it describes
+   * the latest.
+   */
   readonly undecidedReason?: string;
   /**
    * Number of runs that were repeated with a longer duration, because they ended before the system had recovered or
@@ -120,8 +123,8 @@ interface Probe {
 const SCAN_VALUES = 9;
 const SCAN_RUNS = 4;
 /**
- * Number of additional runs at each value where the initial scan suggests that the pass rate is not monotonic. These
- * runs distinguish chance from a second threshold.
+ * Number of additional runs at each parameter value where the initial scan found the pass rate going against the
+ * overall trend. These runs show whether that was noise or the pass rate really reverses direction.
  */
 const RESCAN_RUNS = 12;
 /**
@@ -140,15 +143,14 @@ const WIDE_RUNS = 8;
 const NARROW_RUNS = 16;
 const BATCH_GROWTH = 0.1;
 /**
- * Keeps new runs far enough from the estimated threshold to reveal how steeply the pass rate changes. This minimum
- * distance applies if the pass rate follows a logistic curve, and is a multiple of that curve's scale parameter,
- * `width`.
+ * The minimum distance between the estimated threshold and the parameter values to try next, as a multiple of the
+ * fitted logistic curve's `width`. Closer values would reveal little about the curve's slope. Used only when the pass
+ * rate fits a logistic curve.
  */
 const MIN_OFFSET_WIDTHS = 0.5;
 /**
- * Sets the number of runs reserved for the search's final recommendation, a parameter value at which nearly all runs
- * pass. The reserve is `SAFE_RESERVE / allowedFailureRate`, such as 15 / 5% = 300 runs. Testing one candidate value
- * takes up to about a third of that.
+ * Divided by the allowed failure rate, this gives the number of runs to reserve for finding a parameter value at which
+ * nearly all runs pass. For example, 15 / 5% = 300 runs, which is enough to test about three candidate values.
  */
 const SAFE_RESERVE = 15;
 /**
@@ -164,15 +166,15 @@ const RECHECK_RUNS = 32;
 const CLEAR_MAJORITY = 0.75;
 
 /**
- * Searches for the parameter value up to which, or from which, a condition holds with a given probability. It has four
+ * Searches for the threshold: the parameter value at which a condition holds with a given probability. It has four
  * stages:
  *
  * 1. Scan the whole range.
- * 2. Narrow the threshold's confidence interval by trying pairs of values, one on each side of the estimate. They lie
- *    about half the interval's width away, where runs are most informative. Both get the same number of runs, because
- *    dropping one as soon as its result looks clear would make the interval less reliable.
- * 3. Look for a safe value, one at which nearly all runs pass (see `SafeValueSearch`). If a run failed at a value that
- *    should be even safer, rerun that value to test whether the pass rate is monotonic.
+ * 2. Narrow the threshold's confidence interval by trying pairs of values, one on each side of the estimate. Runs are
+ *    most informative near the ends of the interval. Both values get the same number of runs, because dropping one as
+ *    soon as its result looks clear would make the interval less reliable.
+ * 3. Find a safe value, one at which nearly all runs pass (see `SafeValueSearch`). Then recheck any failures on its far
+ *    side, such as a failure at a load of 50 when 100 is safe.
  * 4. Check the safe value and both sides of the threshold with much longer runs.
  *
  * Each run has its own seed, so the runs are independent, and the next values depend only on the results.
@@ -195,7 +197,8 @@ export class ThresholdSearch implements Experiment {
   /** The current estimate of the threshold, with its confidence interval. */
   #estimate: ThresholdEstimate | undefined;
   /**
-   * The search for a safe value, which starts once the threshold is located. `#estimate` no longer changes after that.
+   * The search for a parameter value to recommend, at which nearly all runs pass. It starts once the threshold is
+   * located, and `#estimate` no longer changes after that.
    */
   #safe: SafeValueSearch | undefined;
   #undecidedReason: string | undefined;
@@ -209,7 +212,7 @@ export class ThresholdSearch implements Experiment {
    */
   #probe: Probe | undefined;
   /**
-   * The parameter values on each side of the threshold that are verified with runs much longer than the scenario's
+   * The final checks, which rerun a parameter value on each side of the threshold for much longer than the scenario's
    * duration. Undefined until all other runs are done.
    */
   #probes: readonly Probe[] | undefined;
@@ -281,9 +284,9 @@ export class ThresholdSearch implements Experiment {
     const trials = this.#sorted(this.#probe === undefined ? pending : []);
     const located = this.#safe === undefined ? this.#locate(trials) : this.#estimate;
     const estimate = located && reconcile(located, trials, this.#plan);
-    // A run has no verdict if the system is unhealthy even without the fault, and its message then tells the user to
-    // fix the scenario. Remove that advice if other runs passed. The scenario is then fine, and the parameter value is
-    // the cause.
+    // If any run passed, remove the advice to fix the scenario from `undecidedReason`. A run gives that advice when the
+    // system is unhealthy even without the fault. But a passing run shows that the scenario is fine and that only some
+    // parameter values cause the problem.
     const undecidedReason = trials.some(({ passed }) => passed > 0)
       ? this.#undecidedReason?.replace(BASELINE_ADVICE, "")
       : this.#undecidedReason;
@@ -328,8 +331,8 @@ export class ThresholdSearch implements Experiment {
    */
   #nextProbe(): Probe | undefined {
     const estimate = this.#estimate;
-    // Skip the extra-long runs if the condition is a boolean metric, such as `recovered`. They are meant for conditions
-    // such as a latency limit, which are measured over the run's duration and so can change with it.
+    // Skip the extra-long runs if the condition is a boolean metric, such as `recovered`. Extra-long runs are for
+    // conditions such as `metric(latency p99) < 50`, whose verdict can depend on how long the metric is measured.
     if (this.#plan.condition.kind === "metric" || estimate === undefined) return undefined;
     if (this.#reversal(estimate) !== undefined) return undefined;
     const check = this.#safe?.longRuns;
@@ -361,8 +364,8 @@ export class ThresholdSearch implements Experiment {
     if (kind !== "found") return [];
     const below = trials.filter(({ at }) => at <= low).toReversed();
     const above = trials.filter(({ at }) => at >= high);
-    // Longer runs are meant to reveal whether a value that passes at the normal duration fails later. If that has
-    // already happened to a supposedly safe value, there is no need to test another passing value.
+    // Skip the passing side if the longer runs have already overturned a result. The user then already knows that a
+    // value can pass in a normal run and fail in a longer one.
     const passingSide = this.#contradictions.length > 0 ? [] : isFalling ? below : above;
     return [...probe(passingSide, "holds"), ...probe(isFalling ? above : below, "fails")];
   }
@@ -445,11 +448,11 @@ export class ThresholdSearch implements Experiment {
   }
 
   /**
-   * Returns parameter values for extra runs if all runs so far passed, or all failed. In that situation, the search has
-   * had to guess which end of the range is closer to a threshold, and has mostly tried that end.
+   * Returns parameter values for extra runs if all runs so far passed, or all failed. Such results do not show which
+   * end of the range is closer to a threshold, so the search may have spent most of its runs at the wrong end.
    *
-   * In case the guess is wrong, the other end gets as many runs. If all runs passed, it also gets at least as many as
-   * are needed to show that it passes reliably.
+   * The neglected end is brought up to the same number of runs. If all runs passed, that number is at least enough to
+   * show a high pass rate, such as 59 runs for 95% at 95% confidence.
    */
   #balanceEnds({ trials }: ThresholdEstimate): readonly number[] {
     const { passed, runs } = pool(trials);
@@ -485,9 +488,9 @@ export class ThresholdSearch implements Experiment {
   }
 
   /**
-   * Returns the number of runs available for locating the threshold. Up to half of `maxRuns` is held back for the next
-   * stage, which confirms a parameter value at which nearly all runs pass. Nothing is held back if `maxRuns` is too
-   * small for that stage.
+   * Returns how many runs may be spent on locating the threshold. The rest of `maxRuns`, at most half, is reserved for
+   * finding a parameter value to recommend (see `SafeValueSearch`). If half of `maxRuns` is too little to test even one
+   * such value, all runs go to the threshold.
    */
   #thresholdBudget(): number {
     const { maxRuns, probability } = this.#plan;
@@ -551,8 +554,9 @@ function repeatValue(value: number, times: number): number[] {
 }
 
 /**
- * Restores the real pass counts in a `Reversal` (two groups of parameter values whose pass rates go against the trend).
- * `findReversal` expects a falling pass rate, so if the real rate rises, its input has passes and failures swapped.
+ * Returns a reversal (a place where the pass rate goes against its overall trend) with the actual pass counts from
+ * `trials`, for reporting. The reversal's own counts may have passes and failures swapped, because the analysis inverts
+ * a rising pass rate to make it fall.
  */
 function asMeasured({ lower, higher }: Reversal, trials: readonly Trials[]): Reversal {
   const measured = (some: readonly Trials[]): readonly Trials[] =>

@@ -72,8 +72,8 @@ export function unwrapList(text: string): string {
   if (match === null) return text;
   const start = match[0].length;
   const { listEnd, end } = findEnds(text, start);
-  // More text follows the object, so it is not a wrapper. The file is JSON Lines, and each line has its own array, such
-  // as the steps of a transaction.
+  // Leave the text unchanged if more follows the first object. The file is then JSON Lines, and the array is not the
+  // history but a field of its first entry, such as the steps of a transaction.
   if (text.slice(end).trim() !== "") return text;
   return match[0].replace(/[^\n]/g, " ") + text.slice(start, listEnd);
 }

@@ -62,7 +62,11 @@ function readLine(
   });
 }
 
-/** Returns whether a line has a process followed by a keyword, or only a process if the line was truncated. */
+/**
+ * Returns whether a log line records an operation, such as `0 :invoke :read nil`, as opposed to an ordinary log
+ * message. A line that was cut off after the process number also counts, so that it is reported as an error instead of
+ * being skipped.
+ */
 function looksLikeOperation(body: string, hasLogger: boolean): boolean {
   if (/^\s*(?:-?\d+|:[\w-]+)\s+:/.test(body)) return !/^\s*:[\w-]+\s+:/.test(body) || OPERATION.test(body);
   return hasLogger && /^-?\d+(?:\s*$|\t)/.test(body);
@@ -143,8 +147,11 @@ function requireType(type: string | undefined, offset: number): void {
 }
 
 /**
- * Parses the value and error columns. A lone keyword in the value column of a `fail` or `info` is the error. Jepsen
- * prints errors verbatim, so the error may be free text, in which case this returns false.
+ * Parses the value and error columns into `entry`. A lone keyword in the value column of a `fail` or `info` is the
+ * error.
+ *
+ * @returns Whether the entry is known to end on this line. False if the error is free text, such as a stack trace,
+ *   which may continue on the following lines.
  */
 function readValue(line: string, at: number, start: number, entry: RawEntry): boolean {
   if (line.slice(at).trim() === "") throw missingColumn(start + line.length, "value", "nil");

@@ -38,7 +38,7 @@ export class StepColumns {
   readonly #longestLists: Value[][] = [];
   readonly #others: Value[] = [];
 
-  /** All keys, in the form in which they appeared in the input. */
+  /** The distinct database keys that the stored transactions access, as they appeared in the input. */
   get keys(): readonly Value[] {
     return this.#keys;
   }
@@ -89,8 +89,11 @@ export class StepColumns {
   }
 
   /**
-   * Returns whether `element` matches index `at` of the key's longest list, extending that list if `at` is past its
-   * end. The caller must have matched all earlier elements.
+   * Helps to test whether a list that was read from `key` can be stored as a prefix of the longest list read from that
+   * key so far. Call it for each element in order, with the element's index in `at`.
+   *
+   * Returns false if the stored list has a different element at that index. If the stored list ends before that index,
+   * appends the element to it and returns true.
    */
   matchOrExtend(key: number, at: number, element: unknown): boolean {
     const longest = this.#longestLists[key]!;

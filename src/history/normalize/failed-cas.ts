@@ -4,14 +4,14 @@ import type { LocatedEntry } from "../entry.ts";
 const UNKNOWN_REASON = "no reason given";
 
 /**
- * Marks failed `cas` operations as ambiguous if the recorder does not log errors.
+ * Keeps a checker from mistaking a `cas` that failed during an outage for a failed comparison.
  *
- * Jepsen's `fail` means only that the operation did not take effect. A `cas` that failed without an error normally
- * proves more: the comparison failed, so the register held a different value. That inference is unsafe if reads or
- * writes also fail without an error, because the cause may be an outage, such as a node without a leader.
+ * A `cas` that failed without an error normally proves that the register held a different value. But if a read or write
+ * also failed without an error, the recorder evidently omits errors, so a `cas` may have failed for any reason. Each
+ * failed `cas` without an error then gets the error "no reason given".
  *
- * In that case, this function adds an "unknown reason" error to each failed `cas` that has none, and returns the first
- * failed non-`cas` entry without an error as `evidence`.
+ * @returns The entries, and as `evidence` the first non-`cas` entry that failed without an error. `evidence` is
+ *   undefined if no entry was changed.
  */
 export function markAmbiguousCasFailures(entries: LocatedEntry[]): {
   entries: LocatedEntry[];

@@ -22,8 +22,10 @@ export function hasIndependentKeys(entries: readonly LocatedEntry[]): boolean {
 }
 
 /**
- * Moves the first element of each pair into `key`. An invocation or `ok` without a pair is an error, which can happen
- * only when independent keys were requested explicitly.
+ * Splits values in the `[key value]` form of `jepsen.independent` into separate `key` and `value` fields.
+ *
+ * An invocation or `ok` with any other value is an error. That can happen only if the user forced this form with
+ * `--independent`.
  */
 export function splitIndependentKeys(
   file: string,

@@ -198,8 +198,9 @@ function isTransaction(raw: RawEntry): boolean {
 }
 
 /**
- * Returns whether the entry requires a value: the completion of a read or the invocation of a write. If a missing value
- * defaulted to null, every read from a recorder that uses other field names would appear to return null.
+ * Returns whether an entry must have a `value` field, as the completion of a read and the invocation of a write must.
+ * This catches files that store the value under another name, such as `result`, in which every read would otherwise
+ * appear to return null.
  */
 function needsValue(type: EntryType, f: string): boolean {
   if (type === "ok") return ["read", "get", "dequeue"].includes(f);

@@ -63,11 +63,10 @@ class TransactionEntry implements LocatedEntry {
 }
 
 /**
- * Moves a transaction entry's steps into the compact `StepColumns` storage if possible. Returns any other entry
+ * Moves a transaction entry's reads and writes into the compact storage `steps` if possible. Returns any other entry
  * unchanged.
  *
- * @param storedHandle - If the parser has already put this entry's steps into `steps`, the number that identifies them
- *   there.
+ * @param storedHandle - The transaction's handle in `steps`, if the parser has already stored it there.
  */
 export function storeStepsInColumns(
   entry: LocatedEntry,

@@ -84,8 +84,8 @@ export const MIN_LASTING_SUCCESSES = 20;
  */
 const MIN_HEALTHY_US = 4_000_000;
 /**
- * If the system is healthy for this long after the fault, the verdict cannot be "not recovered", even if the system
- * degrades again later, µs.
+ * The minimum length, in microseconds, of a healthy period after the fault that rules out the verdict "not recovered".
+ * The verdict is ruled out even if the system degrades again later.
  */
 const MIN_HEALTHY_PERIOD_US = 10_000_000;
 /** The number of time windows into which the run after the fault is divided when searching for a healthy period. */
@@ -181,10 +181,11 @@ export function normalSince(before: RecoveryEvidence): number | undefined {
 }
 
 /**
- * Describes when the degradation began, if that was before the last fault started. Returns undefined otherwise.
+ * Detects a system that was already degraded before its last fault started, so that the verdict does not blame that
+ * fault. Returns text such as "the system was already degraded before 30 s", or undefined if that is not the case.
  *
- * Only the client groups and systems that are still degraded at the end are considered. The description also names the
- * faults that occurred since the system was last normal, although they are not necessarily the cause.
+ * An earlier degradation counts only if the same client group or system is also degraded at the end of the run. The
+ * text may add the faults that preceded the degradation, although they are not necessarily its cause.
  */
 export function describeOnset(evidence: RecoveryEvidence): string | undefined {
   const degradedOwners = (stage: RecoveryEvidence): Finding["owner"][] =>
@@ -236,9 +237,9 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   const recovery = analyzeSignals(evidence);
   if (recovery.kind === "inconclusive") return recovery;
   const lastUs = recovery.kind === "recovered" ? faultEndUs + recovery.recoveryTimeUs : endUs;
-  // Find the faults that start during the recovery, since they may explain a relapse. There are some only if the user
-  // chose the start of the analysis, with the `from` option of a metric such as `recovery-time`. Otherwise,
-  // `faultEndUs` is the end of the last fault.
+  // Find the faults that start during the recovery, since they may explain a relapse. This list is normally empty,
+  // because the analysis starts after the last fault. But the user can start it earlier, with the `from` option of a
+  // metric such as `recovery-time`.
   const laterStartsUs = startsUs.filter((us) => us > faultEndUs && us < lastUs);
   const incident = findNewIncident(evidence, laterStartsUs);
   const symptoms = recovery.kind === "not-recovered" ? checkSignals(evidence) : [];
@@ -270,8 +271,10 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
 }
 
 /**
- * Returns the first time in `startsUs` (the start times of later faults) by which the system has already recovered from
- * the previous fault. Also returns how long that recovery took, counted from the end of the previous fault.
+ * Finds the first later fault that hits an already recovered system, and so begins a separate incident.
+ *
+ * @param startsUs - The start times of the faults that follow the fault being analyzed.
+ * @returns That fault's start time, and how long the recovery before it took, counted from `evidence.faultEndUs`.
  */
 function findNewIncident(
   evidence: RecoveryEvidence,
@@ -290,8 +293,8 @@ function findNewIncident(
  * increasingly long prefixes of the run, up to `toUs`, until one ends in a healthy period. Returns undefined if none
  * does.
  *
- * @param symptoms - The problems that the system has at the end of the run, if any. A period counts as healthy only if
- *   they are clearly milder during it.
+ * @param symptoms - The problems at the end of the run, such as a high failure rate. For an earlier period to count as
+ *   healthy, each of these problems must be clearly less severe in that period.
  */
 export function firstRecoveryTime(
   evidence: RecoveryEvidence,
@@ -306,9 +309,9 @@ export function firstRecoveryTime(
     endOfRaisedBacklogs(evidence),
     endOfStalledWork(evidence),
   );
-  // The loop below looks for a recovery in increasingly long time spans after the fault. A lull between two waves of
-  // retries could be mistaken for one. So make even the shortest span extend past the last retry, by at least a quarter
-  // of its length.
+  // Choose the shortest time span after the fault that the loop below examines. It must extend well past the last
+  // retry, so that a lull between two waves of retries is not mistaken for a recovery. For example, if retries go on
+  // for 30 s, the span is at least 40 s.
   const retriesUs = endOfRetries(evidence, toUs) - faultEndUs;
   const minSpanUs = Math.max(
     MIN_OBSERVATION_US,
@@ -331,9 +334,10 @@ export function firstRecoveryTime(
 }
 
 /**
- * Returns whether a time span that looks healthy has enough requests to prove it. Both of these must hold:
- * - The span is more than just the idle time between two failed requests.
- * - Each problem in `symptoms` is significantly milder in the span than at the end of the run. Problems without an
+ * Double-checks a time span that looks healthy, because it may just contain too few requests to show a problem. Returns
+ * true if both of these hold:
+ * - The span is not simply a gap between two failed requests of an infrequent operation type.
+ * - Each problem in `symptoms` is significantly less severe in the span than at the end of the run. Problems without an
  *   `isBetterIn` test are ignored.
  */
 function isHealthyPeriod(
@@ -366,13 +370,12 @@ function isIntermittent(evidence: RecoveryEvidence, symptoms: readonly Finding[]
  * Looks for a long healthy period from `fromUs` on, which is evidence against the verdict "not recovered". Returns a
  * description of the period, or undefined if there is none.
  *
- * Healthy periods are ignored in two cases:
- * - A fault is permanent. Recurring outages then show that the system cannot cope with it.
- * - A backlog keeps growing.
+ * Always returns undefined under a permanent fault, because outages that keep recurring then show that the system does
+ * not tolerate the fault.
  *
  * @param observedUs - The time observed after the fault. The longer it is, the longer the healthy period must be.
- * @param mayGrowAnyway - Set if the system is also degraded without faults. A healthy period then counts even if a
- *   backlog keeps growing.
+ * @param mayGrowAnyway - Whether to accept a healthy period even if a backlog keeps growing. Set it if the system is
+ *   also degraded without faults.
  */
 export function describeHealthyPeriod(
   evidence: RecoveryEvidence,
@@ -412,8 +415,8 @@ function findHealthyWindow(
   endsUs: readonly number[],
   spanUs: number,
 ): number | undefined {
-  // Similar client groups are normally merged and analyzed as one. If only one of them is degraded, the others can hide
-  // that in a time span as short as `spanUs`. So also check each degraded group on its own.
+  // Similar client groups are normally merged and analyzed as one. A short window has few requests, so the failures of
+  // one degraded group can pass for noise in the merged counts. So also check each degraded group on its own.
   const groups = evidence.groups.flatMap((group) => [group, ...findDegradedMembers(group, evidence)]);
   const separated = { ...evidence, groups };
   return endsUs.find((toUs) => {
@@ -470,11 +473,13 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
     states.flatMap((wanted) => [...findings, pendingEvents].filter(({ state }) => state === wanted));
   const degraded = inState("degraded", "growing");
   const [blamed] = withOutages(findings, evidence);
-  // Some operation may be unable to succeed because a system that it needs is down. In that case, neither an improving
-  // trend nor a pending timer can bring a recovery. A later step confirms this by simulating past the end of the run.
+  // Check whether some operation cannot succeed because a system that it needs is down. If so, ignore improving trends
+  // and pending timers below, because they cannot bring a recovery. The resulting verdict is later verified by
+  // simulating past the end of the run.
   const isBlocked = blamed?.outage.isRequired === true;
-  // A backlog without a trend (`wandering`) might still drain by chance, so it normally makes the verdict inconclusive.
-  // The exception is a permanent fault under which every request fails. Draining a backlog would not fix that.
+  // Look for a sign that the system may still recover, which makes the verdict "inconclusive" instead of "not
+  // recovered". A backlog without a trend (`wandering`) is such a sign, because it might drain by chance. Disregard it
+  // if another backlog is growing, or if every request fails under a permanent fault.
   const isTotalOutage =
     evidence.hasLastingFault && countRequests(evidence, faultEndUs, Infinity, "succeeded") === 0;
   const [improvement] =
@@ -483,10 +488,11 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
       : inState("draining", "improving", "wandering");
   const [symptom] = [...degraded, ...abnormal];
   if (improvement !== undefined && symptom!.advice === undefined && !isBlocked) {
-    // Choose the symptom that the verdict's explanation starts with. `improvement` may be a backlog that shrinks only
-    // because its work moves to another queue. So prefer, in this order:
+    // One measurement (`improvement`) suggests that the system may still recover, but it can mislead: a backlog may
+    // shrink only because its work moves to another queue. So start the verdict's explanation with the first of these
+    // that exists:
     // 1. A growing backlog.
-    // 2. An abnormal measurement of the system that `improvement` belongs to.
+    // 2. An abnormal measurement of the same system as `improvement`.
     // 3. `improvement` itself.
     const isOfSystem = evidence.systems.some(({ name }) => name === improvement.owner);
     const main =
@@ -565,8 +571,9 @@ function withOutages(
 /**
  * Checks whether goodput, latency and every backlog have returned to their levels from before the fault.
  *
- * If another fault starts during the recovery, the checks are repeated from the end of that fault, and so on. A single
- * pass would dismiss the later fault's effect as random variation or as unrelated to any fault.
+ * If another fault starts during the recovery, the checks are repeated from the end of that fault, and so on. This is
+ * needed because the checks are most sensitive just after the fault that they start from, and can dismiss a later peak
+ * as noise.
  */
 function checkSignals(evidence: RecoveryEvidence): Finding[] {
   const findings = checkSignalsAfterFault(evidence);
@@ -603,14 +610,14 @@ function checkSignalsAfterFault(evidence: RecoveryEvidence): Finding[] {
       ...(system.isAsync ? [checkLoss(system, evidence)] : []),
     ]),
   ];
-  // Look for growing queues at CPUs, disks and links. Skip this if a system's own backlog is already growing, because
-  // that usually reports the same overload. A growing replication backlog is no reason to skip, because it does not
-  // show which resource is overloaded.
+  // Look for growing queues at CPUs, disks and links, unless the overload has already shown up as a growing backlog.
+  // The replication backlogs of `stores` do not count here, because they do not reveal which resource is overloaded.
   const stores = new Set(systems.filter(({ isReplicated }) => isReplicated).map(({ name }) => name));
   if (!findings.some(({ state, owner }) => state === "growing" && !stores.has(owner!)))
     findings.push(...checkEach(systems, (system) => checkWaits(system, evidence)));
-  // If nothing is wrong so far, look for queued work that the checks above can miss. Otherwise, these checks would only
-  // repeat a known problem, because every queued request also counts as in flight at its client.
+  // As a last resort, look for hidden queues: requests in flight at the clients, and work that is still draining from
+  // CPUs, disks and links. Skip this if a problem has already been found, because it would usually be reported a second
+  // time.
   if (!findings.some(isAbnormal))
     findings.push(
       ...checkEach(groups, (group) => checkClientBacklog(group, evidence)),
@@ -724,7 +731,10 @@ function baselineRequestsPerUs(evidence: RecoveryEvidence): number {
   );
 }
 
-/** Returns the gap in traffic that begins at `sinceUs`, if no request starts for an unusually long time. */
+/**
+ * Returns the gap in traffic from `sinceUs` until the next request starts. Returns undefined unless the gap exceeds 2 s
+ * and would have held more than 20 requests at the rate from before the fault.
+ */
 export function findSilence(evidence: RecoveryEvidence, sinceUs: number): Silence | undefined {
   const fromUs = Math.ceil(sinceUs / REQUEST_BIN_US) * REQUEST_BIN_US;
   const nextUs = evidence.groups
@@ -739,8 +749,8 @@ export function findSilence(evidence: RecoveryEvidence, sinceUs: number): Silenc
 }
 
 /**
- * Returns when closed-loop clients stop being blocked, given that the system appears to have recovered at the time
- * `fromUs`. Returns `fromUs` itself if they are sending or merely idle.
+ * Postpones an apparent recovery at the time `fromUs` if closed-loop clients were still blocked then. Returns the time
+ * at which they were unblocked, or `fromUs` if they were sending or merely idle.
  *
  * Clients that are waiting for responses send nothing. Without traffic, goodput, latency and backlogs all look normal,
  * so that wait must not be mistaken for a recovery.
@@ -767,9 +777,10 @@ export function countRequests(
 }
 
 /**
- * Returns an inconclusive verdict for an abnormal measurement, and recommends a longer run. If the measurement has no
- * trend and no timer or fault is pending, a longer run may be inconclusive too. The verdict's `plateau` field is then
- * set.
+ * Returns an inconclusive verdict for an abnormal measurement, and recommends a longer run.
+ *
+ * Sets the verdict's `plateau` field if the measurement has no trend and no timer or fault is pending. That field warns
+ * that a longer run may not help.
  */
 function undecided(evidence: RecoveryEvidence, { state, isAsync }: Finding, reason: string): Recovery {
   const isPlateau = (state === "wandering" || state === "unclear") && evidence.pendingAction === undefined;

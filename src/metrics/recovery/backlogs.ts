@@ -35,32 +35,36 @@ import {
 } from "./trend.ts";
 
 /**
- * A backlog counts as normal if it is as short as before the fault in at least this fraction of its recent samples. A
- * small fraction is enough, because an overloaded queue never gets that short.
+ * For a backlog to count as normal again, at least this fraction of its recent samples must be within its range from
+ * before the fault. A small fraction is enough, because an overloaded queue never gets that short.
  */
 const MIN_NORMAL_FRACTION = 0.1;
 /**
- * Under a fault that never ends, a backlog counts as normal only if at least this fraction of its recent samples is at
- * the level from before the fault. The fraction is higher than `MIN_NORMAL_FRACTION`, because such a fault can leave a
- * queue slightly overloaded but still short from time to time.
+ * Under a permanent fault, at least this fraction of a backlog's recent samples must be within its range from before
+ * the fault. This is stricter than for a temporary fault. A permanent fault can cause a slight overload, in which the
+ * queue is still short occasionally.
  */
 const MIN_NORMAL_FRACTION_IF_LASTING = 0.6;
 
 /**
- * How far ahead a backlog's trend is extrapolated to decide whether the backlog is stuck. If the run continues for 10 s
- * after the fault, the trend is extrapolated for 200 s. The unit is a block: those 10 s consist of 2 × `BLOCKS` blocks.
+ * To decide whether a backlog will ever drain, its trend is extrapolated for 20 times as long as the run continues
+ * after the fault. This is that horizon, counted in the intervals ("blocks") over which samples are averaged. The time
+ * after the fault is 2 × `BLOCKS` such intervals long.
  */
 const HORIZON_BLOCKS = 20 * 2 * BLOCKS;
-/** A backlog counts as pinned at its size limit if it stays above this fraction of its peak. */
+/**
+ * A backlog that never falls below this fraction of its peak is assumed to be a full queue that will stay full. The
+ * peak stands in for the queue's size limit.
+ */
 const MIN_PINNED_FRACTION = 0.7;
 /**
- * A queue with a size limit below this value counts as small. A small queue can go from full to empty by chance, so it
- * counts as stuck only if it is almost always full.
+ * A full queue with fewer items than this can empty by chance. Its backlog therefore counts as permanent only if the
+ * queue is full nearly all the time.
  */
 const SMALL_BOUND = 100;
 /**
- * The smallest backlog that a run's verdict mentions when there are no measurements from before a fault to compare it
- * with. A busy queue can reach smaller lengths by chance.
+ * Backlogs with fewer items than this are not reported for their size or growth alone, because a healthy but busy queue
+ * can get that long by chance.
  */
 export const MIN_REPORTED_BACKLOG = 50;
 /** A run's verdict mentions the queue at a CPU, a disk or a link only if it holds at least this much work, µs. */
@@ -72,14 +76,15 @@ export const MIN_REPORTED_WAIT_US = 100_000;
 const MIN_REMAINING_US = 1_000_000;
 
 /**
- * A queue counts as a standing backlog if it is nonempty in more than this fraction of its samples. A single server
- * with Poisson arrivals reaches this fraction at about 90% utilization.
+ * A queue that is nonempty in more than this fraction of its samples counts as persistently backed up. For scale, a
+ * single server with Poisson arrivals has requests waiting this often at about 90% utilization.
  */
 const MAX_WAITING_FRACTION = 0.75;
 
 /**
- * A queue counts as busy if it is nonempty in more than this fraction of its samples. A single server reaches this
- * fraction at 50% utilization, and a pool of 50 servers at about 90%.
+ * A queue that is nonempty in more than this fraction of its samples is busy enough to have random peaks, which could
+ * be mistaken for the effect of a fault. The fraction corresponds to 50% utilization for a single server, and about 90%
+ * for a pool of 50.
  */
 const MIN_BUSY_FRACTION = 0.25;
 
@@ -168,9 +173,9 @@ export function checkSystem(
     keepsUp && !hasTrend(level) && (isKnownBounded || isStationary(level) || isStationary(lag))
       ? { ...level, normal: Math.max(level.normal, 2 * mean(level.late) + 1 + slack) }
       : level;
-  // A replication backlog includes the updates that are merely in transit, and those are harmless. Updates that travel
-  // independently with a constant delay give a Poisson-distributed count. So treat the backlog as bounded if
-  // replication is progressing and the backlog varies about as little as such a count (`isUnqueued`).
+  // Even a healthy replication backlog is nonzero, because it includes updates that are still on the network. Accept
+  // such a backlog as bounded if replication is progressing and the backlog fluctuates only a little (`isUnqueued`).
+  // Updates that were waiting in a queue would make it fluctuate more.
   const isReplicating =
     system.isReplicated === true && system.completed.at(-1)! > system.completed.at(-waiting.late.length)!;
   const backlog = checkBacklog(
@@ -266,10 +271,9 @@ export function checkDraining(label: string, values: readonly number[], evidence
 }
 
 /**
- * Checks whether a gauge is still changing. Its level alone is ignored, so a high but steady gauge counts as normal.
- * Two trends are reported:
- * - Growth, which indicates an overload.
- * - A decline that has yet to get below `MIN_REPORTED_BACKLOG`, which indicates an unfinished recovery.
+ * Checks whether a gauge is still changing. A high but steady gauge counts as normal. Two cases are reported:
+ * - The gauge is growing, which indicates an overload.
+ * - The gauge is falling but is still at least `MIN_REPORTED_BACKLOG`, which indicates an unfinished recovery.
  */
 export function checkTrend(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
   const level = summarizeGauge(values, 0, evidence);
@@ -315,11 +319,11 @@ export function checkDrains({ waits }: SystemEvidence, evidence: RecoveryEvidenc
 }
 
 /**
- * Describes a queue that closed-loop clients keep from emptying. Returns undefined if there is none. Only the second
- * half of the time between the end of the fault and the end of the run is examined.
+ * Detects a system that is saturated by closed-loop clients. These clients slow down with the system, so saturation
+ * shows as a queue that rarely or never empties, instead of a growing one.
  *
- * Closed-loop clients slow down with the system, so a saturated system shows a constant backlog instead of a growing
- * one.
+ * Examines the second half of the time between the end of the fault and the end of the run. Returns a description of
+ * the queue, or undefined if there is none.
  */
 export function findSaturation(evidence: RecoveryEvidence): string | undefined {
   const { groups, systems } = evidence;
@@ -427,11 +431,12 @@ export function findGrowingInFlight(
 }
 
 /**
- * Returns whether the earliest requests all completed in the first half of the run. If so, the `inFlight` requests that
- * remain at the end are due to queueing and not to long service times.
+ * Returns whether the `inFlight` requests that remain at the end of the run are waiting in a queue, as opposed to
+ * simply taking very long to serve.
  *
- * For example, suppose that 2% of all requests remain. If 2% simply took very long to serve, about 5 of the first 250
- * would be among them, so the first 250 are examined.
+ * Requests that take very long would also occur at the start of the run, before any queue has formed. So this tests
+ * whether the run's first requests all completed by the middle of the run. It examines enough of them to expect 5 slow
+ * ones: if 2% of all requests remain, that is the first 250.
  */
 function hasServedFirst(byStart: RequestBins, inFlight: number, endUs: number): boolean {
   const { requests, succeeded, failed, lastEndUs } = byStart;
@@ -473,9 +478,9 @@ export function findLargeBacklog(
 }
 
 /**
- * Checks a backlog that is still large at the end of the run. It may be left over from an earlier overload, so it
- * counts as normal only if both of these hold:
- * - It was not already rising before the fault.
+ * Decides whether a backlog that is still large at the end of the run is a problem, even though it is in the same range
+ * as before the fault. It is accepted as normal only if both of these hold:
+ * - It was not rising before the fault. A rise would mean that the system was already overloaded then.
  * - It is bounded: it fluctuates around a fixed mean, or the clients are closed-loop and so limit their own requests.
  */
 function checkLargeBacklog(system: SystemEvidence, level: GaugeSummary, evidence: RecoveryEvidence): Finding {
@@ -508,8 +513,9 @@ export function findStandingBacklog(evidence: RecoveryEvidence): string | undefi
 }
 
 /**
- * Whether any queue is often nonempty in the last quarter of the time after the fault. Such a queue builds up by chance
- * from time to time, so a peak after the fault may be unrelated to the fault.
+ * Returns whether any queue is busy enough to build up by chance, so that a peak in its length may be unrelated to the
+ * fault. It tests how often each queue is nonempty in the last quarter of the time between the end of the fault and the
+ * end of the run.
  */
 export function hasBusyQueue(evidence: RecoveryEvidence): boolean {
   const { systems, faultEndUs, endUs } = evidence;
@@ -530,9 +536,8 @@ export function findFillingCache(
 }
 
 /**
- * Returns a warning about a rate limiter that is steadily using up its burst allowance and will therefore start to
- * reject requests. Returns undefined if there is none. It applies to a run without faults, and examines the trend in
- * the second half of that run.
+ * Examines the second half of a run without faults for a rate limiter that is steadily using up its burst allowance.
+ * Such a limiter will eventually reject requests. Returns a warning, or undefined if there is no such limiter.
  */
 export function findDrainingBurst(
   systems: readonly SystemEvidence[],
@@ -591,8 +596,8 @@ function isUnqueued({ late }: GaugeSummary): boolean {
 }
 
 /**
- * Work that arrives long after the fault shows how long work normally stays pending. Up to this multiple of its longest
- * wait counts as normal.
+ * The safety factor for deciding how long a message may normally stay pending. For example, if messages that arrive
+ * long after the fault wait up to 2 s, waits of up to 3 s are not blamed on the fault.
  */
 const LATER_LAG_FACTOR = 1.5;
 
@@ -614,11 +619,12 @@ function checkLag(
       description: `${signal} rose steadily ${span}, from ${first!} to ${last!} on average`,
     };
   }
-  // A write-behind cache reports lag for a flush only after the flush times out, which can be after the fault has
-  // ended. So lag that begins within `AFTERMATH_US` after the fault is also attributed to the fault.
+  // A write-behind cache counts a flush as overdue only once the flush has timed out, which can be after the fault has
+  // ended. So for these caches, also blame the fault for delays that first appear up to `AFTERMATH_US` after it.
   const affectedUs = faultEndUs + (system.defersWrites && !isLasting ? AFTERMATH_US : 0);
-  // Estimate how long work normally stays pending. The time before the fault may be too short to include the occasional
-  // slow message, so also use the work that arrives long after all faults have ended.
+  // Estimate the longest time that a message normally waits to be processed. The time before the fault may be too short
+  // to include the occasional slow message. So also measure the waits of messages that arrive long after all faults
+  // have ended (`laterUs`).
   const unaffectedUs = Math.max(lag.lateFromUs, Math.max(faultEndUs, endOfFaults(evidence)) + AFTERMATH_US);
   const laterUs = isLasting
     ? 0
@@ -629,9 +635,9 @@ function checkLag(
     LATER_LAG_FACTOR * laterUs,
     keepsUp ? 3 * Math.min(...lag.blocks) : 0,
   );
-  // When a permanent fault starts, new work can be delayed until the system adapts, for example by failing over. Count
-  // such a delay toward the recovery time only if it exceeds `peakUs`: three times the longest delay at the end of the
-  // run (the last quarter of the time after the fault).
+  // After a permanent fault starts, new messages can be held up until the system adapts, for example by failing over.
+  // Such a wait counts toward the recovery time only if it exceeds `peakUs`, which is three times the longest wait once
+  // the system has settled. The last quarter of the time after the fault is taken as settled.
   const peakUs = isLasting ? 3 * maximum(lag.late.slice(Math.floor(lag.late.length / 2))) : Infinity;
   const last = lag.after.findLastIndex(
     (lagUs, index) =>
@@ -644,8 +650,8 @@ function checkLag(
 }
 
 /**
- * The age of a system's oldest pending work counts as rising only if it increases by more than this factor during the
- * second half of the time after the fault. The means at the start and at the end of that half are compared.
+ * The age of a system's oldest pending work counts as rising only if it grows by more than this factor. For example, if
+ * the run continues for 20 s after the fault, the age around 20 s must be over 1.1 times the age around 10 s.
  */
 const MIN_LAG_RISE = 1.1;
 
@@ -692,8 +698,9 @@ function checkInFlight(label: string, values: readonly number[], evidence: Recov
   if (!isFarAboveBaseline(level)) return { state: "normal" };
   if (isGrowing(level)) return growingFinding(label, level);
   if (driftScore(level) < -3) return drainingFinding(label, level);
-  // Many requests in flight may be a backlog that could still drain, but only if some are queued. Without queueing,
-  // their number simply reflects the request rate and the latency (Little's law).
+  // The number of requests in flight is high and has no trend. If some of them are queued, the queue might still drain,
+  // so report that as a hint. Without queueing, the number simply reflects the request rate and the latency (Little's
+  // law).
   return !isUnqueued(level) && mayDrain(level, false, evidence)
     ? { ...wanderingFinding(label, level), isHint: true }
     : { state: "normal" };
@@ -760,8 +767,9 @@ function checkBacklog(
   const minFraction = evidence.isLasting ? MIN_NORMAL_FRACTION_IF_LASTING : MIN_NORMAL_FRACTION;
   const aftermath = countAftermath(evidence);
   const baselineMax = level.baselineState === "short" ? undefined : level.baselineMax;
-  // A run without faults may have too few initial samples to show the queue's normal length. In that case, treat the
-  // longest length in the second half of the analyzed time as normal.
+  // The user can measure a recovery from a chosen time even in a run without faults. There may be too few samples
+  // before that time to show the queue's normal length. In that case, use the queue's maximum over the second half of
+  // the remaining time.
   const ordinary =
     evidence.faults === 0 && baselineMax === undefined ? Math.max(normal, maximum(late)) : normal;
   const settled = settlingIndex(after, { normal: ordinary, baselineMax, aftermath }, evidence.isLasting);
@@ -773,8 +781,8 @@ function checkBacklog(
   );
   const isMostlyNormal =
     recent.length > 0 && recent.filter((value) => value <= normal).length >= minFraction * recent.length;
-  // A stable queue near its capacity is often long, but it keeps falling back to its usual length from before the
-  // fault. Split the recent samples into consecutive groups, and test whether that happens in each group.
+  // A stable queue near its capacity is long most of the time, but keeps returning to its length from before the fault.
+  // Accept it as normal if it returns at least once in each of several consecutive intervals late in the run.
   const isRecurrent =
     blocks.length > 0 && splitIntoBlocks(late).every((block) => block.some((value) => value <= normal));
   if (settled < after.length && (isMostlyNormal || isRecurrent)) {
@@ -794,13 +802,13 @@ function checkBacklog(
   const canDrain = mayDrain(level, isDropping, evidence);
   const isFlowing = !isDropping && standardDeviation(differences(late)) > 0;
   if (isFlowing && level.baselineState !== "steady") {
-    // A queue that was already growing before the fault indicates an overload only if its length then stays above
-    // normal. A queue that is flushed periodically also grows, but then empties.
+    // Suspect that the system was overloaded even before the fault if the queue was already growing, and is above
+    // normal in every late sample. Growth alone is not enough, because a queue that is flushed periodically also grows.
     const hasRisen = level.baselineState === "rising";
     const state = canDrain ? "wandering" : "unclear";
     const staysHigh = hasRisen && late.every((value) => value > normal);
-    // The queue was growing before the fault, but that may have been chance. Attribute its current length to that
-    // earlier growth only if it was already long when the fault started.
+    // If the queue was still short when the fault started, its growth before the fault may have been chance. In that
+    // case, do not report that growth as the cause of the current backlog.
     if (staysHigh && level.beforeFault < Math.max(MIN_REPORTED_BACKLOG, mean(late) / 4))
       return { ...wanderingFinding(label, level), state };
     return {
@@ -820,9 +828,11 @@ function checkBacklog(
 }
 
 /**
- * Whether a backlog's peak just after the fault is routine, such as a periodic batch. The peak consists of the first
- * `samples` samples after the fault. It is routine if the backlog gets at least as high both before the fault and in
- * the second half of the time after it.
+ * Returns whether the backlog has similar peaks at other times, for example from a periodic batch job, so that its peak
+ * just after the fault is not due to the fault. The backlog must get at least as high both before the fault and late in
+ * the run.
+ *
+ * @param samples - The duration of the peak, as a number of samples from the end of the fault.
  */
 function isRoutine({ after, late, baselineMax }: GaugeSummary, samples: number): boolean {
   const peak = after.slice(0, samples);
@@ -836,9 +846,9 @@ function isRoutine({ after, late, baselineMax }: GaugeSummary, samples: number):
 /**
  * Returns the index of the sample at which the backlog caused by the fault has fully drained.
  *
- * The backlog is within its normal range from index `settled` on, but that range is generous, so it may still be
- * draining. It has fully drained once it is down to `strictNormal` or to its length just before the fault, whichever is
- * higher.
+ * `settled` is the index at which the backlog reentered its normal range. That range is wide, so the backlog can still
+ * hold work from the fault at that point. This function continues to the first sample that is within a tighter limit:
+ * the higher of a conservative estimate of the normal length (`strictNormal`) and the length just before the fault.
  */
 function endOfDrain(
   { after, strictNormal, beforeFault, baselineMean }: GaugeSummary,
@@ -869,9 +879,9 @@ export function endOfRaisedBacklogs(evidence: RecoveryEvidence): number {
 }
 
 /**
- * A permanent fault can hold up messages or flushes until the system adapts to it. Returns the time, in microseconds,
- * by which that delayed work has completed. `firstRecoveryTime` must analyze the run at least this far, or it could
- * overlook the delay.
+ * Returns the time, in microseconds, at which the system has finished the work that a permanent fault stalled, such as
+ * messages that had to wait for a failover. `firstRecoveryTime` must analyze the run at least this far, or it could
+ * overlook the stall.
  */
 export function endOfStalledWork(evidence: RecoveryEvidence): number {
   return maximum(
@@ -883,8 +893,8 @@ export function endOfStalledWork(evidence: RecoveryEvidence): number {
 }
 
 /**
- * Returns whether a backlog could drain by chance, down to its length from before the fault. Applies to a backlog
- * without a clear trend.
+ * Returns whether a backlog that is high but has no clear trend might still drain through random fluctuation. If it
+ * might, it is too early for the verdict "not recovered".
  */
 function mayDrain(level: GaugeSummary, isDropping: boolean, { isLasting }: RecoveryEvidence): boolean {
   const { late, blocks } = level;
@@ -902,8 +912,8 @@ function mayDrain(level: GaugeSummary, isDropping: boolean, { isLasting }: Recov
   if (!isDropping && fastest * HORIZON_BLOCKS < blocks.at(-1)! / 2) return false;
   const isFree = !isDropping && !isMeanReverting(level);
   if (isLasting) return isFree && blocks.at(-1)! < blocks[0]!;
-  // Even a queue that has reached its size limit can drain by chance, if the limit is small or the length sometimes
-  // dips well below it.
+  // A queue at its size limit is normally assumed to stay full. Still return true if the limit is small or the length
+  // sometimes dips well below it, because such a queue can empty by chance.
   const isSmallBound = peak < SMALL_BOUND && mean(late) < 0.95 * peak;
   return isFree || isSmallBound || late.some((value) => value < MIN_PINNED_FRACTION * peak);
 }
@@ -1003,10 +1013,11 @@ function driftScore({ blocks }: Pick<GaugeSummary, "blocks">): number {
 
 /**
  * Summarizes a backlog, or the age of pending work, like `summarizeGauge`, but handles a system that was already
- * overloaded before the fault.
+ * overloaded before the fault. The samples from before the fault then do not show which values are normal, so later
+ * samples are used.
  *
- * For example, if the backlog was 500 before the fault and settles at 10 afterward, the normal range is based on 10. If
- * that backlog is still draining at the end, the normal range is based on 0.
+ * For example, if the backlog was 500 before the fault and settles at 10 afterward, 10 is taken as its normal level. If
+ * it is still falling at the end of the run, its final level is unknown, so 0 is assumed.
  */
 function summarizeBacklog(
   values: readonly number[],
@@ -1030,8 +1041,10 @@ function summarizeBacklog(
 
 /**
  * Returns the time, in microseconds, at which a backlog that already existed before the fault has drained. Returns 0 if
- * there was no such backlog. An analysis that stops before this time sees only the high level, and so mistakes it for
- * normal.
+ * there was no such backlog.
+ *
+ * `firstRecoveryTime` must analyze the run at least this far. Otherwise it would see a long queue both before and after
+ * the fault, and would take that length as normal.
  */
 export function endOfEarlierBacklog(evidence: RecoveryEvidence): number {
   const endsUs = evidence.systems.map(({ backlog }) => {
@@ -1059,8 +1072,9 @@ function summarizeGauge(values: readonly number[], slack: number, evidence: Timi
     faultStartUs,
   ].map((us) => indexAt(us, evidence));
   const half = values.slice(middle, end);
-  // The reference for normal values is usually the second half of the samples before the fault. If the last of those
-  // samples have a much lower mean, an earlier backlog was still draining, so use only the last samples.
+  // The gauge's normal level is usually measured over the second half of the time before the fault (`half`). If the
+  // mean of `half` is over four times the mean of its last quarter (`tail`), an earlier backlog was still draining, so
+  // use only `tail`.
   const tail = half.slice(-Math.max(MIN_BASELINE_SAMPLES, Math.ceil(half.length / 4)));
   const recent = mean(half) > 4 * mean(tail) + MIN_EXCESS ? tail : half;
   const whole = values.slice(first, end);
@@ -1069,9 +1083,10 @@ function summarizeGauge(values: readonly number[], slack: number, evidence: Timi
   const wasGrowing = whole[0]! >= MIN_REPORTED_BACKLOG && driftScore({ blocks: whole }) > 2;
   const isRising =
     wasGrowing || [recent, whole].some((some) => decline(some.toReversed(), 2) > mean(some) / 4 + 5);
-  // Choose the samples that define the gauge's normal level. If the gauge was rising before the fault, the latest ones
-  // are too high, so use the earliest. These normally begin at `baselineStartUs`. If the gauge was already large by
-  // then (`wasGrowing`), go back to the start of the run.
+  // Choose the samples that define the gauge's normal level:
+  // - If the gauge was steady before the fault, use the samples just before the fault.
+  // - If it was rising, those are too high, so use the first samples from `baselineStartUs` on.
+  // - If it was already large and growing at `baselineStartUs` (`wasGrowing`), use the first samples of the run.
   const start = wasGrowing ? 0 : first!;
   const baseline =
     isRising && recent.length >= MIN_BASELINE_SAMPLES

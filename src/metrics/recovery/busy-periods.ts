@@ -20,8 +20,8 @@ const MIN_BUSY_US = 2_000_000;
 /** A recovery time is reported as a range only if the uncertainty is at least this large, µs. */
 const MIN_UNCERTAIN_US = 1_000_000;
 /**
- * A queue can be back in its normal range while it still holds work caused by the fault. If draining that work would
- * add at least this fraction to the recovery time, the recovery time is reported as a range.
+ * A queue's length can look normal again while the queue still holds work caused by the fault. If draining that work
+ * would extend the recovery time by at least this fraction, the report gives both times, such as "after 20 s to 23 s".
  */
 const MIN_UNCERTAIN_FRACTION = 0.1;
 /**
@@ -33,10 +33,10 @@ const MAX_PEAK_FACTOR = 3;
 export const FAILURE_NOISE = 0.01;
 
 /**
- * Adds a range of possible recovery times (`busyPeriod`) to the verdict if the measured time is uncertain. The true
- * recovery can be:
- * - Earlier, if random arrivals and not the fault kept a queue long.
- * - Later, if a queue was back in its normal range but still held work caused by the fault.
+ * Adds a range of possible recovery times (`busyPeriod`) to the verdict if the measured time is uncertain. There are
+ * two sources of error:
+ * - The measured time is too long if a random burst of arrivals kept a queue long after the fault's effect was over.
+ * - The measured time is too short if a queue looked normal but still held work caused by the fault.
  *
  * Returns an inconclusive verdict if the backlog that the fault caused outlasts the run.
  */
@@ -79,7 +79,10 @@ export function withBusyPeriod(evidence: RecoveryEvidence, recovery: Recovered):
   return isHidden ? { ...recovery, busyPeriod: { signal: last.signal, fromUs: normalUs, toUs } } : recovery;
 }
 
-/** The samples of a backlog or of the wait for a resource. */
+/**
+ * The size of one queue over time: either the number of items in a system's backlog, or the waiting time at a CPU, disk
+ * or link.
+ */
 interface Queue {
   readonly signal: string;
   readonly values: readonly number[];
@@ -120,14 +123,14 @@ export function hasFailures(
 }
 
 /**
- * Determines how much of a queue's backlog the fault caused. The queue's normal behavior is taken from the healthy
- * periods at the start and end of the run.
+ * Determines until when a queue was long because of the fault, as opposed to random arrivals. The queue's normal
+ * behavior is taken from the healthy periods at the start and end of the run.
  *
- * @param control - The samples of the same queue in the run without the faults, if there is one.
+ * @param control - The samples of the same queue in a rerun without the faults, if there is one.
  * @returns
- * - `causedUntilUs`: the end of the backlog that is clearly due to the fault.
- * - `drainedUs`: when the queue first gets as short as in `control`, or `Infinity` if it never does.
- * - `emptyUs`: when the queue is next empty after `causedUntilUs`.
+ * - `causedUntilUs`: the time until which the queue is clearly long because of the fault.
+ * - `drainedUs`: the first time that the queue is as short as in the rerun, or `Infinity` if it never is.
+ * - `emptyUs`: the first time after `causedUntilUs` that the queue is empty.
  * - `isRandom`: whether random arrivals can explain some of the backlog during the recovery.
  */
 function attributeBacklog(
@@ -159,7 +162,8 @@ function attributeBacklog(
   };
   const isCaused = hasGrown || peak >= 0;
   const caused = isCaused ? firstAt(2 * mean(ordinary) + 1, peak + 1) : 0;
-  // Once the queue has emptied, all work caused by the fault is gone. Any backlog after that point has another cause.
+  // Select the samples that the fault cannot explain, to test below whether random arrivals can. They begin when the
+  // queue first empties, because all work caused by the fault is gone by then.
   const unexplained = during.slice(isCaused ? firstAt(0, caused) : 0);
   const drainedUs = (other: readonly number[]): number =>
     sampleTimesUs[values.findIndex((value, at) => at >= end + Math.max(0, peak) && value <= other[at]!)] ??

@@ -13,8 +13,9 @@ export interface RecoveryEvidence extends LastingEffects {
   /** The names of the client groups and systems that are analyzed together, because calls connect them. */
   readonly names: ReadonlySet<string>;
   /**
-   * Whether to measure a recovery for these client groups and systems. True if a fault or load change affects them, or
-   * if the user asked for a measurement with a metric's `from` option.
+   * Whether the client groups and systems in `names` have anything to recover from. True if a fault or load change
+   * affects them. Also true if the user chose a time to measure from, with the `from` option of a metric such as
+   * `recovery-time`.
    *
    * If false, fields such as `faultStartUs` are still set, but describe faults elsewhere in the topology.
    */
@@ -53,8 +54,8 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly startsUs: readonly number[];
   /**
    * The periods during which a fault, reconfiguration or load change is in force for the client groups and systems in
-   * `names`. Changes in a client's configured `rate` curve are included. A metric's `from` option, which empties
-   * `intervals`, leaves this list filled.
+   * `names`. Changes in a client's configured `rate` curve are included. Unlike `intervals`, this list is filled even
+   * if the user chose the time from which the recovery is measured.
    */
   readonly periods: readonly Pick<FaultInterval, "fromUs" | "toUs">[];
   /**
@@ -109,20 +110,19 @@ export interface RecoveryEvidence extends LastingEffects {
    */
   readonly matchesControlUs?: readonly [fromUs: number, toUs: number] | undefined;
   /**
-   * The time, in microseconds, from which requests still fail, but the run looks the same as a rerun without the
-   * faults. The remaining failures may be unrelated to the faults, so the recovery is reported as a range that starts
-   * here. If requests do not fail, `matchesControlUs` is set instead.
+   * The time, in microseconds, at which the run starts to look the same as a rerun without the faults, although some
+   * requests continue to fail. Those failures may be unrelated to the faults, so the recovery is reported as a range
+   * that starts here. If no requests fail, `matchesControlUs` is set instead.
    */
   readonly failsLikeControlFromUs?: number;
   /**
-   * The time, in microseconds, at which goodput, latency and backlogs first returned to normal before getting worse
-   * again. Set only if the system also degrades in a rerun without the faults. The relapse may then be unrelated to the
-   * faults, so this time may be the true recovery.
+   * The time, in microseconds, of a first recovery that was followed by a relapse. Set only if the system also degrades
+   * in a rerun without the faults, which suggests that the faults did not cause the relapse.
    */
   readonly firstNormalFromUs?: number;
   /**
-   * Returns the fraction of an operation's requests that fail at random, even in a healthy system. An outage counts as
-   * over once the failures that follow are no more frequent than this fraction explains.
+   * Returns the fraction of an operation's requests that fail at random, even in a healthy system. For example, if it
+   * is 1%, an outage counts as over once the failure rate is back at about 1%.
    */
   readonly randomFailureRate?: (group: string, operation: string) => number;
   /**
@@ -136,12 +136,13 @@ export interface RecoveryEvidence extends LastingEffects {
    */
   readonly longTails?: ReadonlyMap<string, LongTail> | undefined;
   /**
-   * The latencies from a rerun of the scenario without its faults (see `findNormalLatencies`). Set only if they are
-   * needed to decide whether the fault left requests or messages slower than normal for a while.
+   * The normal latencies, measured by rerunning the scenario without its faults (see `findNormalLatencies`). The rerun
+   * is made only if goodput, mean latency and backlogs have recovered but individual requests or messages still look
+   * slow.
    */
   readonly normalLatencies?: ReadonlyMap<string, NormalLatency> | undefined;
   /**
-   * Describes a reason that the fault's effect may not be visible yet at the end of the run. For example:
+   * Describes something that may still be hiding (masking) the fault's effect at the end of the run. For example:
    * - A retry budget has yet to run out.
    * - A cache is still answering for a system that is down.
    * - A queue delivers messages with a delay, so the affected ones have yet to reach their consumers.
@@ -150,9 +151,11 @@ export interface RecoveryEvidence extends LastingEffects {
     | { readonly description: string; readonly advice?: Advice; readonly isStoppedClient?: true }
     | undefined;
   /**
-   * For each client group or system, by name, the outage that best explains its failures. A system that is down maps to
-   * its own outage. Among dependencies that are down, one that makes some operation always fail is preferred, and then
-   * the one that is the fewest calls away.
+   * Maps the name of each client group or system to a dependency that is down, so that the verdict can name a cause. A
+   * system that is down maps to itself.
+   *
+   * If several dependencies are down, the one that is the fewest calls away is chosen. Dependencies without which some
+   * operation always fails take priority.
    */
   readonly outages: ReadonlyMap<string, Outage>;
 }
@@ -176,9 +179,9 @@ export interface FaultInterval {
   /** Whether this fault pauses only clients, which then send no requests. */
   readonly isClientPause: boolean;
   /**
-   * For a temporary reconfiguration or load reduction, an alternative interval that ends as soon as the change has
-   * taken full effect. It allows measuring the recovery from the moment that the change is made, instead of from the
-   * moment that it is reverted.
+   * A temporary reconfiguration or load reduction disturbs the system twice: when it is made and when it is reverted.
+   * `toUs` is the time of the revert. This field is a shorter interval that covers only making the change, so that the
+   * recovery from that first disturbance can be measured too.
    */
   readonly withoutUndo?: FaultInterval | undefined;
 }
@@ -311,13 +314,13 @@ export interface SystemEvidence {
    */
   readonly isReplicated?: true;
   /**
-   * Set if `backlog` holds samples taken at irregular times. They replace the periodic samples if those are misleading,
-   * for example because each one falls just after a periodic burst of requests (see `isAliased`).
+   * Set if `backlog` was sampled at irregular times instead of periodically. Periodic sampling can be misleading, for
+   * example if every sample falls just after a periodic burst of requests (see `isAliased`).
    */
   readonly isOffGrid?: true;
   /**
-   * The names of the replicas that are furthest behind in the last sample. Each lacks more than half as many updates as
-   * the most out-of-date replica.
+   * The names of the replicas that are furthest behind in the last sample. For example, if the worst replica is 100
+   * updates behind, this lists every replica that is more than 50 behind.
    */
   readonly laggingReplicas?: readonly string[];
   /**
@@ -331,7 +334,10 @@ export interface SystemEvidence {
   readonly inFlight: readonly number[];
   readonly warmth: readonly number[];
   readonly burst: readonly number[];
-  /** `completed` and `dropped` are cumulative. */
+  /**
+   * The total numbers of requests or messages that the system has finished (`completed`) and has rejected or discarded
+   * (`dropped`), from the start of the run to each sample.
+   */
   readonly completed: readonly number[];
   readonly dropped: readonly number[];
   /**
@@ -341,9 +347,10 @@ export interface SystemEvidence {
    */
   readonly droppedByOutcome?: ReadonlyMap<string, readonly number[]>;
   /**
-   * For a system such as a queue: the number of messages, at each sample, that it sent to a consumer and no longer
-   * holds, but for which it got no response. These messages may be lost. Always covers the whole run, because
-   * `truncate` does not shorten this field.
+   * For a system such as a queue, the number of unconfirmed deliveries at each sample. A delivery is unconfirmed if the
+   * consumer has not responded and the queue no longer holds the message, so the message may be lost.
+   *
+   * This array covers the whole run, even in a copy of the measurements that is cut off at an earlier time.
    */
   readonly unconfirmed?: readonly number[];
   /**
@@ -383,8 +390,9 @@ export interface Finding {
   /** The name of the client group or system that this finding is about. */
   readonly owner?: string;
   /**
-   * True if this finding is only a hint that the system may still improve. A hint can turn the verdict "not recovered"
-   * into "inconclusive". It does not affect the verdict "recovered".
+   * True if this measurement does not show a problem itself, but suggests that the system may still improve, such as a
+   * cache that is still filling. A hint can turn the verdict "not recovered" into "inconclusive". It does not affect
+   * the verdict "recovered".
    */
   readonly isHint?: true;
   /** True for a backlog of work that clients do not wait for. */
@@ -395,8 +403,9 @@ export interface Finding {
    */
   readonly description?: string;
   /**
-   * Set for a degraded signal. Returns whether the signal is significantly better in a given time span. This extra test
-   * is needed because a short span can look normal just by having too few requests.
+   * For a degraded measurement, returns whether it is significantly better in the given time span than at the end of
+   * the run. This confirms that a span that looks healthy really is, and does not just have too few requests to show
+   * the problem.
    */
   readonly isBetterIn?: (fromUs: number, toUs: number) => boolean;
   /** What the user can change to get a definite verdict, if this finding is inconclusive and a remedy is known. */
@@ -406,9 +415,9 @@ export interface Finding {
 type Operations = ClientGroupEvidence["operations"];
 
 /**
- * Caches the result of `allRequestsOf`, which combines the request counts of all operation types of a client group into
- * one time series. An analysis cuts the run off at many different times. Cutting the combined series of the whole run
- * is much faster than combining the counts again each time.
+ * Caches the result of `allRequestsOf`, which merges the request counts of all operation types of a client group into
+ * one time series. The analysis examines many prefixes of the same run. Taking a prefix of the cached series is much
+ * faster than merging the counts again.
  */
 const mergedSeries = new WeakMap<Operations, RequestSeries | (() => RequestSeries)>();
 

@@ -22,9 +22,9 @@ export interface Incident {
   /** The time since which goodput, latency and all backlogs are back at their normal levels, µs. */
   readonly normalUs: number;
   /**
-   * The incident's faults, in order of start time: those that ended during the incident, and the permanent faults that
-   * began during it. If the system recovers while a temporary fault is still active, that fault is evidently harmless
-   * and is omitted.
+   * The faults that this incident's recovery follows, in order of start time. A temporary fault belongs to the incident
+   * in which it ends, and a permanent fault to the one in which it begins. So a temporary fault that is still active
+   * when the system recovers is not listed.
    */
   readonly faults: readonly FaultInterval[];
 }
@@ -43,8 +43,8 @@ export interface TimedRecovery {
  */
 export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number): Incident[] {
   const incidents: Incident[] = [];
-  // Every fault that ends at or before this time has already been handled, so it cannot be part of the next incident (a
-  // group of faults with a common recovery).
+  // The time up to which the run has been divided into incidents so far. The loop below considers only faults that end
+  // after this time.
   let settledUs = -1;
   for (const stage of [...evidence.earlierStages!, evidence]) {
     const openEndsUs = (): number[] => stage.intervals.map(({ toUs }) => toUs).filter((us) => us > settledUs);
@@ -52,8 +52,8 @@ export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number):
       const faults = stage.intervals
         .filter(({ toUs }) => toUs > settledUs && toUs <= endedUs)
         // A temporary reconfiguration or load reduction disturbs the system twice: when it is made and when it is
-        // reverted. If it was made during an earlier incident, only the revert belongs to this one. So drop
-        // `withoutUndo`, which describes making the change.
+        // reverted. `withoutUndo` describes the first disturbance. Remove that field if the first disturbance belongs
+        // to an earlier incident, so that it is not measured twice.
         .map((one) =>
           (one.withoutUndo?.toUs ?? Infinity) > settledUs ? one : { ...one, withoutUndo: undefined },
         );
@@ -65,9 +65,9 @@ export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number):
     const normalUs = stage === evidence ? lastNormalUs : normalBeforeFault(stage);
     if (normalUs === undefined) continue;
     const earlierEndsUs = normalUs === stage.faultEndUs ? openEndsUs().filter((us) => us < normalUs) : [];
-    // The system looks normal after the last fault, but an earlier fault may have left a mild degradation. Such a
-    // degradation is detected only if the analysis starts right after the fault that caused it. So repeat the analysis
-    // from the end of each earlier fault.
+    // The system looks normal after the last fault, but may still be slightly degraded by an earlier one. The analysis
+    // is most sensitive just after the time that it starts from, and dismisses small deviations elsewhere as noise. So
+    // repeat it from the end of each earlier fault.
     const harmEndsUs = earlierEndsUs.flatMap((fromUs) => {
       const us = endOfHarm(stage, fromUs);
       return us > fromUs ? [us] : [];
@@ -78,11 +78,12 @@ export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number):
 }
 
 /**
- * Measures how long the system took to recover from `faults`, which are some or all of the faults of one incident.
+ * Measures how long the system took to recover from `faults`, which are some or all of the faults of one incident. Each
+ * recovery time runs from the end of a fault until the system is next normal, even if other faults occur in between.
  *
  * For example, suppose that fault A ends at 10 s and fault B lasts from 20 s to 25 s:
- * - If the system is normal at 15 s and again at 28 s, there are two recovery times, 5 s and 3 s.
- * - If it is first normal at 28 s, there is one recovery time, 18 s.
+ * - If the system is normal at 15 s and again at 28 s, the recovery times are 15 − 10 = 5 s and 28 − 25 = 3 s.
+ * - If it is first normal at 28 s, the only recovery time is 28 − 10 = 18 s.
  *
  * @param withoutFaultsFrom - Returns the measurements of a rerun that omits the faults from a given time on, or
  *   undefined if that rerun does not finish.
@@ -97,28 +98,30 @@ export function timeRecoveries(
 ): TimedRecovery[] {
   const recoveries: TimedRecovery[] = [];
   const outages = mergeOverlapping(faults);
-  // The time between the end of one fault and the start of the next may be too short to confirm a recovery. A rerun
-  // without the next fault is identical until that fault would start, and can be observed for longer.
+  // Returns the time at which the system recovered, if that was before the next fault started (`nextUs`). The gap
+  // between two faults may be too short to confirm a recovery, so this reruns the scenario without the next fault. The
+  // rerun matches the original run up to `nextUs`, and can then be observed undisturbed.
   const normalInControl = (faultEndUs: number, nextUs: number): number | undefined => {
     const control = withoutFaultsFrom(nextUs);
     const us = control && normalSince({ ...control, faultEndUs });
     return us !== undefined && us <= nextUs ? us : undefined;
   };
   // Returns the time at which the system recovered from `outages[index]`, or undefined if it did not recover before the
-  // next outage. `isOrigin` is true for the first outage of a recovery. Only that outage gets a rerun if the next one
-  // follows too soon to tell.
+  // next outage. `isOrigin` is true if the recovery time is counted from this outage, and false if this outage
+  // interrupted the recovery from an earlier one.
   const normalAfter = (index: number, isOrigin: boolean): number | undefined => {
     const [faultEndUs, nextUs] = [outages[index]!.toUs, outages[index + 1]?.fromUs];
     if (nextUs === undefined) {
-      // The incident may last until `normalUs` only because of a later fault that is not in `faults`. Rerun without
-      // that fault to see whether the system had recovered before it started.
+      // The system may have recovered before `normalUs`, and then been disturbed again by a later fault that is not in
+      // `faults`. If there is such a fault, rerun without it to find the earlier recovery.
       const last = stage.intervals.find(({ fromUs, toUs }) => fromUs > faultEndUs && toUs === normalUs);
       return (last && normalInControl(faultEndUs, last.fromUs)) ?? normalUs;
     }
     const gap = withoutInFlightAtFault({ ...stage, faultEndUs, endUs: nextUs - 1 });
     if (isObservable(gap)) return firstNormalUs(gap) ?? normalInControl(faultEndUs, nextUs);
-    // The next fault starts too soon to tell whether the system recovered, but a rerun without it can tell. Reruns are
-    // expensive, so in a rapid series of faults, rerun only for the first.
+    // The next fault starts too soon to tell whether the system recovered, so rerun the scenario without the later
+    // faults. Reruns are expensive, so in a rapid series of faults, do this only for the first fault of the series
+    // (`isOrigin`).
     return isOrigin ? normalInControl(faultEndUs, nextUs) : undefined;
   };
   for (let index = 0; index < outages.length;) {
@@ -126,9 +129,9 @@ export function timeRecoveries(
     let us = normalAfter(index++, true);
     const following = index;
     while (us === undefined) us = normalAfter(index++, false);
-    // For a fault with a small effect, the measured recovery depends on where the analysis starts. Prefer an analysis
-    // that starts at `origin.toUs`, the time from which this recovery is counted. The result then matches the
-    // `recovery-time` metric with `from` set to that time.
+    // If possible, redo the analysis from the end of this fault (`origin.toUs`) and use that result. A user gets the
+    // same number from the `recovery-time` metric with `from` set to that time, and the two should agree. They could
+    // otherwise differ for a fault with a small effect.
     const observedUs = observeFrom(origin.toUs);
     const limitUs = outages[index]?.fromUs ?? (normalUs >= stage.faultEndUs ? stage.endUs : Infinity);
     if (observedUs !== undefined && observedUs <= limitUs) {
@@ -162,23 +165,27 @@ function normalBeforeFault(stage: RecoveryEvidence): number | undefined {
 }
 
 /**
- * Takes measurements that end where a fault starts, and shortens them by about the duration of a slow request. This
- * excludes the requests that the fault hits in flight, which would make the time before the fault look degraded.
+ * Moves the end of the analyzed period earlier by about the duration of a slow request. `before` ends when a fault
+ * starts, and that fault also hits the requests that are in flight. Including those requests would make the time before
+ * the fault look degraded.
  */
 function withoutInFlightAtFault(before: RecoveryEvidence): RecoveryEvidence {
   return { ...before, endUs: before.endUs - typicalMaxDurationUs(before) };
 }
 
 /**
- * Detects a recovery that happens while a fault is still in force. Returns the time after `fromUs` at which goodput,
- * latency and backlogs returned to their usual levels, or undefined if they did not before the last fault ended.
+ * Detects a system that recovers from one fault while another is still in force.
+ *
+ * @param fromUs - The time at which the first fault ended.
+ * @returns The time at which goodput, latency and backlogs returned to their usual levels. Undefined if that did not
+ *   happen before all the faults in `stage` had ended.
  */
 function normalDuringFault(stage: RecoveryEvidence, fromUs: number): number | undefined {
   if (fromUs >= stage.faultEndUs) return undefined;
   const during = { ...truncate(stage, Math.min(stage.faultEndUs, stage.endUs)), faultEndUs: fromUs };
   const normalUs = normalSince(during) === undefined ? undefined : testedNormalUs(during);
-  // Many requests must succeed while the fault is in force to show that the system works despite the fault. A mere gap
-  // between two failed requests does not show that.
+  // Accept the recovery only if enough requests succeeded after it, while the fault was still in force. With little
+  // traffic, a broken system can look healthy just because no request happened to be sent.
   return normalUs === undefined ||
     countRequests(during, normalUs, Infinity, "succeeded") < MIN_LASTING_SUCCESSES
     ? undefined
@@ -187,7 +194,10 @@ function normalDuringFault(stage: RecoveryEvidence, fromUs: number): number | un
 
 /**
  * Returns the time at which the system first recovered, or undefined if no request started after that time to confirm
- * it. `before` holds the run's measurements up to some time at which the system looks healthy.
+ * it.
+ *
+ * @param before - The measurements of an initial part of the run. The caller must have checked with `normalSince` that
+ *   the system is healthy at the end of that part.
  */
 function testedNormalUs(before: RecoveryEvidence): number | undefined {
   const normalUs = firstNormalUs(before)!;
@@ -205,12 +215,14 @@ function firstNormalUs(before: RecoveryEvidence): number | undefined {
 }
 
 /**
- * Returns the time at which the system was back to normal after an earlier fault, which ended at `fromUs`. The result
- * is capped at the end of the last fault or load change in `stage`, because the caller already knows that the system is
- * normal from then on.
+ * Returns the time at which the effect of an earlier fault, which ended at `fromUs`, was over. The result is at most
+ * `stage.faultEndUs`, the end of the latest fault.
  *
- * Load changes are ignored here. They raise the latency that counts as normal, which could hide the earlier fault's
- * effect.
+ * Load changes are ignored, because the analysis tolerates a higher latency after them. That tolerance could hide the
+ * earlier fault's effect.
+ *
+ * @param stage - The measurements of a part of the run in which the system was found to be normal from
+ *   `stage.faultEndUs` on.
  */
 function endOfHarm(stage: RecoveryEvidence, fromUs: number): number {
   const since = {

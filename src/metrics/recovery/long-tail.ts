@@ -17,9 +17,9 @@ import { countOf } from "./tail-latency.ts";
 import { isClearlyFewer, maximum } from "./trend.ts";
 
 /**
- * A request is slow if it meets either condition:
- * - It takes at least this multiple of the mean latency.
- * - It takes at least `MIN_SLOW_FACTOR` times the mean, and at least `MIN_OVERDUE_US`.
+ * A request is slow if it takes at least 20 times the mean latency (`SLOW_FACTOR`). That would be too lenient if the
+ * mean is already high, so 5 times the mean (`MIN_SLOW_FACTOR`) is enough for a request that takes at least 500 ms
+ * (`MIN_OVERDUE_US`).
  */
 const SLOW_FACTOR = 20;
 const MIN_SLOW_FACTOR = 5;
@@ -41,14 +41,15 @@ const POST_FAULT_MARGIN_US = 1_000_000;
  */
 const OUTLIER_FACTOR = 1.5;
 /**
- * The number of stuck requests that shows that a client group hangs even without faults. A request counts as stuck if,
- * at the end of the run, it has waited `OUTLIER_FACTOR` times as long as the slowest completed request.
+ * If a client group has at least this many stuck requests in a run without faults, its slow requests count as hangs and
+ * not as a normal latency tail. A request is stuck if, at the end of the run, it has waited `OUTLIER_FACTOR` times as
+ * long as the slowest completed request.
  */
 const MIN_HANGING = 2;
 /**
- * The latency measured before the fault is too low if many requests were still in flight when the fault started,
- * because only the fast ones were measured. "Many" means more than `MAX_CENSORED_FRACTION` of the requests, and at
- * least `MIN_CENSORED`.
+ * The latency measured before a fault is distrusted if more than this fraction of the requests, and at least
+ * `MIN_CENSORED`, were still in flight when the fault started. Mostly the fast requests had completed by then, so the
+ * measured latency is too low.
  */
 export const MAX_CENSORED_FRACTION = 0.1;
 const MIN_CENSORED = 2;
@@ -99,7 +100,7 @@ export interface LongTail {
 /**
  * Whether a client group has slow requests that may be unrelated to the faults. There are two kinds:
  * - A request that had already been waiting for a long time when the first fault started.
- * - An isolated slow request among fast ones that completed outside any fault and its immediate aftermath.
+ * - A slow request that completed when no fault was active or had just ended, while most requests around it were fast.
  */
 export function hasSlowOutliers({ operations }: ClientGroupEvidence, evidence: RecoveryEvidence): boolean {
   const { faultStartUs, faultEndUs, intervals } = evidence;
@@ -165,8 +166,9 @@ export function findLongTails(control: RecoveryEvidence): Map<string, LongTail> 
 /**
  * Returns a client group's normal latency tail, or undefined if it has no long tail.
  *
- * Tails are measured only for the entries of `evidence.groups`, and an entry can combine several similar groups. The
- * first member of such an entry has the same name but different requests, so a lookup by name is not enough.
+ * Also returns undefined for a group that was merged with similar groups for the analysis, because the tail was
+ * measured only for the merged whole. The whole is named after its first group, so `groups.includes` is needed to tell
+ * the two apart.
  */
 export function tailOf(
   group: ClientGroupEvidence,
@@ -182,8 +184,8 @@ export function tailOf(
  */
 export interface TailExcess {
   /**
-   * The time at which the fault stops slowing down new requests. From then on, they are as fast as in a rerun without
-   * the faults.
+   * The time at which the fault stops slowing down new requests. Requests that start later are as fast as in a rerun
+   * without the faults.
    */
   readonly endUs: number;
   /** The time by which all requests that the fault slowed down have completed. */
@@ -191,10 +193,12 @@ export interface TailExcess {
 }
 
 /**
- * Finds out how long the fault caused extra slow requests in a client group, compared with the run without the faults.
- * Returns undefined in two cases:
- * - The group has no long latency tail in that run.
- * - The extra slow requests continue into the second half of the time after the fault.
+ * Determines how long the fault caused more slow requests in a client group than a rerun without the faults has.
+ *
+ * Returns undefined if the slow requests cannot be treated as a normal tail plus a temporary excess, so that the
+ * ordinary latency checks apply. There are two cases:
+ * - The group has no long latency tail in the rerun.
+ * - The excess lasts past the midpoint between the end of the fault and the end of the run.
  */
 export function findTailExcess(
   group: ClientGroupEvidence,
@@ -224,9 +228,10 @@ function excessInFlightUs(
   const outliers = atLeast(remaining, OUTLIER_FACTOR * tail.longestUs);
   if (outliers.length > 0) return longestUs(outliers);
   const highestUs = levelsOf(remaining, MIN_OVERDUE_US).findLast((levelUs) => {
-    // Count the requests that are still in flight `levelUs` after the fault, and test whether the count is well above
-    // normal. The normal count (`expected`) comes from the run without the faults, by Little's law. One extra long
-    // request is added to that run's total, in case it missed one by chance.
+    // Test whether too many requests remain in flight at the time `faultEndUs + levelUs`. The normal number
+    // (`expected`) is the average number of requests in flight that are older than `levelUs` in the rerun without the
+    // faults. `totalUs` starts at `levelUs`, which counts one more slow request, in case the rerun missed one by
+    // chance.
     const long = atLeast(tail.all.samples, levelUs);
     const totalUs = long.reduce((sum, one) => sum + one.requests * (one.durationUs - levelUs), levelUs);
     const expected = totalUs / tail.spanUs;
@@ -237,9 +242,10 @@ function excessInFlightUs(
 }
 
 /**
- * Finds out until when there are more slow requests than in the run without the faults. Examines the requests that
- * start between `fromUs` and `toUs`, for each operation and for all operations together. If there are no extra slow
- * requests, both fields of the result equal `fromUs`.
+ * Finds the end of the period in which a client group has more slow requests than in the rerun without the faults.
+ * Examines the requests that start between `fromUs` and `toUs`, for each operation and for all operations together.
+ *
+ * If there is no such period, the result's `endUs` and `completedUs` both equal `fromUs`.
  */
 function measureExcess(
   { operations }: ClientGroupEvidence,
@@ -270,9 +276,10 @@ function measureExcess(
     for (const levelUs of levelsOf(samples, meanUs)) {
       const long = atLeast(reference, levelUs);
       const referenceCount = countOf(long);
-      // Requests are stored in batches with one shared start time, so long requests appear to arrive in bursts.
-      // `dispersion` is the factor by which this inflates the variance of their counts, relative to Poisson counts. The
-      // test below raises its threshold by that factor.
+      // The request log merges requests with a similar duration and completion time into one entry. This makes slow
+      // requests look as if they arrived in bursts, so their number per time bin varies more than a Poisson count.
+      // `dispersion` is the ratio of the two variances, and the test below raises its threshold by that factor.
+      // Durations below `MIN_OVERDUE_US` are not corrected.
       const dispersion =
         levelUs < MIN_OVERDUE_US || referenceCount === 0
           ? 1
@@ -291,13 +298,15 @@ function measureExcess(
 }
 
 /**
- * Finds the period that most clearly has too many slow requests, meaning more than `fraction` of all requests. `slow`
- * and `requests` are counts per time bin, and the search starts at bin `first`. Returns the index of the first bin
- * after the period, or 0 if no period is statistically significant.
+ * Finds the period with the strongest evidence that slow requests are more frequent than normal. Runs a Poisson CUSUM
+ * test (Lucas 1985) for each factor in `RATE_RATIOS`.
  *
- * Runs a Poisson CUSUM test (Lucas 1985) for each factor in `RATE_RATIOS`.
- *
+ * @param slow - The number of slow requests in each time bin.
+ * @param requests - The number of all requests in each time bin.
+ * @param fraction - The fraction of requests that are normally slow.
+ * @param first - The index of the bin at which to start.
  * @param dispersion - The variance of the counts divided by their mean. It is 1 for Poisson counts.
+ * @returns The index of the first bin after the period, or 0 if no period is statistically significant.
  */
 function endOfStrongestExcess(
   slow: readonly number[],
@@ -374,19 +383,21 @@ export function isBaselineCensored(
 }
 
 /**
- * Returns the latency from which a request counts as slow, µs. It is a multiple of the mean latency before the fault,
- * with two exceptions:
- * - It is 0 if many requests were still in flight when the fault started. The mean then covers only the fast requests,
- *   so any request may be slow.
- * - It is Infinity if no request succeeded before the fault.
+ * Returns the latency, in microseconds, at or above which a request counts as slow. It is a multiple of the mean
+ * latency before the fault.
+ *
+ * If that mean is unavailable, the result is:
+ * - 0 if the mean is biased, because many requests were still in flight when the fault started. Every request then
+ *   counts as possibly slow.
+ * - Infinity if no request succeeded before the fault.
  */
 function slowLimitUs(series: RequestSeries, evidence: RecoveryEvidence): number {
   if (isBaselineCensored(series, evidence)) return 0;
   const { byEnd } = series;
   const toUs = evidence.faultStartUs - REQUEST_BIN_US + 1;
   const recent = sumBins(byEnd, baselineFromUs(evidence), toUs);
-  // If no request succeeded in the second half of the time before the fault, compute the mean latency from the first
-  // half too. That can happen when slow requests block all closed-loop clients.
+  // Slow requests can block all closed-loop clients, so that no request succeeds in the second half of the time before
+  // the fault. In that case, compute the mean latency over the whole time before the fault.
   const { succeeded, latencyUs } =
     recent.succeeded > 0 ? recent : sumBins(byEnd, evidence.baselineStartUs, toUs);
   if (latencyUs === 0) return Infinity;

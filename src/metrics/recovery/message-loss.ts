@@ -34,17 +34,16 @@ function findUnconfirmed(system: SystemEvidence, evidence: RecoveryEvidence): Fi
   const middleUs = (faultEndUs + endUs) / 2;
   const rise = (fromUs: number, toUs: number): number => countIn(unconfirmed, fromUs, toUs, evidence);
   const count = rise(middleUs, endUs);
-  // A delivery stops counting as unconfirmed when a late response arrives, so the count fluctuates. To ignore such
-  // fluctuations, require a new high: the final count must exceed every count in the first half of the time after the
-  // fault.
+  // Report a problem only if the number of unconfirmed deliveries ends at a new high, above every value in the first
+  // half of the time after the fault. A smaller rise may be a fluctuation, because the number also falls when late
+  // responses arrive.
   const earlier = unconfirmed.slice(indexAt(faultEndUs, evidence), indexAt(middleUs, evidence));
   if (count <= 0 || rise(0, endUs) <= maximum(earlier)) return undefined;
   const before = rise(baselineStartUs, faultStartUs - 1);
   if (before > 0 && !isClearlyFewer((before * (endUs - middleUs)) / (faultStartUs - baselineStartUs), count))
     return undefined;
-  // Decide whether deliveries keep going unanswered, or whether those that the fault affected just timed out in one
-  // late wave. The problem counts as ongoing only if the count rises in each of the last two quarters of the time after
-  // the fault.
+  // Distinguish an ongoing problem from a single late wave of timeouts caused by the fault. The problem is ongoing only
+  // if the number of unconfirmed deliveries rises in both the third and the fourth quarter of the time after the fault.
   const quarterUs = (endUs - faultEndUs) / 4;
   const isSteady = [1, 2].every(
     (quartersAgo) => rise(endUs - quartersAgo * quarterUs, endUs - (quartersAgo - 1) * quarterUs) > 0,

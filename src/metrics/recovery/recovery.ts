@@ -15,12 +15,13 @@ export interface Stragglers {
    */
   readonly inFlight: number;
   /**
-   * The time, in microseconds, at which the last of these requests completed, or the end of the run if any is still in
-   * flight.
+   * The time, in microseconds, by which all requests that were in flight at the recovery (`atUs`) had completed. It is
+   * the end of the run if some never did.
    */
   readonly untilUs: number;
   /**
-   * Set if some of these requests are still in flight at the end of the run, and none of their clients has a timeout.
+   * Set if some requests are in flight from the recovery until the end of the run, and none of their clients has a
+   * timeout.
    */
   readonly hasNoTimeout?: true;
 }
@@ -29,9 +30,10 @@ export interface Stragglers {
  * The verdict on whether a system returns to normal after its last fault, as plain data. Reconfigurations and load
  * changes count as faults here.
  *
- * `faultEndUs` is the virtual time, in microseconds, from which the recovery is measured. It is the end of the last
- * fault, or its start if it is permanent. For the verdict `recovered`, it refers instead to the fault with the longest
- * recovery.
+ * `faultEndUs` is the virtual time, in microseconds, from which the recovery is measured. It is the end of a fault, or
+ * the start if the fault is permanent. Which fault is used depends on the verdict:
+ * - `recovered`: the fault whose recovery took longest.
+ * - Other verdicts: the last fault.
  */
 export type Recovery =
   | {
@@ -44,13 +46,14 @@ export type Recovery =
        */
       readonly origin?: string;
       /**
-       * The number of faults, reconfigurations or load changes that start during this recovery, if any.
-       * `recoveryTimeUs` includes the time that they last.
+       * The number of further faults, reconfigurations or load changes that start between `faultEndUs` and the return
+       * to normal, if any. Their durations are included in `recoveryTimeUs`.
        */
       readonly laterFaults?: number;
       /**
        * The measurement that was last to return to normal, such as `the backlog of "api"`. Omitted if the recovery time
-       * is 0, or if no measurement returned to normal exactly at `faultEndUs + recoveryTimeUs`.
+       * is 0 or cannot be traced to one measurement, for example because it comes from simulating past the end of the
+       * run.
        */
       readonly lastSignal?: string;
       /**
@@ -61,8 +64,8 @@ export type Recovery =
       /** Set if no client request was in flight from the start of the first fault to the end of the last. */
       readonly idleSpan?: { readonly fromUs: number; readonly toUs: number };
       /**
-       * The virtual time, in microseconds, at which the system recovered from the run's last fault. Set only if the
-       * other fields describe an earlier fault, whose recovery took longer.
+       * The virtual time, in microseconds, at which the system recovered from the run's last fault. `recoveryTimeUs`
+       * describes the longest recovery in the run, so this field is set only if that was not the last one.
        */
       readonly lastRecoveryUs?: number;
       /**
@@ -101,19 +104,19 @@ export type Recovery =
        */
       readonly slowdown?: string;
       /**
-       * Text for the report that states the mean backlog of a saturated system. Set if there are closed-loop clients
-       * and a queue rarely or never empties.
+       * Text for the report that states the mean backlog of a system that closed-loop clients have saturated. These
+       * clients slow down with the system, so it looks stable even though one of its queues rarely or never empties.
        */
       readonly saturation?: string;
       /**
-       * The names of the systems that process work after acknowledging it, such as queues. Set only under a permanent
-       * fault or reconfiguration, which can leave each message slower than before even though these systems keep up.
-       * The report then says "Caught up" instead of "Recovered".
+       * If set, the report says "Caught up" instead of "Recovered". It lists the systems that process work after
+       * acknowledging it, such as queues, and is set only under a permanent fault or reconfiguration. These systems
+       * keep up with their load, but each message may take longer than before.
        */
       readonly asyncSystems?: readonly string[];
       /**
-       * Caveats for the verdict's explanation, if any. There is one for each store in which the replication to some
-       * replicas is not measured.
+       * Caveats, for the verdict's explanation, about replicas that may not have caught up. The analysis ignores
+       * replicas that are down, paused or partitioned away, and stores that do not report their replication progress.
        */
       readonly unmeasuredReplication?: readonly string[];
       /**
@@ -123,8 +126,9 @@ export type Recovery =
        */
       readonly busyPeriod?: { readonly signal: string; readonly fromUs: number; readonly toUs: number };
       /**
-       * Set if simulating past the end of the run gives a clearly different recovery time. `endUs` is where that longer
-       * simulation ends. If a fault repeats (`every`), the longer simulation leaves out its further repetitions.
+       * The recovery time found by simulating past the end of the run, until `endUs`. Set only if it clearly differs
+       * from the recovery time measured within the run. `omitsRepetitions` is set if the longer simulation left out
+       * further repetitions of a periodic fault (`every`).
        */
       readonly lookahead?: {
         readonly endUs: number;
@@ -153,13 +157,14 @@ export type Recovery =
       /** Whether a longer run of the same scenario can give a conclusive verdict. */
       readonly needsLongerRun: boolean;
       /**
-       * Describes an abnormal measurement, such as a backlog, that is getting neither better nor worse, with no pending
-       * timer or fault that could change it. If this is set, a longer run may be inconclusive too.
+       * Set if the verdict is inconclusive because a measurement, such as a backlog, is abnormal but gets neither
+       * better nor worse. It describes that measurement. No timer or fault is pending that could change it, so a longer
+       * run may not help.
        */
       readonly plateau?: string;
       /**
-       * True if the run is inconclusive because of a steady backlog that clients do not wait for, such as a message
-       * queue's.
+       * Set if `plateau` describes a backlog that clients do not wait for, such as a message queue's. The user is then
+       * advised to try a much longer run, because claims about latency or availability may not detect that backlog.
        */
       readonly isAsyncPlateau?: true;
       /**
@@ -174,8 +179,8 @@ export const TOO_MANY_FAULTS =
   'the run has too many faults or changes to measure the longest recovery time. Use "recovery-time" with "from" at the end of a fault and "to" before the next one';
 
 /**
- * The analysis can simulate past the end of a run, and then leaves out further repetitions of a periodic fault
- * (`every`). This text is appended to any message about such a simulation to say so.
+ * The suffix for messages about a simulation past the end of the run, as in "if the run continues to 60 s with no
+ * further fault repetitions". It is used if a periodic fault (`every`) was turned off for that extra time.
  */
 export const WITHOUT_REPETITIONS = " with no further fault repetitions";
 
@@ -226,8 +231,8 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
       reason: [...notes, ...persistence, ...unmeasured, TOO_MANY_FAULTS].join("; "),
     };
   notes.push(
-    // The text normally names the fault from which the recovery time is measured. If the longest recovery time is 0,
-    // all faults tie, so name none.
+    // `origin` names the fault whose recovery took longest. Omit it if the system recovered immediately from every
+    // fault, because the choice of fault is then arbitrary.
     ...(recoveryTimeUs === 0 && lookahead === undefined ? [] : [origin]),
     ...(laterFaults === undefined
       ? []

@@ -95,33 +95,35 @@ const MIN_SLOW_REQUESTS = 3;
  */
 const MIN_STRAGGLER_US = 2_000_000;
 /**
- * The minimum number of long-unanswered requests that suggests that the system keeps leaving requests hanging. For
- * example, if the run continues for 20 s after the fault, a request counts once it has waited for 5 s (a quarter of
- * that time).
+ * The system is suspected of leaving requests unanswered if at least this many that started after the fault have been
+ * in flight for a long time. `checkHanging` defines how long.
  */
 const MIN_HANGING = 3;
 /**
- * Failures count as new only if the same failure rate would have produced at least this many before the fault. With
- * fewer, seeing none before the fault can be a coincidence (with a probability of 5% or more).
+ * Failures after a fault are reported as new only if their absence before the fault is significant. For example, if 1%
+ * of requests fail now, at least 300 must have completed before the fault, so that 3 failures would be expected among
+ * them. The chance of seeing none is then at most 5%.
  */
 const MIN_EXPECTED_FAILURES = 3;
 /**
- * The smallest outage that is detected, expressed in microseconds of traffic. For example, 500 ms at 100 requests per
- * second means 50 failures beyond the tolerated failure rate. The minimum does not apply directly after the fault.
+ * To count as an outage, the failures beyond the tolerated rate must add up to this many microseconds' worth of
+ * requests. For example, 500 ms at 100 requests per second is 50 failures. Failures right after the fault can count as
+ * an outage even if there are fewer.
  */
 const MIN_OUTAGE_US = 500_000;
 /**
- * The smallest outage that is detected, as a number of failures beyond the tolerated rate of about 5%. For example,
- * among 20 requests, 1 failure is tolerated and 5 are an outage. That result is about 1000 times as likely during an
- * outage as in a healthy system.
+ * To count as an outage, there must be at least this many failures more than the tolerated rate of about 5% allows. For
+ * example, 20 requests may have 1 failure, so an outage takes 1 + 4 = 5. Such an excess is about 1000 times as likely
+ * during an outage as in a healthy system.
  */
 const MIN_EXCESS_FAILURES = 4;
 /**
  * If some requests fail even in a healthy system, it takes more failures to prove an outage. The required number rises
  * by this factor times the normal failure rate, such as 70 × 10% = 7 more failures.
  *
- * The value keeps false alarms of the CUSUM test at odds of about 1 to 1000. It is `MIN_LOG_LIKELIHOOD` / (2 × 0.05),
- * where 0.05 is the tolerated additional failure rate (1 - `MIN_GOODPUT`).
+ * With this value, the CUSUM test reports an outage when the failures are about 1000 times as likely in an outage as in
+ * a healthy system. It equals the logarithm of those odds (`MIN_LOG_LIKELIHOOD`, 7) divided by twice the tolerated rise
+ * in the failure rate (2 × 5%).
  */
 const NOISE_PER_BACKGROUND = 70;
 /**
@@ -131,8 +133,8 @@ const NOISE_PER_BACKGROUND = 70;
 const MIN_LOG_LIKELIHOOD = 7;
 
 /**
- * Requests still in flight have no outcome yet, so they can skew a reported failure rate. A relative error up to this
- * value is ignored. Beyond it, the report either covers an earlier time span or states how many requests are in flight.
+ * The relative error that is tolerated in a reported failure rate. The error comes from requests that are still in
+ * flight and so have no outcome yet. `describeFailureRate` corrects or qualifies a rate with a larger error.
  */
 const MAX_CENSORING_BIAS = 0.02;
 
@@ -219,9 +221,9 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
 }
 
 /**
- * Returns a copy of `stream` without the unfinished requests that started at or after `fromUs`. A request that is in
- * flight for too long normally counts as failed. The caller uses this when such requests are just part of the normal
- * latency tail.
+ * Returns a copy of `stream` in which unfinished requests that started at or after `fromUs` are ignored instead of
+ * counted as failed. `checkClientGroup` uses this for clients with a long latency tail. Once the fault's effect is over
+ * (`fromUs`), it is normal for some of their requests to stay in flight for a long time.
  */
 function censorFrom(stream: Stream, fromUs: number): Stream {
   const { bins, overdueBeforeUs } = stream;
@@ -290,9 +292,9 @@ export function findDegradedMembers(
 }
 
 /**
- * Checks the combined mean latency of all infrequent operations. An operation of a client group is infrequent if fewer
- * than `MIN_REQUESTS` of its requests succeeded before the fault, which is too few to check separately. Operations with
- * no success before the fault are left out, because their normal latency is unknown.
+ * Checks the combined mean latency of operation types that are too infrequent to check separately. For example, a
+ * client group's writes are included if at least one but fewer than `MIN_REQUESTS` of them succeeded before the fault.
+ * Without any success, their normal latency would be unknown.
  */
 export function checkPooledLatency(evidence: RecoveryEvidence): Finding {
   const members = evidence.groups.flatMap((group) =>
@@ -349,11 +351,13 @@ function streamsOf(group: ClientGroupEvidence, evidence: RecoveryEvidence): Stre
 }
 
 /**
- * Takes the results of one check, one per operation type, and gives the abnormal ones a common description. A verdict
- * quotes only one result, so that description must cover them all.
- * - If all operation types have the same symptom, the description says "requests" instead of, say, "read requests". It
- *   quotes the rates and latencies from `checkMerged`, which repeats the check on all requests together.
- * - Otherwise, it states each symptom once, and quotes the measurements of one operation type that has it.
+ * Merges the descriptions of abnormal results for different operation types, such as reads and writes. The verdict
+ * shows only one description, so each abnormal result gets the same text, which covers them all.
+ * - If all types have the same symptom, the text is about "requests" in general, with the numbers from `checkMerged`.
+ * - Otherwise, the text lists each symptom once, with the numbers of one type that has it.
+ *
+ * @param findings - The result of the same check for each of `operations`.
+ * @param checkMerged - Runs that check on all requests together.
  */
 function describeTogether(
   findings: Finding[],
@@ -386,8 +390,9 @@ function describeTogether(
 }
 
 /**
- * Returns an inconclusive finding if an operation's first success comes after a permanent fault has started. There is
- * then no earlier latency to compare with, so the fault may have slowed the operation down by an unknown amount.
+ * Checks that an operation type, such as reads, has a latency from before a permanent fault to compare with. If its
+ * requests succeeded only after the fault started, the fault may have slowed them down by an unknown amount, so the
+ * result is `unclear`.
  */
 function checkBaseline(stream: Stream, evidence: RecoveryEvidence): Finding {
   const { label, bins, baseline } = stream;
@@ -421,8 +426,9 @@ function toStream(
   const endUs = evidence.faultStartUs - REQUEST_BIN_US + 1;
   const startOf = (fraction: number): number => endUs - fraction * (endUs - evidence.baselineStartUs);
   const lastPart = (fraction: number): RequestTotals => sumBins(byEnd, startOf(fraction), endUs);
-  // Compare the last eighth of the time before the fault with the last half. If the mean latency in the last eighth is
-  // much lower, an earlier backlog was still draining, so use only that eighth as the reference.
+  // Detect a latency that was still falling before the fault, for example because a startup backlog was draining. The
+  // sign is that the last half of that time has over three times the mean latency of the last eighth. In that case,
+  // measure the normal latency over the last eighth only.
   const [half, tail] = [lastPart(1 / 2), lastPart(1 / 8)];
   const isSettling =
     tail.succeeded >= 2 * MIN_REQUESTS && meanLatency(half) > MAX_LATENCY_FACTOR * meanLatency(tail);
@@ -431,9 +437,9 @@ function toStream(
     recent.requests >= 2 * MIN_REQUESTS ? startOf(isSettling ? 1 / 8 : 1 / 2) : evidence.baselineStartUs;
   const baseline = sumBins(byEnd, baselineFromUs, endUs);
   const typical = baseline.succeeded >= MIN_REQUESTS ? baseline : sumBins(byEnd, 0, Infinity);
-  // A request counts as failed once it has been in flight for much longer than the normal latency. After a load change,
-  // a higher latency can be normal, so also consider the latency since the change. The backlog checks detect whether
-  // the new load is an overload.
+  // Choose the age at which a request in flight counts as failed (`overdueUs`): well above the normal latency. A load
+  // change can legitimately raise the latency, so after one, the age must also be well above the new latency. This
+  // cannot hide an overload, because the backlog checks detect that separately.
   const current = evidence.isLoadChanged ? sumBins(byEnd, evidence.faultEndUs, Infinity) : typical;
   const overdueUs = Math.max(MIN_OVERDUE_US, overdueAgeUs(typical), overdueAgeUs(current));
   return {
@@ -463,9 +469,10 @@ function overdueAgeUs(totals: RequestTotals, deviationUs = latencyDeviation(tota
 }
 
 /**
- * Applies the failure rate check for client requests to other counts, such as a queue's messages, where a discarded
- * message is a failure. Returns whether the rate is back at its level from before the fault, and the time span in which
- * that level was measured, in microseconds.
+ * Checks whether the failure rate in `bins` is back at its level from before the fault, using the same test as for
+ * client requests. `bins` can count other things, such as a queue's messages, where a discarded message is a failure.
+ *
+ * @returns The result, and the time span before the fault in which the normal rate was measured, in microseconds.
  */
 export function checkOutcomes(
   bins: RequestBins,
@@ -492,8 +499,9 @@ function checkGoodput(
   const outages = findOutages(stream, tolerated, background, evidence);
   const late = outcomesIn(stream, (faultEndUs + endUs) / 2, Infinity);
   const last = outages[0];
-  // If many requests failed even before the fault, a healthy end of the run may be just a gap between outages. It then
-  // counts as a recovery only if it covers the whole second half of the time after the fault.
+  // If many requests failed even before the fault, a healthy period at the end of the run may be just a gap between
+  // outages. For such a system, require that the last outage ended by the midpoint between the end of the fault and the
+  // end of the run.
   const isProven = before <= MAX_BASELINE_FAILURES || (last?.toUs ?? 0) <= (faultEndUs + endUs) / 2;
   const isOver =
     last === undefined ? !exceeds(late, tolerated, 2) : hasEnded(stream, outages, tolerated, evidence);
@@ -504,9 +512,9 @@ function checkGoodput(
     advice: SEND_MORE,
   } as const;
   if (isIdle && endsFailingUnderLastingFault(stream, tolerated, background, evidence))
-    // More requests are needed to see whether the failures continue. If the clients are still sending, a longer run
-    // provides them. If they have finished or are waiting for a response, return `stopped`, which advises the user to
-    // keep them sending.
+    // This group's last requests failed, and it has sent none since, so the outcome is unclear. Choose the advice:
+    // - If its clients will send again, give the default advice, which is a longer run.
+    // - If they have finished or are blocked on a response, advise the user to keep them sending (`stopped`).
     return group.isSending && countInFlight(stream.bins, 0, Infinity) === 0
       ? { state: "unclear", description: stopped.description }
       : stopped;
@@ -521,9 +529,8 @@ function checkGoodput(
         description: `${describeFailures(stream, faultEndUs, endUs)}, and the baseline does not show how many failures are normal (${failedBefore})`,
         advice: changeScenario("Start the first fault after that outage has ended, or remove its cause"),
       };
-    // The outage has ended, so report `normal`, with one exception. A permanent fault can leave the failure rate just
-    // below the tolerated limit, where chance decides whether it counts as an outage. That case is reported as
-    // `unclear` below.
+    // The outage has ended, so report `normal`, unless a permanent fault has left the failure rate close to the
+    // tolerated limit. Another seed could then put the rate above the limit, so fall through and report `unclear`.
     if (
       !evidence.isLasting ||
       !exceeds(since, (background + tolerated) / 2, 0) ||
@@ -558,8 +565,8 @@ function checkGoodput(
       advice,
     };
   }
-  // Include the failure rate from before the fault in the description if it was high, or more than a quarter of the
-  // current rate. Otherwise, the user would attribute all the failures to the fault.
+  // Mention the failure rate from before the fault in the verdict's explanation, so that the user does not blame the
+  // fault for all the failures. Skip this if that earlier rate is both low and at most a quarter of the current rate.
   const isBaselineRelevant = before > Math.min(MAX_BASELINE_FAILURES, rate / 4);
   const description = isBaselineRelevant ? `${symptom} (${failedBefore})` : symptom;
   const rates = failureRates(stream, (faultEndUs + endUs) / 2, endUs);
@@ -603,9 +610,11 @@ function checkGoodput(
 }
 
 /**
- * Returns the earliest time from which the failed requests up to `toUs` can all be explained by the rate at which
- * requests fail in a healthy system (`stream.randomFailureRate`). Uses a Poisson likelihood ratio test. Returns `toUs`
- * if that rate is 0 or unknown.
+ * Moves the end of an outage (`toUs`) earlier if its last failures are just the random ones that a healthy system also
+ * has. Scans backward until the failures significantly exceed `stream.randomFailureRate`, by a Poisson likelihood ratio
+ * test, and returns that time.
+ *
+ * The result is at least `fromUs`. It is `toUs` if the random failure rate is 0 or unknown.
  */
 function startOfRandomFailures(stream: Stream, fromUs: number, toUs: number): number {
   const {
@@ -638,9 +647,9 @@ function toleratedRate(background: number): number {
 }
 
 /**
- * Whether the measured recovery time is sensitive to the assumed normal failure rate. Repeats the outage detection,
- * this time treating the failure rate since `normalFromUs` as normal. Returns true if the recovery then comes clearly
- * before `normalFromUs`.
+ * Returns whether the measured time of recovery (`normalFromUs`) depends on how many failures are considered normal.
+ * For example, suppose that 4% of requests fail after the recovery. If tolerating those 4% as normal would move the
+ * recovery clearly earlier, the measured time is unreliable.
  */
 function dependsOnBackground(stream: Stream, normalFromUs: number, evidence: RecoveryEvidence): boolean {
   const { failed, known } = outcomesIn(stream, normalFromUs, Infinity);
@@ -656,13 +665,14 @@ function describeUnsuccessful(bins: RequestBins): string {
 
 /**
  * Whether the failure rate falls from the first half of a time span to the second by more than three binomial standard
- * errors. This double-checks the caller's trend test, which uses only a few data points and so can mistake noise for a
- * decline.
+ * errors. `checkGoodput` uses this to confirm a downward trend in a few per-interval failure rates, which alone could
+ * be noise.
  */
 function hasFewerFailures(stream: Stream, fromUs: number, toUs: number): boolean {
   const middleUs = (fromUs + toUs) / 2;
   const [early, late] = [outcomesIn(stream, fromUs, middleUs), outcomesIn(stream, middleUs, toUs)];
-  // With no outcomes in one half, there is nothing to contradict the decline that the caller found.
+  // If either half of the time span has no request with a known outcome, the rates cannot be compared. Return true, so
+  // that the downward trend that `checkGoodput` found stands.
   if (early.known === 0 || late.known === 0) return true;
   const rate = (early.failed + late.failed) / (early.known + late.known);
   const error = Math.sqrt(rate * (1 - rate) * (1 / early.known + 1 / late.known));
@@ -680,10 +690,12 @@ function failureRates(stream: Stream, fromUs: number, toUs: number): number[] {
 }
 
 /**
- * Returns whether `rates`, the failure rates of consecutive time intervals, are well above `limit` and not declining.
+ * Returns whether `rates`, the failure rates of consecutive time intervals, are well above the tolerated failure rate
+ * (`limit`) and are not declining.
  *
- * "Well above" means by a fixed factor. A margin based on the standard error would miss failures that come in bursts,
- * because bursts inflate that error. The result is later confirmed by simulating past the end of the run.
+ * This catches failures that come in bursts. Their rate varies so much between intervals that a significance test would
+ * dismiss it as noise, so this test uses a fixed factor instead. The result is later confirmed by simulating past the
+ * end of the run.
  */
 function isSteadilyElevated(rates: readonly number[], limit: number): boolean {
   return (
@@ -699,12 +711,12 @@ function formatFailureRate(rate: number): string {
 }
 
 /**
- * Describes the failure rate of the requests that started at or after `fromUs`, counted as in the `availability`
- * metric.
+ * Describes the failure rate of the requests that started at or after `fromUs`. The text normally counts only completed
+ * requests, as the `availability` metric does.
  *
- * If more requests hang than fail, the text instead gives the fraction that "failed or are overdue". A request is
- * overdue if it has been in flight for much longer than usual, so that fraction covers only requests old enough to
- * tell.
+ * That would understate the problem if more requests hang than fail. The text then gives the fraction that "failed or
+ * are overdue", where overdue means in flight for much longer than usual. It leaves out the most recent requests, which
+ * cannot be overdue yet.
  */
 function describeFailures(stream: Stream, fromUs: number, endUs: number): string {
   const { label, bins, overdueBeforeUs } = stream;
@@ -717,9 +729,11 @@ function describeFailures(stream: Stream, fromUs: number, endUs: number): string
 /**
  * Describes the failure rate among the completed requests that started at or after `fromUs`.
  *
- * Among the latest requests, only the fast ones have completed, which can bias the rate. If it does, the text covers
- * only the time up to the oldest request in flight. If that would drop most of the requests, the text covers the whole
- * time and adds "not counting N in flight".
+ * Among the latest requests, only the fast ones have completed, which can bias the rate. The text depends on how many
+ * are still in flight:
+ * - Too few to matter: it covers the whole time.
+ * - Enough to bias the rate: it covers only the time before the oldest request in flight started.
+ * - So many that this would omit most requests: it covers the whole time and adds "not counting N in flight".
  */
 function describeFailureRate({ label, bins }: Stream, fromUs: number, endUs: number): string {
   const rateUntil = (toUs: number): number => {
@@ -748,8 +762,9 @@ function describeBaseline({ baselineFromUs, baselineToUs }: Stream): string {
 }
 
 /**
- * Whether the last requests of a client group and operation failed under a permanent fault. Requests are examined from
- * the start of that fault, even if the run has other faults later.
+ * Returns whether the requests in `stream` were still failing when the last of them was sent, during a permanent fault.
+ * The search for failures begins when the permanent fault starts, because the clients may have stopped sending before a
+ * later fault ended.
  */
 function endsFailingUnderLastingFault(
   stream: Stream,
@@ -791,9 +806,9 @@ interface Outage {
 /**
  * Returns the outages after the fault, latest first.
  *
- * This is a CUSUM test (Page 1954) that scans backward from the end of the run, in steps of 100 ms. It keeps a sum of
- * the failures beyond the `tolerated` rate, which stays near zero while the system is healthy. The sum starts to climb
- * when the scan enters an outage, so that point is the time at which the outage ended.
+ * This is a CUSUM test (Page 1954) that scans backward from the end of the run, in steps of 100 ms. Each step adds the
+ * number of failures to a sum and subtracts the number that the `tolerated` rate allows. The sum stays near zero while
+ * the system is healthy. If it climbs to a threshold, there was an outage, which ended where the climb began.
  */
 function findOutages(
   stream: Stream,
@@ -814,8 +829,8 @@ function findOutages(
     if (outages.at(-1)?.toUs !== toUs) outages.push({ fromUs: timesUs[row]!, toUs });
     outages.at(-1)!.fromUs = timesUs[row]!;
   }
-  // Failures that directly follow the fault count as an outage even if there are fewer than an outage normally requires
-  // (`threshold`).
+  // Right after the fault, even a few excess failures are probably due to the fault. So count them as an outage without
+  // requiring `sum` to reach `threshold`.
   if (sum > 0 && outages.at(-1)?.toUs !== toUs && sum > NOISE_PER_BACKGROUND * background)
     outages.push({ fromUs: faultEndUs, toUs });
   return outages;
@@ -832,8 +847,8 @@ export function requestRate(byStart: readonly RequestBins[], fromUs: number): nu
 }
 
 /**
- * Whether the requests since the last outage show that it is over. After a series of outages, the system must also stay
- * healthy for long enough to show that this is more than another gap in the series.
+ * Returns whether enough requests have succeeded since the last outage to conclude that the failures are over. If there
+ * were several outages, the system must also have stayed healthy for clearly longer than it did between them.
  */
 function hasEnded(
   stream: Stream,
@@ -842,12 +857,13 @@ function hasEnded(
   { faultEndUs, endUs }: RecoveryEvidence,
 ): boolean {
   const { toUs } = outages[0]!;
-  // Leave out the requests that started so recently that they may still be in flight (from `overdueBeforeUs` on). Their
-  // successes are known sooner than their timeouts, which would make the failure rate look too low.
+  // Count only the requests that started before `overdueBeforeUs`. Among more recent requests, successes are already
+  // known but timeouts are not, so the failure rate would look too low.
   const since = outcomesIn(stream, toUs, stream.overdueBeforeUs);
   const seriesUs = outages.length > 1 ? toUs - outages.at(-1)!.toUs : 0;
-  // Require enough requests since the last outage to rule out a coincidence. For example, if 10% of the requests failed
-  // during the recovery, it takes about 30 successes, because 3 of them would have failed at that rate.
+  // Check that the successes since the outage are too many to be a coincidence. For example, if 10% of requests failed
+  // between the end of the fault and the end of the outage, about 30 successes in a row are required. Had the outage
+  // continued, about 3 of them would have failed.
   const during = outcomesIn(stream, faultEndUs, toUs);
   const isConvincing =
     (since.known * during.failed) / during.known >= Math.min(3, during.failed) + 2 * since.failed * tolerated;
@@ -859,12 +875,12 @@ function hasEnded(
 }
 
 /**
- * Returns the longest time, in microseconds, for which the system looked healthy and then failed again. A healthy
- * period at the end of the run shows a recovery only if it is longer than this.
+ * Returns the length, in microseconds, of the longest lull in the failures, after which they resumed. A healthy period
+ * at the end of the run shows a recovery only if it is longer than this.
  *
- * Two kinds of period look healthy:
+ * A lull is either of these:
  * - A gap between two outages.
- * - A stretch during the outages whose failure rate is at most the final one (the rate since the last outage).
+ * - A period before the end of the last outage in which the failure rate was no higher than it has been since.
  */
 function longestQuietPeriodUs(stream: Stream, outages: readonly Outage[]): number {
   const { timesUs } = stream.bins;
@@ -874,9 +890,11 @@ function longestQuietPeriodUs(stream: Stream, outages: readonly Outage[]): numbe
     countLeading(timesUs.length, (row) => timesUs[row]! < us),
   ) as [number, number];
   let longestUs = maximum(outages.slice(1).map(({ toUs }, index) => outages[index]!.fromUs - toUs));
-  // Find the longest stretch whose failure rate is at most `rate`. `sum` is a running total of actual minus expected
-  // failures, so a stretch qualifies if `sum` ends no higher than it started. For each end point, the earliest such
-  // start is found in `peaks`, the record highs of `sum`.
+  // Find the longest interval whose failure rate is at most `rate`. `sum` is a running total of failures minus the
+  // number that `rate` allows. An interval qualifies if `sum` is no higher at its end than at its start.
+  //
+  // So for each end, the best start is the first time that `sum` was at least as high. `peaks` records each new maximum
+  // of `sum`, so a binary search finds that time.
   const peaks: { sum: number; fromUs: number }[] = [];
   for (let [row, sum] = [first, 0]; row < end; row++) {
     if (sum > (peaks.at(-1)?.sum ?? -1)) peaks.push({ sum, fromUs: timesUs[row]! });
@@ -891,9 +909,9 @@ function longestQuietPeriodUs(stream: Stream, outages: readonly Outage[]): numbe
 /**
  * Checks the mean latency after the fault against its normal value.
  *
- * @param options.normalUs - The mean latency without a fault.
- * @param options.slowUntilUs - The time at which the fault stops causing slow requests, if known. Any later slow
- *   requests are part of the system's normal latency tail.
+ * @param options.normalUs - The normal mean latency, in microseconds.
+ * @param options.slowUntilUs - The point in time at which the fault stops causing slow requests, if known. Slow
+ *   requests that start after it are not blamed on the fault.
  */
 function checkLatency(
   stream: Stream,
@@ -907,13 +925,11 @@ function checkLatency(
   const { faultEndUs, endUs, isLasting, hasLastingFault, isLoadRaised } = evidence;
   const settledUs = settledLimitUs(bins, evidence);
   const backloggedUs = settledUs + MIN_OVERDUE_US;
-  // The latency before the fault is useless as a reference in two cases:
-  // - Too few requests succeeded before the fault.
-  // - The load was raised, and all faults have ended. A higher load has a higher normal latency, and the backlog checks
-  //   detect an overload.
-  //
-  // Treat the latency at the end of the run as normal instead, and only determine when the latency came down to that
-  // level.
+  // Use the latency at the end of the run as the normal latency, and only determine when the latency came down to that
+  // level. This applies in two cases:
+  // - Too few requests succeeded before the fault to measure their latency.
+  // - The load was raised, which legitimately raises the latency. The backlog checks detect an overload. This case
+  //   excludes runs with a fault still in force, because that fault could be what raised the latency.
   if ((isLoadRaised && !hasLastingFault) || baseline.succeeded < (hasLastingFault ? 1 : MIN_REQUESTS)) {
     const drainedUs = (settledUs < Infinity ? settledUs : sparseLimitUs(stream, evidence)) + MIN_OVERDUE_US;
     return {
@@ -921,8 +937,9 @@ function checkLatency(
       normalFromUs: endOfSlowRequests(bins, faultEndUs, Math.min(endUs, slowUntilUs), drainedUs),
     };
   }
-  // If requests were far slower before the fault than at the end of the run, the system was already backlogged before
-  // the fault. In that case, take the normal latency from the end of the run.
+  // Choose the highest mean latency that counts as recovered (`limitUs`). It is normally derived from the latency
+  // before the fault. If that latency exceeds a limit derived from the end of the run by over 500 ms, the system was
+  // already backlogged before the fault, so use the later limit.
   const limitUs = normalUs > backloggedUs ? settledUs : limitOf(normalOf(stream), normalUs);
   if (hasLastingFault && endsSlow(bins, limitUs, evidence))
     return {
@@ -968,17 +985,17 @@ function checkLatency(
     return { rate, variance: rate / (toUs - fromUs) };
   };
   const [early, late] = [rateOf(evidence.baselineStartUs, evidence.faultStartUs), rateOf(bounds[0]!, endUs)];
-  // `isLoadRaised` only says that some client's load went up. Check whether the rate of the requests in `bins` did: it
-  // must exceed their rate before the fault by two standard errors, assuming Poisson arrivals.
+  // `isLoadRaised` may refer to other clients, so test whether the requests in `bins` have become more frequent. Their
+  // rate must exceed their rate before the fault by two standard errors, assuming Poisson arrivals.
   const isLoadHigher = isLoadRaised && late.rate - early.rate > 2 * Math.sqrt(early.variance + late.variance);
-  // Ordinary queueing, from a higher load or a random busy period, can keep the latency high for a long time. If that
-  // is possible, the latency counts as degraded only above `MAX_LATENCY_FACTOR` times the usual limit.
+  // Ordinary queueing can keep the latency high for a long time, if the load was raised or a queue is often busy. In
+  // those cases, allow `MAX_LATENCY_FACTOR` times the normal latency limit (`limitUs`) before reporting a degradation.
   const mayBeQueueing = isLasting ? isLoadHigher : hasBusyQueue(withoutReplicationBacklogs(evidence));
   const isPersistent =
     blocks.length >= 3 && blocks.every((us) => us > (mayBeQueueing ? MAX_LATENCY_FACTOR : 1) * limitUs);
-  // Tests whether the latency in a time span is clearly lower than the mean latency late in the run, `mean(blocks)`. It
-  // reuses a test for Poisson counts, because the total of n exponential latencies, divided by their mean, also has
-  // mean n and variance n.
+  // Tests whether the latency in a time span is clearly lower than the degraded latency, `mean(blocks)`. If it is not
+  // lower, `latencyUs / mean(blocks)` should be about `succeeded`. For exponential latencies, that ratio varies as much
+  // as a Poisson count does, so the test for counts applies.
   const isBetterIn = (fromUs: number, toUs: number): boolean => {
     const { succeeded, latencyUs } = sumBins(bins, fromUs, toUs);
     return isClearlyFewer(latencyUs / mean(blocks), succeeded);
@@ -987,9 +1004,11 @@ function checkLatency(
 }
 
 /**
- * Detects a stall, such as head-of-line blocking on an ordered link. In a stall, new requests are slow while requests
- * from before the end of the fault are still in flight. That combination is rarely a coincidence, so this check works
- * with few requests and without the normal latency of each operation type.
+ * Detects a stall, such as head-of-line blocking on an ordered link. In a stall, requests that the fault delayed remain
+ * in flight after it ends, and new requests are slow until those complete.
+ *
+ * That pattern is rarely a coincidence, so this check needs only a few requests. It examines all operation types
+ * together.
  */
 function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding {
   const { baselineStartUs, faultStartUs, faultEndUs, endUs, isLasting } = evidence;
@@ -997,17 +1016,19 @@ function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Fin
   if (untilUs <= faultEndUs + MIN_OVERDUE_US) return { state: "normal" };
   const { byStart } = allRequestsOf(group);
   const { timesUs, lastEndUs, longestUs } = byStart;
-  // Measure the highest normal latency in two periods: before the fault, and after the requests that the fault delayed
-  // have completed (`untilUs`).
+  // Find the longest request in each of two healthy periods. `beforeUs` covers the time before the fault. `afterUs`
+  // covers the time from `untilUs` on, by which all requests that the fault delayed have completed.
   const beforeUs = longestWithinUs(byStart, baselineStartUs, faultStartUs);
   const afterUs = maximum(longestUs.filter((_, row) => timesUs[row]! >= untilUs));
-  // Normally, use the latency from before the fault. Also accept the later latency (`afterUs`) as normal if there is no
-  // earlier one, or if a permanent fault or load change may have slowed requests down permanently.
+  // Normally, compare with the latency before the fault (`beforeUs`). Use the latency after the stall (`afterUs`) if it
+  // is higher and either of these holds:
+  // - No request completed before the fault.
+  // - A permanent fault or load change may have slowed down all requests.
   const typicalUs = isLasting || beforeUs === 0 ? Math.max(beforeUs, afterUs) : beforeUs;
   const limitUs = MIN_OVERDUE_US + MAX_LATENCY_FACTOR * typicalUs;
   const label = `the requests${formatOwner(group)}`;
-  // The analyzed time can end before any new request has started. If the requests that the fault delayed are still in
-  // flight long after the fault, report the stall as ongoing.
+  // If no request has started since the fault ended, there are no new latencies to examine. Decide from the older
+  // requests instead: the stall is ongoing if they are still in flight long after the fault.
   const ongoing: Finding = { state: "unclear", description: `${label} are still stalled` };
   if (timesUs.at(-1)! < faultEndUs && untilUs > endUs && endUs - faultEndUs > limitUs) return ongoing;
   const slowUntilUs = endOfSlowRequests(byStart, faultEndUs, untilUs, limitUs);
@@ -1015,8 +1036,8 @@ function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Fin
   const next = countLeading(timesUs.length, (row) => timesUs[row]! < slowUntilUs);
   const releasedUs = Math.min(untilUs, lastEndUs[next - 1]!);
   if (releasedUs > endUs) return ongoing;
-  // The stall is known to be over once the last slow request completes or the next fast request starts, whichever comes
-  // first. It may have ended sooner, but no request shows that.
+  // Report the first moment at which the stall is known to be over. That is when the last stalled request completes or
+  // the first request with a normal latency starts, whichever is earlier.
   const normalFromUs = Math.max(slowUntilUs, Math.min(releasedUs, timesUs[next] ?? Infinity));
   return { state: "normal", normalFromUs, signal: `the latency of ${label}` };
 }
@@ -1080,11 +1101,12 @@ function settledLimitUs(bins: RequestBins, evidence: RecoveryEvidence): number {
 }
 
 /**
- * Returns the highest latency that counts as normal for an infrequent operation, in microseconds. It computes one limit
- * from the requests before the fault and one from those in the second half of the time after it, and returns the
- * higher.
+ * Returns the highest latency that counts as normal for an infrequent operation, in microseconds. It is the higher of
+ * two limits, one derived from the requests before the fault and one from the requests late in the run. "Late" means
+ * after the midpoint between the end of the fault and the end of the run.
  *
- * Returns Infinity (no limit) if too few requests succeeded to estimate one.
+ * Returns Infinity (no limit) if the two periods together have too few successes, or if many of the late requests did
+ * not succeed.
  */
 function sparseLimitUs(stream: Stream, evidence: RecoveryEvidence): number {
   const toUs = unchangedUntilUs(evidence);
@@ -1124,11 +1146,11 @@ function describeNormal(stream: Stream, latency: string): string {
 const MIN_SLOWDOWN = 1.1;
 
 /**
- * Describes the largest significant rise in the mean latency of any client group and operation, relative to its latency
- * without the fault. Returns undefined if there is none. A rise is significant if it exceeds three standard errors.
+ * Describes the largest lasting slowdown of any client group and operation type, or returns undefined if there is none.
+ * A slowdown counts if the mean latency is over 10% and over three standard errors above normal.
  *
- * The new latency is measured over the second half of the time after the fault, or from `normalFromUs` on if that is
- * later.
+ * Only requests that start after the recovery (`normalFromUs`) and in the second half of the time after the fault are
+ * measured.
  */
 export function findSlowdown(evidence: RecoveryEvidence, normalFromUs: number): string | undefined {
   const { groups, faultEndUs, endUs } = evidence;
@@ -1141,9 +1163,11 @@ export function findSlowdown(evidence: RecoveryEvidence, normalFromUs: number): 
       const [before, after] = [normalOf(stream), sumBins(stream.bins, fromUs, endUs)];
       if (before.succeeded === 0 || after.succeeded === 0) return [];
       const factor = meanLatency(after) / meanLatency(before);
-      // Estimate the standard deviation of the latency after the fault. With few requests, `assumedDeviation` guesses
-      // twice their mean, so a severe slowdown would hide itself by inflating the error margin. In that case, base the
-      // guess on the mean before the fault, or use a measured deviation if it is larger.
+      // Estimate the standard deviation of the latency after the fault, for the significance test below.
+      //
+      // With only a few requests, `assumedDeviation` would return twice their mean. The error margin would then grow
+      // with the slowdown, so even a severe one would never be significant. For such small samples, use the largest of
+      // the two measured deviations and twice the mean before the fault.
       const deviationUs =
         after.succeeded >= MIN_SLOW_REQUESTS && after.succeeded < MIN_REQUESTS
           ? Math.max(latencyDeviation(after), latencyDeviation(before), 2 * meanLatency(before))
@@ -1158,14 +1182,16 @@ export function findSlowdown(evidence: RecoveryEvidence, normalFromUs: number): 
 }
 
 /**
- * Returns a warning if the latency measured before the fault is too low, because only the fast requests had completed
- * when the fault started. The sign of this is a higher latency after the recovery, from `normalFromUs` on.
+ * Returns a warning if the fault started too early for the normal latency to be measured. For example, if many requests
+ * take 8 s and the fault starts at 5 s, only the fast ones have completed by then. The sign of this is a higher latency
+ * after the recovery, from `normalFromUs` on.
  *
- * Operations that take their normal latency from a rerun without the faults are skipped.
+ * No warning is needed for an operation whose normal latency was measured in a rerun without the faults.
  */
 export function findLowBaseline(evidence: RecoveryEvidence, normalFromUs: number): string | undefined {
-  // Warn only if requests take a substantial part of the time before the fault (at least `minUs`). If faster requests
-  // were still in flight when the fault started, they were waiting in a queue, which the backlog checks cover.
+  // The time before the fault can be too short only if the latency is comparable to it. So require a mean latency above
+  // `minUs`, such as 1 s if 10 s precede the fault. With a lower latency, many requests in flight indicate a queue,
+  // which the backlog checks cover.
   const minUs = MAX_CENSORED_FRACTION * (evidence.faultStartUs - evidence.baselineStartUs);
   const low = evidence.groups
     .flatMap((group) => streamsOf(group, evidence))
@@ -1179,15 +1205,18 @@ export function findLowBaseline(evidence: RecoveryEvidence, normalFromUs: number
   return low && `the baseline is too short to show the normal latency of the ${low.label}`;
 }
 
-/** Whether the traffic in `bins` ended early, and its last requests were still slow because of a permanent fault. */
+/**
+ * Returns whether the requests in `bins` were still slow, under a permanent fault, when their clients stopped sending.
+ * Clients count as stopped if they sent nothing in the second half of the time after the fault.
+ */
 function endsSlow(
   bins: RequestBins,
   limitUs: number,
   { faultEndUs, endUs, lastingFromUs }: RecoveryEvidence,
 ): boolean {
   if (sumBins(bins, (faultEndUs + endUs) / 2, Infinity).requests > 0) return false;
-  // The last batch of averaged latencies can consist of a single request, which may be slow by chance. So return true
-  // only if the last two batches are both slow.
+  // `latencyBatches` averages groups of about 10 or more consecutive requests, but the last group can be a single
+  // request that is slow by chance. So require the last two groups to be slow.
   const last = latencyBatches(bins, lastingFromUs).slice(-2);
   return (
     sumBins(bins, lastingFromUs, Infinity).succeeded >= MIN_SLOW_REQUESTS &&
@@ -1231,12 +1260,13 @@ function checkTailLatency(stream: Stream, evidence: RecoveryEvidence): Finding {
 }
 
 /**
- * Estimates the time at which requests stop being slow, meaning slower than `limitUs`. A running sum of (latency -
- * `limitUs`) rises while requests are slow and falls once they are fast. So the result is the end of the 100 ms bin,
- * between `fromUs` and `toUs`, in which that sum peaks.
+ * Estimates the time, between `fromUs` and `toUs`, at which the latency falls back below `limitUs`.
  *
- * This is more precise than averaging fixed numbers of requests (`latencyBatches`), because at a low request rate each
- * such batch spans a long time.
+ * It returns the end of the 100 ms bin in which the running sum of (latency − `limitUs`) peaks. For example, with a
+ * limit of 10 and latencies of 50, 5, 40, 5 and 5, the sums are 40, 35, 65, 60 and 55, so the slow period ends with the
+ * third request.
+ *
+ * At a low request rate, this is more precise than using the averages from `latencyBatches`.
  */
 function endOfSlowRequests(
   { timesUs, succeeded, latencyUs }: RequestBins,
@@ -1288,8 +1318,9 @@ function checkHanging(
   const inPart = (from: number, to: number): number =>
     spanUs <= 0 ? 0 : countInFlight(bins, fromUs + from * spanUs, fromUs + to * spanUs);
   const hanging = inPart(0, 1);
-  // If the system keeps leaving requests unanswered (a leak), both old and recent requests are in flight. In contrast,
-  // a past outage leaves only old ones, and a long latency tail leaves only recent ones.
+  // Decide whether the system keeps leaving requests unanswered (a leak). Without a permanent fault, require hanging
+  // requests from both halves of the examined period. Only old ones would indicate a past outage, and only recent ones
+  // a long latency tail.
   const isLeak = hasLastingFault
     ? hanging >= (group.closedLoopClients > 0 ? 1 : MIN_HANGING)
     : hanging >= MIN_HANGING && inPart(0, 1 / 2) > 0 && inPart(1 / 2, 1) > 0;
@@ -1303,8 +1334,8 @@ function checkHanging(
       description: `some ${label} are very slow or hang without a response (${groupDigits(countInFlight(bins, 0, oldUs))} of the ${groupDigits(inFlight)} in flight started before ${formatTime(oldUs)})`,
     };
   const description = `${label} keep hanging without a response (${groupDigits(inFlight)} in flight)`;
-  // Check whether requests were already hanging before the fault. If the fault starts at 10 s, count only the requests
-  // from the first 5 s, because the fault itself can block those that start just before it.
+  // Blame the fault only if requests were not already hanging before it. Look only at requests from the first half of
+  // the time before the fault, because the fault itself can block those that start just before it.
   return countInFlight(bins, 0, faultStartUs / 2) === 0
     ? { state: "degraded", description }
     : {
@@ -1315,10 +1346,12 @@ function checkHanging(
 }
 
 /**
- * Returns the time, in microseconds, until which a small part of the traffic hangs or is slow, such as one infrequent
- * operation type. Returns 0 if the run has no such problem, and Infinity if the problem lasts to the end.
+ * Returns the time, in microseconds, at which a problem that affects only a few requests ends. Examples are hanging
+ * requests and a high tail latency. Returns 0 if the run has no such problem, and Infinity if the problem lasts to the
+ * end.
  *
- * An analysis that stops before this time can miss the problem.
+ * `firstRecoveryTime` must analyze the run at least this far, because a shorter period can have too few requests to
+ * reveal the problem.
  */
 export function endOfSteadyHarm(evidence: RecoveryEvidence): number {
   const endsUs = evidence.groups.flatMap((group) =>
@@ -1379,9 +1412,9 @@ export function isIdleBetween(groups: readonly ClientGroupEvidence[], fromUs: nu
 
 /**
  * Describes the impact of an incident on the requests in flight between `startUs` and `normalUs`. The text gives:
- * - How many failed, and how long the slowest took if that was unusually long.
- * - The shortest range of start times that contains all of the failed and slow requests.
- * - The number of failures outside that range.
+ * - The range of start times of those that failed or were slow.
+ * - How many requests in that range failed, and how long the slowest took if that was unusually long.
+ * - How many other requests failed in the rest of the run, before or after the incident.
  *
  * Returns undefined if there is nothing to report.
  */
@@ -1411,9 +1444,9 @@ export function describeImpact(
   const count = (column: keyof RequestTotals, sinceUs = fromUs, untilUs = toUs): number =>
     series.reduce((sum, bins) => sum + sumBins(bins, sinceUs, untilUs)[column], 0);
   const hasSpan = fromUs < Infinity;
-  // Failures outside the range of affected requests, [`fromUs`, `toUs`), are listed as "other failed requests". Count
-  // the later ones from the recovery on. If some lie between `toUs` and the recovery, count from `toUs` instead, so
-  // that every failure is listed.
+  // The text ends with "other failed requests: N from T on", for the failures after the affected range [`fromUs`,
+  // `toUs`). `laterUs` is T. It is the time of the recovery, or `toUs` if failures between the two would otherwise be
+  // left out.
   const laterUs = hasSpan && count("failed", toUs, normalUs) > 0 ? toUs : nextBinUs(normalUs);
   const [earlier, later] = [
     count("failed", 0, Math.min(fromUs, laterUs)),
@@ -1464,13 +1497,12 @@ export function findStragglers(evidence: RecoveryEvidence, normalUs: number): St
 }
 
 /**
- * Estimates the time, in microseconds, at which the retries caused by the fault end. A request is assumed to have been
- * retried if it starts before the fault ends and succeeds much later: by `MIN_STRAGGLER_US` plus a normal request's
- * duration.
- *
- * Returns the time of the last such success. Fewer than `MIN_REQUESTS` retries are harmless, and give the result 0.
+ * Estimates the time, in microseconds, at which the retries caused by the fault end. Retries are inferred from timing:
+ * a request counts as retried if it started before the fault ended, but succeeded long after the fault ended. "Long"
+ * means `MIN_STRAGGLER_US` plus a normal request's duration.
  *
  * @param toUs - The end of the analyzed time. Successes up to `MIN_OVERDUE_US` later are included.
+ * @returns The time of the last such success, or 0 if there are fewer than `MIN_REQUESTS`, which is harmless.
  */
 export function endOfRetries(evidence: RecoveryEvidence, toUs: number): number {
   const { groups, faultEndUs } = evidence;
@@ -1575,10 +1607,11 @@ function checkClientTime(
     }, 0) /
     (closedLoopClients * Math.max(1, toUs - fromUs));
   const before = lostFraction((baselineStartUs + faultStartUs) / 2, faultStartUs, faultStartUs);
-  // A paused client never finishes its request in flight, through no fault of the system. So if 1 of 10 clients is
-  // paused, tolerate an additional 10% of lost time.
+  // The fraction of the clients' time that may be spent on failed, slow or hanging requests. A paused client appears to
+  // wait all the time, through no fault of the system. So if 1 of 10 clients is paused, the fraction rises by 0.1.
   const tolerated = 1 - MIN_GOODPUT + 2 * before + stoppedClients / closedLoopClients;
-  // The outcomes of the most recent requests are not known yet, so end the examined time span before them.
+  // Measure the clients' waiting time only up to `knownUs`, because requests that started later have no known outcome
+  // yet.
   const knownUs = Math.min(...streams.map(({ overdueBeforeUs }) => overdueBeforeUs));
   const bounds = blockBounds((faultEndUs + endUs) / 2, Math.max(knownUs, endUs - (endUs - faultEndUs) / 8));
   const fractions = bounds.slice(1).map((toUs, index) => lostFraction(bounds[index]!, toUs));
@@ -1614,8 +1647,9 @@ function lostTimeUs(
     const first = countLeading(timesUs.length, (row) => timesUs[row]! < fromUs);
     for (let row = first; timesUs[row]! < completedByUs; row++) {
       const durationUs = totalUs[row]! / requests[row]!;
-      // Stop once all remaining requests must have started after `toUs`. They completed later than this row's, and took
-      // less than twice as long, because each `byDuration` bucket spans a factor of 2.
+      // Stop once all remaining entries must have started after `toUs`. Entries are sorted by completion time, and
+      // durations within one `byDuration` bucket differ by less than a factor of 2. So no remaining entry started
+      // before this entry's completion time minus `2 * durationUs`.
       if (timesUs[row]! - 2 * durationUs > toUs) break;
       if (key < 0 || durationUs > slowUs)
         sumUs += requests[row]! * overlapUs(timesUs[row]! - durationUs, timesUs[row]!);
@@ -1651,9 +1685,9 @@ function checkClosedLoopRate(
   const bounds = blockBounds(lastUs - BLOCKS * blockUs, lastUs);
   const counts = bounds.slice(1).map((toUs, index) => successes(bounds[index]!, toUs));
   const limit = (MIN_CLOSED_LOOP_GOODPUT * before * blockUs) / 1e6;
-  // Clients in lockstep complete their requests together, so a whole wave of completions can land on either side of an
-  // interval boundary. That makes the successes per interval (`counts`) vary more without changing their mean, so
-  // subtract this extra variance.
+  // Compute the margin of error of `mean(counts)`. Clients in lockstep complete their requests in waves, and a whole
+  // wave can land on either side of an interval boundary. That inflates the standard error (`error`) without making the
+  // mean less certain, so remove its contribution (`lockstepVariance`).
   const error = standardError(counts);
   const lockstepVariance = (clients * clients) / 4 / (BLOCKS - 1);
   const margin = Math.min(
@@ -1669,8 +1703,8 @@ function checkClosedLoopRate(
       maximum(counts) <= clients &&
       Math.min(maximum(counts.slice(0, BLOCKS / 2)), maximum(counts.slice(BLOCKS / 2))) > 0);
   const isLow = isActive && mean(counts) + margin < limit;
-  // If few requests succeeded before the fault, the goodput measured from them is imprecise. So lower the required
-  // goodput by two standard errors, such as by 40% for a `count` of 25.
+  // If few requests succeeded before the fault (`count`), the goodput measured from them is imprecise. So lower the
+  // required goodput by two standard errors. For example, 25 successes give 2 / √25 = 40%.
   const isShort = count < 5 * MIN_REQUESTS;
   if (!isLow || (isShort && mean(counts) >= limit * (1 - 2 / Math.sqrt(count)))) return { state: "normal" };
   const goodput = (fromUs: number, toUs: number): string =>
@@ -1682,8 +1716,9 @@ function checkClosedLoopRate(
       description: `${description}, which is a short baseline`,
       advice: LATER_FAULT,
     };
-  // All faults have ended, so the lower goodput is due to a load increase. Closed-loop clients always slow down when
-  // the system gets busier. Only the user can say whether the lower goodput is acceptable.
+  // This check runs only under a permanent fault or a raised load. No fault is in force here, so the raised load must
+  // be what lowered the goodput. Closed-loop clients always slow down when the system gets busier, so let the user
+  // decide whether that is acceptable.
   if (!evidence.hasLastingFault)
     return {
       state: "unclear",
@@ -1800,8 +1835,9 @@ function checkBlockedClients(
       (sum, { bins, overdueBeforeUs }) => sum + countInFlight(bins, 0, Math.min(timeUs, overdueBeforeUs)),
       0,
     );
-  // A paused client does not process its response, so its request stays in flight even if the system has answered.
-  // Tolerate one such request per paused client.
+  // The number of clients that may be blocked while the group still counts as recovered: 5% of the clients, plus those
+  // that are paused. A paused client does not process its response, so it looks blocked even if the system has
+  // answered.
   const tolerated = (1 - MIN_GOODPUT) * closedLoopClients + stoppedClients;
   const blocked = blockedSince(endUs - (endUs - faultEndUs) / 8);
   if (closedLoopClients === 0) return { state: "normal" };
@@ -1856,8 +1892,9 @@ function requestsInFlightAt(
   for (const [key, { timesUs, requests, totalUs }] of byDuration)
     for (let row = countLeading(timesUs.length, (at) => timesUs[at]! < atUs); row < timesUs.length; row++) {
       const [doneUs, durationUs] = [timesUs[row]!, totalUs[row]! / requests[row]!];
-      // Stop once all remaining requests must have started after `atUs`. They completed later than this row's, and took
-      // less than twice as long, because each `byDuration` bucket spans a factor of 2.
+      // Stop once all remaining entries must have started after `atUs`. Entries are sorted by completion time, and
+      // durations within one `byDuration` bucket differ by less than a factor of 2. So no remaining entry started
+      // before `doneUs - 2 * durationUs`.
       if (doneUs - 2 * durationUs > atUs) break;
       if (doneUs - durationUs < atUs)
         batches.push({ doneUs, durationUs, requests: requests[row]!, isFailed: key < 0 });
@@ -1895,7 +1932,8 @@ function latencyDeviation(totals: RequestTotals): number {
 
 /**
  * Returns the standard deviation of the latency. With too few requests to estimate it, returns twice the mean latency.
- * That is twice the standard deviation of an exponential distribution with the same mean.
+ * This guess is deliberately high, so that a few slow requests do not raise a false alarm: an exponential
+ * distribution's deviation equals its mean.
  */
 function assumedDeviation(totals: RequestTotals): number {
   return totals.succeeded < MIN_REQUESTS ? 2 * meanLatency(totals) : latencyDeviation(totals);

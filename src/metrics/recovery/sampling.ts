@@ -8,20 +8,18 @@ import type { Recovery } from "./recovery.ts";
 import { lastCompletionUs } from "./requests.ts";
 
 /**
- * The threshold for detecting aliasing, in which periodic sampling always hits a gauge at a busy moment. To detect it,
- * extra "off-grid" samples are taken between the regular ones. Without aliasing, both kinds are equally likely to be
- * zero. A gauge is aliased if the off-grid samples find it at zero this many times while the regular samples never do.
- * The count restarts whenever a regular sample is zero.
+ * Detects regular samples that always miss the moments at which a gauge is zero (aliasing). Extra "off-grid" samples
+ * are taken between the regular ones. The gauge is aliased once this many off-grid samples have been zero since the
+ * last regular sample that was zero.
  */
 const MIN_MISSED_ZEROS = 10;
 /**
- * The number of recent samples examined by the second test for aliasing, which is for gauges that never drop to zero.
- * Aliasing means that the periodic samples always hit the peak of a repeating burst. The periodic samples then look
- * high and steady, while the "off-grid" samples taken between them are lower and scattered. The test requires all of
- * these:
- * - Every periodic sample in the window is nonzero.
- * - The latest off-grid sample is at most half of the latest periodic sample.
- * - The off-grid samples vary more than `MIN_VARIATION_RATIO` times as much as the periodic ones.
+ * Settings for detecting aliasing in a gauge that never drops to zero. If the regular samples always hit the peak of a
+ * repeating burst, they look high and steady, while the "off-grid" samples taken between them are lower and scattered.
+ * A gauge is aliased if all of these hold:
+ * - The last `WINDOW` regular samples are all nonzero.
+ * - The latest off-grid sample is at most half of the latest regular sample.
+ * - The last `WINDOW` off-grid samples vary more than `MIN_VARIATION_RATIO` times as much as the regular ones.
  */
 const WINDOW = 20;
 const MIN_VARIATION_RATIO = 3;
@@ -58,12 +56,12 @@ function variation(values: readonly number[], row: number): number {
 type Recovered = Extract<Recovery, { kind: "recovered" }>;
 
 /**
- * Adds the uncertainty caused by coarse sampling to a recovery result. Late in a long run, backlogs are sampled less
- * often than every 100 ms, so the exact moment of recovery is unknown. The result then gives a range, from
- * `minRecoveryTimeUs` to `recoveryTimeUs`.
+ * Turns a recovery time into a range, from `minRecoveryTimeUs` to `recoveryTimeUs`, if the samples are too far apart to
+ * show the exact moment of recovery. This happens late in a long run, when backlogs are sampled less often than every
+ * 100 ms.
  *
- * The range can extend above 0 even if every sample after the fault is normal, because a backlog could have formed and
- * drained before the first of those samples.
+ * For example, suppose that the first sample comes 1 s after the fault and is normal. The recovery time is then "0 to 1
+ * s" rather than 0, because a backlog could have formed and drained within that second.
  */
 export function withSamplingBound(evidence: RecoveryEvidence, recovery: Recovered): Recovered {
   if (recovery.isWithoutEffect) return recovery;
@@ -76,8 +74,9 @@ export function withSamplingBound(evidence: RecoveryEvidence, recovery: Recovere
   const isHidden = longest.timeUs > recoveryTimeUs;
   const resolutionUs = stepAt(Math.max(faultEndUs, normalUs - 1, isHidden ? longest.toUs : 0));
   if (resolutionUs === REQUEST_BIN_US) return recovery;
-  // Compute the shortest recovery time that is consistent with the samples. It is 0 if further faults occurred during
-  // the recovery, because the system may have recovered between two of them without any sample showing it.
+  // Compute the lower end of the range: the system may have recovered just after the last sample that showed a backlog.
+  // If more faults occurred during the recovery, use 0. The system may then have recovered between two samples and been
+  // disrupted again by the next fault.
   const minRecoveryTimeUs =
     laterFaults === undefined ? Math.max(0, recoveryTimeUs - samplesNeeded(evidence) * resolutionUs) : 0;
   if (!isHidden) return { ...recovery, resolutionUs, minRecoveryTimeUs };
@@ -104,9 +103,11 @@ function settledAtUs(evidence: RecoveryEvidence, faultEndUs: number): number {
 }
 
 /**
- * Returns the time at which a change at `timeUs` is sure to be visible in the samples, µs, or Infinity if the samples
- * end before then. The sampling interval is 100 ms for the first 10 minutes of a run and grows after that. A delay of
- * 100 ms is ignored, so in those first 10 minutes the result is `timeUs` itself.
+ * Returns the time by which the samples are sure to show a change that happened at `timeUs`, µs. Returns Infinity if
+ * the samples end before then.
+ *
+ * In the first 10 minutes of a run, samples are only 100 ms apart, which is treated as exact, so the result is `timeUs`
+ * itself. After that, the sampling interval grows.
  */
 export function observedAtUs(evidence: RecoveryEvidence, timeUs: number): number {
   if (stepAt(timeUs) === REQUEST_BIN_US) return timeUs;
@@ -114,9 +115,12 @@ export function observedAtUs(evidence: RecoveryEvidence, timeUs: number): number
 }
 
 /**
- * Returns how many samples it takes until a change in a backlog is sure to be visible. This is normally 1, but it is 2
- * if any system uses off-grid samples, which are taken between the regular sampling times. For example, the off-grid
- * sample listed at 701 s may have been taken at 700.2 s, and would then miss a change at 700.5 s.
+ * Returns the number of samples that must follow a change in a backlog before the change is sure to show. This is
+ * normally 1.
+ *
+ * It is 2 if any system uses off-grid samples, which are measured at some point before the time that they are labeled
+ * with. For example, the sample labeled 701 s may have been measured at 700.2 s. A change at 700.5 s then first shows
+ * in the next sample.
  */
 function samplesNeeded({ systems }: RecoveryEvidence): number {
   return systems.some(({ isOffGrid }) => isOffGrid) ? 2 : 1;

@@ -38,9 +38,9 @@ export const SMALL_BASELINE = 3 * MIN_REQUESTS;
  */
 const MAX_RATE_PER_US = MIN_REQUESTS / 1_000_000;
 /**
- * Guesses for the fraction of requests that are slow while the system is still recovering from a fault. For each guess,
- * a likelihood ratio test checks whether it fits the observed latencies better than the fault-free fraction does. The
- * low guesses cover cases in which only some replicas or calls are slow.
+ * The hypotheses to test after a fault: that 75%, 30% or 10% of the requests are slow. A likelihood ratio test compares
+ * each hypothesis with the alternative that requests are slow only as often as they are without the fault. The low
+ * fractions cover cases in which only some replicas or calls are slow.
  */
 const SERIES_FRACTIONS = [0.75, 0.3, 0.1];
 /**
@@ -49,9 +49,9 @@ const SERIES_FRACTIONS = [0.75, 0.3, 0.1];
  */
 const MIN_INCREASE = 2;
 /**
- * Thresholds for the log-likelihood ratio of two hypotheses: requests are slow more often for a while after the fault,
- * or they are slow only as often as usual. `SIGNIFICANT` corresponds to odds of about 400 to 1 for the first, and
- * `PLAUSIBLE` to 20 to 1.
+ * Thresholds for the strength of the evidence that a slowdown is real rather than random, as log-likelihood ratios. At
+ * `SIGNIFICANT`, a real slowdown explains the latencies about 400 times better than chance does. At `PLAUSIBLE`, it
+ * explains them 20 times better.
  */
 const SIGNIFICANT = 6;
 const PLAUSIBLE = 3;
@@ -61,10 +61,9 @@ const PLAUSIBLE = 3;
  */
 const END_MARGIN = 1.92;
 /**
- * The smallest correction to the recovery time that justifies an extra simulation, µs. Individual requests can stay
- * slow after all other signals have recovered, which makes the true recovery time longer. Confirming this requires
- * rerunning the scenario without the faults, so the analysis does it only if the slow requests seem to last more than
- * this much longer.
+ * How long individual requests must seem to stay slow after goodput, mean latency and backlogs have recovered for the
+ * analysis to investigate, µs. Investigating requires rerunning the scenario without the faults, which is not worth the
+ * cost for a smaller correction to the recovery time.
  */
 const MIN_EXTENSION_US = 1_000_000;
 
@@ -77,8 +76,10 @@ export interface NormalLatency {
   readonly meansUs: ReadonlyMap<string, number>;
   readonly slowFraction: number;
   /**
-   * The highest latency in the measured part of the run, µs. Requests of one operation type that start in the same 100
-   * ms bin are first averaged into one value. `observations` is the number of such values.
+   * Statistics of the fault-free data. Each data point is the mean latency of the requests of one operation type that
+   * started in the same 100 ms bin.
+   * - `longestUs` is the highest data point, µs.
+   * - `observations` is the number of data points.
    */
   readonly longestUs: number;
   readonly observations: number;
@@ -107,13 +108,14 @@ interface Series {
 }
 
 /**
- * Returns the normal latencies, measured in a control run (the run without the faults). The map has two kinds of
+ * Measures the normal latencies in a control run, which is the same run without the faults. The map has two kinds of
  * entries:
  * - The latency of each client group's requests, keyed by the group's name.
  * - The time for which messages stay pending in each system, such as a queue. The key is the label that
  *   `formatLag(system)` returns.
  *
- * The first half of the time before the first fault is skipped, because it may be a cold start.
+ * The beginning of the control run is skipped, because it may be a cold start. Measuring starts halfway to the time at
+ * which the original run has its first fault.
  */
 export function findNormalLatencies(control: RecoveryEvidence): Map<string, NormalLatency> {
   const fromUs = (control.baselineStartUs + control.faultStartUs) / 2;
@@ -142,9 +144,9 @@ export function mayHaveSlowSeries(evidence: RecoveryEvidence, normalUs: () => nu
   });
   const ofMessages = evidence.systems.flatMap((system) => {
     const baseline = baselineLag(system, evidence);
-    // This check predicts what a comparison with the fault-free run would find. That run has more latency measurements
-    // than the time before the fault, and more measurements make the statistical test more sensitive. To match that
-    // sensitivity, pretend that there are at least `SMALL_BASELINE` measurements.
+    // Count the latencies from before the fault as at least `SMALL_BASELINE` measurements, even if there are fewer.
+    // With few measurements, the statistical test is less sensitive. It could then skip the rerun without the faults,
+    // although the additional data from that rerun would have confirmed a slowdown.
     const normal = { ...baseline, observations: Math.max(baseline.observations, SMALL_BASELINE) };
     return findMessageSeries(system, normal, evidence).map((one) => (one.hasEnded ? one.lastUs : Infinity));
   });
@@ -179,9 +181,9 @@ export function endOfSlowSeries(evidence: RecoveryEvidence): number {
 }
 
 /**
- * Returns the client groups without their infrequent operation types (fewer than 10 requests per second), so that the
- * latency of those types is not checked twice. `checkSlowSeries` already compares each of their requests with a
- * fault-free run. If there was no fault-free run, returns the groups unchanged.
+ * Removes the infrequent operation types (fewer than 10 requests per second) from each client group, and returns the
+ * resulting groups. This avoids checking the latency of those types twice, because `checkSlowSeries` already compares
+ * it with a fault-free run. If there was no fault-free run, returns the groups unchanged.
  */
 export function withoutSeriesTested(evidence: RecoveryEvidence): readonly ClientGroupEvidence[] {
   if (evidence.normalLatencies === undefined) return evidence.groups;
@@ -227,7 +229,7 @@ function findMessageSeries(
   const observed = observeMessages(system, evidence, evidence.faultEndUs);
   const series = locateSeries(observed, referenceFor(observed, normal, evidence));
   if (series.logLikelihood < PLAUSIBLE) return [];
-  // Report the period only if messages are still slow more than `MIN_EXTENSION_US` after the backlog has drained. A
+  // Report the slow messages only if they continue for more than `MIN_EXTENSION_US` after the backlog has drained. A
   // message that is slow before then may simply have waited in the backlog, which the backlog check already reports.
   return series.lastUs > endOfRaisedBacklogs({ ...evidence, systems: [system] }) + MIN_EXTENSION_US
     ? [series]
@@ -238,9 +240,9 @@ function findMessageSeries(
  * Returns the latencies that count as normal after the fault. After a temporary fault, these are the fault-free
  * latencies in `normal`.
  *
- * Under a permanent fault, a healthy system may settle at a higher latency. The last quarter of the time after the
- * fault is taken to show that new level. A request then counts as slow only if it takes more than `MAX_LATENCY_FACTOR`
- * times the highest latency, either in that quarter or in `normal`, whichever is greater.
+ * Under a permanent fault, a healthy system may settle at a higher latency. The highest normal latency is therefore
+ * raised to the highest one seen in the last quarter of the time after the fault. Only requests that take more than
+ * `MAX_LATENCY_FACTOR` times as long count as slow.
  */
 function referenceFor(
   observed: readonly Observation[],
@@ -269,9 +271,9 @@ export function checkSlowSeries(group: ClientGroupEvidence, evidence: RecoveryEv
       return logLikelihood < SIGNIFICANT
         ? []
         : [{ state: "normal", normalFromUs: lastUs, signal: `the latency of the ${label}` }];
-    // At this point, requests may still be slow at the end of the run. That can be acceptable under a permanent fault,
-    // so report nothing in that case. The checks of goodput and of mean and tail latency decide whether the system
-    // copes with such a fault.
+    // Requests may still have been slow when the run ended. Under a permanent fault, this can be acceptable, so report
+    // nothing. The checks of goodput and of mean and tail latency decide whether the system copes with a permanent
+    // fault.
     if (isLasting) return [];
     let [count, foundUs, normalUs] = [0, 0, 0];
     for (const operation of operations) {
@@ -287,10 +289,11 @@ export function checkSlowSeries(group: ClientGroupEvidence, evidence: RecoveryEv
 
 /**
  * Returns the periods after the fault in which unusually many of a client group's requests are slow. A period is
- * included if a real slowdown explains its latencies at least 20 times better than chance does (`PLAUSIBLE`).
+ * included if a real slowdown is at least 20 times as likely as chance to produce its latencies (`PLAUSIBLE`).
  *
- * The test runs once for each operation type with fewer than 10 requests per second. If the group's total rate is also
- * that low, the test runs on all types combined as well.
+ * Only operation types with fewer than 10 requests per second are tested, because the mean latency check is precise
+ * enough for more frequent types. Each type is tested separately. If the group's total rate is also that low, all types
+ * are tested together as well.
  */
 function findSeries(group: ClientGroupEvidence, normal: NormalLatency, evidence: RecoveryEvidence): Series[] {
   const sparse = sparseOperations(group, evidence);
@@ -328,12 +331,12 @@ function withoutQueued(observations: readonly Observation[], normal: NormalLaten
 }
 
 /**
- * Finds the slow period, if any, at the start of `observations`, which are latencies in time order. The slow period is
- * the part in which high latencies are more frequent than in the fault-free data (`normal`).
+ * Finds the initial period of `observations` (latencies in time order) in which requests are slow more often than in
+ * the fault-free data (`normal`).
  *
- * Several end times usually fit the data almost equally well. The earliest of them is used, so that one request that is
- * slow by chance does not lengthen the period. The end is then moved forward to include extreme latencies (over
- * `MAX_LATENCY_FACTOR` times the fault-free maximum), because chance does not explain them.
+ * If several end times fit the data almost equally well, the earliest is used, so that one request that is slow by
+ * chance does not lengthen the period. Extreme latencies (over `MAX_LATENCY_FACTOR` times the fault-free maximum) do
+ * lengthen it, because chance does not explain them.
  */
 function locateSeries(
   observations: readonly Observation[],
@@ -359,13 +362,15 @@ function locateSeries(
 }
 
 /**
- * Estimates where a slow period ends, by change-point detection (Hinkley and Hinkley 1970). `events` has one flag per
- * request, in time order, which is true if the request was slow.
+ * Estimates which request is the last of a slow period, by change-point detection (Hinkley and Hinkley 1970). It keeps
+ * a running sum, the log-likelihood ratio, which each slow request raises and each fast request lowers. The scan stops
+ * once the sum is `SIGNIFICANT` below its peak.
  *
- * The function sums the evidence (the log-likelihood ratio) that requests are slow with probability `fraction` rather
- * than `normalFraction`. Each slow request raises the sum and each fast one lowers it, so the sum peaks at the
- * likeliest end of the slow period. The scan stops once the sum has dropped from its peak by `SIGNIFICANT`. The
- * returned `length` is the number of flags read.
+ * @param events - For each request in time order, whether it was slow.
+ * @param normalFraction - The fraction of requests that are slow without the fault.
+ * @param fraction - The fraction assumed to be slow during the slow period, one of `SERIES_FRACTIONS`.
+ * @returns The peak of the sum (`logLikelihood`), the index of the peak (`likeliestEnd`), the first index that comes
+ *   close to the peak (`earliestEnd`) and the number of requests scanned (`length`).
  */
 function scan(events: readonly boolean[], normalFraction: number, fraction: number) {
   const sums: number[] = [];
@@ -438,11 +443,12 @@ function baselineLag(system: SystemEvidence, evidence: RecoveryEvidence): Normal
 }
 
 /**
- * Estimates message latencies from a system's lag samples, which give the age of its oldest unprocessed message.
+ * Estimates message latencies from a system's lag samples, which give the age of its oldest unprocessed message. Each
+ * pair of consecutive samples produces at most one latency:
+ * - If the oldest message is 300 ms old in the first sample and gone in the second, the latency is 300 ms.
+ * - If the first sample shows no lag, and any messages complete before the second, the latency is 0.
  *
- * For example, if that message is 300 ms old in one sample and gone in the next, it yields a latency of 300 ms. If a
- * sample shows no lag but messages complete before the next sample, they yield one latency of 0. Messages that arrived
- * before `fromUs` are skipped.
+ * Messages that arrived before `fromUs` are skipped.
  */
 function observeMessages(
   { lag, completed }: SystemEvidence,
@@ -466,9 +472,9 @@ function observeMessages(
  * Determines the normal message latency of a queue or stream from its fault-free lag samples, which give the age of its
  * oldest unprocessed message.
  *
- * Most fast messages come and go between two samples, so their latencies are unknown and no mean can be computed. The
- * highest sampled lag is used instead. A message counts as slow if its latency exceeds both `MIN_LAG_US` and
- * `MAX_LATENCY_FACTOR` times that lag.
+ * The normal latency is the highest sampled lag. A mean cannot be computed, because most fast messages come and go
+ * between two samples. A message counts as slow if its latency exceeds max(`MIN_LAG_US`, `MAX_LATENCY_FACTOR` × highest
+ * sampled lag).
  */
 function summarizeLag(
   system: SystemEvidence,

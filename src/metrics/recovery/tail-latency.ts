@@ -24,9 +24,9 @@ const MAX_TAIL_FACTOR = 3;
 /** The high percentiles are checked only if there are at least this many fault-free requests to compare with. */
 const MIN_REFERENCE_REQUESTS = 20;
 /**
- * Determines how many fast requests it takes to conclude that a slowdown is over. The run of fast requests must be long
- * enough that this many slow ones would be expected in it. For example, if 1% of the requests were slow, it takes 700
- * fast requests in a row. The probability of such a run by chance is about 1 in 1000.
+ * A slowdown counts as over only after enough fast requests in a row. The streak must be so long that it would be
+ * expected to contain this many slow requests if the slowdown had continued. For example, if 1% of the requests were
+ * slow during the slowdown, it takes 700 fast requests. Such a streak occurs by chance about 1 time in 1000.
  */
 const MIN_MISSING_SLOW = 7;
 /**
@@ -40,10 +40,11 @@ const QUIET_TIME_FACTOR = 2;
  */
 const MIN_SLOW_REQUESTS = 10;
 /**
- * Ensures that there is enough fault-free data to blame slow requests on the fault. For example, suppose that 1% of the
- * requests are slow after the fault. If that were normal, 300 fault-free requests would be expected to include 3 slow
- * ones, so finding none is meaningful. If the expected number is below this constant, finding none can be a coincidence
- * (with a probability of 5% or more).
+ * Sets how many fault-free requests are needed to blame slow requests on the fault. The number needed is this constant
+ * divided by the fraction of slow requests after the fault.
+ *
+ * For example, if 1% are slow, it takes 300 fault-free requests. If 1% were normal, these would contain about 3 slow
+ * requests, and at least one with a probability of 95%. A smaller sample could easily miss them.
  */
 const MIN_EXPECTED_SLOW = 3;
 /**
@@ -61,13 +62,12 @@ interface Observation {
 }
 
 /**
- * Checks the p95 and p99 latency of `observed` against `reference`, which holds requests that no fault affected. A
- * percentile is too high if it is more than 3 times the same percentile of `reference`.
+ * Checks whether the p95 or p99 latency of `observed` is persistently too high. Both of these must hold:
+ * - The percentile is more than 3 times the same percentile of `reference`.
+ * - The slow requests are spread over the whole time span, rather than caused by a single busy moment.
  *
- * A percentile that is too high is reported only if the slow requests are spread over the whole time span. A single
- * busy moment can delay many requests at once, so it does not show a lasting problem.
- *
- * @param compare - Formats the comparison that ends the description. For example, it turns "about 5 ms" into "against
+ * @param reference - The latencies of requests that no fault affected.
+ * @param compare - Given the normal latency as text, returns the end of the finding's description, such as "against
  *   about 5 ms without the faults".
  */
 export function checkTail(
@@ -86,13 +86,14 @@ export function checkTail(
 }
 
 /**
- * Finds the time at which the tail latency returns to normal, if it is too high at the start of `observed`. The
- * `reference` samples are from requests that no fault affected.
+ * Checks whether the p95 or p99 latency is too high right after a fault, and reports when it returns to normal.
  *
- * @param compare - See `checkTail`.
- * @param isLasting - Whether the fault or load change is permanent. If so, slow requests may come in recurring bursts,
- *   and a short quiet time does not prove a recovery. In that case, `checkTail` decides whether the tail latency is too
- *   high over the time span as a whole.
+ * @param observed - The latencies after the fault.
+ * @param reference - The latencies of requests that no fault affected.
+ * @param compare - Given the normal latency as text, returns the end of the finding's description, such as "against
+ *   about 5 ms without the faults".
+ * @param isLasting - Whether the fault or load change is permanent. Slow requests may then keep recurring, so a
+ *   recovery is confirmed only if they have been absent for much longer than any earlier gap between them.
  */
 export function checkEndOfTail(
   label: string,
@@ -116,13 +117,13 @@ export function checkEndOfTail(
 }
 
 /**
- * Finds a period of high tail latency that begins at `fromUs`. Returns the time at which the period ends and the
- * longest gap between its bursts of slow requests, µs, or undefined if there is no such period.
+ * Finds a period of high tail latency that begins at `fromUs`, or returns undefined if there is none. The result has
+ * the end of the period and the longest lull in slow requests within it, µs.
  *
- * The function goes through the requests in order of start time and tracks the excess of slow requests. For example, 30
- * slow requests out of 1000, where 1% is normal, are an excess of 20. The excess grows during the slowdown and shrinks
- * afterward, so the period ends where the excess peaks. A peak counts only if the excess built up steadily rather than
- * in separate bursts (see `isSustained`). The last such peak is used.
+ * The function keeps a running total of the slow requests minus the number that is normal. For example, if 1% is
+ * normal, 30 slow requests out of 1000 are an excess of 20. The excess rises during the slowdown, and falls once
+ * requests are slow less often than the normal limit. The period ends at the highest point that the excess reached by
+ * rising steadily (see `isSustained`).
  */
 function findInitialExcess(
   percent: number,
@@ -140,8 +141,8 @@ function findInitialExcess(
   const peaks: { atUs: number; maxGapUs: number }[] = [];
   let [count, slow, largest, peakUs, maxGapUs] = [0, 0, 0, fromUs, 0];
   for (const { startUs, latencyUs, requests } of byStart) {
-    // Give up the search if the fraction of slow requests has stayed normal for the first `AFTERMATH_US` after
-    // `fromUs`. Slow requests that come later are a new problem, not the direct effect of the fault.
+    // Stop looking for a period of high tail latency if none has begun within `AFTERMATH_US` after `fromUs`. Slow
+    // requests that come later are a new problem, not the direct effect of the fault.
     if (largest === 0 && startUs > fromUs + AFTERMATH_US) break;
     count += requests;
     if (latencyUs > slowUs) slow += requests;
@@ -158,12 +159,13 @@ function findInitialExcess(
 }
 
 /**
- * Returns true if slow requests occur steadily or fade gradually, and false if they come in separate bursts. `excesses`
- * holds, for consecutive time intervals, the number of slow requests beyond the normal number.
+ * Returns true if slow requests occur steadily or fade gradually, and false if they come in separate bursts. For
+ * example, it accepts 8, 7, 6, 5, 4, 3, 2, 1 and rejects 20, 0, 0, 0, 20, 0, 0, 0.
  *
- * Most intervals must have an excess, and the mean excess must be large compared with the variation from one interval
- * to the next. Bursts fail this test because they cause a large variation. Only increases count as variation, because
- * decreases are expected while a slowdown fades.
+ * Most intervals must have an excess, and the mean excess must be large compared with the increases from one interval
+ * to the next. Decreases are ignored, because they are expected while a slowdown fades.
+ *
+ * @param excesses - For consecutive time intervals, the number of slow requests beyond the normal number.
  */
 function isSustained(excesses: readonly number[]): boolean {
   const variance = mean(differences(excesses).map((step) => (step > 0 ? step * step : 0)));

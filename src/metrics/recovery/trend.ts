@@ -90,30 +90,29 @@ interface Reference {
   /** The highest backlog or latency that counts as normal. */
   readonly normal: number;
   /**
-   * The highest value that the backlog or latency reached by chance before the fault. Undefined if there are too few
-   * samples from that time.
+   * The highest backlog or latency before the fault, which shows how far it fluctuates in a healthy system. Undefined
+   * if there are too few samples from that time.
    */
   readonly baselineMax: number | undefined;
   /**
-   * The number of samples taken in the first `AFTERMATH_US` after the fault. A peak among these samples is more readily
-   * blamed on the fault than a later peak.
+   * The number of samples taken in the first `AFTERMATH_US` after the fault. `settlingIndex` uses it to tell early
+   * spikes in the backlog or latency from later ones. A later spike delays the recovery only if it is also far above
+   * the samples at the end of the run.
    */
   readonly aftermath: number;
 }
 
 /**
- * Finds the point at which a backlog or a latency is back to normal after a fault. Returns an index into its samples
- * (`values`), or `values.length` if it never is.
+ * Returns the index of the sample at which a backlog or a latency is back to normal after a fault, or `values.length`
+ * if it never is. There are two steps:
+ * 1. Skip past the last large spike, because the system cannot have recovered before it.
+ * 2. Find the next sample that is at most `normal` and starts a stretch of `SETTLED_VALUES` samples without any spike.
  *
- * The result is the first sample after the last spike that is at or below `normal` and is not closely followed by
- * another spike. Smaller fluctuations are ignored, because a healthy system has them too. A spike (an "excursion") is a
- * sample over three times the healthy maximum. That maximum depends on the fault:
- * - After a temporary fault, it is taken from before the fault, so the result does not depend on the length of the run.
- * - A permanent fault changes what is healthy, so the maximum is taken from the last quarter of `values`.
- *
- * Once the samples have settled after a temporary fault, it takes a larger spike to count as a relapse: six times the
- * healthy maximum. More than `AFTERMATH_US` after the fault, the spike must also exceed six times the maximum of the
- * last quarter.
+ * A spike (an "excursion") is a sample over three times the healthy maximum. The details depend on the fault:
+ * - Under a permanent fault, the healthy maximum is that of the last quarter of `values`. Every spike counts as large.
+ * - After a temporary fault, the healthy maximum is taken from before the fault, so that it does not depend on the
+ *   length of the run. A large spike is over six times that maximum. If it comes more than `AFTERMATH_US` after the
+ *   fault, it must also be over six times the maximum of the last quarter.
  */
 export function settlingIndex(
   values: readonly number[],

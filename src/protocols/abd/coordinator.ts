@@ -8,11 +8,12 @@ import { isNewer, type AbdState, type Call } from "./state.ts";
 export const RESEND = "resend";
 
 /**
- * Handles a client request. A duplicate does not start a second operation, and gets the stored response if there is
- * one.
+ * Handles a client request. If this node has seen the request before, it does not execute it again, and resends the
+ * stored response if there is one.
  *
- * A retried write may already have been started by another node, or by this node before a crash. Executing it twice
- * could overwrite an intervening write, so the client is redirected and the outcome is indeterminate.
+ * This node also refuses a retried write that is new to it. An earlier attempt may have been started by another node,
+ * or by this node before a crash, and executing the write twice could overwrite an intervening write. The response is
+ * `redirect`, which tells the client to try another node. If every node refuses, the outcome is indeterminate.
  */
 export function onRequest(state: AbdState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id } = request;

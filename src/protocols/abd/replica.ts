@@ -4,8 +4,9 @@ import type { Query, QueryReply, Update, UpdateReply } from "./messages.ts";
 import { INITIAL_VERSION, isNewer, type AbdState, type Version } from "./state.ts";
 
 /**
- * Prefixes of disk cell names. A key cell holds this node's copy of a key. A session cell holds the ID of the session's
- * latest write that this node started.
+ * Prefixes for the names of the records (cells) that a node stores on disk:
+ * - A key cell holds this node's copy of one key.
+ * - A session cell holds the ID of the latest write request that this node has coordinated for one client session.
  */
 export const KEY_CELL = "key:";
 export const SESSION_CELL = "session:";

@@ -45,8 +45,9 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
       const noWrites = !hasWrites && "no client writes";
       return {
         dependencies: singleNodeReason || noWrites,
-        // A client with `session: token` carries its own Lamport clock, which determines the timestamps of its writes.
-        // Its writes can therefore conflict with others even on a single node.
+        // With a single node, the `conflicts` option normally has no effect, because one clock orders all writes.
+        // Clients with `session: token` are the exception. They timestamp writes with their own Lamport clocks, so
+        // their writes can conflict even on a single node.
         conflicts: (!hasSessionTokens && singleNodeReason) || noWrites,
         antiEntropyInterval: singleNodeReason,
         maxBatch: singleNodeReason || noWrites,
@@ -59,14 +60,17 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
       neverFired,
     ) => ({
       dependencyTimeout: neverFired("wait-timeout"),
-      // The `dependencies` option can matter even if no write arrived early, so a conflict between writes also
-      // suppresses the "no effect" report. With `dependencies: false`, a write is applied on arrival and again when it
-      // is durable. The second application can overwrite a conflicting write that arrived in between.
+      // The `dependencies` option can matter in two ways: a write arrives before its dependencies, or two writes
+      // conflict. Report it as having no effect if neither happened.
+      //
+      // Conflicts matter because, with `dependencies: false`, a write is applied on arrival and again when it is
+      // durable. The second application can overwrite a conflicting write that arrived in between.
       dependencies:
         hasEarlyWrite !== true && hasConflict !== true && "no write arrived before its dependencies",
-      // Report that the `conflicts` option had no effect only if writes neither conflicted nor could have been
-      // reordered within a session. Reordering matters because, with `conflicts: arrival`, a replica drops a write that
-      // arrives after a later write of the same session.
+      // The `conflicts` option can matter in two ways. Report it as having no effect if neither applies:
+      // - Two writes conflicted.
+      // - A session's writes may have arrived out of order. With `conflicts: arrival`, a replica drops a write that
+      //   arrives after a later write of the same session.
       conflicts:
         !(hasEarlyWrite && hasSessionWrite) &&
         hasConflict !== true &&

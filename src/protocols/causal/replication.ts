@@ -74,8 +74,8 @@ function receivedOf({ logs }: CausalState): VectorClock {
 }
 
 /**
- * Sends the writes that the peer lacks. All origins are included, so a replica that only this one can reach still
- * receives every write.
+ * Replies to a peer's digest with the writes that the peer lacks. The reply includes writes that other replicas
+ * accepted. For example, if A is cut off from C, then B passes C's writes on to A.
  */
 export function onDigest(state: CausalState, from: NodeId, { received }: Digest, ctx: Context): void {
   const writes: Write[] = [];

@@ -15,9 +15,9 @@ export function onRequest(state: CausalState, from: NodeId, request: ClientReque
   if (requestError !== undefined) {
     ctx.respond(from, { session, id, outcome: "fail", error: requestError });
   } else if (request.token === null && request.f === "write") {
-    // This is the first write of a session that has no token yet. A write takes its timestamp from the session's token,
-    // so that a retry on another replica creates an identical write (see `Token`). Give the client a token and have it
-    // resend the write here, by redirecting it to this same replica.
+    // The client uses session tokens but has none yet, and a write needs one for its timestamp (see `Token`). Respond
+    // with a new token in a redirect that points back to this replica. The client then resends the write with that
+    // token.
     ctx.respond(from, { session, id, outcome: "redirect", leader: ctx.self, token: tokenForVisible(state) });
   } else if (firstMissing(state, seenBy(request)) === undefined) {
     execute(state, from, request, ctx);
@@ -65,8 +65,11 @@ function acceptWrite(state: CausalState, client: NodeId, request: ClientRequest,
 }
 
 /**
- * Creates a write that depends on everything its session has seen. A client without a token is assumed to have seen all
- * writes visible here, which is accurate if it always uses this replica.
+ * Creates a write that depends on all writes that the client's session has seen. The client lists those writes in a
+ * session token that it sends with the request.
+ *
+ * A client that sends no token is assumed to have seen all writes visible here. This is accurate as long as the client
+ * never switches replicas.
  */
 function toWrite(state: CausalState, request: ClientRequest, number: number, ctx: Context): Write {
   const { index } = state;
@@ -77,8 +80,9 @@ function toWrite(state: CausalState, request: ClientRequest, number: number, ctx
     const stamp = { counter: tickLamport(state.clock), node: index };
     return { ...common, dependencies: state.visible.slice(), stamp };
   }
-  // The timestamp must be the same on any replica that accepts this write, so its tie-breaking `node` identifies the
-  // session instead of the replica. Adding the replica count keeps it distinct from the replicas' own IDs.
+  // If the client retries this write on another replica, both replicas must give it the same timestamp. The tie-breaker
+  // `node` is therefore derived from the session rather than the replica. With 3 replicas (0 to 2), session 0 gets 3,
+  // session 1 gets 4 and so on, so that sessions and replicas never share a number.
   const stamp = { counter: tickLamport(token.clock), node: ctx.replicas.length + session };
   return { ...common, dependencies: token.seen, stamp };
 }
@@ -142,13 +146,12 @@ export function onDependencyTimeout(state: CausalState, timer: number, ctx: Cont
 }
 
 /**
- * The session token that a client carries between replicas. Ladin et al. 1992 call it the label, or `prev` when it is
- * sent with a request.
+ * A record of what a client's session has seen, which the client sends with each request. Ladin et al. 1992 call it the
+ * label, or `prev` when it is sent with a request.
  *
- * A write takes its timestamp and dependencies from the token, which makes retries safe. Suppose that a client writes x
- * = 1 to replica A, times out, retries on B, and then writes x = 2. If A stamped its copy of x = 1 with its own clock,
- * that copy could later overwrite x = 2. With the token, A and B create the same write, and the duplicate has no
- * effect.
+ * Replicas compute a write's timestamp and dependencies from the token rather than from their own state. A retry
+ * carries the same token, so it produces an identical write on any replica. Otherwise the original attempt could get a
+ * higher timestamp than the client's next write, and overwrite that newer value.
  */
 export type Token = {
   /** The number of writes that the session has seen from each replica. */

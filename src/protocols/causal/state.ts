@@ -44,11 +44,10 @@ export interface CausalState {
   /** Flags that record what happened during the run. They are used only to report options that had no effect. */
   readonly observed: {
     /**
-     * Whether the `dependencies` option, which delays the visibility of received writes, could have changed what
-     * clients read. It is set in two cases:
+     * True if the `dependencies` option could have changed what clients read. That option keeps a received write hidden
+     * from reads until the write and its dependencies are ready. The flag becomes true in two cases:
      * - A write arrived before one of its dependencies.
-     * - A read was served while a received write was still hidden, for example because it was not yet durable. With
-     *   `dependencies: false`, that write would already have been visible.
+     * - A read was served while a received write was still hidden, for example because it was not yet durable.
      */
     hasEarlyWrite?: true;
     hasConflict?: true;
@@ -82,8 +81,11 @@ export interface CausalState {
   clock: number;
   readonly store: PersistentMap<string, Version>;
   /**
-   * The request ID of each session's latest applied write. With `conflicts: arrival`, it is used to skip duplicates of
-   * writes from clients with `session: token`. Otherwise it stays empty.
+   * The request ID of each session's latest applied write. It is used to skip the second copy of a write that a client
+   * retried on another replica.
+   *
+   * The map is filled only if conflicts are resolved by arrival order (`conflicts: arrival`), and only for clients that
+   * send session tokens.
    */
   readonly applied: PersistentMap<number, number>;
   /** The latest write that this replica accepted from each session, used to deduplicate requests. */

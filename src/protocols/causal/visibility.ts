@@ -53,8 +53,8 @@ export function apply(state: CausalState, write: Write, ctx?: Context): void {
   if (!isSuperseded) state.store.set(key, { value, operationId, stamp });
   if (ctx === undefined || stored === undefined || state.options.conflicts !== "lww") return;
   if (isSuperseded && stored.stamp !== stamp) ctx.noteDiscard(key, write, stored);
-  // Also record a discard when a write from elsewhere overwrites one of this replica's own writes. The two may have
-  // been concurrent, in which case the local write is lost.
+  // The incoming write won. If it came from elsewhere and overwrote a write made on this replica, record in the trace
+  // that the local write was discarded. The two writes may have been concurrent, in which case the local write is lost.
   else if (stored.stamp.node === state.index && stamp.node !== state.index)
     ctx.noteDiscard(key, stored, write);
 }

@@ -80,7 +80,10 @@ function describeUpdate({ configuration, prevIndex, entries }: Update): string {
   return `chain ${configuration}, ${summary} after ${prevIndex}`;
 }
 
-/** Describes a disk cell. The master stores a configuration, and a server also stores whether it has caught up. */
+/**
+ * Formats a value stored on disk (a cell) for display. The master stores the chain's configuration. A server stores the
+ * configuration and whether it has caught up.
+ */
 export function describeCell(_cell: string, value: unknown, names: NodeNames): string {
   const stored = value as Configuration | StoredMember;
   if (!("configuration" in stored)) return formatChain(stored, names);

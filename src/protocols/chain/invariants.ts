@@ -12,7 +12,7 @@ import {
 import { entryAt, epochAt, type Entry } from "../replicated-log/log.ts";
 import type { ChainState, ServerState } from "./state.ts";
 
-/** A server's place in the chain when the `update-propagation` invariant last examined that server. */
+/** A server's configuration number and chain position as of the last check of the `update-propagation` invariant. */
 interface Seen {
   /**
    * The server's configuration number and its position in the chain. The position is −1 until the server has copied the
@@ -87,7 +87,10 @@ function compareWithNeighbors(
 
 const NO_LOG = { truncations: 0, truncatedFrom: 0 };
 
-/** Log matching, checked on durable entries only. A head does not forward an entry until it is durable. */
+/**
+ * Checks the log matching property. Entries that are not yet durable are skipped, because the head forwards only
+ * durable entries, so no other server can have the head's newer ones.
+ */
 const logMatching = createLogMatching<ChainState, Entry>(
   {
     name: "log-matching",
@@ -108,7 +111,7 @@ interface DurabilityGhost {
   /**
    * The updates that have been acknowledged so far. Update i is at index i − 1. Each has two configuration numbers:
    * - `epoch`: the configuration in which the head created the update.
-   * - `inChain`: the configuration of the first server that marked the update as acknowledged.
+   * - `inChain`: the configuration in which the update was first acknowledged.
    */
   readonly acknowledged: AppendList<{ readonly epoch: number; readonly inChain: number }>;
   /**

@@ -43,9 +43,9 @@ export function onChainIs(state: ServerState, message: ChainIs, ctx: Context): v
 }
 
 /**
- * An upper bound on the number of heartbeats in flight. A reply counts only if it answers one of the last this many
- * heartbeats. Numbering starts at a random value after each restart, so a heartbeat from before the restart is almost
- * certainly outside that range.
+ * An upper bound on the number of heartbeats in flight. A server accepts a lease only in reply to one of its last 1,000
+ * heartbeats. This filters out replies to heartbeats from before a restart, because the numbering starts at a random
+ * value after each restart.
  */
 const MAX_HEARTBEATS_IN_FLIGHT = 1_000;
 
@@ -59,9 +59,10 @@ function isFromThisIncarnation({ lastHeartbeat }: ServerState, round: number): b
 }
 
 /**
- * Renews this server's lease after the master has answered the heartbeat numbered `beat`. Sending a heartbeat starts a
- * timer for the length of a lease. The lease now lasts until the timer of `beat` fires, so the timers of earlier
- * heartbeats are canceled.
+ * Renews this server's lease after the master has answered the heartbeat numbered `beat`.
+ *
+ * Each heartbeat starts its own timer when it is sent, which marks the end of the lease granted for that heartbeat.
+ * Only the newest lease matters, so this function cancels the timers of earlier heartbeats.
  */
 function renewLease(state: ServerState, beat: number, ctx: Context): void {
   if (state.leaseHeartbeat > 0)

@@ -15,7 +15,10 @@ export interface Heartbeat {
    * The server's heartbeat number, echoed in the reply. A lease is measured from the time that the heartbeat was sent.
    */
   readonly round: number;
-  /** The number of the configuration in which the server joined, as far as it knows, or 0 if it is not in the chain. */
+  /**
+   * The number of the configuration in which the sender joined the chain, or 0 if it is not a member. The value comes
+   * from the sender's own copy of the configuration, which may be out of date.
+   */
   readonly since: number;
   /** Whether the sender of this heartbeat has finished copying the updates from before it joined the chain. */
   readonly isCurrent: boolean;
@@ -29,8 +32,8 @@ export interface ChainIs {
    * These two fields grant the server a lease, during which the master will not remove it from the chain. Only a reply
    * to a heartbeat grants a lease.
    * - `round` is the number of the heartbeat being answered, or 0 if this message is not such a reply.
-   * - `leaseSince` is the number of the configuration in which the server joined the chain. The server ignores the
-   *   lease if its own record differs, for example because it has since left and rejoined.
+   * - `leaseSince` is the number of the configuration in which the server joined the chain. If the server's own
+   *   configuration gives a different number, for example because it has left and rejoined, it ignores the lease.
    */
   readonly round: number;
   readonly leaseSince: number;

@@ -29,7 +29,10 @@ export function ship(state: ServerState, ctx: Context): void {
   });
 }
 
-/** Reports this server's stored index and the tail's progress to the predecessor. */
+/**
+ * Sends the predecessor two log indexes: the last entry from the predecessor that is durable on this server, and the
+ * last entry that the tail has processed.
+ */
 export function replyToPredecessor(state: ServerState, round: number, ctx: Context): void {
   const predecessor = predecessorOf(state.configuration, state.self);
   if (predecessor === NO_NODE) return;

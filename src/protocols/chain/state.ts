@@ -104,9 +104,9 @@ export interface ServerState {
    */
   leaseHeartbeat: number;
   /**
-   * The sequence number of the newest heartbeat that is too old to grant a lease. A lease comes with the master's reply
-   * to a heartbeat, but runs from the time at which the heartbeat was sent. If the reply to this heartbeat or an
-   * earlier one arrives now, its lease has already expired.
+   * The number of the last heartbeat whose lease timer has fired. A lease runs from the time at which a heartbeat is
+   * sent, so it can expire before the master's reply arrives. A late reply to this heartbeat or an earlier one
+   * therefore grants no lease.
    */
   expiredHeartbeat: number;
 }

@@ -43,11 +43,11 @@ export function onUpdate(state: ServerState, from: NodeId, message: Update, ctx:
 }
 
 /**
- * Advances the catch-up of a server that has joined the chain (§3, extending a chain).
- *
- * The new server needs every update that its predecessor had when the predecessor learned of the join. Until then, the
- * predecessor was the tail and may have acknowledged those updates to clients. Local entries beyond the end of the
- * predecessor's log are stale and are truncated.
+ * Helps a server that has just joined the chain to catch up with its predecessor (§3, extending a chain). It does two
+ * things:
+ * - It records the predecessor's last log index as the catch-up target. The predecessor was the tail before the join,
+ *   so it may have acknowledged all of those updates to clients.
+ * - It truncates any entries in this server's log beyond the end of the predecessor's log, because they are stale.
  */
 function catchUp(state: ServerState, message: Update, ctx: Context): void {
   if (state.isCurrent) return;

@@ -176,7 +176,10 @@ function compareWithLast(state: ClocksState, clock: Clock, from: NodeId, sent: T
   else ctx.annotate("concurrent", `${pair} are concurrent, and their timestamps show it`);
 }
 
-/** Describes a node for the inspector: its clock and the observer's statistics. */
+/**
+ * Describes a node for the inspector: its clock, and counts of how often the timestamps disagreed with the true
+ * happens-before order of events.
+ */
 function describe(state: ClocksState, names: NodeNames): NodeDescription {
   const clock = CLOCKS[state.options.clock];
   const { stamp, received, from, past, ordered, unordered, backwards } = state;

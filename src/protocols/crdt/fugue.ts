@@ -25,7 +25,10 @@ const ROOT = "";
 
 export const EMPTY_TEXT: FugueText = [];
 
-/** An effect for operation-based replication. It is idempotent and requires causal delivery. */
+/**
+ * An edit to the text, in the form that is sent to other replicas in operation-based replication. Edits must be applied
+ * in causal order. Applying the same edit twice is harmless.
+ */
 export type TextEffect =
   | {
       readonly do: "insert";

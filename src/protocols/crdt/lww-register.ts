@@ -12,8 +12,11 @@ export interface Assignment extends WrittenValue {
 }
 
 /**
- * The timestamp and node of an assignment. It has the shape of a hybrid timestamp for every kind of clock. With Lamport
- * and physical clocks, the logical component `c` only breaks ties on one node.
+ * The timestamp of an assignment and the node that made it. All kinds of clock use the two fields of a hybrid
+ * timestamp, `l` and `c`:
+ * - Hybrid clock: `l` is the physical time and `c` is the logical counter.
+ * - Lamport clock: `l` is the clock value and `c` is 0.
+ * - Physical clock: `l` is the clock reading, and `c` orders the writes that one node makes in the same microsecond.
  */
 export interface Stamp extends HybridStamp {
   readonly node: number;

@@ -39,15 +39,14 @@ export function receiveStamp(kind: ClockKind, clock: HybridStamp, stamp: Stamp, 
 }
 
 /**
- * Returns the clock measurements to attach to a gossip message for the peer `to`:
- * - `localUs`: this replica's clock reading.
- * - `leadUs`: how far the peer's clock was ahead of this replica's when the peer's last report arrived. Message delay
- *   makes this an underestimate, so a correct clock never appears to be ahead.
+ * Returns the clock readings to attach to a gossip message for the peer `to`, so that the peer can tell how far its
+ * clock is ahead (see `ClockReport`). Message delay can only make the measured lead too small, so it never causes a
+ * false alarm.
  *
- * The measurements enforce `maxSkew`. A write with a future timestamp would win over all later writes, so a replica
- * that is more than `maxSkew` ahead of most of its peers redirects writes to one of them. During a partition, it uses
- * the last reports that it received. For comparison, CockroachDB nodes shut down (`--max-offset`), and Cassandra
- * rejects individual writes by timestamp (`maximum_timestamp_fail_threshold`).
+ * A replica whose clock is more than `maxSkew` ahead of most of its peers redirects writes to one of them. Otherwise
+ * its future timestamps would win over later writes. During a partition, it relies on the last readings that it
+ * received. For comparison, CockroachDB nodes shut down (`--max-offset`), and Cassandra rejects individual writes by
+ * timestamp (`maximum_timestamp_fail_threshold`).
  */
 export function clockReport({ leads }: MultiLeaderState, to: NodeId, ctx: Context): Pick<Summary, "clock"> {
   if (leads === undefined) return {};

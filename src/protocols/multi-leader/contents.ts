@@ -27,9 +27,10 @@ export function valuesOfKeys(state: MultiLeaderState): ReadonlyMap<string, Value
 }
 
 /**
- * Compares the timestamp of an incoming register value with that of the stored value. Records whether the two were
- * written on different replicas, and whether their timestamps tie. This is used only to warn that the `clock` or `bug`
- * option had no effect.
+ * Collects evidence for the warnings about options that had no effect, by comparing an incoming register value with the
+ * stored one:
+ * - If different replicas wrote the two values, the `clock` option may have mattered.
+ * - If their timestamps are equal, the injected bug `tie-by-arrival` may have mattered.
  */
 export function observeWriter(state: MultiLeaderState, key: string, incoming: unknown): void {
   const { stampOf } = typeOf(state);

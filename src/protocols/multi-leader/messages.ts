@@ -7,7 +7,10 @@ import {
 } from "../../runtime/index.ts";
 import type { VectorClock } from "../timestamps.ts";
 
-/** An update, as executed by its origin. */
+/**
+ * A client's update, in the form that is replicated. The `origin` is the replica that accepted the update from the
+ * client, executed it first and computed its `effect` for the other replicas to apply.
+ */
 export interface Update {
   readonly origin: number;
   /**
@@ -38,8 +41,8 @@ export interface Updates {
  * An anti-entropy message for operation-based replication. `delivered` says how many updates from each replica the
  * sender has applied. The receiver replies with the updates that it has and the sender lacks.
  *
- * With the `maxSkew` option, the message also carries the sender's clock reading, so that replicas can measure their
- * clock skew. It is then sent in state-based replication too.
+ * If the `maxSkew` option is set, the message also carries the sender's clock reading, so that replicas can measure
+ * their clock skew. For that purpose, replicas that use state-based replication send this message too.
  */
 export interface Summary {
   readonly kind: "Summary";

@@ -14,8 +14,9 @@ const BUGS = ["none", "merge-by-sum", "remove-by-value", "tie-by-arrival", "no-c
 export type Bug = (typeof BUGS)[number];
 
 /**
- * The replication mode that each bug needs in order to have an effect. `remove-by-value` needs operation-based
- * replication, because it differs from correct behavior only when a removal is applied on another replica.
+ * Some of the deliberate bugs that the `bug` option injects have an effect in only one replication mode. This table
+ * gives that mode. For example, `remove-by-value` misbehaves only when a removal is sent to another replica as an
+ * operation.
  */
 export const REQUIRED_REPLICATION: Readonly<Partial<Record<Bug, "state" | "operation">>> = {
   "merge-by-sum": "state",

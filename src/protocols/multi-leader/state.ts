@@ -29,10 +29,12 @@ export interface MultiLeaderState {
 }
 
 /**
- * Two measurements of the offset between this replica's clock and a peer's, in microseconds: one made by each side.
- * Each is the sender's clock reading in a message minus the receiver's clock on arrival, so it is negative if the
- * sender is behind. The receiver's clock advances while the message travels, so each value is too low by the message
- * delay.
+ * How far this replica's clock and a peer's clock are ahead of each other, in microseconds. A negative value means
+ * behind.
+ *
+ * Each replica measures the other's lead by subtracting its own clock from the clock reading in an arriving message.
+ * The result is too low by the message delay. For example, a lead of 50 ms is measured as 48 ms if the message takes 2
+ * ms.
  */
 export interface Lead {
   /** How far the peer's clock is ahead of this replica's clock, as measured by this replica. */

@@ -46,9 +46,9 @@ const promiseDurability: Invariant<PaxosState, { readonly sentPromises: Ballot[]
   source: "Lamport, Paxos Made Simple, §2.2, P1a",
   ghost: (nodes) => ({ sentPromises: new Array<Ballot>(nodes).fill(NO_BALLOT) }),
   check({ sentPromises }, state, node, names) {
-    // Compare the node's current promise with the highest one that it has sent. It is harmless to lose an unsent
-    // promise in a crash. A promise is known to have been sent once the outbox, which holds the messages that wait for
-    // an fsync, is empty.
+    // The node's current promise must be at least the highest promise that it has ever sent. Promises that were never
+    // sent do not count, because losing one in a crash is harmless. Messages wait in the outbox until their fsync
+    // completes, so the current promise is recorded as sent only when the outbox is empty.
     if (isLower(state.promised, sentPromises[node]!))
       return `${names(node)} has promised ballot ${sentPromises[node]!.round}, but remembers only ballot ${state.promised.round}`;
     if (state.outbox.length === 0) sentPromises[node] = state.promised;

@@ -42,7 +42,10 @@ const logMatching = createLogMatching<PrimaryBackupState, Entry>(
   },
 );
 
-/** The epoch of an acknowledged entry, and the epoch in which it was acknowledged. */
+/**
+ * An acknowledged log entry: the epoch in which it was created (`epoch`), and the epoch in which a primary first
+ * acknowledged it (`inEpoch`).
+ */
 interface Acknowledged {
   readonly epoch: number;
   readonly inEpoch: number;
@@ -52,8 +55,9 @@ interface DurabilityGhost {
   /** Acknowledged entries. Entry i is at index i − 1. */
   readonly acknowledged: AppendList<Acknowledged>;
   /**
-   * Indexed by node. `epoch` is the epoch in which the node was last seen as primary. `compared` is the number of
-   * acknowledged entries checked against its log in that epoch.
+   * The progress of the check that a primary's log contains all acknowledged entries, indexed by node. `epoch` is the
+   * epoch in which the node was last seen as primary. `compared` is the number of acknowledged entries checked so far
+   * in that epoch.
    */
   readonly epoch: number[];
   readonly compared: number[];

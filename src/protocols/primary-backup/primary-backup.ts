@@ -113,15 +113,16 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
           !hasLongSilence(state, nowUs) &&
           "no backup went `failoverTimeout` without a primary",
         unreachable: unreachable === "skip" && hasSkipped !== true && "no backup skipped",
-        // Report `failoverTimeout` as unused if it never caused a failover or made the primary skip a backup. Do so
-        // only with automatic failover, because with manual failover, backups do not normally set the `failover` timer.
+        // `failoverTimeout` has two uses: it sets the `failover` timer, and it determines when the primary skips a
+        // silent backup. Report it as unused if the timer never fired and no backup was skipped. Omit the report with
+        // manual failover, where the timer is normally not set at all.
         failoverTimeout: failover === "automatic" && hasSkipped !== true && neverFired("failover"),
       };
     },
     ineffectiveOptions: ({ mode, acks, fencing, bug }, { replicas, hasReads, restarts }) => {
       const noBackup = replicas === 1 && "the system has only one node";
-      // `failoverTimeout` and `reads` matter even with a single node if that node restarts. It comes back as a backup,
-      // and waits for `failoverTimeout` before it becomes primary again.
+      // With a single node, `failoverTimeout` and `reads` have no effect unless the node restarts. A restarted node is
+      // a backup until `failoverTimeout` has passed, and `reads` determines whether it serves reads during that time.
       const alwaysPrimary = !restarts && noBackup;
       const noWait =
         (mode === "async" && "with `mode: async`, no write waits for a backup") ||
@@ -290,9 +291,11 @@ function createState(
 function onAppend(state: PrimaryBackupState, from: NodeId, message: Append, ctx: Context): void {
   if (message.epoch < state.epoch && !acceptsEarlierEpoch(state)) {
     ctx.annotate("fenced", `rejects ${ctx.nameOf(from)} of epoch ${message.epoch}`, message.epoch);
-    // Reject this message from an old epoch, and do not echo its round number. A primary treats an echoed round as
-    // confirmation that it still leads and may serve reads. By the time the reply arrives, the sender may be primary
-    // again in the current epoch, where round numbers start over. Round 0 confirms nothing.
+    // Reject this message from an old epoch. Reply with round 0, which confirms nothing, instead of echoing the
+    // message's round number.
+    //
+    // A primary takes an echoed round as proof that it still leads and may serve reads. If the sender has since become
+    // primary again, its round numbers have started over, and it could mistake the old number for a new one.
     reply(state, from, { ...message, round: 0 }, { epoch: state.epoch, success: false, index: 0 }, ctx);
     return;
   }

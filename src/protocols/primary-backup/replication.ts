@@ -113,8 +113,9 @@ function skipSilent(state: PrimaryBackupState, ctx: Context): void {
 }
 
 /**
- * With `unreachable: skip`, the primary stops waiting for a backup's acknowledgments once that backup has been silent
- * for `failoverTimeout`. Returns how long each backup that it still waits for has been silent.
+ * Returns the time since the primary last heard from each backup, omitting backups that are already skipped. With
+ * `unreachable: skip`, the primary skips a backup (stops waiting for its acknowledgments) once this time exceeds
+ * `failoverTimeout`.
  */
 export function skipCountdowns(state: PrimaryBackupState, localUs: number): Countdown[] {
   if (state.role !== "primary" || state.options.unreachable === "block") return [];

@@ -109,8 +109,8 @@ export function armFailover(state: PrimaryBackupState, ctx: Context): void {
 }
 
 /**
- * Returns true if this node, as a backup, has ever gone `failoverTimeout` without hearing from a primary. The current
- * wait counts too.
+ * Returns true if this node, as a backup, has ever gone `failoverTimeout` without hearing from a primary. This includes
+ * a silence that is still going on at `nowUs`.
  */
 export function hasLongSilence({ observed, options }: PrimaryBackupState, nowUs: number): boolean {
   return observed.hasLongSilence ?? nowUs - (observed.heardUs ?? nowUs) >= options.failoverTimeoutUs;

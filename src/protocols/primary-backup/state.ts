@@ -36,7 +36,7 @@ export interface PrimaryBackupState {
   role: "primary" | "backup" | "candidate";
   /** The latest epoch that this node knows. It is persisted before the node acts on it. */
   epoch: number;
-  /** The number of the fsync that persists `epoch`. */
+  /** The sequence number of the fsync that makes the current `epoch` durable. */
   epochSync: number;
   /** The primary that this node follows and redirects clients to. */
   primary: NodeId;

@@ -6,14 +6,14 @@ import { adoptEpoch, armTakeover, becomeBackup, becomePrimary, noteRole } from "
 import { majorityOf, NO_NODE, nextOwnEpoch, ownerOf, type PrimaryBackupState } from "./state.ts";
 
 /**
- * Starts a takeover by this backup.
+ * Makes this backup a candidate for primary in a new epoch.
  *
- * Without fencing, the backup only has to persist its new epoch. With fencing, the epoch number is a fencing token. The
- * candidate becomes primary once a majority, including itself, has promised to reject earlier epochs, and a node
- * promises only if its own log is not more recent. The candidate's log then contains every entry that a majority
- * acknowledged.
+ * Without fencing, the candidate only has to persist the new epoch. With fencing, it needs a majority, including
+ * itself, to promise to reject earlier epochs. A node promises only if the candidate's log is at least as recent as its
+ * own. The winner therefore has every entry that a majority acknowledged.
  *
- * The candidate makes its own promise last, so one that cannot win does not disrupt the cluster.
+ * The candidate adopts the new epoch only after enough other nodes have promised. If it loses, it is still in the old
+ * epoch and does not disrupt the cluster.
  */
 export function startTakeover(state: PrimaryBackupState, ctx: Context): void {
   state.observed.hasTakeover = true;
@@ -93,8 +93,8 @@ function isCollectingPromises({ role, epoch, requestedEpoch }: PrimaryBackupStat
 }
 
 /**
- * Makes the candidate primary once its own promise is durable, so that it cannot lead the same epoch again after a
- * crash.
+ * Turns a candidate into the primary once its new epoch is on disk. If it started to lead any earlier, a crash could
+ * make it forget the epoch, and it could later lead a second time with the same epoch number.
  */
 export function onEpochDurable(state: PrimaryBackupState, sync: number, ctx: Context): void {
   if (state.role === "candidate" && state.epoch === state.requestedEpoch && sync >= state.epochSync)
@@ -103,7 +103,10 @@ export function onEpochDurable(state: PrimaryBackupState, sync: number, ctx: Con
 
 /**
  * Handles the failover timer, which fires when the primary is silent or a takeover has not collected enough promises.
- * With manual failover, a candidate retries only if an operator promoted it or it was the last primary.
+ * It normally starts a new takeover.
+ *
+ * With manual failover, a candidate gives up and becomes a backup instead. The exceptions are a candidate that an
+ * operator promoted and a candidate that was the most recent primary.
  */
 export function onFailoverTimeout(state: PrimaryBackupState, ctx: Context): void {
   if (state.promotion !== undefined) state.promotion = "retry";

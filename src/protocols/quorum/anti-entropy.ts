@@ -20,7 +20,8 @@ import { armAntiEntropy } from "./timers.ts";
  */
 export function onAntiEntropyTimer(state: QuorumState, ctx: Context): void {
   armAntiEntropy(state, ctx);
-  // A node has a tree for each peer that shares one of its keys. A node without keys waits for its peers to initiate.
+  // Pick a random peer among those that share a stored key with this node, which are the peers that have a Merkle tree
+  // here. A node that stores no keys starts no exchange, and only responds to the exchanges that its peers start.
   const peers = Array.from(state.trees.keys());
   const peer = peers[Math.floor(ctx.random() * peers.length)];
   if (peer !== undefined) sendDigests(state, peer, 0, [0], ctx);

@@ -25,7 +25,10 @@ export function endOperation(state: QuorumState, operation: number, ctx: Context
   ctx.cancelTimer(OPERATION_TIMER, countOf(operation));
 }
 
-/** Restarts the timer, giving the fallback replicas a full timeout. */
+/**
+ * Restarts the timeout of a read or write. This gives the fallback nodes, which stand in for replicas that did not
+ * reply, a full timeout of their own to reply.
+ */
 export function extendTimeout(state: QuorumState, operation: number, pending: Pending, ctx: Context): void {
   if (!state.pending.has(operation)) return;
   pending.isExtended = true;

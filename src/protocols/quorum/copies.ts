@@ -10,16 +10,20 @@ import { entryOf, includes, increment, merge as join, type VectorClock } from ".
 /**
  * A replica's copy of one key. Copies are immutable, and are shared between messages, disks and replicas.
  *
- * With timestamps, a copy has one version and the later version wins. With version vectors, a copy is a dotted version
- * vector set: `seen` covers every version that is present or superseded, and each version is identified by a single
- * event, its dot. This detects that two writes through the same coordinator are concurrent. A plain version vector
- * would either lose one of them or accumulate false siblings (Preguiça et al., Dotted Version Vectors, arXiv:1011.5808,
- * 2010; for the set form with one shared vector, Almeida et al., Scalable and Accurate Causality Tracking for
- * Eventually Consistent Stores, DAIS 2014).
+ * With timestamps, a copy has one version and the later version wins.
  *
- * Invariant: the coordinator that created dot (c, k) held all dots (c, < k) of that key, or versions that superseded
- * them. An entry of `seen` therefore stands for all dots up to it. To preserve this, a coordinator takes a new ID after
- * a restart (see `coordinatorId`).
+ * With version vectors, a copy can hold several concurrent versions (siblings). Each version has a unique ID called a
+ * dot, such as (A, 3) for the third write of the key that node A coordinated. The version vector `seen` summarizes the
+ * copy's history. For example, an entry of 3 for A means that each of A's first three writes is either in the copy or
+ * superseded.
+ *
+ * For that summary to be correct, A must know all of its earlier writes when it creates a dot. A crash can lose some,
+ * so a node takes a new ID after each restart (see `coordinatorId`).
+ *
+ * Dots are needed to recognize two writes through the same coordinator as concurrent. A plain version vector would
+ * either lose one of them or accumulate false siblings. See Preguiça et al., Dotted Version Vectors, arXiv:1011.5808,
+ * 2010. For the form with one shared vector that is used here, see Almeida et al., Scalable and Accurate Causality
+ * Tracking for Eventually Consistent Stores, DAIS 2014.
  */
 export interface Copy {
   /** The versions, ordered by `compareVersions`. Never empty, and has more than one only if siblings are retained. */

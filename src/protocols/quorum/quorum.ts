@@ -45,7 +45,10 @@ import { isDeleted, newestOf, subsumes, type Copy } from "./copies.ts";
 import { PersistentMap, pluralize } from "../../base/index.ts";
 import { describeRequest } from "../state-machine.ts";
 
-/** The data that each node stored for each key when the `monotonic-versions` invariant last checked that node. */
+/**
+ * Each node's data, by key, as of the previous check. The `monotonic-versions` invariant compares the current data with
+ * it.
+ */
 interface PreviousCopies {
   readonly byNode: PersistentMap<string, Copy>[];
 }

@@ -70,8 +70,8 @@ interface Slots {
   /** Whether the client has been sent its response, or will never get one. */
   isDone: boolean;
   /**
-   * Whether the first timeout has expired and the timer was restarted for the fallbacks. The second timeout ends the
-   * operation.
+   * Whether this read or write has already timed out once and been given more time. The extra time is for the fallback
+   * nodes, which stand in for replicas that did not reply. A second timeout ends the operation.
    */
   isExtended: boolean;
 }
@@ -96,7 +96,10 @@ export interface Storage extends SyncQueue {
 
 export const NO_NODE = -1;
 
-/** Upper bound on the operations that a node coordinates between restarts. Any count below it fits in a timer key. */
+/**
+ * Upper bound on the number of operations that a node coordinates between restarts. An operation's count is also the
+ * key of its timer, and timer keys must be below 2^31.
+ */
 const OPERATIONS_PER_INCARNATION = 0x40000000;
 
 /**
@@ -112,8 +115,9 @@ export function countOf(operation: number): number {
 }
 
 /**
- * Returns the ID under which this node creates versions. It changes on every restart, because a restart loses versions
- * that were not yet durable.
+ * Returns the ID under which this node creates versions. The ID changes on every restart. A crash can make the node
+ * forget versions that it has already sent to other nodes. With the same ID, it could then give a new version the same
+ * number as a forgotten one.
  */
 export function coordinatorId({ self, incarnation, placement }: QuorumState): number {
   return placement.nodes.indexOf(self) + incarnation * placement.nodes.length;

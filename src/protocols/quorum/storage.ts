@@ -52,10 +52,10 @@ export function dropCopy(state: QuorumState, key: string, ctx: Context): void {
 }
 
 /**
- * Records in the trace that last-write-wins discarded a write:
- * - An incoming write that loses to the stored one is always recorded.
- * - A stored write that loses is recorded only if a repair replaced it. Being replaced by a client's new write is
- *   normal. A repair, however, may erase the only copy of a write that happened later but has a lower timestamp.
+ * Records in the trace that last-write-wins discarded a write. There are two cases:
+ * - The incoming write loses to the stored one. This is always recorded.
+ * - The stored write loses. This is normal when a client overwrites a key, so it is recorded only during a repair. If
+ *   clocks disagree, a repair can replace the newer write with an older one that has a higher timestamp.
  */
 function noteLoser(
   held: Copy,
@@ -84,7 +84,10 @@ export function storeHint(state: QuorumState, owner: NodeId, key: string, copy: 
   writeCell(state, hintCell(owner, key, ctx), merged, ctx);
 }
 
-/** Deletes a hint that its owner has stored. */
+/**
+ * Deletes the hint for `key` that this node holds on behalf of the replica `owner`. Called once that replica has
+ * confirmed that it stored the hinted write.
+ */
 export function dropHint(state: QuorumState, owner: NodeId, key: string, ctx: Context): void {
   const stored = state.hints.get(owner);
   if (stored?.delete(key) !== true) return;
@@ -124,7 +127,10 @@ export function writeCell({ storage }: QuorumState, cell: string, value: unknown
   storage.isDirty = true;
 }
 
-/** Starts an fsync if there are new writes. If one is already in flight, the next fsync covers them. */
+/**
+ * Starts an fsync if there are new writes. Only one fsync runs at a time, so if one is running, the new writes are
+ * synced after it completes.
+ */
 export function syncWrites({ storage }: QuorumState, ctx: Context): void {
   syncNext(storage, ctx);
 }

@@ -19,11 +19,12 @@ import { coordinatorId, NO_NODE, type PendingWrite, type QuorumState } from "./s
 import { acknowledgeLater, isDurable, storeCopy, storeHint, syncWrites } from "./storage.ts";
 
 /**
- * Maximum number of siblings of a key. It is bounded because every message about the key carries all of them.
+ * Maximum number of siblings (concurrent versions) of a key. It is bounded because every message about the key carries
+ * all of them.
  *
- * A write that would exceed the limit gets a redirect that names no node, which makes the client retry. The coordinator
- * cannot respond with a failure instead. A failure promises that the write had no effect, and a duplicate of the same
- * request may already have succeeded.
+ * If a write would exceed the limit, the coordinator tells the client to retry, with the outcome `redirect`. The
+ * outcome `fail` would be wrong, because it guarantees that the write had no effect, and a duplicate of the request may
+ * already have succeeded.
  */
 const MAX_SIBLINGS = 100;
 

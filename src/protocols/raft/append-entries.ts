@@ -14,9 +14,11 @@ import { executeOnce, toResponse } from "../state-machine.ts";
 /** Handles the AppendEntries RPC on a follower (Figure 2). */
 export function onAppendEntries(state: RaftState, from: NodeId, message: AppendEntries, ctx: Context): void {
   if (message.term < state.currentTerm) {
-    // Reject this request from an old term, and do not echo its heartbeat round. A leader treats an echoed round as
-    // confirmation that it still leads and may serve reads. By the time the reply arrives, the sender may have been
-    // elected in the current term, and would mistake the old round for a new one. Round 0 confirms nothing.
+    // Reject this request from an old term. Reply with heartbeat round 0, which confirms nothing, instead of echoing
+    // the request's round number.
+    //
+    // A leader takes an echoed round as proof that it still leads and may serve reads. If the sender has since been
+    // elected again, it could mistake a round from its old term for one from its new term.
     reject(state, from, { ...message, round: 0 }, 0, 0, ctx);
     return;
   }

@@ -129,8 +129,8 @@ function isConfirmed(state: RaftState, round: number, ctx: Context): boolean {
 /**
  * Extends the leader's lease after a majority has answered a round of heartbeats.
  *
- * A follower that receives a heartbeat refuses to vote for the minimum election timeout (thesis §6.4.1). The lease
- * therefore runs for that long from the start of the round, with two safety margins:
+ * After a follower receives a heartbeat, it grants no votes until the minimum election timeout has passed (thesis
+ * §6.4.1). The lease therefore runs for that long from the start of the round, with two safety margins:
  * - One tick is subtracted if timers count ticks, because the follower's first tick may come immediately.
  * - The duration is divided by `clockDriftBound`, because the follower's clock may run faster than the leader's.
  */

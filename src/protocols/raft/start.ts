@@ -44,7 +44,9 @@ export function start(options: RaftOptions, ctx: Context): RaftState {
 export function restart(durable: Durable, ctx: Context, options: RaftOptions): RaftState {
   const state = createState(options, durable, ctx);
   if (state.votedFor !== NO_NODE && triggersBug(state, "forget-vote-on-restart")) state.votedFor = NO_NODE;
-  // Just before the crash, the node may have promised a leaseholder not to vote (thesis §6.4.1).
+  // Act as if a leader had just been heard from, so that this node grants no votes until the minimum election timeout
+  // has passed. A leader's lease may depend on a heartbeat that this node acknowledged just before the crash (thesis
+  // §6.4.1).
   if (isSticky(state)) state.heardLeaderUs = ctx.intervalStart();
   noteRole(state, ctx);
   resetElectionTimer(state, ctx);

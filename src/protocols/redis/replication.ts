@@ -26,8 +26,11 @@ export function sendSync({ primary, history, log }: RedisState, ctx: Context): v
 }
 
 /**
- * Handles a replica's offset report. The replica gets a partial resynchronization if its replication ID matches this
- * node's current or previous one, and a full resynchronization otherwise.
+ * Handles a replica's `Sync` message, which reports its replication ID and offset and also asks for any writes that it
+ * lacks.
+ *
+ * The replica gets only the missing writes (a partial resynchronization) if its replication ID is this node's current
+ * ID, or the ID that this node had before its promotion. Otherwise it gets all data (a full resynchronization).
  *
  * Replication can be chained: a demoted primary serves replicas of its own once it has synchronized with the new
  * primary.

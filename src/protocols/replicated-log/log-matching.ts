@@ -61,7 +61,8 @@ export function createLogMatching<S, E>(
 }
 
 /**
- * Returns the entry observed earlier at this index and term. If there is none, records this one and returns undefined.
+ * Returns the first entry with the same index and term as `now` that was seen in any node's log. If `now` is the first,
+ * records it and returns undefined.
  */
 function seenBefore<S, E>(
   ghost: LogMatchingGhost<E>,

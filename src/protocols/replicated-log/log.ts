@@ -138,7 +138,10 @@ export function sendDurably<M extends Message>(log: DurableLog, to: NodeId, mess
   else log.outbox.push({ sync, to, message });
 }
 
-/** Starts an fsync if there are new writes. If one is already in flight, the next fsync covers them. */
+/**
+ * Starts an fsync if there are new writes. Only one fsync runs at a time, so if one is running, `onFlushed` starts the
+ * next when it completes.
+ */
 export function flush(log: DurableLog, ctx: Context): void {
   if (syncNext(log, ctx)) log.syncing = lastIndex(log);
 }

@@ -31,8 +31,9 @@ export interface ReplicationProgress {
   /** The next index to send. */
   next: number;
   /**
-   * The number of the batch with which the sender last began resending entries after a rejection. Batches are numbered
-   * in the order sent. A rejection of a lower-numbered batch is ignored, because the resend already covers it.
+   * The sequence number of the first batch in the latest resend. When the receiver rejects a batch, the sender goes
+   * back and resends from the missing entry. Rejections of batches sent before that resend are out of date and are
+   * ignored.
    */
   rewindRound: number;
 }
@@ -55,15 +56,14 @@ export function advanceProgress(progress: ReplicationProgress, index: number): v
 }
 
 /**
- * Handles a rejected batch by moving the send position back to `index`, the entry that the receiver asked for. Returns
- * true if the caller should resend from there. Returns false and changes nothing if the rejected batch was sent before
- * the latest resend, which already covers it.
- *
- * This can also lower the last index known to match (`progress.match`), because the receiver may have dropped entries
- * to follow another leader.
+ * Handles a rejected batch by moving the send position back to `index`, the entry that the receiver asked for. If
+ * needed, it also lowers the last index known to match (`progress.match`), because the receiver may have dropped
+ * entries to follow another leader.
  *
  * @param round - The sequence number of the rejected batch.
  * @param nextRound - The sequence number that the caller will give to the resent batch.
+ * @returns True if the caller should resend from `index`. False if the rejection is out of date, because the sender has
+ *   started a resend since it sent that batch. In that case nothing changes.
  */
 export function rewindProgress(
   progress: ReplicationProgress,

@@ -173,7 +173,8 @@ export function adopt(state: SentinelState, primary: NodeId, configuration: numb
   state.primary = primary;
   state.configuration = configuration;
   state.failover = undefined;
-  // As in `sentinelResetMaster`: a failure of the new primary is handled without delay.
+  // Cancel the wait of twice `failoverTimeout` between failover attempts, so that a failover can start immediately if
+  // the new primary fails too. `sentinelResetMaster` in Redis does the same.
   state.nextFailoverUs = 0;
   for (const other of state.others) other.isDown = false;
   for (const one of state.watched) {

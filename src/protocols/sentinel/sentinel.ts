@@ -151,8 +151,8 @@ const INFO_US = 10_000_000;
 /** The `Info` interval for replicas while their primary is down or being failed over. */
 const FAILOVER_INFO_US = 1_000_000;
 /**
- * How long another node must claim to be the primary before it is demoted, in case a newer configuration is still
- * propagating.
+ * How long a sentinel waits before it demotes a node that claims to be the primary, when the sentinel believes that a
+ * different node is. The claim may come from a failover that this sentinel has not heard about yet.
  */
 const DEMOTION_DELAY_US = 8_000_000;
 

@@ -47,8 +47,9 @@ import {
 } from "./publisher.ts";
 
 /**
- * The number of commands between log compactions. The log is not compacted if the run records its history for display,
- * or if the `cdc` option needs the entries for publishing.
+ * The number of commands between log compactions. The log is never compacted in two cases:
+ * - The run records its history of operations. The old log entries are then kept so that they can be displayed.
+ * - The `cdc` (change data capture) option is set, which publishes the entries to another system.
  */
 const COMPACT_EVERY = 1_024;
 
@@ -80,9 +81,8 @@ export interface SingleNodeState {
     readonly untilUs: number;
     readonly durationUs: number;
     /**
-     * The monotonic time just after the last message that the node dropped during its log replay, µs, or 0 if it
-     * dropped none. Once the replay is over, this is reported as the time since which the node has been accepting
-     * requests.
+     * The monotonic time just after the node last dropped a message during its log replay, µs, or 0 if it dropped none.
+     * The node has accepted every request since this time, so `readySince` returns it once the replay is over.
      */
     ignoredUntilUs: number;
   };
@@ -288,11 +288,12 @@ function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest,
 }
 
 /**
- * Returns whether this request repeats a write that a different request has already made within the idempotency window.
- * A compare-and-set is never a duplicate, because the window does not store its result.
+ * Returns true if the request is a write whose idempotency key has already been used by a different request, and has
+ * not expired. A compare-and-set is never treated as a duplicate, because answering one would require the original's
+ * result, which is not stored with the key.
  *
- * As a side effect, adds the idempotency key of a new write to the window. No key is added if the session has already
- * logged this request ID or a higher one, because such a request will not be executed.
+ * As a side effect, remembers the idempotency key of a new write. It skips this for a stale request, whose ID is at or
+ * below one that the session has already logged, because that request will not be executed.
  */
 function isDuplicate(
   { window, loggedIds, machine }: SingleNodeState,
@@ -323,7 +324,8 @@ function applyDurable(state: SingleNodeState, ctx: Context): void {
   if (publisher !== undefined && publisher.pollIntervalUs === undefined)
     publishNext(publisher, log, state.applied, ctx);
   const compacted = log.entries.fold?.count ?? 0;
-  // A publisher still needs the unpublished entries.
+  // Do not compact the log if the node publishes its changes (the `cdc` option), because that could remove entries that
+  // have not been published yet.
   const canCompact = !ctx.recordsHistory && publisher === undefined;
   if (canCompact && state.applied >= compacted + COMPACT_EVERY)
     compactLog(log, state.applied, clone(machine), ctx);

@@ -77,8 +77,8 @@ export interface Abort {
 }
 
 /**
- * A read-only transaction's request for one shard's keys at a timestamp. `number` identifies the transaction on the
- * sender.
+ * Asks a shard for the values of `keys` at `timestamp`, on behalf of a read-only transaction. `number` is the sender's
+ * local ID for that transaction, and is echoed in the reply.
  */
 export interface Read {
   readonly kind: "Read";

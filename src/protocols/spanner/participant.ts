@@ -157,9 +157,9 @@ const RETENTION_US = 10_000_000;
  * Handles phase 2 (commit) on a shard: applies the transaction's writes, logs an apply record and releases the locks. A
  * repeated commit message is only acknowledged.
  *
- * In both cases, the acknowledgment must wait until the apply record is durable, because it lets the coordinator forget
- * the transaction. A shard that lost the record in a crash would ask for the outcome again, and a coordinator that has
- * forgotten the transaction answers "abort".
+ * No acknowledgment is sent until the apply record is durable, because the coordinator forgets a transaction once all
+ * shards have acknowledged it. If this shard then lost the record in a crash, it would ask for the outcome again and be
+ * told "abort". It would thus drop the writes of a committed transaction.
  */
 export function onCommit(state: SpannerState, from: NodeId, { id, timestamp }: Commit, ctx: Context): void {
   const { shard, log } = state;

@@ -143,10 +143,11 @@ export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
       const isAlone = replicas === 1 && "the system has only one node";
       const noWrites = !hasWrites && "no client writes";
       return {
-        // Without commit wait, `clockUncertainty` normally has no effect. Every node adds it to its clock reading to
-        // get a timestamp, so the order of the timestamps stays the same. There are two exceptions:
-        // - A restarted shard moves its timestamps ahead by a further twice the uncertainty (see `restoreReadPromise`).
-        // - A new shard starts at timestamp 0 regardless of the uncertainty.
+        // Without commit wait, the uncertainty ε normally has no effect. A timestamp is a clock reading plus ε, so
+        // changing ε shifts all timestamps equally and preserves their order. The exceptions are:
+        // - A shard restarts. It then resumes from its clock reading plus 3ε (see `restoreReadPromise`).
+        // - The nodes have different options, so their values of ε may differ.
+        // - A clock can read less than 0. A new shard's timestamps start at 0 regardless of ε.
         clockUncertainty:
           noWrites ||
           (!(commitWait || restarts || hasNodeOptions || hasClockBehind) &&

@@ -56,12 +56,13 @@ export function restart(durable: Durable, ctx: Context, options: SpannerOptions)
 }
 
 /**
- * Restores `shard.promised`, the highest timestamp at which this shard may have served a read. New transactions must
- * get a higher timestamp. The value is lost in a crash, so it is replaced by a safe upper bound.
+ * Sets `shard.promised` after a restart, so that new transactions get higher timestamps than all reads served before
+ * the crash. The crash lost the timestamps of those reads, so an upper bound is used: `TT.now().latest` plus twice the
+ * clock uncertainty ε.
  *
- * A read's timestamp is some node's clock reading plus the clock uncertainty ε. That clock can itself be ε ahead, so
- * the timestamp is at most true time plus 2ε. This shard's `TT.now().latest` is at least true time, so adding 2ε to it
- * covers all earlier reads. This assumes that clock errors stay within ε.
+ * For example, suppose that ε is 4 ms, all clocks are within ε of true time, and true time is 100 ms:
+ * - The fastest clock reads at most 104 ms. A read's timestamp is the clock reading plus ε, so it is at most 108 ms.
+ * - This shard's `TT.now().latest` is at least 100 ms, so adding 2ε gives at least 108 ms.
  */
 function restoreReadPromise(state: SpannerState, ctx: Context): void {
   state.shard.promised = timeAt(state, ctx).latest + 2 * state.options.clockUncertaintyUs;

@@ -83,8 +83,8 @@ export interface SpannerState {
   readonly readers: Map<number, ReadOnlyTransaction>;
   readonly ended: FinishedRequests;
   /**
-   * `lastIdTime` is the clock component of the last transaction ID. `lastNumber` is the counter that numbers
-   * transactions on this node, for use as timer keys.
+   * `lastIdTime` is the clock component of the last transaction ID. `lastNumber` is the last local number (1, 2, 3 and
+   * so on) that this node gave to a transaction. Timers identify their transaction by this number.
    */
   lastIdTime: number;
   lastNumber: number;
@@ -102,11 +102,14 @@ export interface Shard {
   /** Transactions that hold or are waiting for locks on this shard, by ID. */
   readonly participations: Map<number, Participation>;
   /**
-   * The highest timestamp that this shard has assigned or seen. The next timestamp that it assigns must be higher
-   * (Spanner paper, §4.2.1).
+   * The highest prepare or commit timestamp on this shard so far. The next transaction that prepares here must get a
+   * higher timestamp (Spanner paper, §4.2.1).
    */
   lastTimestamp: number;
-  /** The highest read timestamp. No new transaction may prepare at or below it (§4.1.3, §4.2.4). */
+  /**
+   * The highest timestamp at which this shard has accepted a read. New transactions must prepare at a higher timestamp,
+   * so that they cannot change what that read sees (§4.1.3, §4.2.4).
+   */
   promised: number;
   blocked: BlockedRead[];
   /** The latest commit applied since the node started. Used by the invariants. */

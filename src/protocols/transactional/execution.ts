@@ -139,8 +139,9 @@ function uncommittedValue({ active }: TransactionalState, key: string): Value | 
 }
 
 /**
- * Returns whether a commit that writes `key` is waiting for its fsync. That transaction already counts as the first
- * committer, because only a crash can undo its commit, and a crash also ends every other transaction.
+ * Returns whether a transaction that writes `key` has committed but is still waiting for its fsync. Under the
+ * first-committer-wins rule of snapshot isolation, that transaction has already won, and concurrent writers of the key
+ * must abort. Only a crash could still undo its commit, and a crash would abort those writers too.
  */
 function isBeingCommitted({ active }: TransactionalState, key: string): boolean {
   for (const { status, writes } of active.values())

@@ -44,7 +44,10 @@ export interface BreakerPolicy extends RollingWindow {
   readonly openTimerStart: "opening" | "failure";
   /** The number of trial calls in the half-open state. With 0, the breaker closes without trials. */
   readonly halfOpenCalls: number;
-  /** The failure rate of trial calls that reopens the breaker. With 0, the first result decides. */
+  /**
+   * The failure rate among the trial calls at which a half-open breaker reopens. The value 0 is special: the first
+   * trial call to finish closes the breaker if it succeeded, and reopens it if it failed.
+   */
   readonly halfOpenFailureThreshold: number;
   /**
    * Whether the breaker becomes half-open only on the first call after the open duration, rather than as soon as it
@@ -82,7 +85,8 @@ export interface Breaker {
   generation: number;
   /**
    * How many times the breaker has opened since it last saw a success. Unlike `trips`, this includes reopening after a
-   * failed trial call. It selects the entry of `openDurationUs`.
+   * failed trial call. The count determines how long the breaker stays open: the nth opening uses the nth duration in
+   * the list `openDurationUs`.
    */
   openings: number;
   /** Transitions from closed to open since the process started. */
@@ -101,12 +105,11 @@ export interface Breaker {
   recentFailures: number;
   readonly timeWindow: RollingCounts;
   /**
-   * Whether the `minCalls` setting may have changed when the breaker opened. Used only to report settings that had no
-   * effect.
+   * True if the scenario's `minCalls` setting may have made the breaker open earlier or later than the default (or
+   * preset) value would have. Used only to report settings that had no effect.
    *
-   * It is set if the failure threshold is reached with fewer calls than the larger of the configured and the default
-   * (or preset) `minCalls`. For example, with `minCalls: 5` and a default of 10, reaching the threshold after 7 calls
-   * sets it.
+   * For example, suppose that `minCalls` is 5 and the default is 10. The flag is set if the failure threshold is
+   * reached in fewer than 10 calls, the larger of the two values.
    */
   hadFewCalls: boolean;
 }
@@ -210,22 +213,21 @@ export function breakerFailureRate(
 }
 
 /**
- * The number of consecutive failures at which the recovery analysis starts to treat a breaker as being on its way to
- * opening. Fewer failures in a row can occur by chance, so they count as none. This constant does not affect when the
- * breaker opens.
+ * The recovery analysis ignores streaks of fewer than this many failures when it predicts whether a breaker will open,
+ * because short streaks occur by chance. This constant does not affect when the breaker actually opens.
  */
 const MIN_FAILURE_RUN = 10;
 
 /**
- * Returns a countdown to the opening of a closed breaker, which the recovery analysis uses to see an opening coming. It
- * is the number of:
- * - Further failures needed, if the threshold is a failure count that has not been reached.
- * - Further calls needed, if there are enough failures but fewer than `minCalls` calls.
+ * Returns how many more failures or calls a closed breaker needs before it opens. The recovery analysis watches this
+ * number to predict an opening. For example, with a threshold of 20 failures and 15 so far, the result is 5. Once there
+ * are enough failures, the result is the number of calls still needed to reach `minCalls`.
  *
- * A result of 0 means that there is no countdown, not that the breaker is about to open. That is the case if:
- * - The breaker is open or half-open.
- * - Its failure rate is below the threshold.
- * - Its window of the last `size` calls is full, so that new results only replace old ones.
+ * Returns 0 if no such prediction is possible:
+ * - The breaker is already open or half-open.
+ * - The threshold is a failure rate, and the current rate is below it.
+ * - The window of the last `size` calls is full. Each new result then evicts an old one, so failures no longer
+ *   accumulate.
  */
 export function remainingUntilOpen(
   { state, consecutiveFailures, recentResults, recentFailures, timeWindow }: Breaker,

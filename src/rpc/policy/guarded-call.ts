@@ -15,14 +15,15 @@ export interface GuardedCall extends Call {
   /** A linked list of unfinished attempts, newest first. */
   open: Attempt | undefined;
   /**
-   * What the call as a whole holds: a circuit breaker's permission to proceed, and a place in a bulkhead or its queue.
-   * Undefined if the policy applies no breaker, bulkhead, rate limit or throttle outside the retry loop.
+   * The call's circuit breaker permit and its place in the bulkhead, which it keeps across all of its retries.
+   * Undefined if the policy does all of its admission checks per attempt rather than once per call.
    */
   permit: Permit | undefined;
   /**
-   * The time at which the call gives up waiting in the bulkhead's queue, or Infinity if the call is not queued. Used
-   * only if the bulkhead wraps the retry loop, so that a call queues once and keeps its place for all retries.
-   * Otherwise each attempt queues separately and has its own deadline.
+   * The time at which the call gives up waiting in the bulkhead's queue, or Infinity if the call is not queued.
+   *
+   * This field applies only to a bulkhead that admits a whole call, including its retries. For a bulkhead that admits
+   * each attempt separately, the queue deadline is part of `Attempt.dueUs`.
    */
   queueDeadlineUs: number;
   /** The number of rounds so far. A round is the first attempt or a retry, together with any hedges that follow it. */
@@ -94,13 +95,13 @@ export function unlink(call: GuardedCall, attempt: Attempt): void {
 }
 
 /**
- * Returns the unfinished attempt that a response answers, or undefined if the response should be ignored.
- *
- * A service echoes the attempt number, so its response is matched by that number. A data store does not, so its
- * response is matched to the newest unfinished attempt that was sent to the responding node.
- *
- * A store's `ok` is accepted even if no such attempt remains, and is credited to the newest attempt in flight to any
- * node. A store executes a call at most once, so any `ok` from it completes the call.
+ * Returns the unfinished attempt that a response answers, or undefined if the response should be ignored. The rules, in
+ * order, are:
+ * 1. If the response has an attempt number, as a service's does, match by that number only.
+ * 2. A data store's response has no number. Match it to the newest unfinished attempt that was sent to the responding
+ *    node.
+ * 3. If there is no such attempt and the response is `ok`, match it to the newest attempt in flight to any node. A
+ *    store executes a call at most once, so any `ok` from it completes the call.
  */
 export function findAttemptForResponse(
   { open }: GuardedCall,

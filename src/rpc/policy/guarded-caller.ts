@@ -77,8 +77,8 @@ export function beginGuarded(
 }
 
 /**
- * Starts a call that has sent nothing yet. First applies the policy's layers that admit a call once rather than on
- * every attempt, such as a circuit breaker that wraps the retry loop. If they admit the call, starts its first attempt.
+ * Runs the policy's once-per-call admission checks and, if they pass, starts the call's first attempt. An example of
+ * such a check is a circuit breaker that wraps the retry loop.
  */
 function start(caller: RpcClient, slot: number, call: GuardedCall, route: Route, nowUs: number): void {
   const policy = caller.options.policy!;
@@ -139,8 +139,9 @@ export function changePolicy(caller: RpcClient, policy: CallPolicy, route: Route
 }
 
 /**
- * Passes a waiting call through the layers of a new policy, such as its bulkhead and circuit breaker. A call that has
- * sent nothing starts over. For any other call, only the attempts that are still queued go through the new layers.
+ * Moves a call in progress to the new policy after `changePolicy` has replaced the caller's policy. A call that has not
+ * sent any attempt starts over. Otherwise, its attempts that were queued for the old bulkhead go through the new
+ * policy's admission checks, and attempts that were already sent are left alone.
  */
 function reenter(caller: RpcClient, slot: number, call: GuardedCall, route: Route, nowUs: number): void {
   if (call.attempts === 0) {
@@ -210,7 +211,13 @@ function beginAttempt(caller: RpcClient, slot: number, call: GuardedCall, route:
   return advanceAttempt(caller, slot, call, attempt, 0, route);
 }
 
-/** Passes an attempt through the remaining layers and sends it. */
+/**
+ * Runs the policy's per-attempt admission checks (`innerGates`), such as a circuit breaker, and sends the attempt if
+ * they pass.
+ *
+ * @param from - The index of the first check to run. It is 0, except when an attempt resumes after waiting for the
+ *   bulkhead.
+ */
 function advanceAttempt(
   caller: RpcClient,
   slot: number,
@@ -430,9 +437,11 @@ function succeed(
   attributeResponse(call, attempt, arrivalUs(response, route.ctx.monotonicTime()));
   call.timing = response;
   call.isStateless = isStateless === true;
-  // A failed `cas` does not always mean that the call had no effect: an earlier attempt of the same call may have
-  // succeeded and changed the value. Most data stores rule this out by deduplicating attempts. Services, which are
-  // recognized by the `spent` field, do not. Neither do stores that set `executesRetries`.
+  // Report a failed `cas` as indeterminate (`info`) if another attempt of the same call may have succeeded. That
+  // success would have changed the value and caused this failure.
+  //
+  // This can happen only if the server executes each attempt instead of deduplicating them. Two kinds of server do so:
+  // services, whose responses have the `spent` field, and data stores that set `executesRetries`.
   const isAmbiguous =
     outcome === "fail" && (spent !== undefined || executesRetries === true) && !call.isReadOnly;
   if (isAmbiguous && (call.isUncertain || openAttempts(call).some(({ number }) => number > 0)))
@@ -453,9 +462,11 @@ function succeed(
 /**
  * Copies the timing of the answered attempt into the call, for the latency breakdown.
  *
- * A data store does not say which attempt it is answering, so `matched` is only a guess. The response may have reached
- * this node at `arrivedUs` and then waited, for example during a pause. If `matched` was sent during that wait, it
- * cannot be the answered attempt. The latest attempt sent before `arrivedUs` is used instead.
+ * @param matched - The attempt that the response was matched to. This is only a guess for a data store, whose responses
+ *   have no attempt number.
+ * @param arrivedUs - The time at which the response reached this node, where it may then have waited, for example
+ *   during a pause. If `matched` was sent after this time, the guess is wrong, and the latest attempt sent before this
+ *   time is used instead.
  */
 function attributeResponse(call: GuardedCall, matched: Attempt, arrivedUs: number): void {
   const attempt =
@@ -507,9 +518,9 @@ function finish(
 }
 
 /**
- * Ends a failed call through a zero-delay timer, whose handler then returns the call's result. This is needed where the
- * result cannot be returned directly: `beginCall` returns no result, and an event handler returns the result of only
- * one call.
+ * Ends a failed call from a zero-delay timer instead of immediately. A call's result is delivered as the return value
+ * of an event handler, so the timer gives the call an event of its own. This is needed if the call fails inside
+ * `beginCall`, or while an event for a different call is being handled.
  */
 function deferFailure(slot: number, call: GuardedCall, error: string | undefined, route: Route): void {
   if (error === undefined) return;
@@ -666,9 +677,11 @@ function resumeAdmitted(
 }
 
 /**
- * Returns the attempt that a bulkhead queue entry from time `queuedUs` stands for, or undefined if that attempt is no
- * longer waiting. An attempt that timed out leaves its entry in the queue. Attempts that began after `queuedUs` are
- * excluded, so that a retry cannot use that old entry to jump the queue.
+ * Finds the call's attempt that joined the bulkhead queue at `queuedUs`. Returns undefined if that attempt is no longer
+ * waiting.
+ *
+ * An attempt that times out leaves a stale entry in the queue. The search skips attempts that began after `queuedUs`,
+ * so that a retry cannot use the stale entry to jump the queue.
  */
 function findWaiting({ open }: GuardedCall, queuedUs: number): Attempt | undefined {
   for (let attempt = open; attempt !== undefined; attempt = attempt.next)

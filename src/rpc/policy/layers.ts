@@ -50,7 +50,10 @@ export interface PolicyState {
 export interface LayerCounts {
   /** Requests sent. */
   attempts: number;
-  /** Retries scheduled and hedges started. A layer or the deadline may still prevent them from being sent. */
+  /**
+   * The number of retries scheduled and hedged requests started. Some may never be sent, because the call's deadline
+   * passes or the policy (for example, its circuit breaker) rejects them.
+   */
   retries: number;
   hedges: number;
   timeouts: number;
@@ -218,22 +221,22 @@ function reportResult(
   const keepsFailure = !succeeded && (policy.openTimerStart === "failure" || policy.retainOnClose === "all");
   if (breakerPermit !== generation && (state !== "open" || mayLeaveOpen || keepsFailure))
     triggered["circuitBreaker.compat.lateResults"] = true;
-  // The settings of the circuit breaker's sliding window have an effect only once old call results start to leave the
-  // window. For a time window, that happens only after its full length has elapsed, regardless of the number of
-  // buckets.
+  // Record whether the settings of the circuit breaker's sliding window could have affected the run. They control how
+  // old call results leave the window, so they do not matter until the window is full. A count-based window is full
+  // after `size` calls, and a time-based window is full after its whole duration.
   const slides =
     policy.windowKind === "calls"
       ? breaker.recentResults.length === policy.size
       : nowUs - breaker.timeWindow.createdUs >= Math.floor(policy.buckets * policy.bucketUs);
   if (slides) triggered["circuitBreaker.buckets"] = triggered["circuitBreaker.compat.windowAdvance"] = true;
-  // Record whether the `window` setting could have affected the run. It normally matters only once old results start to
-  // drop out of the sliding window (`slides`). In two cases it matters from the start:
-  // - The threshold is a failure count. With a window, any failures in it count; without one, they must be consecutive.
-  // - `countShortCircuited` is on. Rejected calls are counted only if the window is a duration.
+  // Record whether the `window` setting could have affected the run. It normally matters only after the sliding window
+  // has filled up (`slides`). It matters from the start in two cases:
+  // - The threshold is a number of failures. The failures must then be consecutive, unless there is a window.
+  // - `countShortCircuited` is on. That setting works only with a time-based window.
   if (slides || !policy.isRate || policy.countShortCircuited) triggered["circuitBreaker.window"] = true;
   observeOpenDuration(layers, policy, nowUs);
-  // Record that `failureRateThreshold` could have affected the run once a call has succeeded. Until then, the failure
-  // rate is normally 100%, so the exact threshold makes no difference.
+  // Record whether the `failureRateThreshold` setting could have affected the run. Until the first call succeeds, the
+  // failure rate is normally 100%, so every threshold behaves the same.
   triggered["circuitBreaker.failureRateThreshold"] ||=
     succeeded || !policy.isRate || policy.countShortCircuited;
   recordResult(breaker, policy, breakerPermit, succeeded, nowUs);
@@ -243,9 +246,9 @@ function reportResult(
   observeTrials(layers, policy);
   if (breaker.state === "open") {
     triggered["circuitBreaker.compat.evaluateOnSuccess"] ||= succeeded;
-    // `inclusiveThreshold` affects the run only if the failure rate was exactly at the threshold when the breaker
-    // opened. If `halfOpenFailureThreshold` is set, `recordResult` above erased the breaker's statistics as it opened,
-    // so that rate can no longer be computed. In that case, assume that `inclusiveThreshold` had an effect.
+    // Record whether the `inclusiveThreshold` setting affected the run, which requires that the breaker opened with a
+    // failure rate exactly at the threshold. A breaker with `halfOpenFailureThreshold` clears its statistics when it
+    // opens. Its failure rate is unknown here, so assume that the setting had an effect.
     triggered["circuitBreaker.compat.inclusiveThreshold"] ||=
       policy.halfOpenFailureThreshold > 0 || breakerFailureRate(breaker, policy) === policy.threshold;
   } else if (breaker.state === "closed") {

@@ -91,10 +91,9 @@ function algorithmAllows(
   }
   if (algorithm === "sliding-window") {
     slideTo(limit, perUs, nowUs);
-    // Admit the request as long as the estimated count is below the limit, even by less than one request: with a limit
-    // of 10, admit at 9.5. The estimate includes a share of the previous window's requests until the very end of the
-    // current window. If it had to be at most 9, the tenth request would never fit, and sustained traffic would get
-    // only 9 per window.
+    // Admit the request if the estimated count is below the limit, even by a fraction: with a limit of 10, admit at
+    // 9.5. Requiring room for a whole request would cap sustained traffic at 9 requests per window, because the
+    // estimate always includes some fraction of the previous window's requests.
     if (scaledWindowCount(limit, perUs, nowUs) >= calls * perUs) return false;
     limit.currentCount++;
     return true;
@@ -133,9 +132,12 @@ export function borrowedRequests(
 }
 
 /**
- * Returns whether a window-based rate limit has about used up its quota of `calls` requests. For a sliding window, this
- * adds the previous window's full count to the current one, without weighting. Always false for a token bucket, which
- * has no window.
+ * Returns whether a window-based rate limit may be restricting traffic, judging by its request count:
+ * - Fixed window: the count has reached the limit, `calls`.
+ * - Sliding window: the counts of the current and previous windows together have reached the limit.
+ * - Sliding log: there is room for at most one more request.
+ *
+ * Always returns false for a token bucket, which has no window.
  */
 export function isWindowFull(
   { log, currentCount, previousCount }: RateLimitState,

@@ -44,8 +44,8 @@ export function planRetry(
   const waitUs =
     retryAfterUs === undefined ? backoffUs : applyRetryAfter(retry.retryAfter, backoffUs, retryAfterUs);
   if (waitUs >= 0 && retryBudget !== undefined) {
-    // Record that the `retryCost` setting had an effect if it is the price of this retry. That includes a retry after a
-    // `throttled` response if `throttledRetryCost` was left at its default, which is `retryCost`.
+    // Record that the `retryCost` setting affected the run if this retry costs that many tokens. Compare the costs
+    // instead of checking `wasThrottled`, because `throttledRetryCost` defaults to `retryCost`.
     triggered["retryBudget.retryCost"] ||= retryCostOf(retryBudget, wasThrottled) === retryBudget.retryCost;
     if (!tryChargeRetry(layers.budget, retryBudget, wasThrottled)) {
       layers.counts.retryBudget++;
@@ -77,8 +77,11 @@ export function planRetry(
 
 /**
  * Records which of the policy's Retry-After settings affected this retry, for the report of settings that had no
- * effect. If the server's Retry-After exceeds both `max` and `maxExtra`, both can count as having had an effect,
- * although only the stricter one determines the wait.
+ * effect.
+ *
+ * Two settings cap the wait that a server can request: `max` is an absolute cap, and `maxExtra` is relative to the
+ * caller's own backoff. Each cap is checked separately, so both can be recorded even though only the lower cap
+ * determines the wait.
  */
 function observeRetryAfter(
   { triggered }: PolicyState,

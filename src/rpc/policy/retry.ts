@@ -43,7 +43,10 @@ export interface RetryAfterPolicy {
   readonly maxUs: number;
   /** The maximum time by which Retry-After can extend the caller's own backoff, in microseconds. */
   readonly maxExtraUs: number;
-  /** The action when Retry-After exceeds a limit: wait for the longest allowed time, or do not retry. */
+  /**
+   * What to do if the server's Retry-After is longer than `maxUs` or `maxExtraUs` allows. `clamp` waits for the longest
+   * allowed time and then retries. `fail` does not retry.
+   */
   readonly onExceeded: "clamp" | "fail";
 }
 
@@ -104,9 +107,10 @@ export function retryBackoffUs(
 function grow(us: number, factor: number, times: number, capUs: number): number {
   let grown = us;
   for (let n = 0; n < times; n++) {
-    // Stop growing the backoff once it cannot change or is a million times the cap. Stopping at the cap itself would be
-    // too early, because with `capAfterJitter`, jitter can bring a larger backoff below the cap. At a million times the
-    // cap, the chance of that is negligible.
+    // Stop early in two cases:
+    // - Multiplying would change nothing, because the factor is 1 or the backoff is 0.
+    // - The backoff exceeds a million times the cap. The margin is needed for `capAfterJitter`, where jitter can scale
+    //   a backoff from above the cap to below it. From this far above, the chance of that is negligible.
     if (factor === 1 || grown === 0 || grown > capUs * 1e6) return grown;
     grown *= factor;
   }

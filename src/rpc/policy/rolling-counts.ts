@@ -15,10 +15,10 @@ export interface RollingCounts {
   sumAll: number;
   sumMarked: number;
   /**
-   * Marks the current bucket, so that the window can tell when to move on to the next one. It is −1 before the first
-   * use. The unit depends on the window's `windowAdvance` setting:
-   * - `clock`: the bucket's sequence number, which is the number of whole bucket lengths since `createdUs`.
-   * - `calls`: the bucket's start time, in microseconds since `createdUs`.
+   * The point in time at which the current bucket began, or −1 before the window's first use. How it is measured
+   * depends on the window's `windowAdvance` setting:
+   * - `clock`: in whole bucket lengths since `createdUs`.
+   * - `calls`: in microseconds since `createdUs`.
    */
   advancedAt: number;
   readonly createdUs: number;

@@ -9,9 +9,9 @@ const EVIDENCE = {
   timeout: "never expired",
   deadline: "never expired",
   propagateDeadline: "no service acted on an expired deadline",
-  // The next two entries describe events, not settings: a request told the server how much time was left until its
-  // `timeout` or `deadline`. The server may act on that value, so the setting can matter even if it never expires at
-  // the caller.
+  // The two `.sent` keys are not settings. They track whether any request told the server how much time remained until
+  // the caller's `timeout` or `deadline`. The server may act on that information, so those settings can matter even if
+  // they never expire at the caller.
   "timeout.sent": "never sent",
   "deadline.sent": "never sent",
   timeoutMultipliers: "every attempt had the initial timeout",
@@ -78,9 +78,9 @@ export function untriggeredLayers(path: string, all: readonly PolicyState[]): In
     ...Object.fromEntries(
       Object.entries(EVIDENCE).map(([key, text]) => [
         key,
-        // If a client has retried an update after a failed compare-and-set (the flag `retry`), assume that all
-        // `retry.*` settings had an effect. Such retries follow the retry policy but do not track which of its settings
-        // mattered.
+        // Assume that all `retry.*` settings had an effect if `triggered.retry` is set, which means that a client
+        // retried an update after a failed compare-and-set. That code path uses the retry policy without recording
+        // which settings mattered.
         isUntriggered(key) && (isUntriggered("retry") || !key.startsWith("retry.")) && text,
       ]),
     ),

@@ -337,8 +337,8 @@ function startOutage(cluster: Cluster, selector: readonly string[], outage: Outa
     isRedundant &&= node.status === "down";
     return addOutage(cluster, node, outage);
   });
-  // If all selected nodes are already down, mark this crash fault as having had no effect for now. The mark is removed
-  // later if the earlier crash fault ends first, so that this one keeps a node down.
+  // Crashing nodes that are already down changes nothing, so record this fault as having had no effect. If the earlier
+  // crash fault ends first, this fault becomes the reason why a node stays down, and `takeOver` removes the record.
   if (isRedundant) cluster.recorder.unusedFaults.set(outage.id, "the node was already down");
   const undoEffects = impact.nodes.map((node): Effect => ({ do: "release", node, outage: outage.id }));
   return { ...impact, undoEffects };

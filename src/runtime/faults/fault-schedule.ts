@@ -71,8 +71,9 @@ export function scheduleFault(cluster: Cluster, planned: PlannedFault, sequence:
 }
 
 /**
- * Returns a 16-bit trace tag for a fault. It is a hash of the description, so it does not depend on the rest of the
- * fault schedule.
+ * Returns a 16-bit hash of a fault's description, such as the result of `describeFault`. The hash identifies the fault
+ * in the `tag` field of trace records. Unlike an index into the fault schedule, it stays the same when other faults are
+ * added or removed.
  */
 function hashTag(text: string): number {
   const digest = createDigest();

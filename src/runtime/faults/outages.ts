@@ -45,13 +45,12 @@ export function addOutage(cluster: Cluster, node: Node, outage: Outage): boolean
   if (outage.kind === "drift" && outage.ppm !== node.clock.driftPpm) node.unreadClockFaults.push(outage.id);
   const wasNormal = hasNormalSpeed(node, outage.kind);
   node.outages.push(outage);
-  // Most faults count as having had an effect once they delay or change something that the node does. Two kinds count
-  // as soon as the node runs with them:
+  // A fault is reported as having had no effect for as long as it stays in `unusedFaults`. Most faults are removed from
+  // there when they first delay or change something. Two kinds have an effect as soon as they start:
   // - A `load` fault.
   // - A fault that restores normal speed by canceling out another slowdown.
   //
-  // If the node is running, take such a fault off the list of faults to report as ineffective (`unusedFaults`) now.
-  // Otherwise, wait until the node resumes or restarts.
+  // Remove these now. If the node is down or paused, postpone the decision until it restarts or resumes.
   if (outage.kind === "load" || (!wasNormal && hasNormalSpeed(node, outage.kind))) {
     if (node.status === "up") cluster.recorder.unusedFaults.delete(outage.id);
     else node.unapplied = [...node.unapplied, { id: outage.id }];
@@ -84,8 +83,9 @@ function hasNormalSpeed(node: Node, kind: Outage["kind"]): boolean {
 /** Removes the outages that match `shouldEnd`, and updates the node to reflect the remaining ones. */
 export function endOutages(cluster: Cluster, node: Node, shouldEnd: (outage: Outage) => boolean): void {
   const kinds = new Set(node.outages.filter(shouldEnd).map((outage) => outage.kind));
-  // If a `disk-lose-writes` fault ends while another one is still active, count the ending fault as having had an
-  // effect. The writes that it kept from being persisted can still be lost in a later crash.
+  // A `disk-lose-writes` fault normally has an effect only if the node crashes during it, because the held-back writes
+  // become durable when it ends. If a second such fault is still active, those writes stay at risk in a later crash. In
+  // that case, assume that the fault that is ending had an effect.
   if (
     kinds.has("lie") &&
     node.status !== "down" &&
@@ -94,9 +94,9 @@ export function endOutages(cluster: Cluster, node: Node, shouldEnd: (outage: Out
     for (const outage of node.outages)
       if (outage.kind === "lie" && shouldEnd(outage)) cluster.recorder.unusedFaults.delete(outage.id);
   }
-  // Suppose that two crashes (or pauses), A and B, overlap on this node. When A ends, B is credited with an effect,
-  // because it now keeps the node stopped. If B then ends at the same instant, it made no difference after all, so put
-  // it back on the list of faults that had no effect.
+  // Handle overlapping crashes (or pauses) that end at the same time. When the first one ended, `takeOver` recorded
+  // that the second one had an effect, because it kept the node stopped. If the second one ends at that same instant,
+  // it added no downtime, so report it as having had no effect after all.
   for (const outage of node.outages)
     if ("takeover" in outage && outage.takeover.timeUs === cluster.nowUs && shouldEnd(outage))
       cluster.recorder.unusedFaults.set(outage.id, outage.takeover.reason);
@@ -132,8 +132,8 @@ function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
     }
     case "load": {
       const load = node.outages.findLast((outage) => outage.kind === "load");
-      // Pass the changed request rate to the client. If a `pause` fault is active, it delays that change until the
-      // client resumes, so record that the pause had an effect.
+      // Pass the new request rate to the client. A paused client receives the new rate only when it resumes, so this
+      // delay counts as an effect of the active `pause` fault, if there is one.
       markUsed(cluster, node, "paused");
       execute(node, { kind: "load", load });
       return;
@@ -145,8 +145,8 @@ function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
 }
 
 /**
- * Handles the end of a crash or pause while another fault of the same kind is still active on the node. The oldest
- * remaining fault is now what keeps the node stopped, so this records that it has had an effect.
+ * Handles the end of a crash or pause that overlaps with another fault of the same kind. The oldest remaining fault now
+ * keeps the node stopped, so it is removed from the faults that are reported to the user as having had no effect.
  */
 function takeOver(cluster: Cluster, node: Node, kind: "down" | "paused"): void {
   const { id } = node.outages.find((outage) => outage.kind === kind)!;

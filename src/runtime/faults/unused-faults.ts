@@ -22,8 +22,9 @@ export const UNUSED_REASONS: Readonly<Partial<Record<Fault["do"], string>>> = {
 };
 
 /**
- * Returns why the fault recorded in a note has had no effect so far. Returns undefined if the fault has had an effect,
- * or if the note is not about a fault.
+ * Returns why a fault has had no effect so far, given the `Note` (an annotation on the run's timeline) that was
+ * recorded when the fault started. Returns undefined if the fault has had an effect, or if the annotation is about
+ * something other than a fault.
  */
 export function explainSkippedFault(
   { recorder, network, spec }: Cluster,
@@ -61,7 +62,10 @@ export interface UnappliedFault {
   readonly id: number;
   /** The setting and its new value. Undefined unless the fault is a `reconfigure`. */
   readonly change?: { readonly setting: string; readonly value: unknown };
-  /** Whether an earlier fault or the options already gave the setting this value. */
+  /**
+   * Whether `change` is a no-op, because the node's options or an earlier `reconfigure` fault had already set
+   * `change.setting` to `change.value`.
+   */
   readonly isRedundant?: boolean;
   /**
    * Set if the fault started while the node was down or paused, and had ended or been overridden by the time the node
@@ -71,15 +75,19 @@ export interface UnappliedFault {
 }
 
 /**
- * Decides, when a node restarts or resumes, whether the faults that it missed while down or paused have had an effect.
- * These are `reconfigure` and `load` faults, and faults that cancel out a slowdown. Those that apply now are recorded
- * as having had an effect. The rest are marked as dropped.
+ * Updates the report of faults that had no effect when a node restarts or resumes.
+ *
+ * Some faults cannot act on a node that is down or paused, so they wait in `node.unapplied`: setting changes
+ * (`reconfigure`), request rate changes (`load`), and speedups that cancel out a slowdown. Each waiting fault that
+ * changes the node's behavior now is removed from the report. Each one that has expired or been overridden is marked
+ * `isDropped`.
  */
 export function settleUnapplied({ recorder }: Cluster, node: Node, event: "restart" | "resume"): void {
-  // Decide which of the faults that started while the node was down or paused apply now:
-  // - A node that resumes from a pause processes the events that it missed, so every `reconfigure` change applies.
-  // - A node that restarts begins with only the latest value of each setting. It misses `load` faults, because the
-  //   crash discarded the event that carried the new rate.
+  // Decide whether a fault that started while the node was down or paused takes effect now:
+  // - A setting change always does after a pause, because the node processes every event that it missed. After a crash,
+  //   it does only if the setting still has that value.
+  // - Any other fault does if it is still active. The exception is a `load` fault after a crash, because the crash
+  //   discarded the event that carried the new request rate.
   const applies = ({ id, change }: UnappliedFault): boolean =>
     change === undefined
       ? node.outages.some((outage) => outage.id === id && (event === "resume" || outage.kind !== "load"))

@@ -24,9 +24,10 @@ export interface ConnectionEnd {
   unacknowledged: number;
   silentSinceUs: number;
   /**
-   * Event indexes that link a connection timeout to its cause in the trace. `silentCause` is the event that sent the
-   * message that has been unacknowledged since `silentSinceUs`; a timeout names it as its cause. `lastCause` is the
-   * event that sent this endpoint's most recent message.
+   * Indexes of events that sent messages from this endpoint, kept so that the trace can show what caused a connection
+   * timeout:
+   * - `silentCause`: the send that a timeout names as its cause. That message is still unacknowledged.
+   * - `lastCause`: the most recent send. It becomes `silentCause` when an acknowledgment restarts the timeout.
    */
   silentCause: number;
   lastCause: number;

@@ -97,11 +97,11 @@ export function receivePacket(cluster: Cluster, table: ConnectionTable, packet: 
 }
 
 /**
- * Tries to close a node's end of a connection for a disconnect event, and returns whether it did. Nothing is closed if:
+ * Handles a disconnect event, which is either a check of the node's connection timeout or a close notification from the
+ * peer. Closes the node's end of the connection and returns true, except in these cases:
  * - The end is already closed.
- * - The event is a timeout check, and the connection has not timed out.
- * - The event is the peer's close notification, and it must wait for a retransmission because of packet loss or a
- *   blocked link. The event is then requeued.
+ * - The timeout check finds that the connection has not timed out.
+ * - The close notification is held up by packet loss or a blocked link. It is then requeued to arrive later.
  */
 function tryDisconnect(cluster: Cluster, table: ConnectionTable, packet: ConnectionEvent): boolean {
   const connection = table.at(packet.node, packet.peer);
@@ -153,17 +153,17 @@ function isCut({ network }: Cluster, one: NodeId, other: NodeId): boolean {
 }
 
 /**
- * Requeues a packet that was lost or blocked, or that must wait behind an earlier packet that was (head-of-line
- * blocking). Returns true if the packet was requeued.
+ * Postpones a packet that cannot be delivered yet, and returns true if it did so. A lost or blocked packet waits for
+ * its retransmission. All later packets in the same direction wait behind it (head-of-line blocking).
  */
 function deferPacket(cluster: Cluster, connection: Connection, packet: ConnectionEvent): boolean {
   const { node: to, peer: from, extra } = packet;
   const { nowUs, network } = cluster;
   const end = endOf(connection, from);
   const sinceUs = cluster.kernel.queue.scheduledAtUs[packet.slot]!;
-  // A retransmission resends all packets that are outstanding when it leaves. `isCarried` is true if this packet was
-  // dropped, but a successful retransmission already includes it. On a slow link, also check that the packet was first
-  // sent before that retransmission left.
+  // A retransmission includes every unacknowledged packet, so a dropped packet may not need one of its own. `isCarried`
+  // is true if this packet was dropped but is part of a successful retransmission that an earlier packet triggered. On
+  // a slow link, that retransmission may have been in flight for a while, so check that this packet was sent before it.
   const isCarried =
     dropReasonOf(extra) !== DropReason.none &&
     end.resends === 0 &&
@@ -186,8 +186,9 @@ function deferPacket(cluster: Cluster, connection: Connection, packet: Connectio
   } else {
     if (end.resends === 0) return false;
     end.resends = 0;
-    // Compute when the retransmission arrives. Its send time is that of the first transmission plus the accumulated
-    // backoff (`backoffUs`). Under a `slow-link` fault, add the time to cross the link.
+    // The retransmission got through, so compute when it arrives. It was sent `backoffUs` after the packet's first
+    // transmission (`sinceUs`). The time to cross the link is normally already included in the current time, `nowUs`. A
+    // delay from a `slow-link` fault is not, so add it.
     end.resendUs = Math.max(nowUs, sinceUs + end.backoffUs + network.sampleSlowDelayUs(from, to));
     if (end.resendUs === nowUs) return false;
   }

@@ -38,8 +38,9 @@ export function callsInDoubt(
     if (from === callee && to === caller) ids.add(id);
   for (const { from, to, payload } of pendingMessages(cluster)) {
     const { kind, id, process } = payload as ClientRequest;
-    // A request in flight may still take effect, so its call is in doubt. Skip requests with `process` set. They are
-    // addressed to one incarnation of the callee, and any later incarnation ignores them.
+    // A request in flight may still take effect, so its call is in doubt. The exception is a request with `process`
+    // set, which only one incarnation of the callee executes. This function is used after the callee is considered to
+    // have failed, and a restarted callee ignores such a request.
     const isDeliverable = from === caller && to === callee && kind === "Request" && process === undefined;
     if (isDeliverable || (from === callee && to === caller && isSuccess(payload))) ids.add(id);
   }

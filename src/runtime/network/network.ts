@@ -115,7 +115,10 @@ interface Link {
   version: number;
 }
 
-/** Above this many nodes, a link without overrides uses its sender's random stream instead of its own. */
+/**
+ * The largest cluster in which each link has a separate random stream. To save memory, a larger cluster has one stream
+ * per sender, shared by all of that sender's outgoing links.
+ */
 const MAX_NODES_WITH_LINK_STREAMS = 128;
 
 /**

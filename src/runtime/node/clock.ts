@@ -54,8 +54,8 @@ export interface WorkClock {
   /** Virtual time of the last change of speed, µs. */
   readonly sinceUs: number;
   /**
-   * This clock's reading at virtual time `sinceUs`: how many microseconds a healthy node would have needed for the
-   * processing that this node could do until then.
+   * The clock's reading at virtual time `sinceUs`, in microseconds of work. For example, a node that has run at half
+   * speed for 10 ms has a reading of 5,000.
    */
   readonly workUs: number;
   /**
@@ -64,8 +64,8 @@ export interface WorkClock {
    */
   readonly slowdown: number;
   /**
-   * While the node is paused, its timers that run on this clock (those that model service time), in the order in which
-   * they are due.
+   * The service-time timers that a `pause` fault has suspended, in the order in which they are due. Empty unless the
+   * node is paused.
    */
   readonly suspended: readonly SuspendedTimer[];
 }

@@ -1,7 +1,8 @@
-// A node's CPU handles one event at a time, in order of arrival. An event that needs the CPU is put back into the
-// kernel's queue, due at the time when the CPU will have finished it. It gets the flag `PROCESSED` in advance, so that
-// it is not queued for the CPU again when it becomes due. These due times must be recomputed if the CPU's speed
-// changes.
+// Models a node's CPU, which handles one event at a time in order of arrival.
+//
+// There is no separate CPU queue. An event that needs the CPU is rescheduled in the kernel's event queue for the time
+// when the CPU will finish it. The `PROCESSED` flag marks such an event, so that it is not delayed a second time. These
+// finish times must be recomputed if the CPU's speed changes.
 import type { Cluster } from "../cluster.ts";
 import { EventKind, kindOf, PROCESSED } from "../event-kind.ts";
 import type { Node, WaitingEvent } from "./node.ts";
@@ -36,8 +37,9 @@ export function suspendCpu(cluster: Cluster, node: Node): WaitingEvent[] {
         tag: queue.tag[slot]!,
         extra: queue.extra[slot]!,
         cause: queue.cause[slot]!,
-        // The message's full wait and CPU time were added to its `queuedUs` and `cpuUs` fields when it was queued.
-        // Subtract the parts that have not elapsed yet from those fields.
+        // When the message was queued for the CPU, its whole expected wait and CPU time were added to its `queuedUs`
+        // and `cpuUs` fields. It is now leaving the queue early, so subtract the time that has not elapsed. `requeue`
+        // adds the new remaining time later.
         payload: isMessage(kind) ? addReceiverTime(payload as Message, ownUs - remainingUs, -ownUs) : payload,
         dueUs: nowUs,
         arrivalUs: queue.scheduledAtUs[slot]!,
@@ -58,7 +60,8 @@ export function requeue(cluster: Cluster, node: Node, events: readonly WaitingEv
   const { queue } = cluster.kernel;
   const { nowUs } = queue;
   const cpuUs = eventCpuUs(node);
-  // An event that reaches the node at the current time must not overtake those that have waited.
+  // Preserve the order of arrival. If another event for this node is already due at the current time, insert the
+  // requeued events that are also due now ahead of it.
   const [tied] = queue.pendingSlots((slot) => queue.node[slot] === node.id && queue.time[slot] === nowUs);
   const tiedRank = tied === undefined ? undefined : queue.sequence[tied]!;
   events.forEach((event, index) => {
@@ -88,9 +91,9 @@ export function requeue(cluster: Cluster, node: Node, events: readonly WaitingEv
  */
 function addWait(message: Message, kind: number, waitUs: number, cpuUs: number): Message | ClientRequest {
   const timed = addReceiverTime(message, waitUs, cpuUs);
-  // Set `pausedUs` only on requests that arrived during the pause. The field tells the program that the simulator has
-  // already counted the request in the node's metrics (see `holdRequest`), and only those requests were counted. A
-  // request that was queued for the CPU before the pause has the flag `PROCESSED`.
+  // Mark a request that arrived during the pause by setting `pausedUs`. The simulator has already counted such a
+  // request in the node's arrival metrics (see `holdRequest`), and the mark prevents it from being counted twice.
+  // Requests with the `PROCESSED` flag were already in the CPU queue and have not been counted, so leave them unmarked.
   if (timed.kind !== "Request" || (kind & PROCESSED) !== 0) return timed;
   const request = timed as ClientRequest;
   return { ...request, pausedUs: (request.pausedUs ?? 0) + waitUs };

@@ -117,13 +117,14 @@ export function issueSync(
 }
 
 /**
- * Completes the oldest sync, which normally makes its writes durable.
+ * Completes the oldest sync in flight and makes its writes durable.
  *
- * On a disk with periodic flushes, the writes wait for the next flush instead. A program can bypass that wait by giving
- * a sync its own latency, which sets `isForced`. Such a sync immediately persists writes of named values (cells), but
- * not changes to files.
+ * On a disk with periodic flushes, the writes become durable only at the next flush. The exception is a forced sync
+ * (`isForced`), which is a sync for which the program specified the latency. It persists named values (cells)
+ * immediately, while changes to files still wait for the flush.
  *
- * @param interval - The index of the current period between two flushes. Undefined for a disk without periodic flushes.
+ * @param interval - The number of the current flush period, which increases by 1 at each periodic flush. Undefined for
+ *   a disk without periodic flushes.
  */
 export function completeSync(disk: DiskState, interval?: number): void {
   const completed = disk.syncs.shift();
@@ -179,8 +180,8 @@ export function stopLosingWrites(disk: DiskState): void {
 }
 
 /**
- * Simulates a power loss by discarding all writes that are not durable. Returns true if they include writes that the
- * disk falsely acknowledged.
+ * Simulates a power loss by discarding all writes that are not durable. Returns true if any of them were lost because
+ * of a `disk-lose-writes` fault, during which the disk acknowledges syncs without persisting the data.
  */
 export function loseUnsynced(disk: DiskState, interval?: number): boolean {
   if (interval !== undefined) flushIfDue(disk, interval);

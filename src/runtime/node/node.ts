@@ -14,8 +14,8 @@ import type { UnappliedFault } from "../faults/unused-faults.ts";
 /** An event that is deferred until its paused node resumes. */
 export interface WaitingEvent extends EventFields {
   /**
-   * The time since which the pause has delayed this event, in microseconds: the later of the event's arrival and the
-   * start of the pause.
+   * The time at which this event began to wait for the pause to end, in microseconds. This is when the event became due
+   * or, if it was already queued for the CPU, when the pause started.
    */
   readonly dueUs: number;
   /** The time at which the event reached the node, in microseconds. */
@@ -45,7 +45,10 @@ export interface NodeSpec {
   readonly options: unknown;
   /** The name of the node's system. By default, all replicas of a program form one system. */
   readonly group?: string;
-  /** For a client, the group whose replicas it calls. Default: all replicas. */
+  /**
+   * For a client, the name of the system that it sends requests to (the `group` of that system's replicas). Default:
+   * all replicas.
+   */
   readonly calls?: string;
   /**
    * For a client, an ID that is equal for client groups with similar workloads. The recovery analysis pools these
@@ -94,7 +97,7 @@ export interface NodeState {
   held: HeldRequests | undefined;
   /** Requests that wait for the CPU or are using it. */
   cpuRequests: number;
-  /** Requests so far that found the node paused or its CPU busy. */
+  /** The total number of requests that had to wait on arrival because the node was paused or its CPU was busy. */
   delayed: number;
   /** Requests sent to the node so far, whether or not they reached it. */
   offered: number;
@@ -122,17 +125,17 @@ export interface NodeState {
    */
   accounting: unknown;
   /**
-   * The options that were still without effect when the node last crashed, each with the reason. This carries the
-   * report of unused options across restarts: an option is reported only if it is listed here and also stays unused
-   * after the restart. Immutable.
+   * The options that had no effect from the start of the run until the node's last crash, each with the reason. A crash
+   * erases the program's own record of this, so it is saved here for the report of unused options. Immutable.
    */
   untriggered: Ineffective | undefined;
   /** One bit for each of `Program.timers` that has ever fired on this node, including before a restart. */
   firedTimerMask: number;
   /**
-   * Whether any timer of this node has ever had to wait for a busy CPU. Such a timer uses CPU time even if it is
-   * canceled while it waits. So a timeout option may have affected the run although the program never saw its timer
-   * fire.
+   * Whether any timer of this node has ever expired while the CPU was busy and had to wait.
+   *
+   * If so, timeout options are left out of the report of unused options. A waiting timer takes up CPU time, so it
+   * affects the run even if it is canceled before the program sees it.
    */
   hadQueuedTimer: boolean;
   /** Settings changed by `reconfigure` faults. Like a configuration file, they survive a restart. */

@@ -21,8 +21,8 @@ export function coveringSync({ issued, isDirty }: SyncQueue): number {
 }
 
 /**
- * Issues a sync if there are unsynced writes and no sync is in flight. If one is in flight, `onDisk` must call this
- * again. Returns true if it issued a sync.
+ * Issues a sync if there are unsynced writes and no sync is in flight, and returns true if it did. The program must
+ * also call this from its `onDisk` handler, to sync the writes that it made while the previous sync was in flight.
  */
 export function syncNext(queue: SyncQueue, ctx: Context, latency?: Distribution): boolean {
   if (!queue.isDirty || queue.issued !== queue.completed) return false;
@@ -46,9 +46,11 @@ export interface SyncedSteps<T> {
 }
 
 /**
- * Defers the item `step` until all writes so far are durable, and issues a sync if none is in flight.
+ * Queues a piece of work (`step`) until all writes so far are durable, and issues a sync if none is in flight.
+ * `takeSynced` later returns the work.
  *
- * @param tokenOf - Given the items that a sync covers, returns the number that identifies the sync in `onDisk`.
+ * @param tokenOf - Chooses the token for a sync, given the batch of work that is waiting for it. The token is passed to
+ *   the program's `onDisk` handler when the sync completes.
  */
 export function queueUntilSynced<T>(
   queue: SyncedSteps<T>,
@@ -61,8 +63,8 @@ export function queueUntilSynced<T>(
 }
 
 /**
- * Returns, in order, the deferred items whose writes the sync that has just completed made durable. Issues the next
- * sync if more items are waiting.
+ * Call this when a sync completes. Returns the work that was waiting for that sync, in the order in which it was
+ * queued. Issues the next sync if more work is waiting.
  */
 export function takeSynced<T>(
   queue: SyncedSteps<T>,

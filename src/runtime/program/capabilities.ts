@@ -97,7 +97,10 @@ export interface AdminCapability<S> {
   readonly commandTargets?: "one" | "many";
 }
 
-/** Supports `reconfigure` faults, and reports options that have no effect. */
+/**
+ * Optional hooks that concern a program's options. They let a `reconfigure` fault change options during a run, and let
+ * the simulator warn the user about options that have no effect.
+ */
 export interface ConfigCapability<S, O> {
   /** The names of the settings that can be changed while the program runs (see `Program.config.onReconfigure`). */
   readonly reconfigurable?: readonly string[];
@@ -130,11 +133,11 @@ export interface ConfigCapability<S, O> {
     hasClockSteppedBack: boolean,
   ): Readonly<Record<string, string | false>>;
   /**
-   * The options that can still be reported as unused (see `untriggeredOptions`) after a timer of the node has had to
-   * wait for a busy CPU. List only options whose effect does not depend on a timer.
+   * The options whose effect does not depend on any timer.
    *
-   * A waiting timer uses CPU time even if it is canceled before the program sees it. So an option that sets a timeout
-   * may have affected the run, although the program never saw the timeout expire.
+   * If a timer of the node has ever waited for a busy CPU, the report of unused options (`untriggeredOptions`) is
+   * limited to these. A waiting timer takes up CPU time even if it is then canceled, so a timeout option may have
+   * affected the run without the program's knowledge.
    */
   readonly timerlessOptions?: readonly string[];
 }
@@ -184,12 +187,12 @@ export interface StoreCapability<S, O> {
    */
   ownsKey?(state: S, key: string): boolean;
   /**
-   * Returns the updates that this replica has applied, in order, for a store in which every replica applies every
-   * update. Called at every sample.
-   * - If a leader orders all updates, the result has a single list.
-   * - If each replica orders its own writes, the result has one list per writing replica.
+   * Returns the logs of the updates that this replica has applied, one log per source of updates:
+   * - With a leader that orders all updates, there is a single log.
+   * - If each replica orders its own writes, there is one log per writing replica.
    *
-   * Returns undefined if the node keeps no such list.
+   * Called at every sample to measure replication progress. Implement it only for a fully replicated store. Returns
+   * undefined if this node does not track its applied updates.
    */
   appliedLogs?(state: S): readonly AppliedLog[] | undefined;
   /**
@@ -259,8 +262,9 @@ export interface ServerCapability<S, O> {
    */
   partitions?(options: O): number;
   /**
-   * If an enabled option deduplicates writes but not compare-and-sets, returns its name. A warning is printed if a
-   * compare-and-set can reach this program.
+   * Returns the name of an enabled option that deduplicates retried writes but not retried compare-and-sets, if there
+   * is one. If the scenario sends this program compare-and-sets, the user is warned that the option does not cover
+   * them.
    */
   deduplicatesOnlyWrites?(options: O): string | undefined;
   /**
@@ -281,8 +285,8 @@ export interface ServerCapability<S, O> {
     options: O,
   ): { readonly operations: readonly string[]; readonly setting: string } | undefined;
   /**
-   * Describes what the program does before every response: its service time and its downstream calls. This gives a
-   * lower bound on the response latency. Default: none.
+   * Returns the work that the program does to serve a request: its service time and its downstream calls. This gives a
+   * lower bound on the response latency before the run starts. If omitted, no such work is assumed.
    */
   requestPath?(options: O): RequestPath;
   /** True if the program responds to the heartbeats that a stream sends to detect failed consumers. */
@@ -322,10 +326,9 @@ export interface ForwardingCapability<S, O> {
    */
   pendingWrites?(state: S, nowUs: number): readonly PendingUpdate[];
   /**
-   * Counts the acknowledged messages or writes that the node has yet to deliver. Called at the end of a run.
+   * Counts the messages or writes that the node has acknowledged but not yet delivered. Called at the end of a run.
    *
-   * @param missing - The IDs of at-most-once deliveries to exclude from the count, because they were lost on the way to
-   *   or at the consumer.
+   * @param missing - The IDs of at-most-once deliveries that are known to be lost. They are excluded from the count.
    * @returns The count, and the earliest time at which one of the messages became ready for delivery (`sinceUs`). For a
    *   queue, that is the enqueue time plus the delivery delay. `sinceUs` is Infinity if no message is ready.
    */
@@ -348,8 +351,10 @@ export interface SafetyCapability<S> {
   /** Predicates over all nodes' states that must hold after every event. */
   readonly invariants: readonly Invariant[];
   /**
-   * Checks all `invariants`, each once and in order. This is an optional optimization, because a dynamic call costs
-   * more than most invariant checks. Returns undefined if all hold, and otherwise the result of each `check`.
+   * An optional fast path that checks all `invariants` in one call, each once and in order. Without it, the simulator
+   * calls each invariant's `check` in a loop, where the call overhead costs more than most of the checks themselves.
+   *
+   * Returns undefined if all invariants hold, and otherwise the result of each `check`.
    */
   checkAll?(
     watches: readonly { readonly ghost: unknown }[],
@@ -398,9 +403,10 @@ export type ContextField = "tenant" | "priority" | "deadline" | "cancellation";
 export type Ineffective = Readonly<Record<string, string | false>>;
 
 /**
- * A prefix for the text that explains why an option has no effect. It makes a weaker statement than usual: the
- * configured behavior never occurs, but deleting the option could still change the run. For example, a default could
- * then apply instead, or fewer messages could be sent.
+ * A prefix that changes the warning for an option from "has no effect: <reason>" to "never applies: <reason>". "Has no
+ * effect" promises that deleting the option leaves the run unchanged. Use this prefix if the configured behavior never
+ * occurs but that promise does not hold, for example because a default would apply instead or fewer messages would be
+ * sent.
  */
 export const NEVER_APPLIES = "never applies: ";
 
@@ -431,7 +437,7 @@ export interface Usage {
   readonly isOperated: boolean;
   /** Whether any link uses connections. */
   readonly hasConnections: boolean;
-  /** The kinds of request that can arrive. */
+  /** Whether this system can receive reads, writes and deletes, respectively. */
   readonly hasReads: boolean;
   readonly hasWrites: boolean;
   readonly hasDeletes: boolean;

@@ -57,8 +57,8 @@ export interface SystemCall {
    */
   readonly membership?: "checked" | "sharded" | "static";
   /**
-   * Set if an option other than `policy` limits how many requests the program has in flight to the called system. An
-   * example is a queue's `prefetch`.
+   * A limit, outside of `policy`, on the number of requests that the program has in flight to the called system.
+   * `option` names the option that sets the limit, such as a queue's `prefetch`. Omitted if there is no such limit.
    */
   readonly concurrency?: { readonly option: string; readonly bound?: InFlightBound | undefined } | undefined;
   /** The path of the call's policy relative to the options, if it has one. */
@@ -73,8 +73,8 @@ export interface SystemCall {
    */
   readonly accepts?: (callee: Program) => boolean;
   /**
-   * Validates the caller's options against the names of the called system's nodes (`nodes`). For example, a load
-   * balancer's `weights` must name backends that exist.
+   * Validates the options of the program that makes this call, given the node names of the called system (`nodes`). For
+   * example, a load balancer's `weights` must name backends that exist.
    */
   readonly problems?: (nodes: readonly string[]) => readonly OptionProblem[];
   /**
@@ -84,7 +84,10 @@ export interface SystemCall {
   readonly warnings?: (nodes: readonly string[], answerUs: number) => readonly string[];
 }
 
-/** A caller has at most `limit` requests in flight at each node that it calls, not counting those older than `timeoutUs`. */
+/**
+ * A per-destination concurrency limit: a caller has at most `limit` requests in flight to any one node. A request stops
+ * counting toward the limit after `timeoutUs`.
+ */
 export interface InFlightBound {
   readonly limit: number;
   readonly timeoutUs: number;

@@ -17,8 +17,9 @@ export interface DisplayCapability<S, M> {
    */
   readonly keyEvents?: readonly string[];
   /**
-   * Every kind of note (annotation on an event) that the program writes with `Context.annotate`. A scenario is rejected
-   * if one of its assertions (`claims`) counts notes of an undeclared kind.
+   * Every kind of annotation that the program records with `Context.annotate`, such as `rebalance`. A scenario's
+   * assertions (`claims`) can count these annotations. Validation rejects an assertion that counts a program-specific
+   * kind that is missing from this list.
    */
   readonly notes?: readonly string[];
   /** The simplifications of this model, one sentence each. The web app lists them under Assumptions. */
@@ -36,12 +37,13 @@ export interface MetricsCapability<S> {
    */
   measure(state: S, nowUs: number): readonly number[];
   /**
-   * Returns the values of the program's counters and gauges while the node is down. A program that has `saveAccounting`
-   * must implement this method. For other programs, the values are 0 while the node is down.
+   * Returns the values of the program's counters and gauges while the node is down. Required if the program has
+   * `saveAccounting`. Otherwise, the values are 0.
    *
-   * - Gauges report what is on the node's disk, such as the stored messages of a queue.
-   * - Counters report what the crash lost or what has expired since. After the restart, the program's counters must
-   *   start from these counts, or the totals would decrease.
+   * - A gauge reports what is on the node's disk, such as the stored messages of a queue.
+   * - A counter starts from 0 at the crash, and counts things such as the messages that the crash lost or that have
+   *   expired since. The simulator adds the total from before the crash. After the restart, the counter must continue
+   *   from the value returned here.
    *
    * @param accounting - The data that `saveAccounting` returned at the crash.
    */
@@ -50,8 +52,9 @@ export interface MetricsCapability<S> {
    * Called at a crash. Returns plain data that keeps the program's metrics exact across the crash, such as which
    * messages were already delivered. The data is passed to `measureDown` and `onRestart`.
    *
-   * A real process would have lost this data, so it must not influence behavior. The only exception is a write that the
-   * model treats as durable without a sync. List such a simplification in `display.assumptions`.
+   * A real process would have lost this data, so the program must use it only for metrics. As an exception, a program
+   * may use it to restore state that the model treats as durable without simulating a disk sync. List such a
+   * simplification in `display.assumptions`.
    *
    * @param durable - The disk content after the crash.
    * @param ctx - The node's context, for reading only.
@@ -66,17 +69,17 @@ export interface MetricsCapability<S> {
 export interface RecoveryCapability<S, O> {
   /**
    * Returns the temporary states in which the node restricts traffic at `nowUs`, such as an open circuit breaker. The
-   * system might recover once such a state ends, so the recovery analysis withholds the verdict "not recovered" if the
-   * run is too short compared with the state's duration.
+   * recovery analysis uses them to avoid reporting "not recovered" too early: a breaker that stays open for 60 s proves
+   * nothing about recovery in a 30 s run.
    *
-   * @param workUs - The current reading of the node's work clock (`Context.workTime`), which falls behind `nowUs` while
-   *   the node is slowed down or paused.
+   * @param workUs - The current value of `Context.workTime`, for states that end after an amount of work, such as
+   *   replaying a log. This clock falls behind `nowUs` while the node is slowed down or paused.
    */
   cooldowns?(state: S, nowUs: number, workUs: number): readonly Cooldown[];
   /**
-   * Returns how many times the current process has changed its behavior on its own rather than because of a fault, as
-   * in a cold start or the opening of a circuit breaker. Omits changes that the program already records with
-   * `Context.annotate`.
+   * Returns the disruptive events that the node can cause by itself without a fault, such as a cold start or the
+   * opening of a circuit breaker. Each entry counts the occurrences of one kind since the node last started. Omits
+   * events that the program already records with `Context.annotate`.
    */
   reactions?(state: S): readonly Reaction[];
   /**
@@ -89,10 +92,10 @@ export interface RecoveryCapability<S, O> {
    */
   countdowns?(state: S, localUs: number, nowUs: number): readonly Countdown[];
   /**
-   * For a node that serves copies of another system's data, such as a cache. Until the copies expire, they can hide a
-   * failure of that system.
+   * Returns how fresh a cache's data is. The recovery analysis needs this because a cache keeps serving clients while
+   * the system behind it is down, so the failure may not show until the entries expire.
    *
-   * @returns The time at which the node last fetched data (`refreshedUs`) and the time to live of a copy
+   * @returns The time at which the node last fetched data (`refreshedUs`) and the time to live of an entry
    *   (`lifetimeUs`), in microseconds.
    */
   storedData?(state: S): { readonly refreshedUs: number; readonly lifetimeUs: number } | undefined;
@@ -118,8 +121,8 @@ export interface RecoveryCapability<S, O> {
    */
   outstanding?(state: S): readonly number[];
   /**
-   * Lists the enabled mechanisms that can make an overload worse, such as ejecting backends. Omit retries and hedging,
-   * which the caller of this method finds in the call policies.
+   * Returns the names of the enabled mechanisms that can make an overload worse, such as ejecting backends. Retries and
+   * hedging are not included, because they are detected separately from the resilience policies.
    *
    * A report appends the system's name to each entry. For example, the entry `ejection by` becomes `ejection by "lb"`.
    */
@@ -198,27 +201,27 @@ export interface AppliedLog {
 }
 
 /**
- * A temporary state in which a node restricts traffic, such as an open circuit breaker. No timer is set for its end.
- * Instead, the node notices that the state has ended when it handles a later request.
+ * A period during which a node restricts traffic, such as while its circuit breaker is open. The period ends lazily:
+ * the node checks the time when it handles a request, so no pending timer shows when the period will end.
  */
 export interface Cooldown {
-  /** A noun phrase, such as "open circuit breaker". */
+  /** The name of the cooldown in reports, as a noun phrase such as "open circuit breaker". */
   readonly name: string;
   /**
-   * How long the node's temporary state lasts from start to end, such as the time for which a circuit breaker stays
-   * open, in microseconds. Infinity if waiting alone does not end the state.
+   * The total length of the cooldown, in microseconds, such as how long a circuit breaker stays open. Infinity if
+   * waiting alone does not end the cooldown.
    */
   readonly durationUs: number;
   /**
-   * True if this temporary state of the node hides a fault's harm until the state ends. For example, a queue's delivery
-   * delay postpones the moment at which messages reach the consumers.
+   * True if the system can look healthy during this cooldown and fail after it. For example, while a queue's delivery
+   * delay holds messages back, they cannot yet overload the consumers.
    *
-   * The harm may be yet to come, so such a state rules out the verdict "recovered". It still allows "not recovered".
+   * While such a cooldown is active, the recovery analysis can report "not recovered" but never "recovered".
    */
   readonly isLatent?: true;
   /**
-   * True if the node's traffic restriction recurs, as when a rate limit is exhausted in every window. Under a steady
-   * overload, periods of successes then alternate with periods of failures.
+   * True if the cooldown repeats under a steady overload, so that periods of successes alternate with periods of
+   * failures. An example is a rate limit whose quota runs out in every window.
    */
   readonly isPeriodic?: true;
 }
@@ -239,23 +242,23 @@ export type Countdown = {
 } & (
   | {
       /**
-       * How much is left until the node changes its behavior. For example, 3 if a circuit breaker opens after three
-       * more failures. The value can also count tokens. It is 0 if nothing is being counted.
+       * The number of events or tokens left before the node reaches the threshold. For example, 3 if a circuit breaker
+       * will open after three more failures. 0 if the countdown is not running.
        *
-       * An entry must keep its index in the result of `countdowns`, because results from different times are compared
-       * by index.
+       * Even a countdown that is not running must keep its position in the list that `countdowns` returns, because
+       * lists from different times are compared by index.
        */
       readonly remaining: number;
       /**
-       * How long an event, such as a failed call, keeps counting toward the threshold, in microseconds. An example is
-       * the sliding window of a circuit breaker. Default: forever.
+       * How long the node remembers each event that reduces `remaining`, in microseconds. For example, a circuit
+       * breaker with a 10 s sliding window forgets a failed call after 10 s. Default: forever.
        */
       readonly windowUs?: number;
     }
   | {
       /**
-       * How much of a timeout has elapsed, in microseconds, such as the time for which a peer has been silent. It is 0
-       * if the timeout is not running or has already expired.
+       * For a countdown that measures time instead of events: the time elapsed so far, in microseconds. An example is
+       * how long a peer has been silent before a failover. 0 if the countdown is not running or has already expired.
        */
       readonly elapsedUs: number;
     }
@@ -315,17 +318,17 @@ export interface LogCell {
  * occurred.
  */
 export interface Reaction {
-  /** A noun phrase for reports that names what the node did on its own, such as "a cold start". */
+  /** The name of the event in reports, as a noun phrase such as "a cold start". */
   readonly name: string;
   readonly count: number;
   /**
-   * If the change of behavior makes the node reject requests, as an open circuit breaker does, how long the rejections
-   * last each time, in microseconds.
+   * How long the node rejects requests after each occurrence, in microseconds, such as how long a circuit breaker stays
+   * open. Omitted if the event causes no rejections.
    */
   readonly outageUs?: number;
   /**
-   * True if the node has seen nothing that could trigger this reaction. For the opening of a circuit breaker, this
-   * means that no call has failed.
+   * True if nothing has happened so far that could lead to this event. For example, a circuit breaker has no cause to
+   * open if no call has failed.
    */
   readonly hasNoCause?: boolean;
 }

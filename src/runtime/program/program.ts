@@ -111,7 +111,10 @@ export interface PendingUpdate extends Operation {
    */
   readonly session?: number;
   readonly id?: number;
-  /** The systems that may still receive this operation. Default: every system that the node calls. */
+  /**
+   * The names of the downstream systems to which the node may forward this operation. Default: every system that the
+   * node calls.
+   */
   readonly to?: readonly string[];
   /**
    * Set if the node has handed its only copy of the operation to one receiver, as in an at-most-once delivery. `node`
@@ -158,13 +161,14 @@ export interface Context {
    */
   isStoppedSpare(id: NodeId): boolean;
   /**
-   * Returns the IDs of this node's calls to `callee` that may have succeeded although this node has received no
-   * response. These are the calls for which:
-   * - The request is in flight, or `callee` is processing it.
-   * - A successful response is in flight or was dropped.
+   * Returns the IDs of this node's unanswered calls to `callee` that may have taken effect or still may. A call is
+   * included in each of these cases, even if `callee` has restarted since the call was sent:
+   * - The request is still in the network.
+   * - `callee` is processing the request.
+   * - A successful response is still in the network or was dropped.
    *
-   * Such calls are returned even if `callee` has restarted since. A real node cannot have this information, so use it
-   * only to count losses. This method scans all pending events.
+   * A real node could not know this, so a program may use the result only for metrics of lost messages. This method
+   * scans all pending events.
    *
    * @param isOwn - Returns whether a session belongs to this node.
    */
@@ -205,10 +209,11 @@ export interface Context {
    */
   localTime(): number;
   /**
-   * Reads the wall clock at the start of an interval. Use the value only to compare it with a later `localTime()`.
+   * Returns the same value as `localTime`. Use this method to record a start time that is only compared with a later
+   * `localTime()`, such as when a lease began.
    *
-   * This method returns the same value as `localTime`. The difference is in the report of faults that had no effect:
-   * calling `localTime` marks earlier clock faults as effective, and calling this method does not.
+   * The simulator reports a clock fault as having had no effect until the node calls `localTime`. Merely storing a
+   * start time changes nothing that the node does, so this method does not count as such a call.
    */
   intervalStart(): number;
   /**
@@ -243,9 +248,8 @@ export interface Disk {
   /** Adds a value to the end of a file. */
   append(file: string, value: unknown): void;
   /**
-   * Replaces the first `count` values of a file with `result`, which summarizes them as a snapshot summarizes a log
-   * prefix (see `foldList`). Does nothing if fewer than `count` values are durable. Code that reads the file after a
-   * restart must use `result` in place of those values.
+   * Compacts a file by replacing its first `count` values with a snapshot, `result` (see `foldList`). Does nothing if
+   * fewer than `count` values are durable. Code that reads the file after a restart must start from the snapshot.
    */
   compact(file: string, count: number, result: unknown): void;
   /** Truncates a file to its first `length` values. */
@@ -292,12 +296,12 @@ export interface ClientRequest extends Message, ReceiverTime, Pick<Operation, "o
    */
   readonly attempt?: number;
   /**
-   * Marks a request as a repetition that `attempt` does not count. It is set on:
+   * Marks a request as a retry, for senders that do not increment the `attempt` field. It is set on:
    * - A load balancer's retry.
    * - A queue's redelivery.
    * - A retried publish from an outbox, or a retried flush from a write-behind cache.
    *
-   * A load balancer cannot increment `attempt`, because its caller uses that number to match responses and
+   * A load balancer must pass `attempt` on unchanged, because its caller uses that number to match responses and
    * cancellations.
    */
   readonly isResent?: true;
@@ -323,11 +327,12 @@ export interface ClientRequest extends Message, ReceiverTime, Pick<Operation, "o
    */
   readonly deadlineUs?: number;
   /**
-   * Restricts the request to one incarnation of the receiver, so that it is ignored after a restart. The value is the
-   * incarnation's start time, which a heartbeat response reports. That incarnation executes the request at most once,
-   * however often it arrives.
+   * The incarnation of the receiver that the request is addressed to. An incarnation is identified by its start time,
+   * which heartbeat responses report.
    *
-   * If omitted, the receiver executes the request every time it arrives. Only services honor this field.
+   * Setting this field makes the request execute at most once: that incarnation ignores duplicates, and later
+   * incarnations ignore the request entirely. If omitted, the receiver executes the request every time it arrives. Only
+   * services honor this field.
    */
   readonly process?: number;
   /**
@@ -385,7 +390,10 @@ export interface ClientResponse extends ReceiverTime {
    * - `unsupported`: the operation is not supported, and is never retried.
    */
   readonly error?: string;
-  /** With `throttled` or `rejected`, the minimum delay before a retry, in microseconds (HTTP Retry-After). */
+  /**
+   * How long the caller should wait before a retry, in microseconds, like HTTP Retry-After. Set only if `error` is
+   * `throttled` or `rejected`.
+   */
   readonly retryAfterUs?: number;
   /**
    * The request's `attempt`, if the server echoes it. A caller can then distinguish a late response to an abandoned
@@ -449,7 +457,12 @@ export interface Invariant<S = unknown, G = unknown, O = unknown> {
    * invariant unless it is violated.
    */
   readonly isSelfCheck?: true;
-  /** Creates the ghost state for node IDs 0 ≤ id < `nodes`, of which `replicas` run this program. */
+  /**
+   * Creates the invariant's private bookkeeping (its ghost state), such as the leader seen in each term.
+   *
+   * @param nodes - The number of nodes in the cluster. Node IDs range from 0 to `nodes - 1`.
+   * @param replicas - The number of replicas in the group that is being checked.
+   */
   ghost(nodes: number, replicas: number): G;
   /** Returns undefined if the property holds, or else a one-sentence description of the violation. */
   check(ghost: G, state: S, node: NodeId, names: NodeNames): string | undefined;

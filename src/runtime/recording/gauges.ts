@@ -12,9 +12,9 @@ export interface TrackedGauge {
    */
   readonly measure: string;
   /**
-   * True if the gauge is an age in microseconds, such as the age of the oldest message, and so rises with time. The
-   * tracker assumes that, between events, such a gauge drops only when the oldest item reaches a fixed maximum age,
-   * such as a retention period.
+   * True if the gauge is an age in microseconds, such as the age of the oldest message, and so rises even while no
+   * events occur. Without an event, an age may drop for only one reason: the oldest item expires at a fixed age, such
+   * as a retention period.
    */
   readonly isAge?: boolean | undefined;
   /**
@@ -65,8 +65,8 @@ export class GaugeTracker {
   #intervals: AppendList<GaugeInterval> = createAppendList();
   /**
    * These arrays have one entry for each tracked gauge of each node, in the order of `probes`:
-   * - `#results`: the gauge's maximum since the last sample, or the first time since then at which it was in its
-   *   `range`.
+   * - `#results`: what has been recorded since the last sample. For a gauge with a `range`, this is the first time at
+   *   which its value was in that range. For any other gauge, it is the maximum value.
    * - `#values`: the gauge's latest reading.
    * - `#sinceUs`: the time of that reading.
    */
@@ -74,8 +74,10 @@ export class GaugeTracker {
   #values: Float64Array;
   #sinceUs: Float64Array;
   /**
-   * Lists of indexes into `probes`, which has one entry for each tracked gauge of each node. The lists select all
-   * gauges, the gauges of each node, and the gauges that the current event can affect.
+   * Lists of tracked gauges, as indexes into `probes`:
+   * - `#all`: every gauge.
+   * - `#byNode`: the gauges of each node, by node ID.
+   * - `#affected`: the gauges that the current event can change.
    */
   readonly #all: readonly number[];
   readonly #byNode: readonly number[][];
@@ -97,7 +99,8 @@ export class GaugeTracker {
   }
 
   /**
-   * Accounts for the time since the last reading of each gauge that the next event can affect.
+   * Brings the recorded maximum (or first time in range) of a node's gauges up to date before an event changes them.
+   * This is needed because a gauge, such as the age of a message, can also change between events.
    *
    * @param node - The event's node. Undefined for a fault, which can affect any node.
    */
@@ -128,9 +131,9 @@ export class GaugeTracker {
   }
 
   /**
-   * Returns the results so far for the unfinished sampling interval, up to and including `nowUs`. For a gauge with a
-   * `range`, the result is the first time at which it was in that range. For any other gauge, the result is its
-   * maximum.
+   * Returns one number per tracked gauge, in the order of `probes`, for the time from the last sample up to and
+   * including `nowUs`. The number is the gauge's maximum value. If the gauge specifies a target `range`, the number is
+   * instead the first time at which its value was in that range.
    */
   openResults(nowUs: number): Float64Array {
     return this.#results.map((_, index) => this.#resultUntil(index, nowUs, nowUs));
@@ -162,12 +165,12 @@ export class GaugeTracker {
   }
 
   /**
-   * Returns one gauge's result, updated for the time since the gauge was last read. For a gauge with a `range`, the
-   * result is the first time at which it was in that range. For any other gauge, the result is its maximum.
+   * Returns the up-to-date value for `#results[index]`, taking into account how the gauge has changed since its last
+   * reading. Its node must have had no event since that reading.
    *
-   * @param nowUs - The current time. Used for the maximum of a gauge that rises with time, such as a message's age.
-   * @param lastUs - The end of the period in which the node has had no event, inclusive. Just before an event, this is
-   *   `nowUs - 1`.
+   * @param nowUs - The current time. An age gauge is followed up to this time to find its maximum.
+   * @param lastUs - The last instant to examine for any other gauge. Just before an event, this is `nowUs - 1`, because
+   *   the event may change the gauge's value at `nowUs`.
    */
   #resultUntil(index: number, nowUs: number, lastUs: number): number {
     const probe = this.probes[index]!;
@@ -183,8 +186,10 @@ export class GaugeTracker {
 }
 
 /**
- * Returns the highest age that an item, such as the oldest queued message, reached by `nowUs`, or `max` if that is
- * higher. If the item expired before `nowUs`, a binary search finds its age at that moment.
+ * Returns the maximum of an age gauge, such as the age of the oldest queued message, up to `nowUs`.
+ *
+ * The age peaks at `nowUs` unless the item expired earlier. An expiry is not an event, so its time is unknown and is
+ * found by a binary search over the gauge's readings.
  *
  * @param max - The gauge's maximum so far.
  * @param originUs - The time at which the item's age was 0.
@@ -198,11 +203,11 @@ function maxAge({ read }: Probe, max: number, originUs: number, nowUs: number): 
 }
 
 /**
- * Returns the first time up to `lastUs` at which a gauge's value is between `range.atLeast` and `range.atMost`, or
- * Infinity if there is none.
+ * Returns the first time from `sinceUs` to `lastUs` at which a gauge's value is in its target `range`, or Infinity if
+ * there is none. `value` is the gauge's value at `sinceUs`.
  *
- * The gauge had `value` at `sinceUs`, and its node has had no event since. Without an event, a gauge stays constant or
- * falls, so a binary search can find the time.
+ * The node had no event in this period. Gauges that have a `range`, such as queue lengths, rise only at events, so a
+ * binary search can find the time.
  */
 function firstTimeInRange(
   { node, range, read }: Probe,
@@ -211,8 +216,8 @@ function firstTimeInRange(
   lastUs: number,
 ): number {
   const { atLeast, atMost } = range!;
-  // A node that is down never satisfies `atMost`. A crash lowers a gauge such as a queue length by losing the work, not
-  // by finishing it.
+  // A condition with an upper bound, such as "queue length at most 0", is never met while the node is down. A crash
+  // empties the queue by losing the work, not by finishing it.
   if (value < atLeast || (atMost < Infinity && node.status === "down")) return Infinity;
   if (value <= atMost) return sinceUs;
   if (read(lastUs) > atMost) return Infinity;

@@ -21,11 +21,11 @@ import type { NodeId } from "../program/program.ts";
  */
 export interface Recording {
   /**
-   * The kinds of notes (annotations on events, such as `role` or `commit`) to record. The start of a fault is always
-   * recorded.
+   * The kinds of annotations (`Note`) to record, such as `role` or `commit`. The annotation that marks the start of a
+   * fault is recorded whether or not it is listed.
    *
-   * A run that uses this configuration also keeps no history. It passes client operations to `observer` instead, which
-   * only counts them.
+   * A run that is given a `Recording` keeps no history. It passes client operations to `observer` instead, which only
+   * counts them.
    */
   readonly notes: ReadonlySet<string>;
   readonly observer: Observer;
@@ -92,7 +92,10 @@ export interface Note {
   readonly value: number;
   /** Set only on `fault` notes. */
   readonly fault?: FaultNote;
-  /** Set only on `discard` notes. */
+  /**
+   * The outcome of a last-write-wins conflict on `key`: the write that the node dropped and the write that it kept. Set
+   * only if `kind` is `discard`.
+   */
   readonly discard?: { readonly key: string; readonly dropped: WrittenValue; readonly kept: WrittenValue };
 }
 
@@ -109,8 +112,8 @@ export interface FaultNote {
   readonly senders?: readonly NodeId[];
   readonly receivers?: readonly NodeId[];
   /**
-   * For an `admin` fault, which sends operator commands to nodes: the commands that had an effect. `node` executed the
-   * command, and `about` is the node that the command named as its `target`, if any.
+   * For an `admin` fault, the operator commands that had an effect, as pairs of node IDs. The first node executed the
+   * command. The second node, if any, was the command's argument (the fault's `target`).
    */
   readonly commands?: readonly (readonly [node: NodeId, about?: NodeId])[];
   /** The reason why the fault had no effect, such as the lack of a matching node, link or message. */
@@ -142,20 +145,20 @@ export class Recorder {
   /** Message counts by outcome (delivered, or the cause of the drop), indexed by `EventKind`. */
   readonly arrivals: number[] = NO_ARRIVALS.slice();
   /**
-   * The successful responses that a queue or stream never received. A queue or stream delivers a message by calling a
-   * consumer, so each entry is a message that was processed without the sender's knowledge. Used by
-   * `Context.callsInDoubt`.
+   * The acknowledgments (successful responses) that consumers sent to a queue or stream, but that were dropped on the
+   * way. Each entry is a message that was processed although the queue or stream does not know it.
+   * `Context.callsInDoubt` uses this list so that such messages are not counted as lost.
    */
   droppedReplies: AppendList<{ readonly from: NodeId; readonly to: NodeId; readonly id: number }> =
     createAppendList();
   /** The number of operations that clients have invoked. */
   started = 0;
   /**
-   * The faults that have started but have had no effect so far. Maps each fault's ID to the explanation to report if
-   * that is still so at the end of the run. The ID is also the `value` of the fault's note.
+   * The faults that have started but have had no effect so far. Maps each fault's ID to an explanation for the user,
+   * such as "the node was already down". The same ID is the `value` of the `Note` that records the fault's start.
    *
-   * An entry is deleted as soon as the fault changes something, as when a disk stall delays a sync. Network faults are
-   * tracked separately, in `Network.unusedConditions`.
+   * An entry is deleted as soon as the fault changes something, as when a disk stall delays a sync. The entries that
+   * remain at the end of the run are reported. Network faults are tracked separately, in `Network.unusedConditions`.
    */
   unusedFaults = new Map<number, string>();
   /** Aggregates metrics when the history is not recorded. Undefined if it is. */

@@ -36,7 +36,7 @@ export interface Sample {
  * periodic workload cannot cause aliasing.
  */
 export interface OffGridSample {
-  /** Indexed like `Samples.offGridColumns`. */
+  /** The readings of the gauges of queued work and work in flight, in the order of `Samples.offGridColumns`. */
   readonly values: readonly number[];
   readonly cpuQueues: Sample["cpuQueues"];
   readonly stores: Sample["stores"];
@@ -62,11 +62,12 @@ const NO_CPU_QUEUES: Sample["cpuQueues"] = new Map();
 
 /**
  * Selects which of the nodes' counters and gauges a run samples:
- * - `all`: every one. This is the default if the run has services.
- * - `recovery`: only those that the recovery analysis uses, which have a `Measure.role`. This is the default otherwise.
+ * - `all`: all of them. This is the default if the run has services.
+ * - `recovery`: only the inputs of the recovery analysis, which are marked by `Measure.role`. This is the default
+ *   otherwise.
  *
- * Queues and streams are always sampled in full, because a parameter search needs to know how many messages they lost
- * in a given time span.
+ * Queues and streams are sampled in full in both modes. Commands that search for a parameter value, such as `threshold`
+ * and `optimize`, need to know how many messages these systems lost in a given time span.
  */
 export type Sampling = "all" | "recovery";
 
@@ -78,7 +79,8 @@ export interface SampleColumn {
    * maintains for each replica:
    *
    * - `offered`, `offered-retries`: counters of the requests sent to the replica.
-   * - `queued`: a gauge of all requests that wait in the program's own queue, for a pause to end, or for the CPU.
+   * - `queued`: a gauge of all waiting requests. It adds up the program's own queue, the CPU queue and the requests
+   *   that are blocked by a pause.
    * - `delayed`: a counter of the requests that arrived while the replica was paused or its CPU was busy. This counter
    *   does not exist if the program has its own `waited` counter.
    */
@@ -96,9 +98,9 @@ export interface SampleColumn {
 export class Samples {
   readonly columns: readonly SampleColumn[];
   /**
-   * The indexes of the columns that hold gauges of queued work and of work in flight. These gauges are also read at a
-   * varying time between two regular samples, which could otherwise always hit the same phase of a periodic workload
-   * (see `OffGridSample`).
+   * The indexes into `columns` of the gauges of queued work and work in flight. Sampling at a fixed interval could
+   * always hit the same phase of a periodic workload, so these gauges are also read once at a varying time between
+   * samples (see `OffGridSample`).
    */
   readonly offGridColumns: readonly number[];
   /** The node IDs of the replicas of each replicated store, in the same order as the stores in `Sample.stores`. */
@@ -112,13 +114,14 @@ export class Samples {
   nextUs: number;
   #taken: AppendList<Sample> = createAppendList();
   /**
-   * A sample at time T reads the counters and gauges twice: before and after the events at T run. This field holds the
-   * first reading until the sample is complete, and is then stored as `Sample.before`.
+   * The reading of all counters and gauges that was taken just before the events at `nextUs`. It is held here until
+   * those events have finished and the sample is taken, and then becomes `Sample.before`.
    */
   #before: Float64Array | undefined;
   /**
-   * The extra reading of the backlogs that is taken at a varying time before each regular sample, so that a periodic
-   * workload cannot cause aliasing. Undefined until the reading for the next sample is taken.
+   * The `OffGridSample` that will be attached to the next regular sample. It is an extra reading of queue lengths,
+   * taken at a varying time to avoid aliasing with a periodic workload. Undefined from each regular sample until that
+   * reading is taken.
    */
   #offGrid: OffGridSample | undefined;
   /**
@@ -328,9 +331,11 @@ export class Samples {
 }
 
 /**
- * Returns the time of the extra reading of the backlogs that precedes the sample at `sampleUs`, in microseconds. Its
- * offset within the sampling interval follows multiples of the golden ratio, so the offsets of any few consecutive
- * samples are spread evenly.
+ * Returns the time, in microseconds, at which to take an extra reading of queue lengths (`OffGridSample`) before the
+ * regular sample at `sampleUs`.
+ *
+ * The offset from the regular sample varies, to avoid aliasing with a periodic workload. It follows multiples of the
+ * golden ratio, which spreads consecutive offsets evenly over the sampling interval.
  */
 function offGridTimeUs(sampleUs: number): number {
   if (sampleUs === Infinity) return Infinity;
@@ -497,8 +502,8 @@ export function addReceiverTime(message: Message, waitUs: number, workUs: number
 export function holdRequest(node: Node, message: Message, nowUs: number): void {
   if (!isLoad(message)) return;
   node.held = { count: (node.held?.count ?? 0) + 1, waitedUs: heldTimeUs(node, nowUs), sinceUs: nowUs };
-  // If `pausedUs` is set, the request already waited during an earlier pause of this node, and its arrival was counted
-  // then.
+  // Count each request's arrival only once. A request that has `pausedUs` set was already counted during an earlier
+  // pause of this node.
   if (message.pausedUs !== undefined) return;
   const retries = isRetry(message) ? 1 : 0;
   addToTotals(node, ({ whilePaused }) =>

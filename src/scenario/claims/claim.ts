@@ -42,8 +42,8 @@ export interface ClaimResult {
   readonly expect: string;
   readonly verdict: Verdict;
   /**
-   * Set if the scenario's settings differ from those that the claim was written for. The verdict then says whether the
-   * expression `expect` holds, but not whether the text in `description` is true.
+   * Set if the scenario's settings have changed since the claim was written. The verdict is still correct for the
+   * expression `expect`, but the prose in `description` may be outdated.
    */
   readonly isForOtherSettings?: true;
   /**
@@ -77,7 +77,8 @@ export function parseClaim(
   return expression.ok ? ok({ description, expect, expression: expression.value }) : err(expression.error);
 }
 
-// The functions and words that a claim can use.
+// Returns the names that a claim's expression can use: functions such as `metric(…)`, and constants such as `valid` or
+// a node name.
 
 function claimScope(known: KnownNames): NameScope<Call> {
   const values: Partial<Record<Kind, readonly string[]>> = {

@@ -30,9 +30,10 @@ export function isOpenEnded({ expression }: Claim): boolean {
 }
 
 /**
- * Returns whether a claim allows some events but limits their number, as in "at most 5 failures". Such a claim depends
- * on the run's length: at one failure per second, it holds for 5 seconds but not for 10. A limit of 0 does not have
- * this problem, so it returns false.
+ * Returns whether a claim puts a nonzero limit on a count of events, as in "at most 5 failures". Whether such a claim
+ * holds depends on the run's length: at one failure per second, it holds for 5 seconds but not for 10.
+ *
+ * Returns false for a limit of 0, because "no failures" means the same for a run of any length.
  */
 export function limitsCount(expression: Expression<Call>, isNegated = false): boolean {
   if (expression.is === "not") return limitsCount(expression.of, !isNegated);
@@ -43,8 +44,8 @@ export function limitsCount(expression: Expression<Call>, isNegated = false): bo
   const difference = toLinear({ ...expression, operator: "-" });
   if (difference === undefined) return false;
   const signs = operator.startsWith("<") ? [1] : operator.startsWith(">") ? [-1] : [1, -1];
-  // Distinguish "at most 5 failures" from "at most 0 failures" by testing whether the comparison tolerates a single
-  // event. For each metric in the comparison, evaluate it with that metric set to 1 and all others set to 0.
+  // Check that the limit is above 0, which means that the comparison still holds after one event. Try each metric in
+  // turn: set it to 1, set all other metrics to 0, and evaluate the comparison.
   return signs.some((sign) => {
     const { weights, constant } = scale(difference, sign);
     return weights.some(

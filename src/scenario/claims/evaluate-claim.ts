@@ -29,9 +29,9 @@ export function evaluateClaim({ description, expect, expression }: Claim, run: C
         .find((one) => one !== undefined);
       const [cause, advice] = UNCERTAINTIES[discards ?? "in-flight"];
       const text = `${result.found}, but ${cause} at best ${joinDistinct(best)}. ${advice}`;
-      // `isUnconfirmed` means that a longer run could decide the verdict. That is true for requests in flight, which
-      // would complete. It is false for possibly discarded messages, whose outcome stays unknown however long the run
-      // is. A longer run would only dilute those messages among more requests.
+      // Set `isUnconfirmed` only if a longer run could decide the verdict. A longer run helps with requests in flight,
+      // because they would complete. It does not help with messages that may have been discarded, because their outcome
+      // stays unknown.
       return {
         ...result,
         verdict: "unknown",
@@ -58,11 +58,11 @@ export function evaluateClaim({ description, expect, expression }: Claim, run: C
 }
 
 /**
- * The explanation and the advice to show when a claim's verdict is unknown because some requests have an uncertain
- * outcome, by cause of the uncertainty.
+ * Text for a claim whose verdict is unknown because some requests have an uncertain outcome. Maps each kind of
+ * uncertainty to a pair: an explanation, and advice for the user.
  *
- * This occurs only if the claim is the condition of a parameter search. The claim is then evaluated twice, assuming the
- * worst and the best outcome for those requests. The verdict is unknown if the two results differ.
+ * Only a parameter search uses this text. The search evaluates its claim twice, assuming first the worst and then the
+ * best outcome for those requests. The verdict is unknown if the two results differ.
  */
 const UNCERTAINTIES = {
   "in-flight": ["if the remaining requests complete,", "Use a longer run.until, or a client `deadline`"],
@@ -170,8 +170,8 @@ function boundedBelow(expression: Expression<Call>): MetricRequest[] {
       ...([">", ">=", "=="].includes(operator) ? [first] : []),
       ...(["<", "<=", "=="].includes(operator) ? [second] : []),
     ].flatMap((side) => (side.is === "reference" ? (side.target.metric ?? []) : []));
-  // `metric(error-rate) < 0.01` is equivalent to `metric(availability) > 0.99`. So treat a maximum error rate as a
-  // minimum availability.
+  // An upper bound on the error rate is also a lower bound on availability: `metric(error-rate) < 0.01` is equivalent
+  // to `metric(availability) > 0.99`. Include `availability` in the result in that case too.
   const implied = metricsOnLargerSide(right, left)
     .filter(({ name }) => name === "error-rate")
     .map((request) => ({ ...request, name: "availability" }));
@@ -187,8 +187,9 @@ function formatValue(value: boolean | number | string | null, kind: Kind, limit?
 }
 
 /**
- * Rounds to three decimals, or to more if needed to show two significant digits and keep the value on the same side of
- * `limit`.
+ * Rounds a value for display, normally to three decimals. Uses more decimals if needed to:
+ * - Show two significant digits, as in 0.00012.
+ * - Preserve the comparison with `limit`. With a limit of 1, the value 0.9998 must not become 1.
  */
 function round(value: number, limit = value): number {
   const sideOf = (one: number): number => Number(isLess(limit, one)) - Number(isLess(one, limit));

@@ -20,24 +20,24 @@ import type { Call, ClaimFunctionName } from "./functions.ts";
 /** A finished run against which claims are evaluated. */
 export interface ClaimContext {
   /**
-   * The metrics for which the claim also requires a minimum value, through `and`. For example, in `metric(availability)
-   * > 0.99 and metric(latency p99) < 50ms`, the list contains `availability`.
+   * The metrics that have a lower bound elsewhere in the same claim. For example, the list contains `availability` for
+   * the claim `metric(availability) > 0.99 and metric(latency p99) < 50ms`.
    *
-   * Failed requests normally count as infinitely slow in a search. In this example, the latency ignores them, because
-   * the first comparison already limits their number (see `objectiveValue`).
+   * A parameter search, such as `threshold` or `optimize`, normally counts failed requests as infinitely slow. If the
+   * claim already limits failures, as in this example, they are left out of the latency instead (see `objectiveValue`).
    *
-   * Set only if the claim is the condition of a parameter search, such as `threshold` or `optimize`.
+   * Set only if the claim is the condition of a parameter search.
    */
   readonly bounded?: readonly MetricRequest[];
   /**
-   * In a parameter search, a message that is set if the run is too short to average over something periodic in the
-   * scenario, such as recurring pauses or the expiry of a TTL. Metrics whose time span has no explicit end are then
-   * reported as unknown, with this message as the reason.
+   * A message that explains why the run is too short for reliable averages: the scenario has a slow cycle, such as
+   * recurring pauses or the expiry of a TTL. If this field is set, a metric that is measured up to the end of the run
+   * is reported as unknown, with this message as the reason. Used only in a parameter search.
    */
   readonly shortRun?: string | undefined;
   /**
-   * If true, a metric is unknown if the run ends before the system reaches a steady state and the metric could still
-   * change. Used only in a parameter search.
+   * Whether to report a metric as unknown when its value could still change because the run ended before the system
+   * reached a steady state. Used only in a parameter search.
    */
   readonly rejectsTransients?: true;
   /**
@@ -56,7 +56,11 @@ export interface ClaimContext {
 export type ClaimCallResult =
   | {
       readonly value: boolean | number | string | null;
-      /** The bounds that replace a censored or missing value in calculations and comparisons. */
+      /**
+       * The range of possible values, for a metric that has no exact value in this run. For example, if an event did
+       * not happen in a 10 s run, the time until that event is known only to be at least 10 s. Arithmetic and
+       * comparisons use this range instead of `value`.
+       */
       readonly interval?: Interval;
       readonly note?: string;
       /** The text to show instead of `value` when this result is reported in `ClaimResult.found`. */
@@ -85,18 +89,18 @@ export const claimEvaluators: Readonly<
   metric({ metric }, { view, bounded, shortRun, rejectsTransients, assumesBestCase }) {
     if (view.counted !== undefined && requiresHistory(metric!)) return { unknown: NO_HISTORY };
     const objective = bounded && objectiveValue(metric!, bounded, view);
-    // Requests that are still in flight at the end can leave a metric's value uncertain. `isOpen` is true if that must
-    // be checked. A parameter search skips the check for latency and availability values (those with a `coverage`),
-    // because it has already simulated the outcomes of those requests.
+    // Requests that are still in flight at the end of the run can make a metric's value uncertain. `isOpen` says
+    // whether to check for this uncertainty. The check is unnecessary for latency and availability in a parameter
+    // search (`objective.coverage` is set), because the search has already simulated how those requests end.
     const isOpen =
       objective?.unknown === undefined && (objective?.coverage === undefined || objective.value === null);
     const unknown = isOpen ? whyUnknown(metric!, view) : undefined;
     if (unknown !== undefined) return { unknown };
-    // If the run is too short to average over a slow cycle, such as periodic pauses or a TTL, the metric is unknown.
-    // The exceptions are:
-    // - The metric's time span has an explicit end.
+    // Report the metric as unknown if the run is too short to average over a slow cycle, such as periodic pauses or a
+    // TTL. There are three exceptions:
+    // - The metric's time span has an explicit end, so a longer run would measure the same span.
     // - The value is already Infinity, which a longer run would not change.
-    // - The requested metric is the one named `recovered`, which reports the recovery verdict.
+    // - The metric is `recovered`. The recovery analysis decides for itself whether the run is long enough.
     if (
       shortRun !== undefined &&
       metric!.toUs === undefined &&

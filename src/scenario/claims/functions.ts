@@ -38,16 +38,16 @@ export type ArgumentKind = "check" | "metric" | "replica" | "client" | "ordinal"
 
 /** The signature and documentation of a claim function. Its implementation is in `evaluators.ts`. */
 export interface ClaimFunction {
-  /** An example call for the reference. */
+  /** An example call to show in the documentation and in error messages. */
   readonly form: string;
   readonly description: string;
   readonly args: readonly ArgumentKind[];
   readonly times: readonly TimeName[];
   kindOf(args: readonly string[]): Kind;
   /**
-   * For a function that queries node roles, such as `leader()`: returns whether `role` is one that the function needs.
-   * If the program's nodes can have no such role, the function's result would be constant, so a claim that calls it is
-   * rejected.
+   * Returns whether the function works with the node role `role`. For example, `leader()` works with roles such as
+   * `leader` and `primary`. A claim can call the function only if the program has at least one such role, because the
+   * result would otherwise be constant. Omitted for a function that does not query roles.
    */
   readonly needsRole?: (role: string) => boolean;
 }

@@ -15,9 +15,9 @@ interface ValidatedClaims {
 /**
  * Parses all claims and selects those that apply to this run.
  *
- * Under its `with` key, a claim can list the scenario settings that it was written for. It is a candidate if this run
- * has all of those settings. Only the candidates that list the most settings are selected. For example, a candidate
- * that lists one setting displaces all claims without `with`.
+ * A claim's `with` key lists the settings that the claim was written for, and the claim matches if this run has all of
+ * them. The most specific matches win, measured by the number of settings listed. For example, if a claim with one
+ * setting matches, the claims without `with` are skipped.
  */
 export function validateClaims(
   { claims: written = [] }: Sections,
@@ -72,11 +72,12 @@ const MODEL_SECTIONS = [
 ] as const;
 
 /**
- * Returns whether a claim may be outdated, because edits or `--set` overrides changed the simulated system or the run's
- * duration after the claim was written.
+ * Returns whether a claim may be outdated because the user changed the scenario after the claim was written, by editing
+ * it or with `--set`. Only changes to the simulated system or the run's duration count.
  *
- * A claim that those edits added or modified is up to date. Settings that the claim lists under its `with` key are
- * ignored, because the claim was written for their new values.
+ * - A claim that the user added or modified along with those changes is never outdated.
+ * - A change to a setting under the claim's own `with` key does not count, because the claim was written for the new
+ *   value.
  */
 function isForOtherSettings(
   { description, expect }: Claim,

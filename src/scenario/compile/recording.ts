@@ -38,12 +38,12 @@ export function countingOnly(scenario: Scenario, { nodes }: Pick<ClusterSpec, "n
 }
 
 /**
- * Returns whether any of the scenario's checks, claims or metrics would have a different result if the run only counted
- * operations instead of recording a history. Even a difference in the last digits of a quantile counts.
+ * Returns whether the scenario needs a full history of client operations, or whether aggregate counts are enough. A
+ * history is needed if it would change the result of any check, claim or metric, even in the last digits of a quantile.
  */
 export function needsHistory(scenario: Scenario): boolean {
-  // The convergence check needs the time of each system's last update. A run without a history records only one such
-  // time for all systems together, so it supports this check only in a single-system scenario.
+  // The convergence check needs to know when each system was last updated. A run without a history records only the
+  // time of the last update overall, which is enough only if the scenario has a single system.
   const hasOneStore = scenario.document.workload !== undefined;
   const isCounted = (check: string): boolean => check.includes("/") || (check === CONVERGENCE && hasOneStore);
   const calls = callsOf(scenario);

@@ -11,7 +11,10 @@ import { readYaml, type YamlText } from "../parse/yaml-text.ts";
  */
 type EditResult = Result<string, readonly InputError[]>;
 
-/** The default node counts: `DEFAULT_NODES` for a store and `DEFAULT_REPLICAS` for a service. */
+/**
+ * The number of nodes if the scenario specifies none. A store sets its count with the YAML key `nodes`, and a service
+ * with the key `replicas`.
+ */
 const DEFAULT_NODES = 3;
 const DEFAULT_REPLICAS = 1;
 

@@ -51,7 +51,8 @@ export function replaceFault(text: string, file: string, index: number, faultYam
 }
 
 /**
- * Sets the time of a fault, or the start time of a repeating fault. Fails if the current time is a random distribution.
+ * Sets the time of a fault, or the start time of a repeating fault. Fails if the fault's existing `at` value is a
+ * random distribution instead of a fixed time.
  */
 export function moveFault(text: string, file: string, index: number, atUs: number): EditResult {
   return changeEntry(text, file, index, ({ data, yaml }) => {

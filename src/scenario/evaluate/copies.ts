@@ -18,8 +18,9 @@ export interface Copy {
  * Returns the current keys and values of each running replica that stores data. If clients call several systems, each
  * key gets a prefix that names its system, as in `orders/x` (see `keyNames`).
  *
- * @param replicaIds - The replicas to read, which must replicate the same data. Their keys all get the prefix of the
- *   first replica's system. Default: the replicas that hold the data of the systems that clients call.
+ * @param replicaIds - The replicas to read. They must replicate the same data, because all keys get the same prefix:
+ *   that of the first replica. By default, reads the replicas of every store that serves the clients, directly or
+ *   through a service or cache.
  */
 export function copiesOf(cluster: Cluster, replicaIds?: ReadonlySet<NodeId>): Copy[] {
   const nameOf = keyNames(cluster);
@@ -38,8 +39,9 @@ export function copiesOf(cluster: Cluster, replicaIds?: ReadonlySet<NodeId>): Co
 }
 
 /**
- * Returns the data of each replica, grouped so that the replicas in a group receive the same writes and so must
- * converge. Requires a run with a history.
+ * Returns the data of each replica, in groups for the convergence check. The replicas in a group receive the same
+ * writes, so their data should end up equal. The groups are derived from the history of client operations, so the run
+ * must have recorded one.
  */
 export function convergingCopies(cluster: Cluster): Copy[][] {
   const writers = valuesOf(cluster.history)

@@ -26,20 +26,20 @@ export type Anomaly = (typeof ANOMALIES)[number];
 export interface Delivery {
   readonly system: string;
   /**
-   * Whether the store is meant to receive updates. If false, no update counts as lost.
+   * Whether the store must receive all updates of at least one client. If false, no update counts as lost.
    *
-   * It is false if the scenario lets the updates of every client bypass the store. That happens if a call on the path
-   * to the store is made only for reads (`only: reads`) or only for a fraction of requests (`probability`).
+   * An update may legitimately bypass the store if a call on its path is made only for reads (`only: reads`) or only
+   * for a fraction of requests (`probability`).
    */
   readonly isRequired: boolean;
   /**
-   * Whether there is anything to check for this store. True if at least one update that can be routed to it was
-   * acknowledged to a client or has reached some store.
+   * Whether there is anything to check for this store. Considers the updates of the clients that can reach the store,
+   * and is true if any of them was acknowledged or was received by some store.
    */
   readonly hasUpdates: boolean;
   /**
-   * The updates that this store has not applied and that are no longer on their way to it. An update is listed only if
-   * its client got an acknowledgment or another store applied it.
+   * The updates that this store should have applied but never will. Each was acknowledged to its client or applied by
+   * another store, and is no longer queued or in flight anywhere.
    */
   readonly lost: readonly Operation[];
   /** Updates that were applied more than once. */
@@ -55,14 +55,15 @@ export interface Delivery {
    */
   readonly pending: readonly Operation[];
   /**
-   * The kinds of anomaly that appear only if log entries that are not known to be committed are included. Such an
-   * anomaly may or may not be real. The entries could still be discarded, but they could also be committed already, if
-   * a crash erased the knowledge of the commit.
+   * The kinds of anomaly that are suspected but not confirmed, because the only evidence for them is log entries that
+   * no replica knows to be committed. Such entries could still be discarded. They could also be committed already, if a
+   * crash erased the commit index.
    */
   readonly uncommitted: readonly Anomaly[];
   /**
-   * Whether some updates are missing from the store's log and the store has had a crash or failover. The store may then
-   * have applied those updates, possibly more than once, and rolled them back. Its log would not show that.
+   * Whether the store may have applied updates and then rolled them back, which leaves no evidence in its log. True if
+   * the store has had a crash or failover and some updates are missing from its log. Duplicate or reordered updates may
+   * then have gone undetected.
    */
   readonly mayHaveRolledBack: boolean;
 }
@@ -122,8 +123,8 @@ function findAnomalies(trace: StoreTrace, isFinal: (entry: Receipt) => boolean):
 }
 
 /**
- * Explains why the stores may have more anomalies of the given `kind` than their committed logs show. Returns undefined
- * if the count is exact.
+ * Explains why the reported number of lost, duplicated or reordered updates (`kind`) may be too low. That number is
+ * based only on committed log entries. Returns undefined if the number is exact.
  */
 export function whyUndercounted(deliveries: readonly Delivery[], kind: Anomaly): string | undefined {
   const pending = deliveries.find(({ uncommitted }) => uncommitted.includes(kind));
@@ -140,10 +141,10 @@ export function whyUndercounted(deliveries: readonly Delivery[], kind: Anomaly):
 }
 
 /**
- * Explains why the log of a store that the clients' updates can reach cannot be checked: the store has no log, is down
- * or has conflicting logs. {@link deliveriesOf} omits such a store. Returns undefined if every store can be checked.
+ * Returns the reason why some store's log cannot be checked: the store has no log, is down, or its replicas have
+ * conflicting logs. {@link deliveriesOf} omits such a store. Returns undefined if every store can be checked.
  *
- * @param systems - If set, only these stores are considered.
+ * @param systems - The names of the stores to consider. Default: all stores that the clients' updates can reach.
  */
 export function whyUninspected(
   cluster: Cluster,

@@ -76,15 +76,15 @@ export interface RunReport {
    */
   readonly recovery?: Recovery;
   /**
-   * The worst verdict among the checks and claims. It cannot be better than `unknown` if the run is not done or none of
-   * its checks applies.
+   * The worst verdict among the checks and claims. A result of `valid` is downgraded to `unknown` if the run is
+   * unfinished or tested nothing.
    */
   readonly verdict: Verdict;
   /**
-   * For each metric whose value is null, the reason, if known.
+   * The reason why each null metric has no value, by metric name. A metric has no entry if the reason is not known.
    *
-   * In an unfinished run or a parameter search, this covers only metrics that are null because the run stopped too
-   * early for them. Other null metrics have no entry.
+   * An unfinished run or a parameter search records only one kind of reason: that the run stopped too early for the
+   * metric.
    */
   readonly whyUnknown?: Readonly<Record<string, string>>;
   /**
@@ -217,8 +217,9 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   const hasSubject = claims.length > 0 || checks.some(({ name }) => name.includes("/"));
   const isIdle =
     done && requests.started === 0 && (!hasSubject || cluster.nodes.some(({ isReplica }) => !isReplica));
-  // Leave out a default check whose stores received no requests, because it tested nothing and should not affect the
-  // verdict or the summary. Keep it if the whole run was idle or recorded no history.
+  // A default check runs on only some of the stores. If those stores received no requests, the check tested nothing, so
+  // leave it out of the summary. This filter does not apply if no store received requests, or if the run has no history
+  // to show which stores did.
   const relevant = checks.filter(
     ({ name }) =>
       complete.includes(name) ||
@@ -266,9 +267,11 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
       ? deliveriesOf(cluster, view.notes, view.operations)
       : [];
   const inFlight = requests.started - requests.succeeded - requests.failed;
-  // Decide whether to count overdue requests: those that have been in flight much longer than similar requests took.
-  // Counting takes a pass over the history. That is affordable in a standalone run, which is recognized here by
-  // `countsDiscarded`. An experiment has many runs, so it counts only in those that did not recover.
+  // Decide whether to count overdue requests, which have been in flight much longer than similar requests took.
+  // Counting takes a pass over the history, which is too slow for every run of an experiment. So count only in these
+  // cases:
+  // - This is a standalone run. Such a run sets `countsDiscarded`.
+  // - The system did not recover from its faults.
   const countsOverdue = done && (options.countsDiscarded === true || recovery?.kind === "not-recovered");
   const hasAcknowledged = countsLoss && view.operations.some((one) => isUpdate(one) && one.type === "ok");
   const growth =
@@ -368,10 +371,10 @@ function countMismatches({ counted, operations }: RunView): number {
 /**
  * Returns whether a run verified nothing because all of its checks have the verdict `inapplicable`.
  *
- * Invariants are ignored unless they are the only checks, because they hold even in an idle system or a total outage.
+ * Invariants hold even in an idle system or a total outage, so they say little about whether anything was tested. They
+ * are considered only if the run has no other checks.
  *
- * Returns false for a run without checks, and for a run that skipped a check because it deliberately records no
- * history.
+ * Returns false if the run has no checks, or if it skipped a check because it deliberately records no history.
  */
 function hasOnlyInapplicableChecks(all: readonly CheckResult[]): boolean {
   const historyChecks = all.filter(({ name }) => !name.includes("/"));
@@ -416,8 +419,8 @@ function countEntries({ history, observer }: Cluster): Record<EntryType, number>
 }
 
 /**
- * Returns whether a run has a recovery verdict and all of its operations are reads. Consistency checks pass trivially
- * in such a run, so its summary should lead with the recovery verdict instead of those checks.
+ * Returns whether a run has only reads and was analyzed for recovery from its faults. Consistency checks pass trivially
+ * without writes, so the summary of such a run should lead with whether the system recovered.
  */
 function isReadOnlyRecovery(view: RunView, recovery: Recovery | undefined): boolean {
   const { operations } = view;

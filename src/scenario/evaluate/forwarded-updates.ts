@@ -1,6 +1,9 @@
 /**
- * An outbox forwards updates from one store to another. If clients call both stores, each store has its own history,
- * but clients of the second store also observe updates that were sent to the first.
+ * Adds forwarded updates to the history of the store that receives them.
+ *
+ * Each store's history is checked separately. If an outbox forwards updates from store A to store B, clients of B read
+ * values that were written only in A's history. Copying those updates into B's history lets the checkers explain such
+ * reads.
  */
 import { groupBy } from "../../base/index.ts";
 import type { Cluster, NodeId } from "../../runtime/index.ts";
@@ -20,10 +23,12 @@ export interface ForwardedUpdate {
   /** A replica of the store that the update was forwarded to. */
   readonly to: NodeId;
   /**
-   * The client's operation, as it appears in the history of the store that it was forwarded to.
+   * The client's operation, as it appears in the history of the receiving store.
    *
-   * Its outcome in that store is unknown if only some updates are forwarded, or if it is a compare-and-set on a key
-   * with other writers. The operation then has the type `info` (indeterminate) and, as in Jepsen, a new process ID.
+   * It is recorded as indeterminate (type `info` and, as in Jepsen, a new process ID) in two cases:
+   * - Only some updates are forwarded, so this update may never have arrived.
+   * - It is a compare-and-set on a key with other writers, so its comparison may have a different result in the
+   *   receiving store.
    */
   readonly update: Operation;
   /**
@@ -131,8 +136,8 @@ function merge(own: readonly Operation[], added: readonly Operation[]): readonly
 
 interface Route {
   /**
-   * The store that clients read and write when they call the system at the start of this route. It is identified by the
-   * prefix of its keys, such as `orders/` (see `keyNames`).
+   * The store that one system's clients read and write, identified by the store's key prefix, such as `orders/` (see
+   * `keyNames`).
    */
   readonly store: string;
   readonly targets: readonly { readonly store: string; readonly to: NodeId; readonly isMandatory: boolean }[];

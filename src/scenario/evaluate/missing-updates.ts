@@ -23,8 +23,8 @@ export interface StoreTrace {
    */
   readonly updates: readonly Operation[];
   /**
-   * Whether the scenario routes every update of at least one client to this store. If false, any update may
-   * legitimately bypass the store, so none counts as lost.
+   * Whether some client must have all of its updates delivered to this store. If false, any update may legitimately
+   * bypass the store, so no update counts as lost.
    */
   readonly isRequired: boolean;
   /**
@@ -44,13 +44,14 @@ export interface StoreTrace {
    */
   readonly coalesced: ReadonlyMap<number, number>;
   /**
-   * The IDs of the compare-and-sets that a service deliberately did not send to this store. For example, a service
-   * writes to store A and then to this store. If the comparison fails in A, the service skips the second call.
+   * The IDs of compare-and-sets that a service deliberately did not forward, so they do not count as lost. For example,
+   * a service updates a database and then a search index. If the comparison fails in the database, the service skips
+   * the call to the index.
    */
   readonly skipped: ReadonlySet<number>;
   /**
-   * The operations that each related store has executed, with one entry per store. Two stores are related if some
-   * client's updates can reach both. Includes this store.
+   * The operations executed by each store that shares clients with this store, including this store itself. An update
+   * that took effect in one of these stores is expected in this store too.
    */
   readonly related: readonly Receipts[];
 }
@@ -117,12 +118,11 @@ export function traceUpdates(
 }
 
 /**
- * Returns the updates that this store should have applied but never will. The store should have applied an update if:
- * - The update took effect in another store that the same clients can reach, or
- * - The client received an acknowledgment.
- *
- * An acknowledgment alone is not enough for a compare-and-set whose comparison failed, in this store or in a system
- * that was called before it.
+ * Returns the updates that this store should have applied but never will. An update is expected in this store if either
+ * of these holds:
+ * - It took effect in another store that the same clients can reach.
+ * - It was acknowledged to its client. This excludes a compare-and-set whose comparison failed, here or upstream,
+ *   because it had nothing to apply.
  *
  * @param isFinal - Selects the executions of an update that cannot be rolled back. If this store's execution of an
  *   update can still be rolled back, the update is undecided, not missing.
@@ -168,9 +168,9 @@ export function pendingUpdates(
     if (state === undefined) continue;
     for (const update of program.forwarding?.pendingWrites?.(state, cluster.nowUs) ?? []) {
       const { to, sentTo } = update;
-      // In an at-most-once delivery, only the consumer (`sentTo.node`) has the update, so a restart of that consumer
-      // loses it. But keep the update pending while a response from that consumer is in flight, because the response
-      // can make the sender deliver the update again.
+      // With at-most-once delivery, this node has handed the update to a consumer (`sentTo.node`), so the update is
+      // lost if that consumer has restarted since. Still treat the update as pending while a response from the consumer
+      // is in flight. The response could report a failure that makes this node send the update again.
       const isGone =
         sentTo &&
         cluster.nodes[sentTo.node]!.startedUs > sentTo.atUs &&
@@ -228,13 +228,13 @@ function coalescedUpdates(
     .filter(([system]) => writtenStores(system, cluster).includes(store))
     .flatMap(([, own]) => findReplacements(own))
     .reverse();
-  // A cache can replace write A with B, and then B with C, which forms a chain. The chain justifies dropping A if:
-  // - Its last write has reached the store or still can.
-  // - Every write that follows A in the chain was acknowledged after A was invoked, if at all. An earlier
-  //   acknowledgment would mean that an older write overwrote A.
+  // A cache can replace write A with B, and then B with C. Dropping A is legitimate if both of these hold for the chain
+  // B, C:
+  // - The last write, C, has reached the store or still can.
+  // - Neither write is older than A. A write is older if it was acknowledged before A was invoked.
   //
-  // If A has several chains, keep the one that meets the second condition by the widest margin (`firstAcknowledged`).
-  // That chain is the most likely to also justify dropping the writes that A replaced.
+  // `firstAcknowledged` is the history index of the earliest acknowledgment in a chain. If A has several chains, keep
+  // the one with the highest value. That chain is the most likely to also justify dropping the writes that A replaced.
   const chains = new Map<number, { readonly last: number; readonly firstAcknowledged: number }>();
   for (let hasChanged = true; hasChanged;) {
     hasChanged = false;
@@ -254,11 +254,11 @@ function coalescedUpdates(
 }
 
 /**
- * A write-behind cache drops a buffered write when another write of the same key arrives. Returns the ID of each
- * dropped write, paired with the ID of the write that replaced it.
+ * Returns the writes that a write-behind cache dropped from its buffer because a newer write of the same key arrived.
+ * Each pair holds the IDs of the dropped write and its replacement.
  *
- * Omits the cases in which a duplicate of an older write replaced a newer write. For example, A arrives, then B, then A
- * again, which replaces B. B is then lost rather than coalesced.
+ * Writes are ordered by their first arrival. If the arrivals are A, B and a duplicate of A, the cache drops B in favor
+ * of an older write. That is data loss, so the pair is omitted.
  */
 function findReplacements(notes: readonly Note[]): (readonly [dropped: number, kept: number])[] {
   const firstArrival = new Map<number, number>();

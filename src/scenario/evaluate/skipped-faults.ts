@@ -32,15 +32,16 @@ export interface SkippedFault {
  */
 export interface SkippedFaultEntry extends Pick<SkippedFault, "text" | "why"> {
   /**
-   * True if all other faults of the run had no effect either. A repair, such as the `resume` after a `pause`, is not
-   * counted as a separate fault.
+   * True if no fault at all had an effect in this run. Entries that only undo a fault, such as the `resume` after a
+   * `pause`, are ignored.
    */
   readonly areAllMissed: boolean;
 }
 
 /**
- * Returns the entries of the scenario's `faults` list that had no effect when they were injected, in the order in which
- * that first happened. Excludes nemesis faults, which are generated without knowing the cluster's state.
+ * Returns the entries of the scenario's `faults` list that had no effect when they were injected. They are ordered by
+ * the time of each entry's first ineffective injection. Excludes nemesis faults, which are generated without knowing
+ * the cluster's state.
  */
 export function findSkippedFaults(scenario: Scenario, seed: string, cluster: Cluster): SkippedFault[] {
   const { faults } = scenario.document;
@@ -93,12 +94,11 @@ export function findSkippedFaults(scenario: Scenario, seed: string, cluster: Clu
 }
 
 /**
- * Returns a constant-size summary of the ineffective faults of a finished run. The summary names the first entry of the
- * scenario's `faults` that had no effect at all, and says whether the same is true of every fault in the run. Returns
- * undefined if each entry had an effect at least once.
+ * Returns the first entry of the scenario's `faults` list that never had an effect in a finished run, or undefined if
+ * there is none. The result also says whether the run had no effective fault at all.
  *
- * @param skipped - The result of `findSkippedFaults`. It also lists repeating entries that had an effect only some of
- *   the time, which are ignored here.
+ * @param skipped - The result of `findSkippedFaults`. A repeating entry is ignored if any of its repetitions had an
+ *   effect.
  */
 export function firstSkippedEntry(
   cluster: Cluster,

@@ -40,8 +40,9 @@ export function findStalledDeliveries(cluster: Cluster): StalledDeliveries[] {
     const missing = findMissingDeliveries(cluster.nodes[id]!, cluster);
     const { count, sinceUs } = program.forwarding!.undelivered!(nodes[id]!.state, untilUs, missing);
     if (count === 0) continue;
-    // If the node is crashed or paused, find the time at which it stopped. It has delivered nothing since, so the wait
-    // is counted from that time, or from when the oldest message became ready if that is earlier.
+    // Compute how long the node's messages have waited for delivery. The wait normally starts when the oldest message
+    // became ready (`sinceUs`). A crashed or paused node has delivered nothing since it stopped, so for such a node,
+    // use the earlier of the two times.
     const stoppedUs =
       status === "up"
         ? Infinity
@@ -56,11 +57,11 @@ export function findStalledDeliveries(cluster: Cluster): StalledDeliveries[] {
 }
 
 /**
- * Completes each queue's or stream's count of unconfirmed deliveries, which are at-most-once deliveries that got no
- * response.
+ * Returns `discards` with more deliveries counted as `unconfirmed`, which means sent at most once and never answered.
  *
- * The system's own count omits deliveries for which it is still waiting for a response. This function adds those that
- * can never get one, because the message is neither in flight nor held by a consumer.
+ * A queue or stream does not count a delivery while it is still waiting for the response. The simulator can see that
+ * some of those responses will never come, because the message is neither in flight nor held by a consumer. This
+ * function adds those deliveries.
  */
 export function withMissingDeliveries(discards: readonly Discards[], cluster: Cluster): Discards[] {
   const missing = new Map<string, number>();

@@ -19,7 +19,7 @@ export interface Store {
   readonly entrySystems: readonly (string | undefined)[];
   /** The consistency checks that apply to this store if the scenario lists no `checks`. */
   readonly defaultChecks: readonly string[];
-  /** The kind of its clients' workload. */
+  /** The kind of workload that the store's clients run. */
   readonly kind: string;
   /**
    * The nodes that hold the data. If clients call a database directly, these are its replicas. If clients call a
@@ -42,8 +42,8 @@ interface VisibleData<S> {
 }
 
 /**
- * Merges groups of systems that expose the same data, meaning that at least one node stores data for both groups. In
- * the result, each merged group takes the position of its last member.
+ * Merges the entries of `all` that share a storage node. For example, a cache and the database behind it become one
+ * entry, because clients of both see the database's data. A merged entry takes the position of its last member.
  */
 export function mergeOverlapping<S>(all: readonly VisibleData<S>[]): readonly VisibleData<S>[] {
   const joined: (VisibleData<S> | undefined)[] = [];
@@ -71,8 +71,8 @@ export function keyNames(cluster: Nodes): (key: string, node: NodeId) => string 
   const called = Array.from(calledSystems(cluster));
   if (called.length < 2) return (key) => key;
   // Choose a prefix for each system, so that key `x` of the system `orders` becomes `orders/x`. Systems that expose the
-  // same data, such as a cache and the database behind it, must give a key the same name. They all use the name of one
-  // of the systems that clients call, the first in the merged group.
+  // same data, such as a cache and the database behind it, must share a prefix. Group such systems, and name each group
+  // after its first member that clients call.
   const prefixes = new Map<string | undefined, string>();
   const visible = called.map((entrySystem) => ({
     systems: [entrySystem],

@@ -122,9 +122,9 @@ function findFinalLog(
     .map((one) => ({ ...one, common: commonLength(one.log, log) }))
     .filter((one) => one.log.length > one.common);
   const alive = diverged.filter(({ node }) => node.status !== "down");
-  // A diverged replica has entries that the chosen log lacks. Its commit index normally shows whether they are
-  // committed. But a crash erases that index, and the other replicas may never have learned it. So if the replica has
-  // ever crashed, assume that those entries may be committed.
+  // `log` is the expected final log, but each replica in `diverged` has entries that `log` lacks. That is a split brain
+  // if those entries are committed, which the replica's commit index normally shows. A crash erases the commit index,
+  // so if the replica has ever crashed, assume that the entries may be committed.
   const mayBeCommitted = diverged.some(({ node }) =>
     notes.some((note) => note.node === node.id && isCrash(note)),
   );
@@ -141,7 +141,7 @@ function findFinalLog(
 
 /**
  * Returns whether a crashed node would restart if the run continued, because a restart or the end of its crash is still
- * scheduled. Without fencing, the node could then become the leader again.
+ * scheduled. Such a node's log could still prevail, because without fencing the node could become the leader again.
  */
 function mayRestart({ outages }: Node, cluster: Cluster): boolean {
   return scheduledFaults(cluster).some(

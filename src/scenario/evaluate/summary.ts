@@ -84,20 +84,20 @@ interface RunFacts {
   /** The number of acknowledged updates that the store no longer has. Undefined if not counted. */
   readonly lostUpdates?: number | undefined;
   /**
-   * What `lostUpdates` counts:
+   * What the `lostUpdates` field counts. In each case, only acknowledged updates are considered:
    *
-   * - `discarded`: acknowledged updates that the store dropped, even if a later write would have overwritten them (the
-   *   metric `discarded-writes`).
-   * - `updates`: acknowledged updates that are missing from the final state (the metric `lost-updates`).
-   * - `amount`: the total size of those missing updates, rather than their number. Used if a single update can count as
-   *   more than 1, such as adding 5 to a counter or inserting several characters into a text.
+   * - `discarded`: every update that the store dropped, even if a later write would have overwritten it anyway.
+   * - `updates`: the updates that are missing from the final state.
+   * - `amount`: the total size of the updates that are missing from the final state. For example, a lost "add 5" to a
+   *   counter counts as 5.
    */
   readonly lossKind?: "discarded" | "updates" | "amount";
   /** The reason why lost updates cannot be counted, although some updates were acknowledged. */
   readonly whyLossIsUnknown?: string | undefined;
   /**
-   * The number of updates that a queue, stream or cache has yet to deliver. It is 0 if all such updates were
-   * acknowledged in the last second of the run (`MAX_TRANSIT_US`), because that delay is normal.
+   * The number of client updates that are stuck in a queue, stream or cache at the end of the run. A delay of up to one
+   * second (`MAX_TRANSIT_US`) is normal, so this is 0 unless a client got its acknowledgment for some undelivered
+   * update earlier than that.
    */
   readonly undelivered?: number;
   /**
@@ -107,11 +107,15 @@ interface RunFacts {
   readonly skippedChecks?: readonly CheckResult[];
   /** The reason why the run stopped early, or undefined if it finished. */
   readonly stoppedEarly: string | undefined;
-  /** Whether the simulation itself finished. If so, `stoppedEarly` describes why the evaluation of the run stopped. */
+  /**
+   * Distinguishes two ways of stopping early. If true, the simulation ran to its end, but the evaluation of its results
+   * was interrupted. Otherwise, the simulation itself was cut short.
+   */
   readonly isSimulated?: boolean;
   /**
-   * Selects the headline of the summary for a run in which nothing is wrong. If true, the headline is the result of the
-   * checks. If false, it is recovery or availability.
+   * Whether the scenario is mainly about correctness, as opposed to overload or availability. This selects the
+   * summary's headline if nothing is wrong: a passed check such as "Linearizable" if true, and the recovery or
+   * availability result if false.
    */
   readonly isAboutChecks: boolean;
 }
@@ -165,15 +169,16 @@ export function summarizeRun(facts: RunFacts): Summary {
         },
     concludeDiscards(facts),
     concludeUndelivered(facts),
-    // If the run otherwise looks healthy, rank a remaining backlog here, ahead of all good news. If too many requests
-    // failed, the backlog ranks lower, after that finding. A recovery verdict other than `ok` already describes the
-    // backlog.
+    // This list is in order of importance. If the run is otherwise healthy, a remaining backlog is the main news, so it
+    // goes before the positive findings below. In an unhealthy run, it appears further down, or is left to the finding
+    // about recovery.
     isHealthy && (recovery?.status ?? "ok") === "ok" ? backlog : undefined,
     isHealthy ? unconfirmed : undefined,
     concludeSessions(facts),
     checksLead ? checks : undefined,
-    // If the system recovered although a fault is still active, rank duplicate updates above that good news. The fault
-    // can keep causing duplicates, and the recovery verdict ignores them.
+    // Duplicate updates normally come after the recovery finding in this list. Put them first if the system recovered
+    // while a fault is still active. That fault can keep causing duplicates, which "recovered" does not take into
+    // account.
     recovery?.status === "ok" && facts.recovery?.kind === "recovered" && facts.recovery.hasLastingFault
       ? duplicates
       : undefined,
@@ -192,8 +197,9 @@ export function summarizeRun(facts: RunFacts): Summary {
           title: facts.lostUpdates ? "More updates may be lost" : "Number of lost updates unknown",
           detail: facts.whyLossIsUnknown,
         },
-    // Mention a skipped consistency check if the user could otherwise assume that the store's data was verified:
-    // - Nothing else verified the data. The count of lost updates would have done so, but it is not available.
+    // Mention a skipped consistency check if the user might wrongly assume that the store's data was verified. That
+    // applies in either of these cases:
+    // - Lost updates were not counted either, so nothing verified the data.
     // - The same check ran for another store, and could appear to cover this store too.
     concludeChecks(
       (facts.skippedChecks ?? []).filter(
@@ -307,9 +313,9 @@ function concludeChecks(all: readonly CheckResult[]): Conclusion | undefined {
  */
 function strongestPassed(name: string, passed: readonly CheckResult[]): string {
   let strongest = name;
-  // `LEVEL_NAMES` has two lists of consistency models, for single objects and for transactions, each ordered strongest
-  // first. In each list that contains the model, move up to the first model that passed. Only `causal` is in both
-  // lists.
+  // Replace `strongest` with the strongest consistency model of its family that passed. `LEVEL_NAMES` has two families,
+  // single-object and transactional, each ordered strongest first. The model `causal` belongs to both, so both are
+  // searched.
   for (const levels of Object.values(LEVEL_NAMES))
     if (levels.includes(strongest))
       strongest = levels.find((level) => passed.some((check) => check.name === level))!;
@@ -420,8 +426,8 @@ function concludeUnflushed({ discards = [] }: RunFacts): Conclusion | undefined 
 /**
  * Reports deliveries from a queue or stream that never got a successful response, so that their work may be lost.
  *
- * A queue or stream is left out if the answer is already known: its consumers write to a store, and the updates that
- * are missing from that store were counted.
+ * Skips a queue or stream whose consumers write to a store, provided that lost updates were counted. That count already
+ * shows whether any work was lost.
  */
 function concludeUnconfirmed({ discards = [], lostUpdates }: RunFacts): Conclusion | undefined {
   const senders = discards.filter(
@@ -447,9 +453,10 @@ function concludeUndelivered({ undelivered = 0 }: RunFacts): Conclusion | undefi
 }
 
 /**
- * Reports a large backlog at the end of the run. If there is none, reports any messages that have waited unusually long
- * for delivery, however few. Reports nothing if `concludeUndelivered` reports client updates that have yet to reach a
- * store, because that finding takes precedence.
+ * Reports work that is left over at the end of the run. The first case that applies wins:
+ * 1. Client updates have yet to reach a store: returns undefined, because `concludeUndelivered` reports them.
+ * 2. A large backlog remains: reports the backlog.
+ * 3. Some messages have waited unusually long for delivery: reports their number, even if it is small.
  */
 function concludeBacklog({ largeBacklog, undelivered = 0, stalled = [] }: RunFacts): Conclusion | undefined {
   if (undelivered > 0) return undefined;
@@ -466,9 +473,9 @@ function concludeDiscards({ discards = [], lostUpdates, lossKind }: RunFacts): C
   const losing = discards.filter(({ discarded }) => discarded > 0);
   const isFailureOnly = ({ discarded, outcomes, hasStore, consumerGroups }: Discards): boolean =>
     hasStore && consumerGroups === 1 && outcomes.lost === discarded;
-  // A queue or stream counts a message as lost if its consumer times out or crashes. The consumer may have written the
-  // update to the store before that. If the store is missing no update, "lost" would be wrong, so report the messages
-  // as abandoned.
+  // Avoid the word "lost" if no data was lost. A queue or stream counts a message as lost when its consumer times out
+  // or crashes, but the consumer may already have written the update to the store. If the store has every update,
+  // describe such messages as "abandoned without a successful response" instead.
   if (lostUpdates === 0 && lossKind === "discarded" && losing.every(isFailureOnly)) {
     const failed = losing.map(({ name, discarded }): SystemCount => [discarded, `in "${name}"`]);
     const conclusion = concludeCounts(failed, "message", "abandoned without a successful response");
@@ -504,8 +511,8 @@ function concludeRejections({ discards = [] }: RunFacts): Conclusion | undefined
 }
 
 /**
- * Reports a number of messages or updates that was counted per system. The title shows the largest of the counts. They
- * are not summed, because the same message or update can count in several systems.
+ * Builds a finding, such as "5 updates applied more than once", from one count per system. The finding's title shows
+ * the largest count and not the sum, because the same message or update can be counted in several systems.
  */
 function concludeCounts(
   all: readonly SystemCount[],
@@ -517,8 +524,8 @@ function concludeCounts(
   if (counts.length === 0) return undefined;
   const maxCount = counts.reduce((max, [count]) => Math.max(max, count), 0);
   const title = `${isLowerBound || counts.length > 1 ? "At least " : ""}${pluralize(maxCount, noun)} ${outcome}`;
-  // The detail text lists at most `MAX_LISTED` systems. If there are more, sort them by count, so that the list still
-  // includes the largest count, which the finding's title shows.
+  // The detail text has room for only `MAX_LISTED` systems. If there are more, list those with the most messages or
+  // updates first, so that the number in the finding's title also appears in the detail.
   if (counts.length > MAX_LISTED) counts.sort(([a], [b]) => b - a);
   const detail = formatList(
     counts.map(([count, where]) => (counts.length === 1 ? where : `${count} ${where}`)),
@@ -553,16 +560,17 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
       detail,
     };
   const completed = succeeded + failed;
-  // The success rate that selects the status to return: `ok` from 99%, `degraded` from 50%, and `failed` below that. If
-  // unusually many requests are still in flight, they count as unsuccessful here. The percentage shown to the user
-  // always excludes requests in flight.
+  // Compute the success rate that determines the status: `ok` from 99%, `degraded` from 50%, and `failed` below that.
+  // Requests in flight are normally excluded, but count as failures if their share of all requests exceeds
+  // `MAX_NORMAL_IN_FLIGHT`. The percentage shown to the user always excludes them.
   const fraction = succeeded / (hasBacklog ? started : completed);
   // A high success rate can hide a hang, because a client that is blocked on a request sends no further requests that
   // could fail. So withhold the status `ok` if any request is overdue, meaning that it has waited much longer than any
   // similar completed request.
   const mayBeStuck = fraction >= MIN_OK_AVAILABILITY && overdue > 0;
   const isOk = fraction >= MIN_OK_AVAILABILITY && !mayBeStuck;
-  // Requests in flight need not mean overload: the run may just be short relative to the latency.
+  // Many requests can be in flight just because the run is short relative to their latency. If there is no other sign
+  // of trouble, report the status as `unknown` instead of `degraded` or `failed`.
   const isCensored =
     hasBacklog &&
     succeeded / completed >= MIN_OK_AVAILABILITY &&
@@ -590,7 +598,10 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
   return { status, title: `${backlog}; ${title}`, detail };
 }
 
-/** Reports claims that do not hold and expected violations that did not occur. Either prevents a valid verdict. */
+/**
+ * Reports claims that do not hold and expected violations that did not occur. If there are any, the run's overall
+ * verdict cannot be `valid`.
+ */
 function concludeExpectations({ checks, claims, stoppedEarly }: RunFacts): Conclusion[] {
   if (stoppedEarly !== undefined) return [];
   const missing = checks

@@ -8,9 +8,11 @@ export type Value = boolean | number | string | Interval | null | undefined;
 export interface Environment<Target> {
   read(reference: Reference<Target>): Value;
   /**
-   * Called before the operands of an operator, such as `and` or `<`, are evaluated. The returned `Environment` is used
-   * to read those operands and receives the operator's result in `onResult`. This lets the caller keep separate state
-   * for each operator, such as the values that made one comparison false. Default: this object.
+   * Creates a nested `Environment` for one operator, such as `and` or `<`, before its operands are evaluated. The
+   * evaluator reads the operands through the nested environment and then passes the result to its `onResult`. This
+   * allows separate state per operator, such as the values that made one comparison false.
+   *
+   * If this method is omitted, the current environment is used for the operator.
    */
   enter?(operation: Operation<Target>): Environment<Target>;
   /**

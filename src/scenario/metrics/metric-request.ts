@@ -24,7 +24,10 @@ export interface MetricRequest {
   readonly fromUs?: number;
   /** The exclusive end of the time span that the metric covers, in microseconds. */
   readonly toUs?: number;
-  /** The single operation to select among the matching ones, numbered from 1 in order of invocation. */
+  /**
+   * Restricts the metric to a single operation: the nth that the selected clients invoked in the time span, counting
+   * from 1.
+   */
   readonly number?: number;
   /** For a `time-until` metric, the lower end of the range that it waits for. `atMost` is the upper end. */
   readonly atLeast?: number;

@@ -57,9 +57,11 @@ export interface Metric {
   /** Returns the reason why the run does not determine the metric, if any. A claim about the metric is then unknown. */
   whyUnknown?(view: RunView, tally?: Tally): string | undefined;
   /**
-   * Explains a null value that means "the event never occurred", as in "did not happen within 10s". Such a result is
-   * still informative: it makes the condition `< 5s` false rather than unknown. Used only if `whyUnknown` gives no
-   * reason.
+   * For a metric that measures the time until an event, explains a null value that means "the event never occurred", as
+   * in "did not happen within 10s". Used only if `whyUnknown` gives no reason.
+   *
+   * This differs from an unknown value. If no leader was elected within 10s, a claim that the election takes less than
+   * 5s is definitely false.
    */
   whyNone?(view: RunView): string | undefined;
   /**
@@ -76,13 +78,16 @@ export interface Metric {
    */
   readonly readsRecovery?: true;
   /**
-   * Whether the value is only an estimate in a run that records no history (see `fromCounts`). The relative error is at
-   * most 1/128.
+   * Whether the metric becomes approximate when it is computed from counters (`fromCounts`) instead of a history. The
+   * relative error is at most 1/128.
    */
   readonly isEstimated?: boolean;
   /** Whether the metric requires a fully recorded history. */
   readonly needsHistory?: true;
-  /** Whether the metric is computed from periodic `Samples`, so that its span must start and end at sample times. */
+  /**
+   * Whether the metric is computed from periodic `Samples`. If so, the `from` and `to` times of a request for this
+   * metric must be sample times.
+   */
   readonly isSampled?: true;
   /** Whether the metric is the time until a gauge, such as a queue length, reaches a threshold, such as `>= 40`. */
   readonly hasLevel?: true;
@@ -209,8 +214,8 @@ export function partOf(view: RunView, part: Part): RunView {
 }
 
 /**
- * The point in time or time span that a metric, or a function in a scenario's assertions, asks about. `toUs` is
- * exclusive.
+ * The times that a query about a run refers to: an instant, as in `leader(at=3s)`, or a span, as in
+ * `availability from 2s to 6s`. `toUs` is exclusive.
  */
 interface NamedTimes {
   readonly atUs?: number | undefined;
@@ -224,8 +229,9 @@ interface NamedTimes {
  */
 export function whyUnreached({ atUs, fromUs, toUs }: NamedTimes, run: RunView): string | undefined {
   const lastUs = toUs === undefined ? atUs : toUs - 1;
-  // A time counts as reached only once all events at that time have run. Check the event queue too, because an
-  // unfinished run can stop between two events with the same time.
+  // Check whether the run has processed every event up to and including `lastUs`. Comparing with the run's current time
+  // is not enough, because an unfinished run can stop between two events with the same time. The event queue reveals
+  // that case.
   const isPending =
     lastUs !== undefined && (lastUs > run.untilUs || lastUs >= run.cluster.kernel.queue.earliestUs());
   return isPending || (fromUs !== undefined && fromUs >= run.untilUs)

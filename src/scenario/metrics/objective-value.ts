@@ -38,13 +38,12 @@ interface ObjectiveValue {
   /** The metric's value, in the metric's unit. */
   readonly value: number | null;
   /**
-   * The metric's value under optimistic assumptions, whereas `value` uses pessimistic ones. The two differ in how they
-   * treat:
+   * The metric's value under optimistic assumptions, whereas `value` uses pessimistic ones:
    *
-   * - Requests that have not completed. `value` assumes that they never do, and `bestCase` assumes the best outcome
-   *   that is still possible.
-   * - Messages that a queue or stream discarded. The number of requests that they belong to can be uncertain, because
-   *   one request can produce several messages. `value` uses the highest possible number, and `bestCase` the lowest.
+   * - Unfinished requests: `bestCase` assumes the best outcome that is still possible, and `value` assumes that they
+   *   never complete.
+   * - Discarded messages: one request can produce several messages, so the number of affected requests can be
+   *   uncertain. `bestCase` uses the lowest possible number, and `value` the highest.
    */
   readonly bestCase?: number | null;
   /**
@@ -60,8 +59,8 @@ interface ObjectiveValue {
    */
   readonly note?: string;
   /**
-   * Text to show instead of `value` if `value` was not measured, but set to Infinity so that it fails any limit. For
-   * example, a discarded message makes the maximum message age infinite.
+   * An explanation to show instead of `value` when `value` is a penalty of Infinity and not a measurement. For example,
+   * a discarded message makes the maximum message age infinite, so that it fails any limit.
    */
   readonly text?: string;
   /** The reason why the metric cannot be computed from the run. If set, `value` is null. */
@@ -82,9 +81,9 @@ const UNBOUNDED_METRICS: ReadonlySet<string> = new Set([
   "in-flight mean",
 ]);
 /**
- * Matches the metrics that are measured at the clients. A backlog can grow without changing them, for example in a
- * queue that acknowledges messages immediately. `findBacklog` therefore checks whether the backlog affects client
- * requests.
+ * Matches the metrics, other than latencies, that are measured at the clients. `findBacklog` treats these metrics
+ * specially, because a backlog can grow without changing them. For example, a queue acknowledges messages immediately,
+ * however long it is.
  */
 const CLIENT_METRIC =
   /^(availability|error-rate|error-budget|goodput|throughput|request-rate|offered-load|operations(-.+)?)$/;
@@ -98,18 +97,19 @@ function isClientMetric(name: string): boolean {
 }
 
 /**
- * Returns a metric's value for a parameter search, adjusted so that a configuration cannot look better by serving fewer
- * requests:
+ * Returns a metric's value for a parameter search. The value includes penalties, so that a configuration cannot look
+ * better by serving fewer requests:
  *
  * - A request in flight at the end of the run counts with its eventual outcome (see `followUp`).
  * - A request that fails or never completes counts as infinitely slow, as in a latency SLO.
  * - A discarded message counts as infinitely old in `queue-age max` and `message-age max`.
  *
+ * The penalties for failed requests and discarded messages are waived if the search already limits them with a minimum
+ * availability. For a latency, that minimum must cover the same clients. For a message age, it must cover all clients.
+ *
  * Trends at the end of the run, such as a growing backlog, do not affect the value (see `findTransient`).
  *
- * @param bounded - The metrics for which the search's condition sets a minimum, such as `availability > 0.99`. A
- *   minimum availability already limits failures, so it turns off the penalty for failed requests in the latency of the
- *   same clients. A minimum for all clients also turns off the penalty for discarded messages.
+ * @param bounded - The metrics for which the search's condition sets a minimum, as in `availability > 0.99`.
  */
 export function objectiveValue(
   request: MetricRequest,
@@ -140,8 +140,8 @@ export function objectiveValue(
 }
 
 /**
- * Returns the error rate as 1 minus the availability, so that a parameter search treats error rate and availability
- * alike.
+ * Returns the error rate for a parameter search. It is computed as 1 minus the availability from `objectiveValue`, so
+ * that it includes the same penalties for unfinished requests and discarded messages.
  */
 function errorRate(request: MetricRequest, bounded: readonly MetricRequest[], run: RunView): ObjectiveValue {
   const { value, bestCase, ...rest } = objectiveValue({ ...request, name: AVAILABILITY }, bounded, run);
@@ -163,8 +163,9 @@ function worstErrorBudget(bounded: readonly MetricRequest[], run: RunView): Obje
   const { max: discards } = countDiscarded({ name: AVAILABILITY }, run);
   const budgets = groups.map((group) => {
     const request = { name: AVAILABILITY, of: group.nodes.map(({ name }) => name) };
-    // It is not known which client group sent the discarded messages. So compute the availability of `group` twice: the
-    // worst case assumes that the group sent all of them, and the best case assumes that it sent none.
+    // A request counts as failed if a queue or stream discarded its message, but it is not known which client group
+    // sent each such message. So compute the availability of `group` twice: the worst case charges it with all
+    // discarded messages, and the best case with none.
     const [worst, best] = [discards, 0].map((count) =>
       groups.length === 1 ? all : valueOfRequests(request, bounded, run, count),
     );
@@ -173,9 +174,9 @@ function worstErrorBudget(bounded: readonly MetricRequest[], run: RunView): Obje
       best: errorBudgetAt(best!.bestCase ?? best!.value ?? 1, group, run),
     };
   });
-  // The best cases above are too optimistic together, because each group assumes that another group sent the discarded
-  // messages. At least one group must have an availability no higher than that of all clients combined. So compute each
-  // group's budget consumption at that overall availability, and use the smallest as a floor for `bestCase`.
+  // Some client group must have sent the discarded messages, so the best cases above cannot all be true at once. At
+  // least one group is at or below the availability of all clients combined (`overall`). The best case is therefore no
+  // better than the smallest budget consumption that any group would have at that availability.
   const overall = all.bestCase ?? all.value;
   const atLeast = Math.min(...groups.map((group) => errorBudgetAt(overall, group, run)));
   const value = Math.max(...budgets.map(({ worst }) => worst));
@@ -200,9 +201,9 @@ function valueOfRequests(
   const isLatency = isLatencyMetric(request.name);
   const { view, endUs } = followUp(run, request);
 
-  // `view` may come from a copy of the run that continued past the end, with clients still sending. Filter out the
-  // requests that started after the original end. If the run keeps only counters instead of a history, the counters
-  // already omit those requests.
+  // To learn the outcomes of requests in flight, `followUp` may have simulated past the end of the run. Clients kept
+  // sending during that extra time, so exclude the requests that started after the original end. A run without a
+  // history needs no filter, because its counters do not include those requests.
   const started = run.counted === undefined ? { toUs: run.untilUs + 1, ...request } : request;
   const tail = { ...started, name: `${family} p99` };
   const coverage = computeCoverage(tail, view)!;
@@ -229,9 +230,9 @@ function valueOfRequests(
     const completed = { ...coverage, covered: requests - inFlight };
     if (inFlight === 0) return { value, coverage: completed, ...explain() };
     const overdue = countOverdue({ ...viewOf(started, view), whole: { ...view, untilUs: endUs } });
-    // Some requests are still in flight even though the simulation was continued past the end of the run. They may just
-    // be very slow rather than lost. For the best case, let the system finish all pending work, and count how many of
-    // them succeed (`late`).
+    // Compute the highest possible availability (`bestCase`). Some requests are still in flight even after simulating
+    // past the end of the run, but they may be very slow rather than lost. Let the system finish all pending work, and
+    // count how many of them succeed (`late`).
     const late = overdue + unsent === 0 ? 0 : computeCoverage(tail, drain(view))!.covered - covered;
     const blocked = unsent * (1 - late / inFlight);
     const bestCase = (covered - discarded + Math.max(late, inFlight - overdue)) / (requests + blocked);
@@ -260,10 +261,11 @@ function valueOfRequests(
     ),
   };
   if (exceedsUnserved(statistic, covered + censored, lost)) return unbounded;
-  // For the best case, give the lowest plausible latency (`ageMs`) to each request that is unfinished or that a blocked
-  // client never sent:
-  // - If requests are in flight, use the time that all of them have already waited.
-  // - Otherwise, use half the run's duration. A client counts as blocked only if it has waited at least that long (see
+  // Compute the lowest plausible value of the latency statistic (`bestCase`). Each unfinished or unsent request is
+  // assumed to take `ageMs`:
+  // - If requests are in flight, `ageMs` is the time from the end of the metric's time span to the end of the
+  //   simulation. Each of them has already waited at least that long.
+  // - Otherwise, `ageMs` is half the run's duration, the minimum wait for a client to count as blocked (see
   //   `countUnsent`).
   const ageMs =
     (inFlight > 0 ? endUs - Math.min(run.untilUs, request.toUs ?? Infinity) : run.untilUs / 2) / 1000;
@@ -290,9 +292,9 @@ export function findTransient(
 ): string | undefined {
   if (!canChange(request) || value === Infinity) return undefined;
   const { measured, unmeasured } = findBacklog(request, run);
-  // Choose the systems to check for calls that never get a response. If there is a growing backlog that does not affect
-  // the metric (`unmeasured`), leave out queues and streams. Their deliveries may simply be waiting behind that
-  // backlog.
+  // `spentReserve` below looks for resources that are running out, such as slots held by unanswered calls. Select the
+  // systems that it examines. Leave out queues and streams if a backlog is growing harmlessly (`unmeasured`), because
+  // their unanswered deliveries may just be waiting in that backlog.
   const suspects = run.cluster.nodes.filter(
     ({ program }) => unmeasured === undefined || program.forwarding?.isAsync !== true,
   );
@@ -307,10 +309,10 @@ export function findTransient(
 }
 
 /**
- * Describes a backlog that keeps growing. The description is in one of two fields of the result:
+ * Looks for a backlog that keeps growing, and decides whether it matters for the metric in `request`.
  *
- * - `measured`, if the backlog may affect the requested metric
- * - `unmeasured`, if the backlog has had no effect on that metric
+ * @returns `{ measured: description }` if the backlog may affect the metric, `{ unmeasured: description }` if it does
+ *   not so far, or `{}` if no such backlog is found.
  */
 export function findBacklog(
   request: MetricRequest,
@@ -342,8 +344,9 @@ export function costValue(
 ): ObjectiveValue & { readonly bounds?: Bounds | undefined } {
   const objective = objectiveValue(request, [], run);
   if (findTransient(request, objective, run) === undefined) {
-    // Latency and availability values, which are those with request counts (`coverage`), need no uncertainty range. For
-    // them, `objectiveValue` has already simulated the outcomes of the requests that were in flight at the end.
+    // Other metrics get a range below, to allow for the requests that were in flight at the end. Latency and
+    // availability (the values with `coverage`) need no range, because `objectiveValue` has already simulated how those
+    // requests end.
     if (objective.coverage !== undefined || objective.value === Infinity) return objective;
     return whyUnknown(request, run) === undefined
       ? { ...objective, bounds: computeBounds(request, objective.value, run) }
@@ -355,9 +358,9 @@ export function costValue(
 }
 
 /**
- * Returns whether the condition of a parameter search tolerates some discarded messages. That is the case if it
- * requires a minimum availability for all clients over the metric's time span. Each discarded message lowers the
- * availability, so that minimum already caps the number of discards.
+ * Returns whether the condition of a parameter search tolerates some discarded messages, as
+ * `metric(availability) > 0.99` does. Each discarded message lowers availability, so such a minimum already caps their
+ * number. The minimum must apply to all clients and to the same time span as `request`.
  */
 function allowsDiscards(request: MetricRequest, bounded: readonly MetricRequest[]): boolean {
   return bounded.some(
@@ -367,11 +370,11 @@ function allowsDiscards(request: MetricRequest, bounded: readonly MetricRequest[
 }
 
 /**
- * A discarded or rejected message counts as infinitely late, so it violates any limit on a metric such as
- * `message-age max`. Returns the text that explains this to the user.
+ * Returns text for the user that explains why a metric such as `message-age max` is infinite: a message was discarded
+ * or rejected, and so counts as infinitely late.
  *
- * Returns undefined if there is no such message. Also returns undefined if the search's condition explicitly allows
- * some loss, as `metric(availability) > 0.99` does (see `allowsDiscards`).
+ * Returns undefined if no message was discarded or rejected, or if the parameter search allows some loss (see
+ * `allowsDiscards`).
  */
 function describeDiscards(
   request: MetricRequest,
@@ -412,8 +415,9 @@ function countDiscarded(
     const [beforeStart, afterStart] = samplesAround(fromUs, view).map(countAt);
     const [beforeEnd, afterEnd] = samplesAround(toUs, view).map(countAt);
     const final = countAt(Infinity);
-    // Bound the number of discarded messages that were sent during the metric's time span. A message can be discarded
-    // long after it was sent, so the discards counted during the span need two corrections:
+    // Compute a lower and an upper bound for the number of messages that were sent during the metric's time span and
+    // discarded at any time. Start from the discards that occurred during the span, and correct for the delay between
+    // sending and discarding:
     // - Messages pending when the span starts were sent earlier. Subtract them for the lower bound.
     // - Messages pending when the span ends may be discarded later. Add them for the upper bound.
     const pending = ({ unconfirmed, queued }: MessageCounts): number => unconfirmed + queued;
@@ -434,12 +438,12 @@ function countDiscarded(
 }
 
 /**
- * Returns the reason why the number of discarded messages that count against a metric is uncertain, or undefined if
- * that number is exact:
+ * A parameter search penalizes a metric for each request whose message a queue or stream discarded. Returns why the
+ * number of such requests is uncertain, or undefined if it is exact:
  *
- * - `unconfirmed`: It is not known whether a delivered message was processed.
- * - `overlap`: Several discarded messages may come from the same request.
- * - `span`: Some discarded messages may come from requests outside the metric's time span.
+ * - `unconfirmed`: A delivery got no response, so its message may or may not have been processed.
+ * - `overlap`: Several systems or consumer groups discarded messages, which may or may not come from the same requests.
+ * - `span`: The discarded messages may come from requests outside the metric's time span.
  */
 export function findUncertainDiscards(
   request: MetricRequest,
@@ -463,16 +467,19 @@ function brokerDiscards(view: RunView): Discards[] {
 
 interface MessageCounts {
   /**
-   * The number of discarded messages. With several consumer groups, `total` is the sum over the groups, and `distinct`
-   * is the maximum. For example, if two groups lost 3 and 5 messages, `total` is 8 and `distinct` is 5.
+   * Two counts of discarded messages, which differ only with several consumer groups. If two groups lost 3 and 5
+   * messages, `total` is the sum, 8. The groups may have lost the same messages, so only 5 are certain to be different,
+   * and `distinct` is 5.
    */
   total: number;
   distinct: number;
   unconfirmed: number;
   /**
-   * The number of messages that the queue or stream may still discard. Besides the messages that it holds, this
-   * includes those that may still reach it: client requests in flight, and requests that upstream systems have queued
-   * or are processing.
+   * The number of messages whose outcome is still open, so that they could be discarded later in the run. This
+   * includes:
+   * - Messages in the queue or stream.
+   * - Client requests in flight toward it.
+   * - Requests that upstream systems have queued or are processing.
    */
   queued: number;
 }
@@ -501,9 +508,9 @@ function countMessages(system: string, timeUs: number, { cluster, untilUs }: Run
   const feeding = new Set<string | undefined>(
     Array.from(isEnd ? [] : groups).filter((group) => canReach(group, system, cluster)),
   );
-  // A write-behind cache or an outbox in front of this queue or stream can hold writes that will reach it later. The
-  // samples do not show how many. So if there is such a system, treat the number of messages that may still arrive
-  // (`queued`) as unlimited.
+  // `counts.queued` must include every upstream write that could still reach this queue or stream. A write-behind cache
+  // or an outbox holds such writes, but the samples do not show how many. If there is one upstream, use Infinity as the
+  // upper bound.
   const holdsWrites = ({ program, spec }: Node): boolean =>
     !program.forwarding?.isAsync &&
     (program.forwarding?.defersWrites?.(spec.options) ?? program.forwarding?.undelivered !== undefined);
@@ -518,7 +525,8 @@ function countMessages(system: string, timeUs: number, { cluster, untilUs }: Run
     const { outcome, role } = node.program.metrics?.measures?.[name] ?? {};
     const valueOf = (): number =>
       isEnd ? measureAt(node, name, untilUs) : valueAt(taken, samples - 1)!.before[column]!;
-    // A queue's backlog excludes messages whose `deliveryDelay` has not elapsed.
+    // Select the gauge that counts all waiting messages. For a queue or stream, use `queue-length` instead of the gauge
+    // with the role `backlog`, which excludes messages whose `deliveryDelay` has not elapsed.
     const isWaiting = node.program.forwarding?.isAsync ? name === "queue-length" : role === "backlog";
     if (feeding.has(node.spec.group) && (isWaiting || role === "in-flight")) counts.queued += valueOf();
     if ((node.spec.group ?? node.name) !== system || outcome === "rejected") return;
@@ -532,8 +540,9 @@ function countMessages(system: string, timeUs: number, { cluster, untilUs }: Run
  * Estimates how many more requests closed-loop clients would have sent in the metric's time span if they had not been
  * blocked (coordinated omission). A client counts as blocked in these cases:
  *
- * - Its request never completes.
- * - For latency metrics only: its request started in the first half of the run and was still in flight at the end.
+ * - Its request is still in flight even after `followUp` has simulated past the end of the run.
+ * - For latency metrics only: its request was in flight for the entire second half of the run, even if it completed
+ *   after the end.
  */
 function countUnsent(request: MetricRequest, isLatency: boolean, run: RunView): number {
   const { of, fromUs = 0, toUs = Infinity } = request;

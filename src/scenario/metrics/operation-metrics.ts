@@ -243,8 +243,9 @@ function latencyMetric(f: string | undefined, statistic: string): Metric {
       if (value === null || inFlight === 0) return undefined;
       if (isCensored(coverage)) {
         const { fraction = 1 } = STATISTICS[statistic]!;
-        // `rank` is the percentile's position among the successful and in-flight requests, sorted by latency. Subtract
-        // 1e-9 so that floating-point error cannot push it past the slowest successful request.
+        // For the upper bound, assume that the in-flight requests are slower than all successful ones. `rank` is the
+        // percentile's position in that order, and the bound is infinite if it exceeds the number of successful
+        // requests. Subtract 1e-9 so that a rank of exactly that number stays finite despite floating-point error.
         const rank = Math.max(0, fraction * (covered + inFlight) - 1e-9);
         return inFlightBounds(value, rank > covered ? Infinity : quantileMs(rank / covered, view, tally));
       }
@@ -286,8 +287,9 @@ function withOverdue(coverage: Coverage, view: RunView, f?: string): Coverage {
 /**
  * Returns lower and upper bounds for a component of the mean latency, such as `queue-time`.
  *
- * The lower bound is the measured value, which omits the requests still in flight at the end. The upper bound assumes
- * that the unusually slow ones among those requests spent all of their time in this component.
+ * The lower bound is the measured value, which omits the requests still in flight at the end. The upper bound adds the
+ * in-flight requests that have already taken longer than any successful request. It attributes their whole wait to this
+ * component.
  */
 function latencyPartBounds(value: number | null, view: RunView, tally?: Tally): Bounds | undefined {
   const coverage = latencyCoverage(view, tally);
@@ -298,8 +300,9 @@ function latencyPartBounds(value: number | null, view: RunView, tally?: Tally): 
     tally === undefined
       ? (summarize(latenciesMs(view, undefined), "max") ?? 0)
       : tally.requests.latency.max / 1000;
-  // For the upper bound, add up the ages of the in-flight requests that are already slower than the slowest successful
-  // request. Treat younger in-flight requests as average requests, which add nothing to the mean.
+  // Sum the time that the slow in-flight requests have waited so far. A request is slow if it is already older than the
+  // longest successful request took. Spread over all requests, this sum is the amount by which the mean could rise.
+  // Other in-flight requests are assumed to be average.
   const excessMs = inFlightAgesMs(inFlight, view, tally).reduce(
     (sum, ageMs) => sum + (ageMs > maxMs ? ageMs : 0),
     0,

@@ -33,7 +33,10 @@ export function countOverdue(view: RunView, f?: string): number {
   }, 0);
 }
 
-/** The minimum duration and number of failed requests for an outage at the end of a run to be reported. */
+/**
+ * An outage at the end of a run is reported only if it has lasted at least `MIN_OUTAGE_US` and at least
+ * `MIN_OUTAGE_FAILURES` requests have failed during it.
+ */
 const MIN_OUTAGE_US = 5_000_000;
 const MIN_OUTAGE_FAILURES = 20;
 
@@ -83,8 +86,9 @@ export function inFlightStarts(byStart: RequestSeries["byStart"], fromUs: number
  */
 export function exceedsUnserved(statistic: string, served: number, unserved: number): boolean {
   const fraction = STATISTICS[statistic]?.fraction ?? 1 - MAX_UNSERVED;
-  // A percentile is infinite if its rank falls beyond the served requests. With 99 of 100 requests served, the rank of
-  // p99 is exactly 99, so p99 is finite. Subtract 1e-9 so that floating-point error cannot tip such a case.
+  // Unserved requests count as infinitely slow, so a percentile is infinite if its rank exceeds the number of served
+  // requests. With 99 of 100 requests served, the rank of p99 is exactly 99, so p99 is finite. Subtract 1e-9 so that
+  // floating-point error cannot raise that rank above 99.
   return served === 0 || fraction * (served + unserved) - 1e-9 > served;
 }
 
@@ -98,8 +102,8 @@ function seriesOf({ cluster, clients }: RunView, f: string | undefined): Request
 /**
  * Explains why a metric such as availability is unknown: too many requests may still succeed or fail.
  *
- * Returns undefined if there are no more such requests than failures. The measured failure count is then off by at most
- * a factor of 2, which is considered accurate enough.
+ * Returns undefined if `undecided` is at most `failed`. Even if every undecided request failed, the number of failures
+ * would at most double, which is considered accurate enough.
  *
  * @param undecided - The number of requests that have been in flight unusually long at the end of the run.
  * @param failed - The number of requests that have failed.

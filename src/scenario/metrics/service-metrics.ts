@@ -341,7 +341,10 @@ export function counterMetric(name: string, measure: string, description: string
   };
 }
 
-/** Warns that a count of arriving requests leaves out those at the selected caches, which do not report them. */
+/**
+ * Returns a warning for the `requests-retried` metric if the selected nodes include a cache. Caches do not count the
+ * retries that they receive, so the metric can be too low.
+ */
 function noteUncountedCaches(view: RunView): string {
   const hasCache = view.cluster.nodes.some(
     ({ id, program }) => program.forwarding?.isProxy === true && view.replicas?.has(id) !== false,

@@ -22,9 +22,10 @@ export function skippedFaultReasons(cluster: Cluster): Map<number, string> {
     );
     return { id, clients, isSame };
   });
-  // Find the `load` faults that do nothing because they set the rate that the clients already have. Such a fault does
-  // have an effect if another `load` fault changes the rate of the same clients, because it can restore the original
-  // rate.
+  // Find the `load` faults that do nothing. A fault does nothing if both of these hold:
+  // - It sets the rate that the clients were configured with.
+  // - No other `load` fault changes the rate of those clients. If one did, this fault could restore the configured
+  //   rate.
   const changed = new Set(loads.flatMap(({ clients, isSame }) => (isSame ? [] : clients)));
   const same = new Set(
     loads.filter(({ clients }) => !clients.some((one) => changed.has(one))).map(({ id }) => id),

@@ -72,8 +72,8 @@ export const sloMetrics: readonly Metric[] = [
       return `counted from the fault at ${formatInstant(found.triggerUs)}, not from an earlier fault or load change; ${rates}`;
     },
     ...rightCensored((view) => {
-      // If the alert has not fired yet, report a lower bound on the time to detect. It is not known which fault will
-      // trigger the alert, so measure from the start of the last fault, which gives the shortest time.
+      // If the alert has not fired yet, report a lower bound on the time from the fault to the alert. Any of the faults
+      // could still trigger the alert, so count from the start of the last fault, which gives the shortest time.
       const last = faultsOf(view).at(-1);
       const sampledUs = valuesOf(view.cluster.samples.taken).at(-1)?.timeUs;
       const isAwaited = groupsOf(view.cluster).length > 0 && detectionOf(name, view) === undefined;
@@ -99,11 +99,10 @@ export const sloMetrics: readonly Metric[] = [
 
 interface Detection {
   /**
-   * The time to detect: from the start of the fault that caused the alert until the alert fires. A negative value means
-   * that no fault caused the alert:
+   * The time from the start of the fault that caused the alert until the alert fires. Negative if no fault caused it:
    *
-   * - A finite value: the alert was already firing when the first fault started.
-   * - -Infinity: the alert also fires in a run without faults.
+   * - -Infinity if the alert also fires in a run without faults.
+   * - Any other negative number if the alert was already firing when the first fault started.
    */
   readonly delayUs: number;
   /** The time at which the alert fires. */
@@ -143,20 +142,20 @@ function findDetection(alertName: string, view: RunView): Detection | Stop | und
   const uncaused = { delayUs: -Infinity, atUs, triggerUs: Infinity };
   if (faults.length === 0) return uncaused;
   const startsUs = Array.from(new Set(faults.map(({ fromUs }) => fromUs))).filter((us) => us < atUs);
-  // Use binary search to find the shortest prefix of the faults that makes the burn-rate alert fire in a rerun. `low`
-  // and `high` are indexes into `startsUs` of the last fault to keep, and -1 keeps none. The full list is known to fire
+  // Use binary search to find the shortest prefix of the faults that makes the burn-rate alert fire in a rerun. Index i
+  // stands for keeping the faults that start by `startsUs[i]`, and -1 for keeping none. The full list is known to fire
   // the alert, because the original run did.
   let [low, high] = [-1, startsUs.length - 1];
   while (low < high) {
     const middle = (low + high) >> 1;
     const startUs = startsUs[Math.max(0, middle)]!;
-    // Rerun with only the faults up to `startUs`, and allow twice the original time for the alert to fire. For example,
-    // if the fault starts at 10s and the alert fired at 14s, run until 18s. Without this margin, a later fault that
-    // only slightly sped up the alert would be reported as its cause.
+    // Give the rerun twice the original time to fire the alert. For example, if a fault starts at 10s and the alert
+    // fired at 14s, run until 18s. That fault alone might fire the alert at 15s. A rerun that stopped at 14s would miss
+    // this, and blame a later fault that only sped up the alert.
     const untilUs = startUs + 2 * (atUs - startUs);
-    // To test whether the faults up to `startUs` are enough to fire the alert, rerun without any later fault. Also
-    // remove faults that did nothing in the original run or were scheduled after its end. The rerun differs from the
-    // original and may be longer, so they could take effect in it.
+    // Test whether the faults up to `startUs` are enough to fire the alert, by rerunning without any later fault. The
+    // rerun takes a different course and may last longer. So remove even the later faults that had no effect in the
+    // original run, and those scheduled after its end.
     const later = disturbancesOf(cluster, view.untilUs).filter(
       ({ fromUs }) => middle < 0 || fromUs > startUs,
     );
@@ -216,9 +215,9 @@ function whyBudgetIsUnknown(view: RunView): string | undefined {
     .map((group) => {
       const clients = new Set(group.nodes.map(({ id }) => id));
       const undecided = isCensored(group) ? group.inFlight : countOverdue({ ...view, clients });
-      // The metric is the value of the worst client group, so a group's in-flight requests matter only if their failure
-      // could change that value substantially. Compare them with the number of failures that this group would need to
-      // match the worst burn rate.
+      // The `error-budget` metric reports only the worst client group. So a group's in-flight requests matter only if
+      // there are enough of them to change that result by failing. As a yardstick, use the number of failures that this
+      // group would have at the worst group's burn rate.
       return describeUndecided(undecided, Math.round(burnRate * (1 - group.slo) * group.covered));
     })
     .find((why) => why !== undefined);
@@ -242,9 +241,9 @@ function describePriorRates({ cluster }: RunView, atUs = Infinity): string {
 }
 
 /**
- * Returns the fraction of its monthly error budget that a client group uses up if it sends `requests` requests with the
- * given availability. The month ends when the run ends. Requests in the part of the month before the run are assumed to
- * have succeeded.
+ * Returns the fraction of a client group's monthly error budget that is used up by `requests` requests at the given
+ * availability. The month ends when the run ends. All requests in the month before the run began are assumed to have
+ * succeeded.
  */
 export function errorBudgetAt(
   availability: number,
@@ -258,9 +257,11 @@ export function errorBudgetAt(
 }
 
 /**
- * Returns the request rate, per microsecond, that a group is assumed to have had in the part of the SLO window that
- * precedes the simulation. Unless the scenario sets that rate, it is estimated from the group's load, using what is
- * known by `atUs`.
+ * Returns the request rate, per microsecond, that a client group is assumed to have had before the run. The rate is
+ * needed because SLO windows reach back before time 0.
+ *
+ * The scenario can set it with `priorRate`. Otherwise, it is estimated from the group's load, ignoring requests that
+ * complete after `atUs`.
  */
 function priorRateAt(cluster: Cluster, group: Group, atUs: number): number {
   const completions = completionsOf(cluster, group);

@@ -78,10 +78,10 @@ export function migrateScenario(yaml: YamlText): Result<Migration, readonly Inpu
 
 /**
  * Converts the path and value of a setting, such as `services.api.slots=4`, from version 1 of the scenario format to
- * version 2. Version 2 settings are returned unchanged.
+ * version 2. A setting that is already in version 2 is returned unchanged.
  *
- * Metric names and claim expressions are left as they are. The setting may already be in version 2, and converting it
- * could then change its meaning: version 1's `throughput` becomes `goodput`, but version 2 has its own `throughput`.
+ * Metric names and claim expressions are never converted, because there is no way to tell which version they use. For
+ * example, `throughput` is valid in both versions, but only version 1's `throughput` means `goodput`.
  *
  * @param data - The scenario as plain data, in either version.
  */
@@ -121,8 +121,10 @@ export function explainOldNames(errors: readonly InputError[], { text, file }: Y
 }
 
 /**
- * Restores `throughput` in a rename suggestion for a version 2 scenario. The version 1 conversion turns `throughput`
- * into `goodput`, but `throughput` is also a valid version 2 metric, so it must not be reported as renamed.
+ * Undoes the rename of `throughput` to `goodput` in `converted`, the converted form of the text `old`.
+ *
+ * To find outdated names in a version 2 scenario, `explainOldNames` runs the version 1 conversion and reports what
+ * changed. But `throughput` is also a valid version 2 metric, so it must not be reported.
  */
 function keepThroughput(old: string, converted: string): string {
   const written = old.match(/\b(?:throughput|goodput)\b/g) ?? [];
@@ -257,8 +259,8 @@ function visitParam(param: unknown, pass: Pass): void {
   const values = lists.flatMap((list) => (isSeq(list) ? list.items : []));
   const old = String(path.value);
   const sample = valueAtPath(data, parsePath(old) ?? []) ?? plainValue(values[0], pass.yaml) ?? "50%";
-  // `old` is always a path in the scenario, but `resolveSetting` also accepts parameter names. Pass it a scenario
-  // without `params`, so that it cannot mistake the path for a parameter of the same name.
+  // Convert the scenario path that this parameter controls. `resolveSetting` would first try the path as a parameter
+  // name, and could match a parameter with the same spelling. Hide the `params` section to prevent that.
   const setting = resolveSetting(old, sample, withValueAt(data, ["params"], {}));
   replaceScalar(path, setting.path, pass);
   for (const value of values) visitSettingValue(value, setting.rule, pass);

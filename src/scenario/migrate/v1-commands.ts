@@ -57,7 +57,10 @@ const FLAGS: Readonly<Record<string, FlagAliases>> = {
   threshold: { ...TIME, ...RUNS, "--until": "--condition", "--share": "--probability" },
 };
 
-/** Converts the value of a flag that names metrics or gauges, by the flag's current name. */
+/**
+ * Maps each flag whose value contains metric or gauge names to the function that converts that value. The keys are the
+ * current flag names.
+ */
 const VALUES = new Map([
   ["--metric", migrateMetricName],
   ["--condition", migrateExpression],

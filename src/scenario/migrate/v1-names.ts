@@ -108,7 +108,10 @@ const CHECKS: ReadonlyMap<string, string> = new Map(
   }),
 );
 
-/** A word of a metric request. Inside `metric(…)`, words may be quoted, and arguments such as `, from=2s` may follow. */
+/**
+ * Matches one token of a metric specification, such as `latency p99 of c1`. Quotes are skipped, and `,` and `=` end a
+ * token. This lets the pattern also handle the form used in expressions, such as `metric("latency p99", from=2s)`.
+ */
 const WORD = /[^\s"',=]+(?:\s*=)?|[,=]/g;
 const ENDS_METRIC_NAME = /^(?:of|from|to|number|,|.*=)$/s;
 
@@ -166,8 +169,10 @@ export function migrateExpression(text: string): string {
 }
 
 /**
- * Converts the query string of a link to a sweep. Current links have `lightcone=2` and are returned unchanged, because
- * `throughput` has another meaning in them.
+ * Converts the version 1 metric and check names in the query string of a sweep URL to version 2.
+ *
+ * A URL with `lightcone=2` is already current and is returned unchanged. Converting it would wrongly rename the version
+ * 2 metric `throughput` to `goodput`.
  */
 export function migrateSweepQuery(
   query: readonly (readonly [name: string, value: string])[],

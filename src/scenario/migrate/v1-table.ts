@@ -15,17 +15,17 @@ export interface Rule {
   /** Rewrites a check name, which is a scalar or the only key of a map. */
   readonly check?: (text: string) => string;
   /**
-   * Rewrites a metric or an expression. Must not run twice on the same text, because `throughput` has a different
-   * meaning in version 2.
+   * Converts a metric name or an expression. Call it only on version 1 text. It renames `throughput` to `goodput`,
+   * which is wrong in version 2, where `throughput` is a different metric.
    */
   readonly text?: (text: string) => string;
   /**
-   * Marks a map that holds values for other places in the scenario. Each value is converted to version 2 by the rule
-   * for the path that it sets.
+   * Marks a map that overrides settings by path. Each of its values is converted by the rule for the setting that it
+   * overrides.
    *
    * - `param`: a parameter definition. In `{ path: network.loss, choices: [0, 0.1] }`, the choices are converted like
    *   values of `network.loss`.
-   * - `settings`: a map from paths or parameter names to values, such as the overrides in a claim's `with`.
+   * - `settings`: a map from paths or parameter names to values, such as a claim's `with: { network.loss: 0.1 }`.
    */
   readonly kind?: "param" | "settings";
   /** Chooses the rule for a map by its contents. `get` returns the value of one of its keys. */

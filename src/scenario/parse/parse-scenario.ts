@@ -67,8 +67,10 @@ export function parseScenario(
 /**
  * Converts the text of a version 1 scenario to version 2, preserving its comments and layout.
  *
- * @returns The new text, undefined if the scenario is already version 2, or errors if the scenario, a claim's settings
- *   or a parameter's choice would be invalid.
+ * Fails if the converted scenario is invalid, either as written or with one of its predefined overrides applied. Those
+ * are each claim's `with` settings and each value in a parameter's `choices`.
+ *
+ * @returns The new text, or undefined if the scenario is already version 2.
  */
 export function migrateSource(
   source: string | Uint8Array,
@@ -79,9 +81,10 @@ export function migrateSource(
   const { text, variantClaims, params } = parsed.value;
   const original = readYaml(source, file);
   if (original.ok && original.value.text === text) return ok(undefined);
-  // How a key is renamed in format version 2 can depend on another value, such as the system's `program`. A claim's
-  // overrides (`with`) or a parameter choice can change that value and make the renamed key invalid. So validate the
-  // converted scenario with each claim's overrides and each parameter choice.
+  // A key's new name can depend on another setting. For example, `room` becomes `maxInFlight` for a service but
+  // `maxLength` for a queue. An override of `program` can therefore make the new name invalid. So validate the
+  // converted scenario with each override that it defines: each claim's `with` settings, and each value in a
+  // parameter's `choices`.
   const variants = [
     ...variantClaims.map(({ set }) => set),
     ...params.flatMap(({ name, choices = [] }) => choices.map((choice) => [[name, choice] as const])),

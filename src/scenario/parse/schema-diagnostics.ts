@@ -178,7 +178,10 @@ function misplacedKeyHint(path: Path, data: unknown): string | undefined {
   return nearest === undefined ? undefined : `"${nearest}" belongs in "${parentByKey.get(nearest)}"`;
 }
 
-/** Names the programs that have this option, such as `single-node` for `cdc` on a service. */
+/**
+ * Returns a hint if the unknown key is an option of other programs. For example, if the user sets `cdc` on a service,
+ * the hint says that `cdc` is an option of the `single-node` program.
+ */
 function otherProgramHint(path: Path): string | undefined {
   const key = String(path.at(-1));
   // Give this hint only if the unknown key is a top-level option of a system, not a key nested inside an option such as

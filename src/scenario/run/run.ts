@@ -114,8 +114,8 @@ export interface RunResult {
   /**
    * For each metric whose value is null, the reason, if known.
    *
-   * Unfinished runs and parameter searches report only one kind of reason: the metric refers to a time that the run did
-   * not reach.
+   * If the run is unfinished or is part of a parameter search, a metric is listed only if it refers to a time that the
+   * run did not reach.
    */
   readonly whyUnknown?: Readonly<Record<string, string>>;
   /** Caveats by metric, such as an assumption behind the value. */
@@ -126,11 +126,13 @@ export interface RunResult {
    */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
   /**
-   * Bounds for each metric whose exact value the run does not determine. For example, if no leader has been elected
-   * after 5s, `time-to-leader` is null in `metrics` and has the bounds [5000, Infinity].
+   * Bounds for each metric whose exact value the run does not determine, in the metric's unit. For example, if no
+   * leader has been elected after 5s, `time-to-leader` is null in `metrics` and has the bounds [5000, Infinity] in
+   * milliseconds.
    *
-   * Latency and availability metrics report their uncounted requests in `coverage` instead. They get bounds only in a
-   * parameter search, where leaving requests unserved must not improve a result.
+   * Latency and availability metrics usually have no bounds, and report the requests that they leave out in `coverage`.
+   * In a parameter search, they get bounds that account for those requests. Otherwise, the search could favor a setting
+   * that looks fast only because its slow requests never finish.
    */
   readonly metricBounds?: Readonly<Record<string, readonly [low: number, high: number]>>;
   /**
@@ -195,9 +197,10 @@ export function createRun(scenario: Scenario, options: RunOptions = {}): Run {
 }
 
 /**
- * Returns the recording options for running a scenario once and reporting every field of its `RunResult`. Time series
- * for charts are not part of that result and only the web app shows them, so they are not recorded where that can be
- * avoided.
+ * Returns the recording options for a caller that needs a complete `RunResult` but draws no charts.
+ *
+ * If the scenario sets `run.record: metrics`, the options skip the time series that only the web app's charts use, but
+ * keep the recovery analysis. Otherwise, the defaults apply.
  */
 export function singleRunRecording({ document }: Scenario): Pick<RunOptions, "record" | "analyzesRecovery"> {
   return document.run.record === "metrics" ? { record: "least", analyzesRecovery: true } : {};

@@ -119,7 +119,7 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   disconnect: ["cut"],
   duration: ["for", "until"],
   length: ["until"],
-  // Terms for metric names.
+  // Metric names that users may know from other tools, such as `mttr` for `recovery-time`.
   tps: ["throughput"],
   successrate: ["availability"],
   failurerate: ["error-rate"],

@@ -194,7 +194,10 @@ function clusterForm([program, { options }]: [string, Registries["programs"][str
   });
 }
 
-/** Returns the schema of a `services` entry whose options are written next to `replicas`. */
+/**
+ * Returns the schema of a `services` entry whose program options are written directly in the entry, as in
+ * `{ replicas: 3, concurrency: 4 }`, instead of under an `options` key.
+ */
 function serviceForm([program, { options }]: [string, Registries["programs"][string]]) {
   const { nodes: _, ...common } = commonCluster;
   const literal = z.literal(program);

@@ -30,7 +30,8 @@ import { formatFlowYaml } from "../edit/flow-text.ts";
  * Applies `--set` overrides to a scenario in order. This happens before validation, so the new values are validated
  * like those in the file.
  *
- * Returns an error if an override names neither a parameter nor a path that the scenario has or the schema allows.
+ * Each override must name a parameter, a path that exists in the scenario, or a path that the schema allows. Any other
+ * name is an error.
  *
  * A mistake in the scenario file can make a valid override look invalid. So if the file has errors of its own, failed
  * overrides are skipped instead, and validation reports the errors in the file.
@@ -59,8 +60,11 @@ export function applySettings(
 }
 
 /**
- * Returns whether the scenario has errors that the settings did not cause: an invalid section that no setting changed,
- * or a parameter with an unknown path.
+ * Returns whether the scenario file has errors of its own, as opposed to errors caused by `--set` overrides
+ * (`settings`). It does in either case:
+ *
+ * - A top-level section that no override touched is invalid.
+ * - An entry in `params` refers to a scenario path that does not exist in the file or the schema.
  */
 function hasOwnErrors(data: unknown, settings: readonly Setting[]): boolean {
   const { sections } = scenarioFormat();

@@ -71,9 +71,11 @@ export function findSettingConflicts(
 }
 
 /**
- * Warns if the CLI command will overwrite part of a `--set` value. For example, the user passes `--set workload={…}`
- * with a `rate`, but the command sets the rate itself (see `LaterSettings.reserved`). This is not an error, because the
- * map may need that key to pass validation.
+ * Returns a warning for each part of a `--set` value that the subcommand being run will overwrite (see
+ * `LaterSettings.reserved`).
+ *
+ * For example, the user passes `--set workload={…}` with a `rate`, but the subcommand chooses the rate itself. This is
+ * only a warning, because the workload may need a `rate` to pass validation.
  */
 export function findIgnoredParts({ text, set }: Source, { reserved = {} }: LaterSettings): string[] {
   const data = set.length === 0 ? undefined : dataOf(text);
@@ -134,7 +136,10 @@ function replaces(later: Path, earlier: Path, text: string): boolean {
   return true;
 }
 
-/** Returns whether the YAML `text` that is set at `path` has a value at `inner`. */
+/**
+ * Returns whether the override `path=text` writes a value at the path `inner`. Both paths start at the root of the
+ * scenario. For example, `workload={ rate: 10/s }` writes `workload.rate`.
+ */
 function contains(path: Path, text: string, inner: Path): boolean {
   if (!overlaps(path, inner)) return false;
   let value = parseSettingValue(text);

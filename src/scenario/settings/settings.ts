@@ -39,9 +39,9 @@ export function isKnownPath(yaml: Pick<ScenarioData, "data">, path: Path): boole
 }
 
 /**
- * Returns whether the path leads into a system or client group that the scenario does not define. `--set` can add a
- * system with `services.db={…}`, but not key by key with `services.db.replicas=3`. So such a path indicates a
- * misspelled name.
+ * Returns whether a `--set` path points inside a system or client group that the scenario does not define, such as
+ * `services.db.replicas` when there is no `db`. The name is then taken to be a typo. A new system can be added only as
+ * a whole, with `services.db={…}`.
  */
 function isPartOfUnknownSystem(yaml: Pick<ScenarioData, "data">, path: Path): boolean {
   const [section] = path;
@@ -138,8 +138,8 @@ function systemPaths(data: unknown): string[] {
 }
 
 /**
- * Returns the path of each key in the scenario's faults, such as `faults[0].at`. `settablePaths` includes these paths
- * but leaves out the items of other lists, which users override less often.
+ * Returns the path of each key in the scenario's faults, such as `faults[0].at`, to suggest for `--set`. `faults` is
+ * the only list whose items are suggested, because users override the others less often.
  */
 function faultPaths(data: unknown): string[] {
   const faults = isRecord(data) ? data["faults"] : undefined;

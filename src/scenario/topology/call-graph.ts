@@ -97,7 +97,10 @@ export function canReach(from: string, to: string, { nodes }: Nodes): boolean {
   );
 }
 
-/** Returns the replicas of a system, plus those of each downstream system that all of its writes are forwarded to. */
+/**
+ * Returns the replicas that every write sent to the system `group` reaches. These are the system's own replicas, plus
+ * those of the downstream systems that writes are always forwarded to.
+ */
 export function reachedByEveryWrite(group: string | undefined, { nodes }: Nodes): ReadonlySet<Node> {
   const isMandatory = ({ only, probability = 1 }: SystemCall): boolean =>
     only !== "reads" && probability === 1;

@@ -10,7 +10,7 @@ import { Topology, type Edge } from "../warnings/topology.ts";
 /** A behavior that recurs with its own period. */
 interface Cycle {
   readonly description: string;
-  /** The mean time between two occurrences of the behavior. */
+  /** The mean length of one cycle, such as the time from one pause to the next. */
   readonly periodUs: number;
 }
 
@@ -21,8 +21,8 @@ interface DeclaredCycle extends Cycle {
    */
   readonly path: Path;
   /**
-   * Whether the behavior can first occur before a full period has passed, as with pauses at random intervals or a cache
-   * entry that is refreshed before its TTL.
+   * Whether the first pause or expiration can come sooner than `periodUs`. For example, pauses may occur at random
+   * intervals, or a cache entry may be refreshed before its TTL.
    */
   readonly mayActEarly: boolean;
 }
@@ -59,15 +59,18 @@ interface Source {
  */
 const MIN_CYCLES = 10;
 /**
- * The longest repeating pattern to look for between two periodic event streams, measured in events of the slower
- * stream. For example, streams at 2/s and 3/s line up once a second, so their pattern is 2 events long. In longer
- * patterns, the slower events fall almost evenly between the faster ones, so the phase hardly matters.
+ * Two periodic event streams can repeat the same relative timing over and over, and the amount of queueing then depends
+ * on their phase. For example, streams at 2/s and 3/s line up once a second, which is every 2 events of the slower
+ * stream.
+ *
+ * This is the longest such pattern to look for, in events of the slower stream. In a longer pattern, the events meet at
+ * many different offsets, so the phase has little effect on queueing.
  */
 const MAX_PATTERN_EVENTS = 10;
 /**
- * How slowly two periodic event streams must drift in and out of phase for the drift to be reported. For example,
- * requests at 2/s and 3.001/s nearly repeat the same timing pattern every second, but the pattern slowly shifts. One
- * full cycle of that shift (a beat) must span at least this many repetitions of the pattern.
+ * The threshold for reporting that two periodic event streams slowly drift in and out of phase. For example, requests
+ * at 2/s and 3.001/s nearly repeat the same timing pattern every second, but the pattern slowly shifts. The drift is
+ * reported only if one full cycle of that shift (a beat) takes at least this many repetitions of the pattern.
  */
 const MIN_PATTERNS_PER_BEAT = 100;
 /** Two rates count as equal if their relative difference is below this, which allows for floating-point error. */
@@ -97,9 +100,10 @@ export function cyclesOf(systems: readonly System[]): DeclaredCycle[] {
 }
 
 /**
- * Looks for a periodic behavior, such as recurring pauses or TTL expiration, that occurs fewer than `MIN_CYCLES` times
- * in `windowUs`. A measurement over that window would not reflect its average effect. Returns the behavior with the
- * longest period, or undefined if there is none.
+ * Checks whether a measurement window of `windowUs` is too short to average out the scenario's periodic behavior, such
+ * as recurring pauses or TTL expiration. The window must span at least `MIN_CYCLES` periods.
+ *
+ * Returns the behavior with the longest period if the window is too short for it, and undefined otherwise.
  */
 export function findSlowCycle(scenario: Scenario, windowUs: number): Cycle | undefined {
   return [...cyclesOf(systemsInUse(scenario.document)), ...beatsOf(scenario)]
@@ -204,8 +208,10 @@ function overlap(document: Scenario["document"], a: Source, b: Source): boolean 
  * Returns how long two periodic event streams take to drift out of phase and back (the beat period). For example, rates
  * of 100/s and 100.1/s give 10s.
  *
- * The period is 1 / |q × fast − p × slow|, where p / q is a simple fraction close to the ratio of the rates. Returns
- * undefined if there is no such fraction, or if the ratio equals it exactly.
+ * The streams drift slowly if `fast / slow` is very close to a fraction p / q, such as 3 / 2. The function tries q = 1
+ * to `MAX_PATTERN_EVENTS` and uses the first close match. The period is then 1 / |q × fast − p × slow|.
+ *
+ * Returns undefined if no fraction is close, or if the ratio is exactly p / q, in which case the streams never drift.
  *
  * @param slow - The lower rate, in events per microsecond.
  * @param fast - The higher rate, in events per microsecond.
@@ -214,8 +220,9 @@ function beatPeriodUs(slow: number, fast: number): number | undefined {
   for (let q = 1; q <= MAX_PATTERN_EVENTS; q++) {
     const drift = Math.abs(q * fast - Math.round((q * fast) / slow) * slow);
     if (drift <= RATE_EPSILON * q * fast) return undefined;
-    // The beat period is 1 / `drift`. Round it to three significant digits, because `drift` comes from subtracting
-    // nearly equal numbers and has few accurate digits.
+    // `drift` is the frequency at which the two streams go out of phase and back, so one such cycle takes 1 / `drift`.
+    // Round that time to three significant digits, because `drift` comes from subtracting nearly equal numbers and has
+    // few accurate digits.
     if (drift * MIN_PATTERNS_PER_BEAT <= slow / q) return Math.round(Number((1 / drift).toPrecision(3)));
   }
   return undefined;

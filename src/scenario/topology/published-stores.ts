@@ -55,11 +55,12 @@ export function replicaSetsOf(
 }
 
 /**
- * Returns a function that splits replicas into groups that receive the same writes and should therefore end up with the
- * same data. The groups also include the replicas of downstream stores that receive changes from the given replicas,
- * for example through an outbox.
+ * Returns a function that takes a store's replicas and splits them into sets that should end up with the same data,
+ * because they receive the same writes. The function first adds the replicas of any downstream store that receives this
+ * store's changes, for example through an outbox.
  *
- * @param writers - The systems that clients send writes to.
+ * @param writers - The names of the systems that clients send writes to. The calls from these systems determine which
+ *   replicas receive which writes.
  */
 export function replicaSplitter(
   writers: readonly (string | undefined)[],

@@ -83,8 +83,8 @@ export function clientGroupsOf({ workload, clients = {} }: TopologySections): re
 }
 
 /**
- * For each list of client groups, those groups indexed by the system that they call. Cached because the same list is
- * queried once per system.
+ * Caches, for each list of client groups, a map from a system's name to the groups that call that system. `callersOf`
+ * queries the same list once per system.
  */
 const groupsByTarget = new WeakMap<
   readonly ClientGroup[],

@@ -168,7 +168,10 @@ function checkGroups(fault: FaultEntry, path: Path): Diagnostic[] {
   });
 }
 
-/** Selectors that can resolve to different nodes at the two ends of a link. */
+/**
+ * The node selectors that may be used at both ends of one link, as in `{ from: random, to: random }`, because the two
+ * ends can still be different nodes. Using any other name at both ends is an error.
+ */
 const MULTI_NODE_SELECTORS = ["random", "followers", "all", "rest"];
 
 function checkLinkEndpoints(fault: FaultEntry, path: Path): Diagnostic[] {
@@ -249,8 +252,10 @@ function wrongOperation(requested: object, kinds: readonly WorkloadKind[], path:
 }
 
 /**
- * Validates a `reconfigure` fault. It is an error to change a setting that is fixed at run time, or to set the call
- * policy (`policy`: timeouts, retries and so on) of clients that started without one.
+ * Validates a `reconfigure` fault. Reports an error if the fault:
+ *
+ * - Changes a setting that cannot be changed while the system runs.
+ * - Sets the call policy (`policy`: timeouts, retries and so on) of clients that started without one.
  */
 function checkReconfigure(
   { reconfigure, to }: Extract<FaultEntry, { reconfigure: readonly string[] }>,

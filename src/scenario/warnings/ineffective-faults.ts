@@ -41,8 +41,9 @@ function whyInapplicable(fault: FaultEntry, topology: Topology): string | false 
   if ("disk-lose-writes" in fault) return all(fault["disk-lose-writes"], noDisk);
   if ("disk-slow" in fault) return all(fault["disk-slow"], noDisk);
   if ("clock-step" in fault) {
-    // If the scenario makes a claim about the `skipped-faults` metric, do not warn about stepping a clock that the
-    // program, as configured, never reads. The scenario may do that on purpose, to show that the fault is skipped.
+    // A scenario may step the clock of a program that never reads it, on purpose, to show that the fault is skipped.
+    // Such a scenario has a claim about the `skipped-faults` metric. In that case, do not warn that the clock is never
+    // read.
     const isClaimed = topology.scenario.claims.some(({ expect }) => expect.includes("skipped-faults"));
     return all(fault["clock-step"], (owner) => (isClaimed ? whyNoClock(owner) : whyNoStep(owner, topology)));
   }
@@ -119,9 +120,9 @@ function whyNoLoad(
   const { at, every, for: forUs = Infinity } = fault;
   const firstUs = at.kind === "constant" ? earliestUs(at) : at.kind === "uniform" ? at.highUs : Infinity;
   const lastUs = every === undefined ? firstUs : (fault.until ?? Infinity);
-  // Warn about a `load` fault that ends before the clients start, unless another `load` fault has a ramp. A ramp that
-  // begins while this fault is active starts from this fault's rate, and may still be in progress when the clients
-  // start.
+  // A `load` fault that ends before the clients start normally never applies. But it can set the starting rate for the
+  // ramp of a second `load` fault, and that ramp may continue after the clients start. So skip the warning if any other
+  // `load` fault has a ramp.
   const startsRamp = topology.faults.some((other) => other !== fault && "load" in other && other.ramp > 0);
   return (
     lastUs + forUs <= from &&

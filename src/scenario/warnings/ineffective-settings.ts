@@ -91,8 +91,8 @@ export function describeReason(reason: string): string {
 
 /** Returns whether a value is absent or disables its feature, so that no effect is expected. */
 export function isNeutral(option: string, value: unknown): boolean {
-  // `false` normally just leaves a feature off. The options in this pattern default to true, so setting one to `false`
-  // is a real change and is not neutral.
+  // For most options, `false` just leaves a feature off, so no effect is expected. The options listed below default to
+  // true, so a user who sets one to `false` expects an effect.
   if (value === false)
     return !/^(blocking|dependencies|fencing|commitWait|durable|retry|(.*\.)?onFailure)$/.test(option);
   if (value === "all") return option.endsWith("retryMethods");
@@ -109,8 +109,9 @@ function systemFindings(
   const { program, path, optionsAt, settings } = system;
   const variants = topology.optionsOf(system);
   const usage = usageOf(system, flows, topology, addsFaults);
-  // An option is ineffective only if it is ineffective on every replica and no `reconfigure` fault can make it
-  // effective.
+  // Whether the system's concurrency, queue and rate limit settings stay the same for the whole run. If a `reconfigure`
+  // fault changes them, requests may start to queue. Options such as `queueTimeout` could then take effect, so they get
+  // no warning.
   const isFixed = !topology.isChanged(
     system,
     "concurrency",
@@ -119,9 +120,9 @@ function systemFindings(
     "queueDiscipline",
     "rateLimit",
   );
-  // On a protocol node without peers, an option such as a heartbeat interval does nothing useful. But if the node's
-  // timers compete for CPU time, the option can still change the run. The warning then says "never applies" instead of
-  // "has no effect".
+  // Selects the wording of the warning about an option that is useless on a single protocol node, such as a heartbeat
+  // interval. The option's timers may still use CPU time and so change the run. In that case, "has no effect" would be
+  // wrong, so the warning uses the weaker wording "never applies".
   const timersUseCpu = !isService(system) && system.replicas.length === 1 && mayDelayTimers(system, topology);
   // Setting `cores` or `concurrency` higher than the load needs does not change the run, but it lowers the reported
   // utilization. So do not warn that these options have no effect if the scenario requests a utilization metric that
@@ -148,8 +149,8 @@ function systemFindings(
       common.map(([option, reason]) => [option, reason && (timersUseCpu ? NEVER_APPLIES + reason : reason)]),
     );
   };
-  // `disk.flushInterval` matters if any node crashes, even one that never restarts. The contents of the crashed node's
-  // disk determine which updates count as lost.
+  // Warn that `disk.flushInterval` has no effect only if no node of this system crashes. Even a node that never
+  // restarts counts, because the data flushed to its disk determines which updates are reported as lost.
   const crashes =
     usage.restarts ||
     topology.faults.some((fault) => "crash" in fault && topology.ownersOf(fault.crash).includes(system));
@@ -207,13 +208,13 @@ function overriddenOnAllNodes({ replicas, settings: { nodeOptions } }: System): 
 }
 
 /**
- * Finds the per-node overrides (`nodeOptions`) that have no effect. An override is reported if all of these hold:
+ * Finds the per-node overrides (`nodeOptions`) that have no effect. An override is reported if the option does nothing
+ * in all of these cases:
  *
- * - The new value does nothing on its node.
- * - The system-level value that it replaces would also do nothing there. Otherwise, the override has the effect of
- *   disabling a feature on that node.
- * - If the system runs a protocol, the option does nothing on the other nodes either, because the nodes depend on each
- *   other.
+ * - On its own node, with the new value.
+ * - On its own node, with the system-level value. This rules out an override that serves to turn a feature off.
+ * - On every other node, if the system runs a protocol. Protocol nodes interact, so one node's setting can affect its
+ *   peers.
  *
  * @param ineffectiveInAll - Returns the options that have no effect in every one of the given sets of options.
  */
@@ -299,9 +300,11 @@ function createChangeCheck(
   usage: Usage,
 ): (to: Change) => Ineffective {
   const states = [initial, ...all];
-  // A queue setting matters if requests can queue at any point in the run, so check it against the configuration with
-  // the most queueing. Use the lowest `concurrency` that the system ever has. Treat `maxInFlight` and `queueSize` as
-  // unlimited if a fault changes them, since they may be raised.
+  // Avoid a false warning about a queue setting by checking it against the longest queue that the run could have. The
+  // queue is longest when the system serves the fewest requests at once and rejects the fewest:
+  //
+  // - Use the lowest `concurrency` that the system ever has.
+  // - If a fault changes `maxInFlight` or `queueSize`, treat that limit as unlimited, since the fault may raise it.
   const slots = states.reduce((min, state) => Math.min(min, state.concurrency ?? Infinity), Infinity);
   const isMaxInFlightFixed = all.every((change) => change.maxInFlight === undefined);
   const isQueueSizeFixed = all.every((change) => change.queueSize === undefined);
@@ -320,10 +323,11 @@ function createChangeCheck(
     const values = states
       .map((state) => state[key])
       .filter((value, index) => index === 0 || value !== undefined);
-    // A change can matter even if the new value does nothing, because it may switch off an earlier value that did
-    // something. So check every value that the option takes during the run.
+    // Whether the option `key` has an effect with any of the values that it takes during the run. If so, do not warn
+    // about a `reconfigure` fault that sets it to an inactive value, because that fault may serve to turn the feature
+    // off.
     //
-    // `fifo` does something only if `loadShedding` is set: it allows the switch to adaptive LIFO.
+    // The queue discipline `fifo` counts as having an effect only with `loadShedding`, where it permits adaptive LIFO.
     const replacesEffect = values.some((value) =>
       value === "fifo"
         ? "loadShedding" in initial && initial.loadShedding !== undefined
@@ -336,8 +340,9 @@ function createChangeCheck(
   return (to) => {
     const topLevelReasons = keysOf(to).map((key): [string, string | false] => {
       const { isConstant, replacesEffect } = summaries.get(key)!;
-      // Setting `rateLimit`, `queueTimeout` or an adaptive `maxInFlight` to the value that it already has still resets
-      // the rate limiter, the queue timeouts or the adaptive limit.
+      // Whether the fault resets internal state: the rate limiter, the queue timeouts or the adaptive limit. That
+      // happens even if the setting already has the new value, so the warning must use the weaker wording "never
+      // applies" instead of "has no effect".
       const resets =
         key === "rateLimit" ||
         key === "queueTimeout" ||
@@ -595,9 +600,10 @@ function firstRetryFindings(policy: CallPolicy): Ineffective {
 }
 
 /**
- * Suppresses the "has no effect" warnings about `retry` settings for clients that send `update` operations. An update
- * is a read followed by a compare-and-set. After a conflict, the client uses the `retry` settings to try again, even if
- * `retry.retryOn` or `deadline` rules out all ordinary retries.
+ * Suppresses the "has no effect" warnings about `retry` settings for clients that send updates. An update is a read
+ * followed by a compare-and-set. If the compare-and-set finds a different value, the client repeats the update
+ * according to its `retry` settings. Those settings therefore matter even if the policy never retries an error or a
+ * timeout.
  */
 function conflictRetryFindings(from: Owner, { retry }: CallPolicy, topology: Topology): Ineffective {
   if (
@@ -738,11 +744,10 @@ function layerFindings(policy: CallPolicy): Ineffective {
 }
 
 /**
- * Finds the policy settings that have no effect because of the caller or the callee, such as `propagateDeadline` toward
- * a system that ignores deadlines.
+ * Finds the call policy settings that have no effect between one particular caller and callee. For example,
+ * `propagateDeadline` has no effect if the callee ignores deadlines.
  *
- * @param incoming - The requests that the caller itself receives, and that lead it to make these calls. Empty if the
- *   caller is a client group.
+ * @param incoming - The requests that the caller receives from upstream. Empty if the caller is a client group.
  */
 function contextFindings(
   edge: Edge,
@@ -817,7 +822,8 @@ function networkFindings(topology: Topology, addsFaults: boolean): Findings[] {
     topology.faults.some((fault) => "reorder" in fault) ||
     links.some(([, { reorder = 0 }]) => reorder > 0);
   const hasBandwidth = links.some(([, { bandwidth }]) => bandwidth !== undefined);
-  // In `network.links`, the selector `all` includes the clients, unlike in faults.
+  // Resolves one end of a `network.links` entry to systems and client groups. There, `all` means replicas and clients.
+  // `ownersOf` follows the rule for faults, where `all` means only replicas, so add the clients explicitly.
   const owners = (ends: readonly string[]) =>
     topology.ownersOf(ends.includes("all") ? [...ends, "clients"] : ends);
   const unusedLinks = network.links.map((link, index) => {

@@ -65,13 +65,14 @@ function intersect(one: Pairs, other: Pairs): Pairs[] {
 /**
  * Returns whether `others` together contain every directed link from a node in `from` to a node in `to`.
  *
- * Links from a node to itself are normally ignored. If `to` has only one node, its link to itself is checked too,
- * because there might otherwise be no link left to check.
+ * A node's link to itself is required only if `to` has a single node. Without this exception, the result for
+ * `from = [a]` and `to = [a]` would always be true.
  */
 function isCovered({ from, to }: Pairs, others: readonly Pairs[]): boolean {
   const senders = others.map((other) => new Set(other.from));
-  // For each sender, find the receivers that no entry of `others` links it to. The result depends only on which entries
-  // contain the sender, so cache it by that set of entries.
+  // Caches, for a sender, the nodes in `to` that it cannot reach through the links in `others`. Senders that appear in
+  // the same elements of `others` have the same result, so they share a cache key. For example, the key "101" stands
+  // for any sender in `others[0]` and `others[2]`.
   const uncovered = new Map<string, NodeId[]>();
   return from.every((sender) => {
     const membership = senders.map((set) => Number(set.has(sender))).join("");

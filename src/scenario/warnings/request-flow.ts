@@ -83,8 +83,8 @@ export function whyIgnored(first: System, field: ContextField, topology: Topolog
     const { program } = system;
     if (topology.optionsOf(system).some((options) => program.server?.honors?.(options).includes(field)))
       return false;
-    // Assume that the system uses the tenant and priority if a `reconfigure` fault or a scenario parameter can change
-    // its `queueDiscipline` or `rateLimit`. The new value may depend on them.
+    // A `reconfigure` fault or a scenario parameter may select a queue discipline or rate limit that uses the request's
+    // tenant or priority, such as `queueDiscipline: fair`. In that case, assume that the system uses both fields.
     const isSelectable =
       topology.isChanged(system, "queueDiscipline", "rateLimit") ||
       topology.hasParameter(system, "queueDiscipline", "rateLimit");
@@ -108,8 +108,9 @@ const FIELD_REQUIREMENTS: Readonly<Record<ContextField, string>> = {
 };
 
 /**
- * Explains why a system's per-tenant settings have no effect: all of its requests belong to one tenant. Returns false
- * if they do not. See also {@link mergedTenants}.
+ * Returns the reason for a warning that a system's per-tenant settings have no effect, if all of its requests belong to
+ * one tenant. Returns false if there are several tenants, or if {@link mergedTenants} reports that several clients were
+ * merged into one.
  */
 export function tenantProblem(flows: readonly Flow[]): string | false {
   const senders = flows.flatMap((flow) => tenantOf(flow) ?? flow.via?.replicas ?? flow.group.clients);
@@ -117,8 +118,9 @@ export function tenantProblem(flows: readonly Flow[]): string | false {
 }
 
 /**
- * Describes clients that a system sees as a single tenant, because their requests arrive through an intermediate system
- * without a tenant ID. Returns false if there are none.
+ * Returns warning text if a system cannot tell several clients apart as tenants, and false otherwise. This happens when
+ * their requests carry no tenant ID and arrive through an intermediate system. Each node of the intermediate system
+ * then counts as one tenant.
  */
 export function mergedTenants(flows: readonly Flow[]): string | false {
   const merged = flows.filter((flow) => flow.via !== undefined && tenantOf(flow) === undefined);
@@ -141,9 +143,11 @@ const SAFE_TIMEOUT_FACTOR = 40;
 const LIGHT_TAILS = new Set<Distribution["kind"]>(["constant", "uniform", "exponential"]);
 
 /**
- * Returns the maximum number of requests that a system's callers have in flight at one of its nodes, or Infinity if no
- * bound is known. A caller that times out may send another request while the first is still being processed, so a bound
- * exists only if there are no faults and no timeout can expire.
+ * Returns the maximum number of requests that a system's callers can have in flight at one of its nodes. For example,
+ * 10 clients that each wait for a response before sending again give a bound of 10.
+ *
+ * Returns Infinity if no bound is known. That includes scenarios in which a call may time out, for example because of a
+ * fault. The caller could then send another request while the first is still being processed.
  */
 export function maxInFlight(system: System, topology: Topology): number {
   const { network, nemesis } = topology.scenario.document;
@@ -168,7 +172,10 @@ export function maxInFlight(system: System, topology: Topology): number {
   return incoming.every(isSafe) ? limit : Infinity;
 }
 
-/** Returns whether the callers are closed-loop clients with at most one attempt in flight each. */
+/**
+ * Returns whether the calls on a call graph edge come from clients that each wait for one attempt to end before they
+ * send the next (closed-loop clients without hedging).
+ */
 export function isSequential(edge: Edge, { faults }: Topology): boolean {
   const addsLoad = faults.some((fault) => "load" in fault || "operation" in fault);
   return !isSystem(edge.from) && !addsLoad && concurrencyOf(edge).limit < Infinity;

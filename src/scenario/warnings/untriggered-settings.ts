@@ -115,8 +115,8 @@ function saturatedLimits(topology: Topology, { nodes }: Cluster): (readonly [cal
     ]),
   );
   return [...topology.groups, ...topology.systems].flatMap((from) => {
-    // The warning must name one setting as the caller's concurrency limit. That is possible only if the caller's
-    // options are the same on all of its nodes and stay the same during the run, so skip other callers.
+    // Skip a caller whose options differ between its nodes or change during the run. The result must name one setting
+    // as the bottleneck, and such a caller may have several different limits.
     const isUniform = isSystem(from)
       ? topology.optionsOf(from).length === 1
       : !topology.isChanged(from, "policy");
@@ -179,9 +179,9 @@ function callersOfExpiredDeadlines(
 }
 
 /**
- * Removes settings that may have taken effect in a callee from a caller's unused settings (`findings`). For example, a
- * `timeout` that is propagated as the request's deadline can make the callee drop the request, even if it never expires
- * in the caller. The removed settings are:
+ * Filters a caller's unused settings (`findings`) after a callee may have dropped a request at its propagated deadline.
+ * The settings that produced this deadline then count as used, even if no timer expired in the caller. These settings
+ * are removed from the list:
  *
  * - `propagateDeadline`
  * - a `timeout` or `deadline` that was sent to the callee
@@ -208,8 +208,8 @@ function whyTokensUnused(callee: System, topology: Topology): string | false {
  */
 function findingsOf(node: Node, { nowUs }: Cluster): Ineffective | undefined {
   const findings = untriggeredOptions(node, nowUs);
-  // Treat all options as used if this node's record of them may be incomplete. For example, messages on the disk of a
-  // crashed queue still expire, but the queue is not running to record that its `ttl` took effect.
+  // If the node could not track which of its options took effect, report none of them as unused. For example, a crashed
+  // queue tracks nothing while it is down, but its `ttl` still expires the messages on its disk.
   const isUnobserved = node.state === undefined ? node.accounting !== undefined : findings === undefined;
   return isUnobserved ? {} : findings;
 }
@@ -219,16 +219,16 @@ function findingsOf(node: Node, { nowUs }: Cluster): Ineffective | undefined {
 type Settings = Readonly<Record<string, unknown>>;
 
 /**
- * Adds a node's unused presets to its unused settings (`findings`). A preset is a named bundle of settings, and counts
- * as unused if the run used none of them. Covers presets in the node's options and in its call policies.
+ * Extends the report of a node's unused settings (`findings`) to its `preset` options, including those in its call
+ * policies. A preset is a named bundle of settings. It is reported if none of those settings came into play during the
+ * run, for example if its timeout never expired and it made no retry.
  *
  * @param written - The options as written in the scenario.
  * @param parsed - The node's validated options, in which `preset` is expanded into its settings.
  */
 function withPresets(findings: Ineffective, written: unknown, parsed: unknown): Ineffective {
-  // Find the paths of the node's call policies. `findings` maps option paths to whether each option was used, and lists
-  // `retry` for every policy. For example, the key `calls.0.policy.retry` shows that there is a policy at
-  // `calls.0.policy`.
+  // Find the paths of the node's call policies, such as `calls.0.policy.`. Every policy has a key in `findings` that
+  // ends in `policy.retry`, so take those keys and remove the final `retry`.
   const policies = Object.keys(findings).flatMap((option) => /^(.*policy\.)retry$/.exec(option)?.[1] ?? []);
   const presets = ["", ...policies].flatMap((prefix) => {
     const option = `${prefix}preset`;
@@ -238,8 +238,8 @@ function withPresets(findings: Ineffective, written: unknown, parsed: unknown): 
     if (!isRecord(preset)) return [];
     return [[option, untriggeredPreset(preset, own, (setting) => findings[prefix + setting])] as const];
   });
-  // Some programs, such as the load balancer, decide for themselves whether `preset` affected the run. Their answer is
-  // already in `findings`, and takes precedence over the one computed above.
+  // Spread `findings` last, so that an existing `preset` entry takes precedence. Some programs, such as the load
+  // balancer, have their own check for an unused preset.
   return { ...Object.fromEntries(presets), ...findings };
 }
 
@@ -252,12 +252,12 @@ function presetOfPolicy({ preset: names }: Settings): Settings {
 }
 
 /**
- * Checks whether a preset went unused in the run. If so, returns a short explanation for the warning. Returns false if
- * the run may have used at least one of the preset's settings.
+ * Checks whether none of a preset's settings came into play during the run.
  *
  * @param own - The settings that the scenario specifies next to the `preset` key. They override the preset's values.
  * @param findingOf - Looks up a setting by its path within the preset, such as `retry`. Returns an explanation, such as
- *   "never expired", if the run did not use that setting.
+ *   "never expired", if that setting never came into play.
+ * @returns The text for a warning about the preset, or false if any of its settings may have taken effect.
  */
 function untriggeredPreset(
   preset: Settings,

@@ -241,9 +241,9 @@ function synchronizedClients(group: ClientGroup, topology: Topology, minLatency:
   const count = group.clients.length;
   if (think?.kind !== "constant" || count < 2) return [];
   const callee = topology.systemNamed(group.calls);
-  // The warning advises a random think time to break up the bursts. That does not help if the think time is at most the
-  // minimum latency: each client then has a request in flight most of the time, so the number of concurrent requests
-  // stays high.
+  // Skip the warning if the think time is no longer than the fastest possible response. Each client then has a request
+  // in flight most of the time, so concurrency would stay high even with the random think time that the warning
+  // recommends.
   if (topology.kindsOf(group).every((kind) => think.us <= minLatency(callee, kind))) return [];
   const reached = new Set([callee]);
   for (const system of reached)
@@ -306,9 +306,12 @@ function shortTimeouts(group: ClientGroup, topology: Topology, minLatency: MinLa
   );
   if (hasOwnLimits || topology.isChanged(group, "policy")) return [];
   const callee = topology.systemNamed(group.calls);
-  // Whether a response that arrives after its attempt has timed out can still complete the request. This requires a
-  // client that retries or hedges, so that the request is still open. A client with a `policy` never accepts such a
-  // response from a service.
+  // Whether a request can still succeed through a late response, one that arrives after its attempt has timed out. This
+  // requires both of the following:
+  //
+  // - The client retries or hedges, so it is still waiting for the request.
+  // - The client has no `policy`, or it calls a store. A service labels each response with its attempt number, which
+  //   lets a client with a `policy` recognize and ignore a late one.
   const acceptsLate =
     policy === undefined ? retry : !isService(callee) && (policy.retry ?? policy.hedging) !== undefined;
   const attemptUs =

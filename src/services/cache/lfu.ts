@@ -80,11 +80,11 @@ function createLfu(retainsCounts: boolean): EvictionPolicy<Groups> {
 }
 
 /**
- * Finds where to insert a key into the eviction queue, which is sorted by access count. Returns the last slot whose
- * count is below `accessCount`, or `NONE`.
+ * Finds where to insert a key into the eviction queue, which is sorted by access count. Returns the last cache entry
+ * (slot) whose count is below `accessCount`, or `NONE`.
  *
- * The scan takes one step per distinct lower count, so it is short. A new key starts at count 1. In perfect LFU, an
- * evicted key returns with its old count, which was the lowest in the cache when it was evicted.
+ * The scan takes one step per distinct lower count. It is short because keys are inserted with low counts: 1 for a new
+ * key or, in perfect LFU, just above the count that was the lowest in the cache when the key was evicted.
  */
 function lastBelow(policyState: Groups, slots: Slots<CacheKey>, accessCount: number): number {
   let older = NONE;

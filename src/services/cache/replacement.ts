@@ -10,7 +10,7 @@ const randomEviction: EvictionPolicy<null> = {
   create: () => null,
   request(cache, key, ctx) {
     if (findSlot(cache.slots, key) !== NONE) return true;
-    // A full cache has a key in every slot.
+    // The cache is full, so every slot holds a key and any random slot number is a valid victim.
     if (isFull(cache)) evict(randomEviction, cache, Math.floor(ctx.random() * cache.capacity));
     allocateSlot(cache.slots, key);
     return false;

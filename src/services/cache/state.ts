@@ -29,7 +29,7 @@ export interface CacheState {
    * Whether the `leases` option, which protects an entry from races with concurrent writes, has changed the cache's
    * behavior in either of these ways:
    *
-   * - A write invalidated a fetch in flight, whose result would have served later reads without `leases`.
+   * - A write invalidated a fetch in flight. If `leases` were off, later reads would have relied on that fetch.
    * - A write-through update overlapped another write, so the entry was deleted instead of updated.
    */
   hasLeaseConflict: boolean;
@@ -61,7 +61,10 @@ export interface CacheState {
   stale: number;
   evicted: number;
   rejectedFlushes: number;
-  /** Reads that found an expired entry, by the option that set its lifetime. */
+  /**
+   * The number of reads that found an expired entry. Entries that expire after `ttl` and "key not found" entries that
+   * expire after `negativeTtl` are counted separately.
+   */
   readonly expired: { ttl: number; negativeTtl: number };
   /**
    * The number of background fetches that the `refreshAhead` option has started. Entries that expire after `ttl` and
@@ -106,8 +109,8 @@ export interface PendingRequest {
   readonly request: ClientRequest;
   readonly arrivedUs: number;
   /**
-   * The time at which the request had waited out the cache's `serviceTime`. Any call to the backing system starts after
-   * this time.
+   * The time at which the cache finished its own processing of the request (`serviceTime`). Any call to the backing
+   * system starts after this time.
    */
   readonly readyUs: number;
 }

@@ -66,10 +66,11 @@ function beginWriting({ writesInFlight }: CacheState, key: string): void {
 function endWriting(state: CacheState, key: string): boolean {
   const { writesInFlight } = state;
   const inFlight = writesInFlight.get(key)!;
-  // With the `leases` option, a write invalidates the key's fetches in flight, so that no later read uses their
-  // results. Record whether that makes a difference, so that `leases` is not reported as unused. Later reads rely on a
-  // fetch in flight only with the three options below. The other effect, that the fetched value is not cached, is
-  // counted in `discardedFetches`.
+  // Record whether invalidating the key's fetches affects later reads, so that `leases` is not reported as unused. A
+  // read relies on a fetch that is already in flight only with `singleFlight`, `staleWhileRevalidate` or
+  // `refreshAhead`.
+  //
+  // Invalidation also keeps the fetched value out of the cache. `discardedFetches` counts those cases separately.
   const { singleFlight, staleWhileRevalidate, refreshAhead } = state.options;
   state.hasLeaseConflict ||=
     state.fetches.has(key) && (singleFlight || staleWhileRevalidate > 0 || refreshAhead !== undefined);

@@ -252,7 +252,8 @@ export function shardOf(shards: Shards, tenant: string, size: number, nodes: rea
 }
 
 /**
- * Returns the backends with the smallest hashes for the tenant, so that every subset is equally likely. Excludes
+ * Selects the `size` backends that serve a tenant under shuffle sharding. Hashes each backend's index together with the
+ * tenant's name and takes the smallest hashes, so that every combination of backends is equally likely. Excludes
  * backends with weight 0.
  */
 function selectBackends(tenant: string, size: number, nodes: readonly Weighted[]): readonly number[] {

@@ -78,14 +78,12 @@ function forward(state: BalancerState, handle: number, ctx: Context): void {
   if (server === "none") {
     failRequest(state, handle, "rejected", ctx);
   } else if (server === "full" || isFull(state, server)) {
-    // Wait for a free connection, in one of these queues:
+    // Wait for a free connection. The request joins the queue of its chosen backend, or the shared queue if all
+    // eligible backends are full.
     //
-    // - The queue of the chosen backend, if the algorithm chose one that is full.
-    // - The shared queue, if all eligible backends are full.
-    // - For a retry that must avoid backend A, the queue of A instead of the shared queue. At the head of the shared
-    //   queue, the retry would block all other requests even when A has a free connection.
-    //
-    // A queue only determines the waiting order. `admit` chooses the backend again, so that retry is not sent to A.
+    // A retry that must avoid backend A is kept out of the shared queue. At the head of that queue, it could not take a
+    // free connection to A, and would block the requests behind it that could. It waits in A's queue instead. This does
+    // not send it to A, because `admit` chooses the backend again.
     const excluded = state.options.retries.to === "another" ? pending.failedBackends.at(-1) : undefined;
     queueForConnection(
       state,
@@ -210,7 +208,8 @@ export function onResponse(state: BalancerState, reply: ClientReply, ctx: Contex
   }
   removePending(state, handle, ctx);
   if (isLoad(pending.request)) state.answered++;
-  // This backend did not execute the request, but an earlier one may have.
+  // If an earlier attempt may have executed the request, report the outcome as unknown (`info`), even though this
+  // attempt definitely failed.
   const isUnknown = pending.isUncertain && reply.outcome === "fail";
   addRoundTrip(pending.latency, ctx.monotonicTime() - pending.recordedUntilUs, reply);
   respond(client, pending.request, isUnknown ? { ...reply, outcome: "info" } : reply, ctx, pending.latency);
@@ -272,9 +271,11 @@ export function onDisconnect(
 /** Handles a request's timer: a response timeout, a connection queue timeout or the end of a retry delay. */
 export function onTimeout(state: BalancerState, handle: number, ctx: Context): void {
   const pending = state.pending[handle]!;
-  // Unless this timer merely ends the delay before a retry, a timeout has expired. Record that, so that the timeout
-  // option is not reported as unused. A timeout in the connection queue also counts for `timeout`, which is the default
-  // for `connections.queueTimeout`.
+  // Record that a timeout expired, so that its option is not reported as unused. The end of a retry delay is not a
+  // timeout.
+  //
+  // A timeout in the connection queue also marks the `timeout` option as used, because `connections.queueTimeout`
+  // defaults to that option's value.
   if (pending.waitingFor !== "retry")
     state.triggered[pending.client === undefined ? "healthCheck.timeout" : "timeout"] = true;
   if (pending.waitingFor === undefined) {
@@ -313,13 +314,12 @@ function retry(state: BalancerState, handle: number, failure: Failure, ctx: Cont
   const { most, to, wait, on, onlyIdempotent } = state.options.retries;
   const { f } = pending.request;
   if (!on.includes(failure)) return false;
-  // Record whether the exact value of the retry limit (`retries.most`) mattered, so that it is not reported as unused.
-  // The value matters in these cases:
+  // Mark the retry limit (`retries.most`) as used if a lower limit could have changed what happens to this request:
   //
-  // - The request needs a second retry.
-  // - The limit is 1, so any lower value would disable retries.
-  // - `retries.to` is `same-then-algorithm`, where the limit determines which retry is the last and may switch
-  //   backends.
+  // - The request needs a second retry, which a limit of 1 would deny.
+  // - The limit is 1, and a limit of 0 would deny the first retry.
+  // - `retries.to` is `same-then-algorithm`. Only the last retry may go to another backend, and the limit determines
+  //   which retry is the last.
   if (pending.retries > 0 || most === 1 || to === "same-then-algorithm")
     state.triggered["retries.most"] = true;
   if (pending.retries >= most) return false;

@@ -165,9 +165,9 @@ export function balancerCalls(config: BalancerConfig): readonly SystemCall[] {
     ...validateWeights(weights, nodes),
     ...validateShardSize(shuffleShardSize, calls, nodes),
   ];
-  // Tell the scenario warnings that `connections` is the option that limits concurrent calls, so that they can name it
-  // as a bottleneck. Omit `bound`, which would promise a maximum number of requests in flight per backend. A backend
-  // can exceed `connections`, because health checks and canceled requests hold no connection.
+  // Name the option that limits concurrent calls, so that a warning can point to it as a bottleneck. Leave the optional
+  // `bound` field unset, because `connections` is not a strict limit on a backend's requests: health checks and
+  // canceled requests hold no connection.
   const concurrency = connections && { option: "connections" };
   return [{ at: ["calls"], system: calls, weights, membership, concurrency, problems }];
 }
@@ -253,9 +253,10 @@ export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage)
     !usage.hasConnections &&
     on.length > 0 &&
     on.every((failure) => failure === "unreachable" || failure === "disconnected") &&
-    // The warning for an `on` list that names only connection failures, in a scenario that does not model connections.
-    // The `NEVER_APPLIES` prefix keeps the warning from claiming that removing the list would leave the run unchanged.
-    // With a preset, removing it would restore the preset's own list.
+    // The warning for a list of failure types (`retries.on` or `passiveHealthCheck.on`) that names only connection
+    // failures, in a scenario that does not model connections. With a preset, the list still matters, because it
+    // replaces the preset's own list. The warning then uses the weaker wording "never applies" instead of "has no
+    // effect".
     `${config.preset === undefined ? "" : NEVER_APPLIES}\`unreachable\` and \`disconnected\` require \`network.connections\``;
   const ignoredWeights = Object.keys(weights).filter(
     (name) => weightValues.includes(0) && weights[name] !== 1,
@@ -284,9 +285,8 @@ export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage)
     shuffleShardSize:
       shuffleShardSize !== undefined &&
       shuffleShardSize >= eligible &&
-      // A shard that contains every backend isolates no tenant, so warn about it. The `NEVER_APPLIES` prefix keeps the
-      // warning from claiming that the option has no effect at all: each tenant still gets its own round-robin
-      // position.
+      // Shuffle sharding isolates no tenant if every tenant gets all backends. The option still gives each tenant its
+      // own round-robin position, so the warning uses the weaker wording "never applies" instead of "has no effect".
       `${NEVER_APPLIES}every tenant gets all nodes${weightValues.includes(0) ? " with a weight above 0" : ""}`,
     retries: !retriesDisabled && ((retries.to === "another" && hasNoChoice) || neverOccur(retries.on)),
     "retries.most":

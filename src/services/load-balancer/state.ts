@@ -15,8 +15,9 @@ import { createServers, type Servers } from "./servers.ts";
 import { attemptKey } from "../requests.ts";
 
 /**
- * The explanation to show for each load balancer setting if the run never used it. For example, `timeout` is reported
- * as "never expired". `BalancerState.triggered` records which settings were used.
+ * The text that the report of unused settings shows for each load balancer setting, as evidence that the setting never
+ * came into play. For example, an unused `timeout` is reported as "never expired". `BalancerState.triggered` records
+ * which settings did come into play.
  */
 export const EVIDENCE = {
   retries: "no retry",
@@ -51,8 +52,9 @@ export interface BalancerState {
    * - A backend's queue holds the requests that must go to that backend, because of their key or a retry.
    * - The shared queue holds the requests that can go to any backend.
    *
-   * As a special case, a retry that must avoid backend A waits in A's queue, and is later sent to another backend. At
-   * the head of the shared queue, it would block all other requests even when A has a free connection.
+   * A retry that must avoid backend A is kept out of the shared queue. At the head of that queue, it could not take a
+   * free connection to A, and would block the requests behind it that could. It waits in A's queue instead, and is
+   * later sent to another backend.
    *
    * Entries are removed lazily, so some may be stale.
    */
@@ -103,8 +105,8 @@ export function createBalancer(config: BalancerConfig, ctx: Context): BalancerSt
   const options = resolveBalancerOptions(config);
   const nodes = ctx.resolve(options.calls);
   if (options.healthCheck !== undefined) ctx.setTimer("check", options.healthCheck.interval);
-  // A backend that is not running yet (`initiallyDown`) starts out of rotation only if active health checks are
-  // configured, because only a health check can add it to the rotation later.
+  // With active health checks, exclude a backend that is not running yet (`initiallyDown`) from the initial rotation.
+  // Without them, include it, because nothing would add it later.
   const startsDown = (node: NodeId): boolean => options.healthCheck !== undefined && ctx.isStoppedSpare(node);
   return {
     options,

@@ -101,8 +101,8 @@ function orphan(state: QueueState, delivery: Delivery, handle: number): void {
 }
 
 /**
- * Frees the prefetch slots of the deliveries that were sent to a consumer before `beforeUs`, because the consumer lost
- * those deliveries in a restart. See `orphan`.
+ * Gives up on the deliveries that were sent to a consumer before `beforeUs`, because the consumer lost them in a
+ * restart. This frees their prefetch slots for other messages.
  */
 function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ctx: Context): void {
   let inDoubt: ReadonlySet<number> | undefined;
@@ -207,8 +207,8 @@ export function findLeader(state: QueueState, index: number, hint: NodeId | unde
  */
 export function suspectStore(state: QueueState, ctx: Context): void {
   const consumer = state.consumers[0]!;
-  // A delivery has timed out or lost its connection. In a leaderless store, switch to the next node without waiting for
-  // a heartbeat to fail. The current node may be partitioned from its peers, in which case it keeps responding to
+  // The queue delivers to one node of the store at a time. If the store is leaderless, move to its next node right
+  // away, because heartbeats may never reveal the problem. A node that is partitioned from its peers still responds to
   // heartbeats while its writes time out.
   if (!consumer.isSuspected && isLeaderless(consumer)) consumer.node = nodeAfter(state, consumer.node, ctx);
   suspect(state, 0, ctx);
@@ -227,9 +227,9 @@ export function onStoreHeartbeat(
   orphanWhere(state, ({ node, sentUs }) => (anyNodeWrites || node === from) && sentUs < (value as number));
   if (from === consumer.node) consumer.pendingHeartbeats = 0;
   if (term === undefined) {
-    // Only a leader includes a term in its heartbeat response, so `from` is not a leader. The queue may switch its
-    // deliveries to that node only if the store is leaderless. Otherwise, the node is a follower, which would redirect
-    // them.
+    // The response has no term, so its sender is not a leader. If the store has a leader, do not switch deliveries to
+    // this node, because it would only redirect them. In a leaderless store, switch to it if the current node has
+    // stopped responding.
     if (!anyNodeWrites) return;
     if (isUnresponsive || consumer.pendingHeartbeats > 1) switchTo(state, from);
   } else if (leader === undefined || term > leader.term || from === leader.node || isUnresponsive) {
@@ -237,11 +237,13 @@ export function onStoreHeartbeat(
     // get a response. In chain replication, for example, a failure of the tail starts a new term with the same head,
     // and the tail's pending responses are lost.
     if (from !== consumer.node || term !== (leader?.term ?? term)) {
-      // If the old leader has been the leader all along, just point deliveries back at it. Otherwise, there was a
-      // failover, and `switchTo` also frees the prefetch slots of the deliveries in flight.
+      // Send deliveries to the leader that responded:
       //
-      // The same node and term do not prove that the leader never changed, because a replaced Redis primary restarts
-      // with its old term. So also check whether a redirect has named another leader in the meantime.
+      // - If it is the known leader and was never replaced, there was no failover, so only change the destination.
+      // - Otherwise, call `switchTo`, which also frees the prefetch slots of the deliveries in flight.
+      //
+      // Comparing the node and term is not enough, because a replaced Redis primary restarts with its old term.
+      // `isLeaderReplaced` covers that case: it is set when a redirect names another leader.
       if (from === leader?.node && term === leader.term && !consumer.isLeaderReplaced) consumer.node = from;
       else switchTo(state, from);
     }
@@ -251,7 +253,10 @@ export function onStoreHeartbeat(
   if (consumer.isSuspected && from === consumer.node) clearSuspicion(state, 0, ctx);
 }
 
-/** Whether the store appears to be leaderless, so that every node accepts writes and may forward them to any other. */
+/**
+ * Returns whether the queue treats the store as leaderless, meaning that any node accepts writes. It does so as long as
+ * no node has identified itself as the leader or redirected a delivery.
+ */
 function isLeaderless({ leader, hasRedirected }: Consumer): boolean {
   return leader === undefined && !hasRedirected;
 }

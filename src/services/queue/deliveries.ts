@@ -15,8 +15,9 @@ import { requeueMessage, remove, removeWaiting, takeReady } from "./messages.ts"
 import type { Delivery, QueueState } from "./state.ts";
 
 /**
- * How long a delivery keeps its prefetch slot after its visibility timeout has expired, in multiples of that timeout.
- * After that, if the consumer is alive, the response is assumed to be lost and the slot is freed.
+ * How long the queue keeps waiting for a response after a delivery's visibility timeout has expired, in multiples of
+ * that timeout. The delivery holds its prefetch slot during this wait. If a live consumer has still not responded by
+ * then, the queue assumes that the response was lost and frees the slot.
  */
 const OVERDUE_TIMEOUTS = 3;
 
@@ -165,8 +166,11 @@ export function atMostOnceDeliveries({ options, deliveries, expiredDeliveries }:
 }
 
 /**
- * Returns how long the queue can stay stalled, if more than half of its current deliveries are past their visibility
- * timeout. The recovery analysis waits that long before it decides whether the system has recovered from a fault.
+ * Tells the recovery analysis how long to wait for a stalled queue before it decides whether the system has recovered
+ * from a fault.
+ *
+ * The queue counts as stalled if more than half of its deliveries are past their visibility timeout, because those
+ * deliveries still occupy prefetch slots. Returns an empty list if the queue is not stalled.
  */
 export function overdueCooldowns({ deliveries, overdue, options }: QueueState): Cooldown[] {
   const isStalled = 2 * overdue > deliveries.items.length - deliveries.free.length;

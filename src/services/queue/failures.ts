@@ -36,12 +36,12 @@ export function requeueOrDeadLetter(
   const { rejections, expiries } = state.messages.items[handle]!;
   const failures = maxExpiries === Infinity ? rejections + expiries : rejections;
   state.triggered.deliveries ||= failures >= maxDeliveries;
-  // Record whether the limit on expired deliveries (`maxStalledCount`) has affected the run. The option matters in two
-  // cases:
+  // Mark the `maxStalledCount` option as used if it decides what happens to this message. The option (`maxExpiries`
+  // here) gives expired deliveries their own limit, so that they do not count toward `maxDeliveries`. It can act in two
+  // ways:
   //
-  // - The message has reached that limit.
-  // - Its expired and rejected deliveries together have reached `maxDeliveries`. Without the option, both kinds count
-  //   toward `maxDeliveries`, so the message would be dead-lettered now.
+  // - It dead-letters the message, because `expiries` has reached the limit.
+  // - It spares the message, because `rejections + expiries` has reached `maxDeliveries`.
   state.triggered.expiries ||=
     expiries >= maxExpiries || (expiries > 0 && rejections + expiries >= maxDeliveries);
   if (failures >= maxDeliveries || expiries >= maxExpiries) {

@@ -146,8 +146,9 @@ export interface QueueAccounting {
   /** The ids of the messages that were acknowledged or dropped, but are still on disk because their removal was not synced. */
   readonly removed: readonly number[];
   /**
-   * The enqueue times of the messages that were already acknowledged or dropped, but whose removal had not been synced
-   * to disk at the crash. A restart restores them, so they are also in `enqueueTimesUs`.
+   * The enqueue times of the messages that a restart of the queue will bring back even though they were already
+   * acknowledged or dropped. The queue crashed before their removal was synced to disk. These times are also in
+   * `enqueueTimesUs`.
    */
   readonly removedUs: readonly number[];
   readonly deadLetters: number;
@@ -180,9 +181,9 @@ export function saveAccounting(state: QueueState, durable: Durable): QueueAccoun
   const pending = new Set(
     held.filter((one) => one.where !== "done" && one.wasRemoved !== true).map(({ id }) => id),
   );
-  // Find the messages that were acknowledged or dropped but are still on disk, so that the metrics do not count their
-  // outcome again after the queue restarts. Exclude dead-lettered messages: the crash undoes their move to the
-  // dead-letter queue, so they become ordinary waiting messages again.
+  // The queue is crashing, so removals that have not been synced to disk are undone. Find the acknowledged or dropped
+  // messages that this brings back, so that the metrics do not count them again after the restart. Exclude
+  // dead-lettered messages, which become ordinary waiting messages again.
   const deadLettered = new Set(deadLetterQueue.map(({ operationId }) => operationId));
   const removed = new Set(
     onDisk.filter((one) => !pending.has(one.id) && !deadLettered.has(one.operationId)).map(({ id }) => id),

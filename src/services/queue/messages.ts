@@ -108,9 +108,9 @@ function makeReady(state: QueueState, handle: number): void {
   const message = state.messages.items[handle]!;
   message.where = message.isDelayed ? "later" : "ready";
   if (message.isDelayed) return;
-  // Record the backlog that this message joins, to detect whether `prefetch` is a bottleneck. If no delivery is in
-  // flight, record no backlog: the messages are then waiting because all consumers are suspended, and a higher
-  // `prefetch` would not help.
+  // Record how many messages are waiting ahead of this one, to detect whether `prefetch` is a bottleneck. Record 0 if
+  // no delivery is in flight. In that state, the queue has paused deliveries to all consumers, so a higher `prefetch`
+  // would not help.
   recordArrival(state.saturation, slabSize(state.deliveries) > 0 ? state.ready.length : 0);
   pushOnHeap(state.ready, handle, deliveryOrder(state));
 }
@@ -177,8 +177,8 @@ export function removeWaiting(state: QueueState, handle: number, ctx: Context): 
   if (isDelayed) state.delayed--;
   if (isDelayed || where === "later") ctx.cancelTimer("due", handle);
   if (where === "later") slabRemove(state.messages, handle);
-  // Pop the finished message from the ready heap now. Otherwise only the next delivery would pop it, and there is none
-  // while no consumer is available.
+  // Pop finished messages from the ready heap now instead of at the next delivery. Otherwise, they would accumulate in
+  // memory while no consumer is available.
   discardDone(state);
   if (where !== "behind") releaseNextForKey(state, key);
 }
@@ -216,8 +216,8 @@ function nextBehind({ messages }: QueueState, keyQueue: Fifo<number>): number | 
 /** Returns a message to the queue. With `orderByKey`, it remains the first for its key. */
 export function requeueMessage(state: QueueState, handle: number, to: RequeuePosition, ctx: Context): void {
   const message = state.messages.items[handle]!;
-  // Requeuing does not count as a redelivery if the message has outlived its TTL, because it is then dropped
-  // immediately.
+  // Mark the `requeue` and `redeliveryDelay` options as used, unless the message has outlived its TTL. Such a message
+  // is dropped immediately, so those options cannot affect it.
   state.triggered.redelivery ||= ctx.monotonicTime() - message.storedUs <= state.options.ttl;
   startWaiting(state, handle, ctx);
   if (to === "head") message.position = --state.headPosition;
@@ -242,9 +242,8 @@ export function messagesOnDisk({ cells }: Durable): Message[] {
  * Restores the messages on disk in queue order.
  *
  * @param undelivered - The ids of the messages that were never delivered. All others count as delivered once.
- * @param removed - The ids of the messages whose removal had not been synced to disk at the crash. An at-least-once
- *   queue restores them. An at-most-once queue skips them, as if each removal had been synced immediately, so that no
- *   message is delivered twice.
+ * @param removed - The ids of the messages that the queue had removed before it crashed, but that are still on disk. An
+ *   at-least-once queue restores them. An at-most-once queue skips them, so that no message is delivered twice.
  */
 export function restore(
   state: QueueState,

@@ -119,9 +119,11 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
       const noOverflow =
         refused === 0 && triggered.backpressure !== true && triggered.overflow !== true && "no overflow";
       const noRedelivery = triggered.redelivery !== true && "no unexpired message requeued";
-      // The `requeue` option sets where a failed message reenters the queue. Report it as unused if the order of the
-      // queue never mattered: no delivery chose among several ready messages (`triggered.order`), and no overflow
-      // dropped a message (`triggered.overflow`).
+      // The `requeue` option sets where a failed message reenters the queue. It can matter only after one of these
+      // events, and is otherwise reported as unused:
+      //
+      // - Several messages were ready at once, so their order decided which was delivered first (`triggered.order`).
+      // - A full queue dropped a message (`triggered.overflow`).
       const noChoice = triggered.order !== true && triggered.overflow !== true;
       const noRejected = noChoice || triggered["requeue.rejected"] !== true;
       const noExpired = noChoice || triggered["requeue.expired"] !== true;
@@ -180,12 +182,17 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
   },
   recovery: {
     feedback({ preset, ...own }) {
-      // `maxStalledCount` is a separate limit for redeliveries after a visibility timeout.
+      // Report redelivery as a mechanism that can worsen an overload if a message can be delivered more than once.
+      // `maxDeliveries` limits the deliveries that end with an error. `maxStalledCount`, if set, takes over as the
+      // limit for those that reach their visibility timeout.
       const { maxDeliveries = Infinity, maxStalledCount = maxDeliveries } = { ...preset, ...own };
       return maxDeliveries > 1 || maxStalledCount > 1 ? ["redelivery by"] : [];
     },
-    // Tells the recovery analysis when each unanswered delivery that ties up a prefetch slot was sent. Omits overdue
-    // deliveries to a suspended consumer: such a consumer would get no new messages even if their slots were free.
+    // Returns the send times of the unanswered deliveries, for the recovery analysis. These deliveries can hold up the
+    // queue, because they count against the `prefetch` limit.
+    //
+    // Omits a delivery that is past its visibility timeout if the queue has paused sending to its consumer. That
+    // consumer would get no new messages even if the delivery ended.
     outstanding: ({ deliveries, consumers }) =>
       deliveries.items.flatMap((one) =>
         one === undefined || (one.isOverdue && consumers[one.consumer]!.isSuspended) ? [] : one.sentUs,
@@ -363,8 +370,10 @@ function sendAck({ client, request }: Sender, ctx: Context): void {
 }
 
 /**
- * Admits blocked producers while the queue has capacity. If several copies of a message were blocked at the same time,
- * only the first is stored. The others count as duplicates even if the deduplication window has passed.
+ * Accepts the messages of blocked producers while the queue has capacity.
+ *
+ * A blocked producer may have retried, so the same message can be waiting several times. With deduplication enabled,
+ * only the first copy is stored, even if the deduplication window passes before the others are admitted.
  */
 export function admit(state: QueueState, ctx: Context): void {
   while (fifoLength(state.blocked) > 0 && state.waiting < state.options.maxLength) {

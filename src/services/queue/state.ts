@@ -79,9 +79,11 @@ export interface QueueState extends SyncedSteps<Sender> {
   lastId: number;
   readonly counts: QueueCounts;
   /**
-   * Shows whether the `prefetch` limit was a bottleneck. `requests` counts all messages that became ready for delivery.
-   * `heldBack` counts those that joined a long backlog. A backlog with no delivery in flight does not count, because
-   * its cause is suspended consumers rather than `prefetch`.
+   * Two counters that show whether the `prefetch` limit was a bottleneck:
+   *
+   * - `requests` counts all messages that became ready for delivery.
+   * - `heldBack` counts those that found at least 10 messages already waiting while a delivery was in flight. With
+   *   nothing in flight, the cause of the wait is paused consumers rather than `prefetch`.
    */
   readonly saturation: Saturation;
   /**
@@ -136,9 +138,9 @@ export interface Sender {
 
 export interface Message extends Operation {
   /**
-   * The message's id. Messages and deliveries take their ids from one increasing counter. `onLateAck` relies on this to
-   * tell whether a message is newer than a delivery, and has merely reused the storage slot of the message that was
-   * delivered.
+   * The message's id. Messages and deliveries take their ids from one increasing counter, so the ids show which was
+   * created first. `onLateAck` uses this to avoid acknowledging a newer message that is stored at the same index as the
+   * delivered one was.
    */
   readonly id: number;
   readonly tenant: string | undefined;
@@ -164,7 +166,7 @@ export interface Message extends Operation {
   /** Whether the message is still within its `deliveryDelay`. */
   isDelayed: boolean;
   where: "ready" | "later" | "behind" | "out" | "done";
-  /** The handle and send time of the latest delivery. */
+  /** The message's latest delivery: its index in `QueueState.deliveries`, and the time at which it was sent. */
   delivery: number;
   sentUs: number;
 }
@@ -225,12 +227,14 @@ export interface Consumer {
    */
   isSuspected: boolean;
   /**
-   * Whether the queue considers the consumer down, rather than merely suspected. That is the case if a suspected
-   * consumer has ignored heartbeats for a full `HEARTBEAT_INTERVAL_US`, or if an `initiallyDown` consumer has not
-   * responded yet. Implies `isSuspected` and is cleared with it.
+   * Whether the queue considers the consumer down, rather than merely suspected. Implies `isSuspected` and is cleared
+   * with it. It is set in two cases:
    *
-   * While this flag is set for a replicated store, the queue switches to any node that accepts writes, even a leader
-   * with an older term.
+   * - A suspected consumer has ignored heartbeats for a full `HEARTBEAT_INTERVAL_US`.
+   * - An `initiallyDown` consumer has not responded yet.
+   *
+   * The consumer can be a replicated store, such as a Raft cluster. This flag then lets the queue switch to any node
+   * that accepts writes, even a leader whose term is lower than that of the last known leader.
    */
   isUnresponsive: boolean;
   /**
@@ -258,15 +262,15 @@ export interface Consumer {
    * Whether a redirect has named a different leader than the one in `leader`. Cleared when a heartbeat response updates
    * `leader`.
    *
-   * A successful delivery to another node does not set this flag. It would not prove a leader change, because in chain
+   * Only redirects count as evidence of a new leader. A successful write at another node does not, because in chain
    * replication any node accepts writes and forwards them to the head.
    */
   isLeaderReplaced: boolean;
   /** Whether the store has ever redirected a delivery, which shows that not every node accepts writes. */
   hasRedirected: boolean;
   /**
-   * The number of unanswered heartbeats, counting only those sent to check on slow deliveries. Reset when `node`
-   * responds to a heartbeat.
+   * The number of heartbeats that `probe` has sent since `node` last responded to a heartbeat. `probe` sends one per
+   * interval while a delivery remains unanswered, to check that the consumer is still alive.
    */
   pendingHeartbeats: number;
 }

@@ -2,10 +2,13 @@ import * as z from "zod";
 import { positiveDuration, wholeNumber } from "../../runtime/index.ts";
 
 /**
- * An adaptive concurrency limit, driven by request latency.
+ * An adaptive concurrency limit, driven by request latency. There are two algorithms:
  *
- * `aimd` adds 1 after each timely request and subtracts 10% after a slow or failed one. `gradient` shrinks the limit
- * when latency exceeds its recent average. Neither grows while less than half of the limit is in use.
+ * - `aimd` subtracts 10% after a request that fails or takes longer than `latencyThresholdUs`, and adds 1 after any
+ *   other request.
+ * - `gradient` shrinks the limit when latency exceeds its recent average.
+ *
+ * Neither grows the limit while less than half of it is in use.
  *
  * Source: Netflix, concurrency-limits, `AIMDLimit` and `Gradient2Limit` with their defaults; background in "Performance
  * Under Load" (2018).

@@ -13,8 +13,10 @@ export interface LastRequest {
 }
 
 /**
- * Returns true if a request must not be executed, because it is a duplicate or is addressed to an earlier process of
- * this node, from before a restart. For a duplicate, resends the stored response if there is one.
+ * Returns true if a request must not be executed, for either of these reasons:
+ *
+ * - It is a duplicate. The stored response, if there is one, is sent again.
+ * - This node has restarted, and the request is addressed to the process that ran before the restart.
  */
 export function handleDuplicate(
   { lastRequestBySession, occupancy }: ServiceState,

@@ -224,9 +224,9 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
       "no request ever waits, because `maxInFlight` does not exceed `concurrency`");
   const unused = calls.map(({ at, only, probability }) => [
     ["calls", ...at.slice(0, -1)].join("."),
-    // The warning for a downstream call that the service can never make. The `NEVER_APPLIES` prefix keeps the warning
-    // from claiming that the call has no effect at all: the decision to skip it still draws a random number, which
-    // changes the rest of the run.
+    // The warning for a downstream call that the service can never make. Skipping the call still draws a random number,
+    // which changes the rest of the run. So the warning uses the weaker wording "never applies" instead of "has no
+    // effect".
     (probability === 0 && `${NEVER_APPLIES}its \`probability\` is 0`) ||
       (only !== undefined &&
         !(only === "reads" ? usage.hasReads : usage.hasWrites) &&

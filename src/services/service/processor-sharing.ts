@@ -27,8 +27,8 @@ export interface ProcessorSharing {
 interface WeightClass {
   readonly weight: number;
   /**
-   * The work that a request of this class would have received up to `sinceUs` if it had been in service all along
-   * (virtual time), in microseconds of a dedicated CPU.
+   * A running total of the CPU time given to each request of this weight, in microseconds, as of `sinceUs`. For
+   * example, it grows by 5 ms when the requests run at half speed for 10 ms. This is known as virtual time.
    */
   virtualTimeUs: number;
   /** The number of requests in service. */

@@ -86,11 +86,13 @@ function reconfigureService(state: ServiceState, to: Partial<ServiceOptions>, ct
 }
 
 /**
- * Checks Little's law, L = λW, exactly and at all times. The integral of the number of requests in the system must
- * equal the total time that requests have spent there, including those still in it.
+ * Checks Little's law, L = λW, exactly and at all times. These two totals must be equal:
  *
- * The integral comes from a counter and the times from each request's arrival, so the check fails if a request is
- * leaked, counted twice or given the wrong arrival time.
+ * - The integral over time of the number of requests in the system.
+ * - The sum of the times that the individual requests have spent there, including the requests still present.
+ *
+ * The service tracks the two independently, so the check fails if a request is leaked, counted twice or given the wrong
+ * arrival time.
  */
 const littlesLaw: Invariant<ServiceState> = {
   name: "littles-law",
@@ -101,9 +103,11 @@ const littlesLaw: Invariant<ServiceState> = {
   ghost: () => null,
   check(_ghost, { occupancy, sojourn, pausedUs, arrived, arrivalTimeSumUs }) {
     const { areaUs, count, sinceUs } = occupancy;
-    // Little's law requires two totals to be equal: the time that all requests have spent in this service, and the
-    // integral over time of its number of requests in flight. `errorUs` is their difference, which must be 0. It uses
-    // 32-bit arithmetic, because the sum of arrival times is stored modulo 2^32.
+    // `errorUs` must be 0. It is the total time that requests have spent in this service, minus the integral over time
+    // of the number of requests in flight.
+    //
+    // The calculation uses 32-bit arithmetic to match `arrivalTimeSumUs`. That sum is stored modulo 2^32, because its
+    // full value could exceed the safe integer range.
     const errorUs =
       (((sojourn.sum - pausedUs - areaUs) | 0) + Math.imul(count, sinceUs) - arrivalTimeSumUs) | 0;
     // Allow for floating-point error once the totals exceed 2^53 µs, where additions are no longer exact.
@@ -193,9 +197,12 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
         ? [{ name: "warm-up", durationUs: options.warmUp.duration }]
         : []),
     ],
-    // Tells the recovery analysis that a growing backlog does not prove that the service will stay overloaded. Adaptive
-    // limits and rate limits can still end the overload. With `cores` or `contention`, many slow requests run at once,
-    // so they may all be close to finishing even though few have finished so far.
+    // Returns true if the service might still recover from an overload even though its backlog is growing. The recovery
+    // analysis uses this to avoid declaring a permanent failure. There are two reasons:
+    //
+    // - A mechanism such as an adaptive limit, a rate limit or a circuit breaker can end the overload.
+    // - With `cores` or `contention`, the running requests slow each other down. Few may have finished so far, while
+    //   many are about to finish.
     isAdaptive: ({ options, adaptiveLimit, downstream }) =>
       (adaptiveLimit ?? options.rateLimit ?? options.cores ?? options.contention) !== undefined ||
       downstream.some(({ caller }) => isAdaptiveCaller(caller)),
@@ -272,13 +279,13 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     contention: noWork,
     warmUp: !state.hadWarmUpWork && "no request had any service time during a warm-up",
     ...Object.fromEntries(policies),
-    // An extra entry for `untriggeredSettings`, not a scenario option. It is a string if the service never used all of
-    // its `concurrency` slots. If a caller's limit, such as a bulkhead, was saturated in the same run, the user is told
-    // that this limit kept the service from reaching its `concurrency`.
+    // Not a scenario option: this entry reports whether the service ever used all of its `concurrency` slots. The value
+    // is false if it did, and an explanation if it did not. The report of unused settings needs this to tell the user
+    // when a caller's bulkhead or similar limit kept the service from reaching its `concurrency`.
     lastSlot: !state.hadAllSlotsInUse && state.waited + checks.waited === 0 && "never all in use",
-    // An extra entry for `untriggeredSettings`, not a scenario option. It is false if a deadline received from a caller
-    // may have expired in this service or in its downstream calls. The callers' `propagateDeadline` option then counts
-    // as used.
+    // Not a scenario option: this entry reports whether deadlines received from callers had any effect. The value is
+    // "never expired" if none expired here or in a downstream call, and false otherwise. The report of unused settings
+    // needs this to decide whether the callers' `propagateDeadline` option was used.
     inheritedDeadline:
       expired === 0 &&
       downstream.every(({ caller }) => caller.layers?.triggered.propagateDeadline !== true) &&

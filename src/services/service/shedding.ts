@@ -52,7 +52,7 @@ export const shedding = z
   });
 
 /**
- * The period during which incoming requests have waited continuously for the node's CPU. The service cannot see the
+ * The period during which the node's CPU has always had at least one request waiting for it. The service cannot see the
  * requests that are still waiting, so it infers the period from the waits of those that have reached its handler.
  */
 export interface CpuBacklog {
@@ -97,14 +97,14 @@ export interface Codel {
    */
   firstAboveUs: number;
   isShedding: boolean;
-  /** The unrounded time of the next drop, in microseconds (`drop_next_`). */
+  /** The time of the next drop, in microseconds. It may be fractional. RFC 8289 calls this `drop_next_`. */
   nextDropUs: number;
   /** The drop count in the current dropping state, and its initial value (`count_`, `lastcount_`). */
   count: number;
   initialCount: number;
   /**
-   * Whether a request was just shed. If so, the next dequeue either leaves the dropping state or schedules the next
-   * drop.
+   * Whether the previous dequeue shed its request while shedding was already active (`isShedding`). If so, `nextDropUs`
+   * is out of date. The next dequeue advances it if the queueing delay is still too high, and stops shedding otherwise.
    */
   hasJustShed: boolean;
 }

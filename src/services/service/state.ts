@@ -33,14 +33,16 @@ export interface ServiceState {
   /** The number of cores in use over time: one per running request, up to `cores`. */
   readonly busyCores: Occupancy;
   /**
-   * The processor-sharing state. Set once requests in service can affect each other's speed. Until then, each request
-   * has its own `work` timer.
+   * Tracks the progress of requests whose speed can vary, for example because they share `cores` or a pause stops them
+   * all. Undefined until the service first needs this. Until then, each request has a fixed `work` timer.
    */
   processorSharing: ProcessorSharing | undefined;
   /**
-   * The start time of the process, in microseconds on the node's work clock (`Context.workTime`), which slows down or
-   * stops when a fault slows or pauses the node. -Infinity if the process was already running at full speed when the
-   * run began.
+   * The time at which the process finished its latest restart or cold start, and its warm-up (`warmUp`) began.
+   * -Infinity if the process has been running since before the run began, in which case it needs no warm-up.
+   *
+   * The time is in microseconds on the node's work clock (`Context.workTime`), which slows down or stops when a fault
+   * slows or pauses the node.
    */
   startedUs: number;
   /** The duration of the latest cold start, in microseconds, or 0 if there was none. */
@@ -101,15 +103,18 @@ export interface ServiceState {
   hadWork: boolean;
   /** Whether more requests have ever been running at once than the service has `cores`. */
   hadSharedCore: boolean;
-  /** Whether a request with a nonzero service time has started during a warm-up. */
+  /**
+   * Whether the `warmUp` option, which slows the service after a restart or cold start, has affected a request with a
+   * nonzero service time. If not, the option is reported as unused.
+   */
   hadWarmUpWork: boolean;
   /** Histograms of the time from arrival to departure and from arrival to the start of service, in microseconds. */
   readonly sojourn: Histogram;
   readonly wait: Histogram;
   /**
-   * The total time that departed requests spent waiting for the paused node to resume, in microseconds. The histogram
-   * of time in the system (`sojourn`) includes this time, but the integral of requests in flight (`occupancy`) does
-   * not.
+   * The total time that requests waited for this node to resume from `pause` faults, in microseconds. Counts only the
+   * requests that have left the service. The check of Little's law subtracts this time, because `sojourn` includes it
+   * but `occupancy` does not.
    */
   pausedUs: number;
   readonly occupancy: Occupancy;

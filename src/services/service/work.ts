@@ -133,8 +133,9 @@ export interface Job {
   /** The longest wait that load shedding allows, in microseconds, or Infinity. */
   maxWaitUs: number;
   /**
-   * The end of the service time, in microseconds on the node's work clock (`Context.workTime`), which slows down or
-   * stops when a fault slows or pauses the node. Set only if the service may later switch to processor sharing.
+   * The time at which the request's `work` timer is due, in microseconds on the node's work clock (`Context.workTime`).
+   * If the service switches from timers to processor sharing, this tells it how much work the request has left. Set
+   * only with the `cores` or `pauses` option, which can cause that switch.
    */
   workEndUs: number;
   /** The results of the request's calls so far. Undefined until the first call ends. */
@@ -153,9 +154,11 @@ export interface CallResults {
   /** Whether the comparison of a `cas` has failed. */
   hasMismatch: boolean;
   /**
-   * The result of the downstream call that supplies the service's response: its position in the `calls` option
-   * (`valueIndex`) and its `value`. If several calls to stateful systems succeed, the one listed last wins.
-   * `valueIndex` is -1 until one succeeds.
+   * The value that the service will return to its caller (`value`), and the position in the `calls` option of the
+   * downstream call that returned it (`valueIndex`).
+   *
+   * Only a successful call that reaches a system with data, such as a store, provides a value. If there are several,
+   * the service uses the one that comes last in `calls`. `valueIndex` is -1 while there is none.
    */
   valueIndex: number;
   value: Value;

@@ -78,7 +78,7 @@ interface Holder<Id> {
    * first.
    */
   readonly held: Map<string, Ownership<Id>[]>;
-  /** The total number of partitions held. */
+  /** The number of partitions assigned to this member, over all topics. */
   load: number;
 }
 

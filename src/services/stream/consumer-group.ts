@@ -25,9 +25,9 @@ export interface ConsumerGroup {
   /** The next offset to deliver. */
   readonly next: Float64Array;
   /**
-   * For each partition, the offset below which the metrics have already counted every message as processed or lost. It
-   * prevents counting a redelivered message twice. It is the highest value that `processedUpTo` has reached, and does
-   * not move back when a member dies.
+   * For each partition, the offset below which the metrics have already counted every message as processed or lost.
+   * This offset stays in place when the group rewinds after a member dies, so redelivered messages are not counted
+   * twice.
    */
   readonly settled: Float64Array;
   /**
@@ -63,16 +63,18 @@ export interface ConsumerGroup {
    */
   lost: number;
   /**
-   * The deliveries that the stream stopped waiting for, by request id. It is unknown whether their messages were
-   * processed, so they count as neither finished nor lost. An entry is resolved when the consumer responds, the
-   * consumer restarts, or a later delivery succeeds. `settle` has already been called for these messages, so they
-   * cannot be counted twice.
+   * The deliveries with an unknown outcome, by request id. The stream has stopped waiting for their responses, so their
+   * messages count as neither finished nor lost. An entry is resolved when the consumer responds, the consumer
+   * restarts, or a later delivery succeeds.
    *
-   * After a crash of the stream, two fields can be -1:
+   * These messages are already marked as counted (see `settle`), so only resolving the entry can add them to `finished`
+   * or `lost`.
    *
-   * - `member`, if the crash may have lost the consumer's response. This keeps a later restart of that consumer from
-   *   counting the message as lost.
-   * - `offset`, if the crash removed the message from the log.
+   * A crash of the stream can set two fields to -1:
+   *
+   * - `member` is -1 if the crash may have lost the consumer's response. A later restart of the consumer then does not
+   *   count the message as lost.
+   * - `offset` is -1 if the crash removed the message from the log.
    */
   readonly unconfirmed: Map<number, Pick<Delivery, "partition" | "offset" | "member">>;
   /**
@@ -94,9 +96,10 @@ export interface ConsumerGroup {
   /** Whether two messages of one partition have ever been in flight concurrently. */
   hadOverlap: boolean;
   /**
-   * Shows whether the `maxPollRecords` limit was a bottleneck. `requests` counts all messages appended to any
-   * partition. `heldBack` counts those that joined a long backlog while their partition already had `maxPollRecords`
-   * deliveries in flight.
+   * Two counters that show whether the `maxPollRecords` limit was a bottleneck for this group:
+   *
+   * - `requests` counts all messages appended to the stream.
+   * - `heldBack` counts those that found their partition at the limit, with at least 10 more messages waiting.
    */
   readonly saturation: Saturation;
 }
@@ -129,8 +132,9 @@ export interface Delivery {
    */
   readonly sentUs: number;
   /**
-   * The age of the delivery at its next `poll` timer, in microseconds: 1s, then 3s, 7s and so on, up to
-   * `maxPollInterval`. The timer retransmits the message, or detects that the consumer has exceeded `maxPollInterval`.
+   * How long after it is sent the delivery is next checked by its `poll` timer, in microseconds: 1s, then 3s, 7s and so
+   * on, up to `maxPollInterval`. Each check retransmits the message, or finds that the consumer has exceeded
+   * `maxPollInterval`.
    */
   waitUs: number;
   readonly partition: number;

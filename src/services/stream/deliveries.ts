@@ -46,7 +46,11 @@ export function deliver(state: StreamState, group: ConsumerGroup, partition: num
   if (inFlight.length > 0) group.inFlight.set(partition, inFlight);
 }
 
-/** Skips messages that retention has deleted. Returns false if deliveries in flight prevent this for now. */
+/**
+ * Moves the group's position in a partition past any messages that retention has deleted. The position can jump only
+ * when the partition has no deliveries in flight. Returns false if a jump is needed but must wait for those deliveries
+ * to end.
+ */
 function skipDeleted(state: StreamState, group: ConsumerGroup, partition: number, ctx: Context): boolean {
   const { retention } = state.options;
   if (retention === undefined) return true;
@@ -83,9 +87,11 @@ const RETRANSMIT_TIMEOUT_US = 1_000_000;
  * Retransmits a message, because the message or its response may have been lost. The consumer deduplicates
  * retransmissions.
  *
- * Retransmission to a group member stops at `maxPollInterval`, so that the caller can treat the member as too slow. A
- * consumer that has already left the group is exempt from that limit, because the stream still needs to learn when it
- * has finished. It gets retransmissions until it responds, it restarts or its session times out.
+ * How long retransmission continues depends on the consumer:
+ *
+ * - For a member of the group, it stops at `maxPollInterval`. The member is then treated as too slow.
+ * - For a consumer that has left the group, it continues until the consumer responds, restarts or loses its session.
+ *   The stream needs to learn when that consumer is done with the message.
  *
  * @returns False if a group member has had the message for `maxPollInterval`, in which case nothing is sent.
  */
@@ -134,11 +140,11 @@ export function endDelivery(group: ConsumerGroup, handle: number, ctx: Context):
 }
 
 /**
- * Takes a partition's deliveries in flight away from the consumer that owned the partition.
+ * Withdraws all unanswered deliveries of a partition, so that the partition can be reassigned or rewound.
  *
- * @param isStillProcessing - Whether that consumer is alive and will still respond. If so, the deliveries that it is
- *   working on are kept and flagged with `isLate`, so that the stream can tell when it has finished. All other
- *   deliveries are removed.
+ * @param isStillProcessing - Whether the consumer that received the deliveries is alive and will still respond. If so,
+ *   the deliveries that it is working on are kept and flagged with `isLate`, so that the stream can tell when the
+ *   consumer is done with them. All other deliveries are removed.
  */
 export function withdraw(
   group: ConsumerGroup,

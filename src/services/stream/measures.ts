@@ -109,9 +109,11 @@ export function measureStream(state: StreamState, nowUs: number): readonly numbe
 }
 
 /**
- * Returns the backlog of the consumer group that has the oldest unprocessed message: the number of messages that are
- * unsent or in flight, and the time at which that oldest message was appended. Implements
+ * Returns the backlog of the consumer group that is furthest behind in time. Implements
  * `Program.forwarding.undelivered`.
+ *
+ * - `count` is the number of the group's messages that are unsent or in flight.
+ * - `sinceUs` is the time at which the group's oldest unprocessed message was appended.
  */
 export function undeliveredOf(state: StreamState, nowUs: number): { count: number; sinceUs: number } {
   const firstOffsets = retainedOffsets(state, nowUs);

@@ -131,10 +131,12 @@ function persistMember(state: StreamState, { name }: ConsumerGroup, member: Memb
 /**
  * Revokes a member's partitions and resets them to their committed offsets.
  *
- * @param restartedUs - If the member has restarted, the start time of its new process. Messages sent after that time
- *   were addressed to the old process, so the consumer never received them. They are delivered again, even with
- *   `commit: before`, which would otherwise lose them. This compares clocks across nodes. A real broker does not need
- *   to, because the consumer's fetch shows what it has received.
+ * @param restartedUs - If the member has restarted, the start time of its new process. The stream learns of a restart
+ *   only at the next heartbeat. Until then, it addresses messages to the old process, and the new process ignores them.
+ *   Those messages are delivered again, even if their offsets were committed when they were sent (`commit: before`).
+ *
+ * To find those messages, the model compares times from two different nodes. A real broker learns what a consumer has
+ * received from its fetch requests instead.
  */
 function revokePartitions(
   state: StreamState,
@@ -150,9 +152,12 @@ function revokePartitions(
     const holder = first === undefined ? owner[partition] : deliveries.items[first]!.member;
     if (holder !== memberIndex) continue;
     const sent = (inFlight.get(partition) ?? []).map((handle) => deliveries.items[handle]!);
-    // The deliveries in flight on the revoked partition may or may not have been processed, so record their outcome as
-    // unknown. That is unnecessary after a consumer restart with `commit: after`: the restart has aborted the
-    // processing, and the uncommitted messages will be redelivered unless retention deletes them first.
+    // Record the outcome of the deliveries in flight as unknown, because the consumer may or may not have processed
+    // them.
+    //
+    // Skip this if the consumer has restarted and the group commits after processing (`commit: after`). The outcome is
+    // then known: the restart aborted the processing, and the messages will be redelivered unless retention deletes
+    // them first.
     if (options.commit === "before" || restartedUs === Infinity)
       for (const delivery of sent) if (delivery.sentUs < restartedUs) abandon(group, delivery);
     const ignored = sent.find(({ sentUs }) => sentUs >= restartedUs);
@@ -168,17 +173,18 @@ function revokePartitions(
 }
 
 /**
- * Abandons a delivery without counting it as lost, because an unresponsive consumer may only be paused and may still
- * process it.
+ * Records the outcome of an unanswered delivery as unknown. Called when its partition is revoked or rewound. The
+ * message does not count as lost, because the consumer may only be paused and may still process the message.
  */
 export function abandon(group: ConsumerGroup, delivery: Delivery): void {
   if (settle(group, delivery)) addUnconfirmed(group, delivery.request!.id, delivery);
 }
 
 /**
- * Called when a consumer has restarted. Its unanswered deliveries will never complete, so their messages now count as
- * lost. Skips deliveries that may still take effect, for example through a downstream call that the consumer made
- * before it crashed.
+ * Counts the messages that a consumer lost in a restart, by resolving its deliveries with an unknown outcome.
+ *
+ * A delivery stays unknown if work that the consumer started for it can outlive the crash, such as a downstream call
+ * that is still in flight.
  */
 function confirmLosses(group: ConsumerGroup, memberIndex: number, ctx: Context): void {
   let inDoubt: ReadonlySet<number> | undefined;

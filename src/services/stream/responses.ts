@@ -34,8 +34,9 @@ export function onReply(state: StreamState, reply: ClientReply, ctx: Context): v
 }
 
 /**
- * Records the outcome of an abandoned delivery whose response has now arrived. With `commit: after`, ignores a failure,
- * because the message may be redelivered.
+ * Handles a response that arrives after the stream has stopped waiting for it, and counts the message as finished or
+ * lost. If the group commits offsets after processing (`commit: after`), a failure is ignored, because the message may
+ * be redelivered.
  */
 function onLateReply(group: ConsumerGroup, reply: ClientReply): void {
   const isAtMostOnce = group.options.commit === "before";

@@ -54,9 +54,9 @@ export function createStream(
       lastIdBySession.set(session, Math.max(id, lastIdBySession.get(session) ?? 0));
     }
   }
-  // The log on disk can start at an older offset than it did before the crash, which would bring back messages that
-  // retention had deleted. Restore each partition's start offset from the value saved at the crash, capped at the end
-  // of the recovered log.
+  // Keep messages that retention deleted before the crash from reappearing, since the log on disk may still contain
+  // them. The simulator recorded each partition's start offset in `accounting` when the stream crashed. Restore that
+  // offset, capped at the end of the recovered log.
   logs.forEach((log, partition) => {
     log.first = Math.max(
       log.first,
@@ -75,8 +75,8 @@ export function createStream(
       group.lost = accounting?.[index]!.lost ?? 0;
       for (const [id, delivery] of accounting?.[index]!.unconfirmed ?? []) {
         const isInLog = delivery.offset < logs[delivery.partition]!.messages.length;
-        // Skip a message that the crash removed from a durable stream: it was not on disk, so it was never acknowledged
-        // to its producer.
+        // Stop tracking this delivery if the crash removed its message from a durable stream. The message never reached
+        // the disk, so the producer got no acknowledgment and the message does not count as a possible loss.
         if (!isInLog && options.durable && own.commit === "after") continue;
         addUnconfirmed(group, id, isInLog ? delivery : { ...delivery, offset: -1 });
       }
@@ -105,11 +105,10 @@ export function createStream(
 }
 
 /**
- * The statistics of a consumer group that are carried across a crash of the stream. `lost` counts the messages lost in
- * the crash.
+ * The statistics of a consumer group that the simulator preserves when the stream crashes. The restarted stream uses
+ * them to recognize redeliveries and to avoid counting a message twice.
  *
- * The offsets record which messages have already been delivered, and which have already been counted as processed or
- * lost. The restarted stream needs them to recognize redeliveries and to avoid counting a loss twice.
+ * The fields are described in `ConsumerGroup`, except that `lost` here counts only the messages lost in the crash.
  */
 type GroupAccounting = Pick<
   ConsumerGroup,
@@ -143,8 +142,11 @@ export function saveAccounting(state: StreamState, durable: Durable, ctx: Contex
 }
 
 /**
- * Returns copies of a group's `settledAhead` and `unconfirmed` maps as they should be after a crash of the stream, with
- * the outcome of the deliveries in flight recorded as unknown. Does not modify the group.
+ * Gives every delivery in flight an unknown outcome, as a crash of the stream does. Leaves the group unchanged, and
+ * returns updated copies of two of its maps:
+ *
+ * - `unconfirmed`, which holds the deliveries with an unknown outcome.
+ * - `settledAhead`, which marks their messages as already counted.
  */
 function abandonAll(group: ConsumerGroup): Pick<GroupAccounting, "settledAhead" | "unconfirmed"> {
   const settledAhead = new Map(
@@ -201,8 +203,10 @@ export function countFrom(
 }
 
 /**
- * Counts the deliveries that the stream gave up on without a response, and whose message will not be redelivered to the
- * group because it is already committed or has expired.
+ * Counts the deliveries with an unknown outcome whose message the group will never receive again:
+ *
+ * - If the group commits offsets before processing (`commit: before`), all of them count.
+ * - Otherwise, only those whose message has expired from the log count.
  */
 export function countAbandoned(
   { options, unconfirmed }: ConsumerGroup,
@@ -224,7 +228,10 @@ export function countLost(group: ConsumerGroup, firstOffsets: readonly number[])
   );
 }
 
-/** Returns the sync token. It is constant, because only one sync is in flight at a time. */
+/**
+ * Returns the ID that matches a disk sync (fsync) to its completion callback. A constant is enough, because only one
+ * sync is in flight at a time.
+ */
 export function syncToken(): number {
   return 1;
 }

@@ -214,9 +214,9 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     }),
     ineffectiveOptions: ({ consumerGroups }, { calleeReplicas, hasWrites }) => {
       const noWrites = !hasWrites && "no writes arrive";
-      // The warning for `assignor`, `commit` and `partitions` in a stream that receives no writes. The `NEVER_APPLIES`
-      // prefix keeps the warning from claiming that they have no effect at all: even without messages, a rebalance
-      // moves partitions and commits their offsets.
+      // The warning for `assignor`, `commit` and `partitions` in a stream that receives no writes. Even without
+      // messages, a rebalance moves partitions and commits their offsets. So the warning uses the weaker wording "never
+      // applies: no writes arrive" instead of "has no effect".
       const onlyRebalances = noWrites && NEVER_APPLIES + noWrites;
       const ofGroup = {
         assignor: (calleeReplicas === 1 && "the group has only one consumer") || onlyRebalances,
@@ -316,7 +316,9 @@ function start(state: StreamState, ctx: Context): StreamState {
   return state;
 }
 
-/** Returns each message once for every consumer group that has yet to process it. */
+/**
+ * Returns the messages that consumers have yet to process. A message that two consumer groups still need appears twice.
+ */
 function unprocessed(state: StreamState, nowUs: number): readonly PendingUpdate[] {
   const firstOffsets = retainedOffsets(state, nowUs);
   return state.groups.flatMap(
@@ -331,9 +333,9 @@ function unprocessed(state: StreamState, nowUs: number): readonly PendingUpdate[
       );
       return [
         ...retained.map(({ f, key, value, operationId }) => ({ f, key, value, operationId, to })),
-        // Add the deliveries in flight that the list above misses: those whose offset was committed before processing
-        // (`commit: before`), and those whose message retention has since deleted. They may still be processed, because
-        // the stream retransmits a request until the consumer responds.
+        // Add the deliveries in flight that the list above misses. A delivery is missing if its offset was committed
+        // before processing (`commit: before`), or if its message has since expired from the log. The consumer may
+        // still process such a delivery, because the stream retransmits it until there is a response.
         ...deliveries.items.flatMap((one) => {
           if (one === undefined) return [];
           const { f, key, value, operationId } = one.request!;

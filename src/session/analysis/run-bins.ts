@@ -44,8 +44,9 @@ export class RunBins {
   /** The number of messages for which the trace has no sending event (`NO_CAUSE`). They count as sent at time 0. */
   #sentAtStart = 0;
   /**
-   * First bin of `#peakInFlight` that must be recomputed. A message appears in the trace only when it is delivered or
-   * dropped, so counting it changes every bin since it was sent.
+   * The first time bin of `#peakInFlight` that must be recomputed. New data can change old bins, because a message
+   * appears in the trace only when it is delivered or dropped. For example, a message that is sent in bin 3 and
+   * delivered in bin 5 makes bins 3 to 5 stale.
    */
   #firstStaleBin = 0;
   #records = 0;

@@ -114,12 +114,12 @@ export class RunData {
   }
 
   /**
-   * Yields the beginning of this run's data in chunks. A run that branches off from this one is identical up to the
-   * branch point, so it copies that data. The chunks contain no invariant violations, because the engine reports those
-   * to the new run itself.
+   * Yields the beginning of this run's data in chunks, so that a new branch of the run can copy the part before the
+   * branch point. The chunks omit invariant violations, because the engine reports those to the new branch directly.
    *
-   * @param records - The number of trace records to copy. `notes` and `history` are the numbers of annotations and
-   *   history entries.
+   * @param records - The number of trace records to copy.
+   * @param notes - The number of annotations to copy.
+   * @param history - The number of history entries to copy.
    */
   *prefixChunks(records: number, notes: number, history: number): Generator<RunChunk> {
     let noteEnd = 0;

@@ -313,9 +313,11 @@ interface OperationTraces {
    */
   readonly root: Uint32Array;
   /**
-   * For each simulator event, the index of the event whose span is the parent of the messages that it sends. This is
-   * the nearest message delivery in its chain of causes, possibly the event itself. The search stays within the
-   * OpenTelemetry trace, and falls back to that trace's root event.
+   * Determines the parent spans of messages. The span of a message sent during event `i` is a child of the span of
+   * event `parent[i]`.
+   *
+   * `parent[i]` is the nearest message delivery in the chain of causes of event `i`, starting with `i` itself. If there
+   * is no such delivery within the same OpenTelemetry trace, it is the root event of that trace.
    */
   readonly parent: Uint32Array;
 }

@@ -41,8 +41,8 @@ export function readTraceFile(text: string, file: string): Result<SavedRun, Inpu
 }
 
 /**
- * Lightcone writes the scenario and seed into the header of each export. Returns whether a JSON trace or ShiViz log is
- * cut off so early that this part of the header is missing.
+ * Returns whether a JSON trace or ShiViz log is cut off before the scenario and seed, which Lightcone writes near the
+ * start of each export.
  */
 function endsInHeader(head: string): boolean {
   if (head.length >= MAX_PREAMBLE_LENGTH) return false;
@@ -56,9 +56,10 @@ function endsInHeader(head: string): boolean {
 export function isTraceTruncated(text: string): boolean {
   const trimmed = text.trim();
   if (trimmed.startsWith("{")) return !isBalanced(trimmed);
-  // The text is a ShiViz log or a Jepsen history, so check whether its last line is complete. An event line is complete
-  // if it ends with a balanced map in braces. A `;` comment, which is the last line of a Jepsen history without events,
-  // is complete if a line break follows it.
+  // The text is a ShiViz log or a Jepsen history, so check whether its last line is complete:
+  //
+  // - An event line must end with a balanced map in braces.
+  // - A `;` comment line must end with a line break. A Jepsen history ends in a comment if it has no events.
   const lastLine = trimmed.slice(trimmed.lastIndexOf("\n") + 1);
   return lastLine.startsWith(";") ? !text.endsWith("\n") : !lastLine.endsWith("}") || !isBalanced(lastLine);
 }

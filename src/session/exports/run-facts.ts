@@ -6,8 +6,9 @@ import type { ExportInput } from "./export-input.ts";
 /**
  * Returns the input for exporting a run.
  *
- * If a limit or `--until` stopped the run early, the export has no fingerprint (the hash that verifies a rerun).
- * Reopening the export simulates the whole scenario, so the fingerprints would not match.
+ * The export includes the run's fingerprint, a hash that verifies a rerun, only if the run is complete. Reopening an
+ * export always simulates the whole scenario. That rerun could never match the fingerprint of a run that a limit or
+ * `--until` stopped early.
  *
  * The scenario's file name omits the directory, so that the exported bytes do not depend on where the file is.
  */

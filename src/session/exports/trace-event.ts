@@ -18,8 +18,8 @@ export function line(fields: Readonly<Record<string, unknown>>): string {
 }
 
 /**
- * A line of a Perfetto trace file. `event` determines its place in the file: the line is written after those for the
- * simulator event with that index.
+ * A line of a Perfetto trace file. The file is ordered by simulator event, and `text` is written after the lines that
+ * describe the event with index `event`.
  */
 export interface SliceLine {
   readonly event: number;

@@ -58,8 +58,10 @@ export class CausalOrder {
   }
 
   /**
-   * Assigns vector clocks in causal order. An operation that is on a causal cycle, or depends on one, never gets a
-   * clock. Returns the first such operation of each process that has any.
+   * Computes the vector clock of each operation, in causal order.
+   *
+   * If the causal order has a cycle, some processes get stuck at an operation whose clock cannot be computed. Returns
+   * those operations, one per stuck process. The result is empty if there is no cycle.
    */
   #assignClocks(budget: Budget): number[] {
     const { byProcess, process, position } = this.#history.layout;
@@ -89,9 +91,10 @@ export class CausalOrder {
   }
 
   /**
-   * Returns a write that the operation observed and that has no vector clock yet. The operation's own clock cannot be
-   * computed until that write has one. For a cas that observed its own write, the result is the cas itself, so it never
-   * gets a clock.
+   * Returns a write that `operation` observed and whose vector clock has not been computed yet, or undefined if there
+   * is none. The caller must wait for that write's clock before it can compute the clock of `operation`.
+   *
+   * The result can be `operation` itself, if it is a cas that observed its own write. That is a causal cycle.
    */
   #findMissing(operation: number, isDone: (operation: number) => boolean): number | undefined {
     const { reads, versions } = this.#history;

@@ -14,8 +14,9 @@ import { Saturation } from "../saturation.ts";
  * w1 must precede w2. This constraint is called a conflict edge. A history violates CCv if the conflict edges and the
  * causal order form a cycle (CyclicCF), or if it violates causal consistency (see `findCausalViolation`).
  *
- * If the value read consists of a put followed by appends, w2 is the put and w1 is any write that the value lacks. The
- * appends must also be ordered as they appear in the value.
+ * Appends add similar constraints. For example, suppose that a read returned "abc", the result of put "a", append "b",
+ * and append "c". Those three writes must be in that order. Any other write to the key in the read's causal past must
+ * precede the put.
  */
 export function findConvergenceViolation(history: ObservedHistory, budget: Budget): Violation | undefined {
   const thinAir = findThinAir(history);

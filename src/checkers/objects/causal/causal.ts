@@ -70,12 +70,13 @@ export function missingWrites(
 }
 
 /**
- * Checks whether a read is stale, given a write (`missing`) that the read should have seen but that is absent from its
- * result. The read is stale if its result includes something causally older than that write.
+ * Checks whether a read returned stale data. For example, write(1) causally precedes write(2), which causally precedes
+ * the read, but the read returned 1.
  *
- * @param version - The ID of the value that the read returned.
- * @returns The older write, or -1 if the older part is the key's initial value. Undefined if the result includes
- *   nothing older.
+ * @param version - The ID of the value that the read returned (1 in the example).
+ * @param missing - A write that causally precedes the read but is absent from its result (write(2) in the example).
+ * @returns The stale write that the read observed (write(1) in the example), -1 if the read observed the key's initial
+ *   value instead, or undefined if the read is not stale.
  */
 function findOverwritten(
   { layout, versions }: ObservedHistory,
@@ -184,8 +185,8 @@ function findBlockedCycle(history: ObservedHistory, { blocked }: CausalOrder): n
 }
 
 /**
- * Finds a cycle through `start` by searching backward from readers to writers. Returns an empty array if `start`
- * depends on a cycle but is not on one.
+ * Returns the operations of a causal cycle that includes the operation `start`, or an empty array if there is no such
+ * cycle. Searches backward from readers to the writes that they observed.
  */
 function cycleThrough(history: ObservedHistory, start: number): number[] {
   const { layout } = history;
@@ -212,8 +213,8 @@ function cycleThrough(history: ObservedHistory, start: number): number[] {
 }
 
 /**
- * Returns whether the operation `write` is the operation `start` or a later operation of the same process. The cycle
- * search walks backward through the causal past of `start`, so reaching such a write closes a cycle.
+ * Returns whether the operation `write` is the operation `start` or a later operation of the same process. If such a
+ * write is also in the causal past of `start`, the causal order has a cycle.
  */
 function isSelfOrLater({ layout }: ObservedHistory, start: number, write: number): boolean {
   return (

@@ -24,8 +24,8 @@ type Past = readonly number[];
  *
  * For registers, these levels are CC, CM and CCv of Bouajjani et al., POPL 2017.
  *
- * Only minimal pasts are tried. A larger past would only constrain later operations, which inherit it and can always
- * add to it themselves.
+ * If the past {A} explains a result, the search does not also try {A, B}. The larger past cannot help, because it only
+ * forces the operations that follow to observe B too.
  */
 export class CausalitySearch {
   readonly #level: CausalLevel;
@@ -36,9 +36,10 @@ export class CausalitySearch {
   readonly #keyOf: Int32Array;
   readonly #isObserver: readonly boolean[];
   /**
-   * Computes the state after an operation. Each of the n operations is registered twice, because the search sometimes
-   * checks an operation's result and sometimes only needs its effect on the state. Index i checks the recorded result
-   * of operation i, and index n + i ignores it.
+   * The model's state transition function. It identifies operations by index and knows two variants of each of the n
+   * operations:
+   * - Index i applies operation i and checks its recorded result.
+   * - Index n + i applies operation i without checking the result.
    */
   readonly #transitions: Transitions;
   readonly #initialStates: readonly number[];
@@ -152,9 +153,9 @@ export class CausalitySearch {
   }
 
   /**
-   * Returns the ways to extend the causal past `past` by one more observed write. For each process, the candidate is
-   * that process's first write outside `past`, provided that the search has already scheduled it. Each result also
-   * includes the added write's own causal past.
+   * Returns the causal pasts (sets of observed operations) that are one step larger than `past`, at most one per
+   * process. Each adds that process's first write that is missing from `past`, together with everything that the write
+   * observed. Only writes that the search has already placed in `#order` can be added.
    */
   #largerThan(past: Past): Past[] {
     const first = new Map<number, number>();
@@ -218,7 +219,8 @@ export class CausalitySearch {
         : this.#stepHidden(states[key]!, next);
       if (state < 0) continue;
       const isValid = this.#hasOrder(operation, past, after, states.with(key, state), visited);
-      // It is always safe to place a read as early as possible, so no alternative needs to be tried.
+      // If `next` is a read, do not backtrack to try another operation at this position in the replay. A read does not
+      // change the state, so postponing it cannot help.
       if (isValid || this.#isObserver[next] === true) return isValid;
     }
     return false;

@@ -4,9 +4,12 @@ import type { ObservedHistory } from "../observed-history.ts";
 import type { Violation } from "../violation.ts";
 
 /**
- * Checks monotonic reads (Terry et al., PDIS 1994): the order in which a process reads the versions of a key must agree
- * with the order in which each process wrote them. A process never returns to a version after reading another (a, b,
- * a), and never reads a version that is older (see `findOlder`) than a write that it has observed.
+ * Checks monotonic reads (Terry et al., PDIS 1994): a process's successive reads of a key must never go back in time.
+ * Two patterns are violations:
+ *
+ * - A process reads the value of write a, then that of write b, and then that of write a again.
+ * - A process observes a write w and later reads a provably older value, such as the initial value or a value that w's
+ *   writer wrote before w (see `findOlder`).
  */
 export function findMonotonicReadsViolation(history: ObservedHistory, budget: Budget): Violation | undefined {
   for (const operations of history.layout.byProcess) {
@@ -118,8 +121,8 @@ function findOlderThanOwn(history: ObservedHistory, read: number): Violation | u
  * Detects a process that reads a value, writes to the key, and then reads the old value again. For example: read "a",
  * put "b", read "a".
  *
- * A second read of "ac" (the same put plus an append) is also a violation, unless the process's write is one of the
- * appends in the result.
+ * The old value may have gained appends in the meantime. For example, this is also a violation: read "a", put "b", read
+ * "ac", where another process appended "c".
  *
  * @param firstReads - For each put, the process's first read of a value that came from that put.
  */
@@ -135,9 +138,8 @@ function findReadBefore(
   const process = layout.process[read]!;
   const rank = versions.newestMissing(version, process, newestOwn(history, read));
   const write = layout.writesOf(process, layout.key[read]!)[rank];
-  // `write` is the process's latest write that is absent from this read's result. It proves the result stale only if
-  // the process issued it after `first`, its first read of the old value. A cas reads and then writes, so it can be
-  // both `first` and `write`.
+  // A violation requires this sequence in one process: the read `first`, then the write `write`, then the current read,
+  // which misses that write. `first` and `write` can be the same operation, because a cas reads and then writes.
   if (write === undefined || layout.position[write]! < layout.position[first]!) return undefined;
   return {
     pattern: "read-your-writes",

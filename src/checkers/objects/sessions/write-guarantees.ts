@@ -37,9 +37,11 @@ export function findMonotonicWritesViolation(
 }
 
 /**
- * Detects a reader that goes back to an older write. An earlier read by the same reader observed `write`. If the result
- * of `read` does not include `write` but does include an earlier write to that key by the same writer, returns that
- * earlier write. Otherwise, returns undefined.
+ * Detects a reader that sees one process's writes to a key in reverse order. For example, a process writes x = 1 and
+ * then x = 2, but the reader reads 2 and then 1.
+ *
+ * `write` is a write that the reader has already observed (x = 2), and `read` is the reader's current read. Returns the
+ * older write that `read` observed instead (x = 1), or undefined if there is none.
  */
 function findEarlier(
   history: ObservedHistory,
@@ -139,8 +141,8 @@ class PastReads {
    * Returns what `process` had seen of `key` at a given point: for each writing process, the latest write that it had
    * read.
    *
-   * @param position - The point, as an index into the operations of `process`. The operation at that index is included.
-   *   If it is a cas, it read the old value before writing the new one.
+   * @param position - The point, as an index into the operations of `process`. A read at that index counts, so that the
+   *   read half of a cas is treated as preceding its write half.
    */
   newestBy(process: number, key: number, position: number): ReadOfKey["newest"] | undefined {
     const list = this.#reads.get(this.#indexOf(process, key)) ?? [];

@@ -50,10 +50,11 @@ const NO_VERSIONS: Version[] = [];
 type Joined = Pick<Inference, "versions" | "reads" | "writes">;
 
 /**
- * The versions of every list, each with the transactions that read it and the transactions that may have appended next.
+ * The successive states (versions) of every list, such as [], [1] and [1, 2]. Each version records which transaction
+ * wrote it, which transactions read it, and which appended to the list after it.
  *
- * Iteration generates the versions one key at a time and does not retain them, because building a graph needs them only
- * once. The `joined` getter builds and stores all versions for callers that need random access.
+ * To save memory, iteration generates the versions one key at a time and does not store them. Use the `joined` getter
+ * for random access. It builds and stores all versions.
  */
 class ListVersions implements Iterable<Version> {
   readonly #orders: ListOrders;
@@ -61,9 +62,8 @@ class ListVersions implements Iterable<Version> {
   readonly #numbers: Int32Array;
   readonly #reads: ExternalReadSlots;
   /**
-   * The readers of all versions are concatenated in `#readers`. This array holds the offset at which each version's
-   * readers start. It is indexed by the version's position in the combined version order of all keys (see
-   * `ListOrders`).
+   * For each version of a list, the index in `#readers` at which the transactions that read that version start. For the
+   * version with ID v (its slot in `ListOrders`), they occupy the index range [#readersFrom[v], #readersFrom[v + 1]).
    */
   readonly #readersFrom: Int32Array;
   readonly #readers: Int32Array;
@@ -97,9 +97,11 @@ class ListVersions implements Iterable<Version> {
   }
 
   /**
-   * Returns the versions of one list, as indexes (slots) into the array in `ListOrders`. The first version is the empty
-   * list. It is followed by one version for each append that was read or committed. An element that no transaction
-   * appended, or that a read repeats, gets no version of its own.
+   * Returns the IDs (slots in `ListOrders`) of the successive states of one list: first the empty list, and then the
+   * state after each append that was read or committed.
+   *
+   * Two kinds of anomalous elements in a read are skipped: an element that was never appended, and a second copy of an
+   * element.
    */
   #slotsOf(key: number): readonly number[] {
     const { starts } = this.#orders;
@@ -114,8 +116,8 @@ class ListVersions implements Iterable<Version> {
   }
 
   /**
-   * Builds a key's versions. The loop runs from last to first, because each version's `later` field lists the writer of
-   * the version that follows it.
+   * Builds a `Version` object for each state of the list `key`. Each object must name the transaction that appended the
+   * next element. The loop runs backward so that this transaction is known from the previous iteration.
    */
   #versionsOf(key: number, slots: readonly number[]): readonly Version[] {
     const start = this.#orders.starts[key]!;

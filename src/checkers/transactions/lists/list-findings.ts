@@ -29,8 +29,8 @@ export class ListFindings {
   }
 
   /**
-   * Checks the elements of the longest list read from a key for anomalies. Also records that the transactions that
-   * appended those elements were observed, so that indeterminate ones count as committed.
+   * Checks the elements of the longest list read from a key for anomalies. Also marks each element's writer as
+   * observed. An indeterminate transaction counts as committed once it is marked.
    */
   checkOrder(key: number): void {
     const orders = this.#orders;
@@ -53,8 +53,11 @@ export class ListFindings {
   }
 
   /**
-   * Records a read that is not a prefix of the longest read, so that no single order explains both. Its elements are
-   * then checked separately.
+   * Reports a read whose result is not a prefix of the longest list read from the same key. No single order of the
+   * appends explains both results.
+   *
+   * Also checks the read for elements that are duplicated, aborted or never appended, because `checkOrder` examines
+   * only the longest list.
    */
   addIncompatible(reader: number, key: number, list: List): void {
     const { keys, longest } = this.#orders.appends;
@@ -108,8 +111,10 @@ export class ListFindings {
   }
 
   /**
-   * Records a read that shows one transaction's appends out of order. The list contains the element of `append`, but
-   * the element that the same transaction appended just before is missing or comes later.
+   * Reports a read that shows one transaction's appends out of order. For example, a transaction appended 1 and then 2,
+   * but the read returned [2, 1] or just [2].
+   *
+   * @param append - The ID of the later of the two appends (2 in the example).
    */
   #addOwnOrder(key: number, append: number): void {
     const { keys, longest, values } = this.#orders.appends;
@@ -139,9 +144,11 @@ export class ListFindings {
 }
 
 /**
- * Returns true if `append` comes after index `slot` in the order of the list's appends, or is missing from that order.
- * The caller passes the append that the same transaction made just before the one at `slot`, so true means that the
- * transaction's appends are out of order.
+ * Returns whether two consecutive appends by one transaction appear out of order in the list, that is, whether the
+ * first is missing or appears after the second.
+ *
+ * @param append - The ID of the first append, or `NONE` if there is none.
+ * @param slot - The position of the second append in `orders`.
  */
 function isBehind(orders: ListOrders, append: number, slot: number): boolean {
   if (append === NONE) return false;

@@ -6,12 +6,15 @@ import { identity, KeyNumbers } from "../steps.ts";
 export const NONE = -1;
 
 /**
- * The order of the appends to each list, inferred as in Elle (§4 of the paper). The longest list read from a key gives
- * the order of its elements. Appends that no read returned come after those.
+ * The order of the appends to each list, inferred as in Elle (Kingsbury & Alvaro, VLDB 2020, §4). The longest list read
+ * from a key gives the order of its elements. Appends that no read returned come after those.
  *
- * Each state of a list (a version) has an index, called a slot, in one array that all keys share. For example, if key x
- * was read as [1, 2] and 3 was appended but never read, x has four consecutive slots: the empty list, append 1, append
- * 2 and append 3.
+ * The appends are stored in that order in one array that all keys share. An index into the array is called a slot. A
+ * slot also identifies a version of the list: its state right after that append. Each key's first slot has no append
+ * and stands for the empty list.
+ *
+ * For example, if key x was read as [1, 2] and 3 was appended but never read, x has four consecutive slots: the empty
+ * list, the list after append 1, after append 2, and after append 3.
  *
  * Duplicates are resolved as follows:
  *
@@ -32,7 +35,7 @@ export class ListOrders {
   readonly #slotOf: Int32Array;
   /** For each append, the same transaction's previous append to the key, or `NONE`. */
   readonly #before: Int32Array;
-  /** 1 for each append whose transaction appends to the key again. */
+  /** Flags indexed by append ID. A flag is 1 if the same transaction later makes another append to the same key. */
   readonly #isFollowed: Uint8Array;
   /** A lazily built index from element to append, per key. */
   readonly #byElement = new Map<number, ReadonlyMap<unknown, number>>();
@@ -130,8 +133,8 @@ export class ListOrders {
 
   /**
    * Maps each element of one list to the append that wrote it (`byElement`). If an element was appended more than once,
-   * a later append takes the place of the earlier one, unless its transaction failed. `replaced` lists the appends that
-   * lost their place this way.
+   * the later append replaces the earlier one in the map, and the earlier one is added to `replaced`. A later append
+   * from a failed transaction is ignored instead.
    */
   #readAppends(appends: Int32Array): {
     readonly byElement: ReadonlyMap<unknown, number>;

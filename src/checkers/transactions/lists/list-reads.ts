@@ -8,11 +8,11 @@ import { identity } from "../steps.ts";
 type List = readonly Value[];
 
 /**
- * Records which version of each list every transaction read, ignoring its own appends. For example, a transaction that
- * appends 3 and then reads [1, 2, 3] has read the version [1, 2].
+ * Records which state (version) of each list every transaction read, ignoring its own appends. For example, a
+ * transaction that appends 3 and then reads [1, 2, 3] has read the version [1, 2].
  *
- * `slots` holds the IDs of these versions (see `ListOrders`) for all transactions. The IDs for operation i occupy the
- * index range [starts[i], starts[i + 1]).
+ * `slots` is one flat array of version IDs from `ListOrders`. The versions that the history's transaction i read are
+ * the entries from index `starts[i]` up to, but not including, `starts[i + 1]`.
  */
 export interface ExternalReadSlots {
   readonly starts: Int32Array;
@@ -29,9 +29,11 @@ class Expected {
   baseLength = 0;
   own: Value[] = [];
   /**
-   * The longest list that this transaction has read from the key so far, without the elements that it had appended
-   * itself. Only the first `longestBaseLength` elements count. It is used to detect a transaction that read an element
-   * before appending it. `base` cannot be used for this, because it holds only the latest read, which may be shorter.
+   * The longest prefix that this transaction has read from the key so far, stored as the first `longestBaseLength`
+   * elements of `longestBase`. The prefix excludes the transaction's own trailing appends.
+   *
+   * If the transaction later appends an element that is in this prefix, it has read its own future write. `base` would
+   * not suffice to detect that, because it holds only the latest read, which may be shorter.
    */
   longestBase: List = [];
   longestBaseLength = 0;

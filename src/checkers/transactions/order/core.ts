@@ -22,9 +22,11 @@ export function findCore(
   budget: Budget,
 ): Inference {
   /**
-   * Returns an unsatisfiable subset of the given transactions, or undefined if none is found. Each round keeps only the
-   * transactions that the previous refutation involved, until the subset stops shrinking or the search reaches its step
-   * limit.
+   * Checks whether the transactions in `subset` have no valid order. If so, returns the smallest part of `subset` found
+   * that also has none. Otherwise, or if the search is inconclusive, returns undefined.
+   *
+   * A failed search for an order reports which transactions caused the conflict. The search is repeated on just those
+   * transactions until the set stops shrinking or a step limit is reached.
    */
   const refute = (subset: readonly number[]): readonly number[] | undefined => {
     let refuted: readonly number[] | undefined;
@@ -72,14 +74,17 @@ function shrink(
 }
 
 /**
- * The maximum number of transactions for which `findEitherOrder` looks for two writers of a key that cause a cycle in
- * either order.
+ * `findEitherOrder` skips histories with more transactions than this, because it runs a cycle search for every pair of
+ * writes to a key.
  */
 const MAX_TRANSACTIONS = 60;
 
 /**
- * Finds two writers of a key such that either order of them produces a cycle. Used when the known dependencies alone
- * have no cycle. `findCycle` searches a copy of the history with the assumed write order added.
+ * Explains a violation by case analysis when the known dependencies alone have no cycle. Looks for two transactions, A
+ * and B, that wrote the same key, such that there is a cycle if A wrote first and also a cycle if B wrote first.
+ * Returns the two cases, or undefined if no such pair is found.
+ *
+ * @param findCycle - Searches for a cycle. It receives a copy of the dependencies with one of the two orders added.
  */
 export function findEitherOrder(
   inference: Inference,

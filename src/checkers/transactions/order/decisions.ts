@@ -66,7 +66,11 @@ interface Clause {
 
 const UNASSIGNED = -1;
 const FIRST_REDUCTION = 2000;
-/** Clauses with at most this many decision levels are never deleted. */
+/**
+ * The SAT solver periodically deletes learned clauses, but always keeps those whose `blockDistance` is at most this
+ * value. That score counts the levels of the search (one per guess) at which a clause's variables were assigned.
+ * Clauses with a low score tend to be the most useful.
+ */
 const MAX_GLUE_LEVELS = 2;
 
 /**

@@ -23,10 +23,13 @@ const SEARCH_STEPS = 50;
 export type OrderResult = "found" | "running" | readonly number[];
 
 /**
- * Searches for a total order of transactions, or of their snapshots and commits if those are split, in which every read
- * observes the latest preceding commit. Serializability, snapshot isolation and prefix consistency all reduce to this
- * problem (Biswas & Enea, OOPSLA 2019, §5). Search and pruning alternate: search is fast if an order exists, and
- * pruning is fast if none does.
+ * Searches for a total order of the transactions in which every read observes the latest preceding commit. For snapshot
+ * isolation and prefix consistency, each transaction appears in the order twice: once for its snapshot and once for its
+ * commit. Those levels and serializability all reduce to this problem (Biswas & Enea, OOPSLA 2019, §5).
+ *
+ * Two methods take turns:
+ * - Searching for an order, which is fast if one exists.
+ * - Deducing which writes must precede which (`Pruning`), which quickly reaches a contradiction if no order exists.
  */
 export function findOrder(inference: Inference, form: OrderForm, budget: Budget): OrderResult {
   if (form.time !== "none") return decide(inference, form, budget).outcome;
@@ -93,8 +96,8 @@ const MAX_TRACED_INFERENCES = 2000;
 const MAX_BLOCK_WRITERS = 100;
 
 /**
- * Returns the transactions that prove that no valid order exists. Call it after `pruning`, which infers the write
- * orders that are forced by the known edges, has reached a contradiction.
+ * Returns the transactions that prove that no valid order exists. `pruning` deduces which writes must precede which. It
+ * must already have run into a contradiction, which this function traces back to the transactions involved.
  */
 function findEvidence(inference: Inference, problem: OrderProblem, pruning: Pruning): readonly number[] {
   return new Evidence(inference, problem, pruning).find();
@@ -182,9 +185,9 @@ class Evidence {
   }
 
   /**
-   * Adds the transactions needed to show an anti-dependency (rw edge) from `reader` to `writer` to the set that will be
-   * reported (`#transactions`). For each key that `reader` read and `writer` wrote, this is the transaction that wrote
-   * the value that `reader` saw.
+   * Completes the evidence for an anti-dependency (rw edge), in which `reader` read a value that `writer` overwrote.
+   * The report also needs the transaction that originally wrote that value, so this adds it to `#transactions`. It does
+   * so for every key that `reader` read and `writer` wrote.
    */
   #addOverwritten(reader: number, writer: number): void {
     const { reads, writes } = this.#inference;

@@ -12,9 +12,13 @@ const MAX_CHOICES_PER_BLOCK = 8;
 /**
  * Searches for a transaction order that solves an `OrderProblem`, by starting from a guess and repairing it.
  *
- * The writes to each key are grouped into blocks: runs of writes that must be consecutive. If the current order puts a
- * write of one block before another block's writes and reads have finished, the solver must choose which of the two
- * blocks comes first. The solver gets only those pairs, so a correct guess leaves it nothing to decide.
+ * The writes to each key are grouped into blocks: runs of writes that must be consecutive. Two blocks of the same key
+ * must not interleave. The search repeats these steps until the order is valid or proves impossible:
+ *
+ * 1. Find the pairs of blocks that interleave in the current order.
+ * 2. Ask a SAT solver to choose, for each such pair, which block comes first.
+ *
+ * A correct guess has no such pairs, so it leaves the solver nothing to decide.
  */
 export class PolygraphSearch implements Interruptible<"found" | "impossible"> {
   readonly #problem: OrderProblem;
@@ -79,9 +83,12 @@ export class PolygraphSearch implements Interruptible<"found" | "impossible"> {
   }
 
   /**
-   * Finds pairs of write chains (`Block`) on one key that conflict in the candidate order, and asks the solver to put
-   * one chain entirely before the other. Two chains conflict if the second writes the key before the first chain's
-   * writes and reads have finished. Returns false if no pair conflicts, in which case the order is valid.
+   * Checks the transaction order that the solver currently proposes, and gives the solver a new choice for each problem
+   * found. Returns false if there is no problem, which means that the order is valid.
+   *
+   * A problem is a pair of blocks (runs of consecutive writes to one key) that interleave. For example, block B
+   * overwrites the key while a write or a reader of block A is still to come. The solver must then choose "A before B"
+   * or "B before A".
    */
   #addChoices(): boolean {
     const { position } = this.#solver.order;
@@ -192,7 +199,10 @@ export class ChoiceSolver {
     this.#backtrack(this.#decisions.trail.length);
   }
 
-  /** Returns the alternative (0 or 1) whose first edge agrees with the current topological order. */
+  /**
+   * Guesses which of a choice's two edge sets (0 or 1) to try first. Prefers set 0 if its first edge already points
+   * forward in the current topological order.
+   */
   #sideByOrder(choice: number): number {
     const [[from, to]] = this.#choices[choice]!;
     return this.order.position[from!]! < this.order.position[to!]! ? 0 : 1;

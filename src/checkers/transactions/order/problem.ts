@@ -14,15 +14,15 @@ export interface OrderForm {
 }
 
 /**
- * A chain of consecutive versions of one key. Each writer after the first read the preceding version, and no other
- * write may come between them.
+ * A run of writes to one key that must be consecutive, because they form a read-modify-write chain. For example, T1
+ * writes x=1, and T2 reads x=1 and writes x=2. No other write to x may come between these two.
  */
 export interface Block {
   /** The transactions that wrote the versions in this chain of consecutive writes, oldest first. */
   readonly writers: readonly number[];
   /**
-   * A block is a run of consecutive writes to one key. `begin` and `end` are the dependency graph's nodes for the start
-   * (snapshot) and the commit of the transaction that made the first of those writes.
+   * The dependency graph's nodes for the first transaction in `writers`. `begin` is its start (snapshot), and `end` is
+   * its commit.
    */
   readonly begin: number;
   readonly end: number;
@@ -34,8 +34,8 @@ export interface Block {
    */
   readonly readers: readonly number[];
   /**
-   * A graph node that comes after this block's last write and after all reads of that write. To order another write
-   * after the whole block and its readers, one edge from this node is enough.
+   * The graph node that marks the end of this chain of writes. It comes after the last write and after all reads of
+   * that write. One edge from this node therefore orders a later write after all of them.
    */
   readonly gate: number;
 }
@@ -51,8 +51,10 @@ export interface Block {
 export interface OrderProblem {
   readonly form: OrderForm;
   /**
-   * The number of nodes. Transaction nodes come first, followed by gates: intermediate nodes that each come after all
-   * readers of one version.
+   * The number of graph nodes. Transaction nodes are numbered first, followed by helper nodes called gates.
+   *
+   * Gates reduce the number of edges. All readers of one written value point to a gate, so one edge from the gate
+   * orders a later write after every reader.
    */
   readonly nodes: number;
   readonly known: EdgeList;
@@ -62,9 +64,11 @@ export interface OrderProblem {
    */
   readonly blocks: readonly (readonly Block[])[];
   /**
-   * A gate is a helper node in the graph that comes after all readers of one written value. This array holds, for each
-   * gate, the transaction that wrote the value. Gates are numbered after the transaction nodes: with 10 transaction
-   * nodes, element 0 describes node 10.
+   * Maps each gate to a transaction, so that a conflict at a gate can be reported in terms of transactions. A gate is a
+   * helper node that stands for "all reads of this value are done", and its entry is the transaction that wrote the
+   * value.
+   *
+   * Gates are numbered after the transaction nodes: with 10 transaction nodes, element 0 describes node 10.
    */
   readonly gateWriters: readonly number[];
 }
@@ -74,9 +78,9 @@ export function createProblem(inference: Inference, form: OrderForm): OrderProbl
 }
 
 /**
- * Calls `visit` for each graph edge that is needed to order two blocks (runs of consecutive writes to the same key).
- * The edges put the writes in the block `before`, and the reads of those writes, ahead of the writes in the block
- * `after`.
+ * Calls `visit` for each graph edge that expresses "block `before` precedes block `after`". A block is a run of
+ * consecutive writes to one key. The edges make the writes of `after` wait for both the writes of `before` and the
+ * reads of those writes.
  */
 export function visitChoice(
   { isExclusive }: OrderForm,
@@ -170,19 +174,19 @@ class Builder {
   }
 
   /**
-   * Adds edges from a version's writer to its readers. Returns the version's gate, a node that is ordered after all of
-   * them:
+   * Adds edges from a version's writer to its readers. Returns the version's gate: the graph node that stands for "this
+   * version has been written, and all of its reads are done". Later writes are ordered after this node.
    *
-   * - With two or more readers, the gate is a new node.
-   * - With one reader, it is that reader.
-   * - With no reader, it is the writer.
+   * The gate is a new node if there are several readers. Otherwise, the only reader serves as the gate, or the writer
+   * does if there is no reader.
    */
   #addReaders(version: Version): number {
     const { begin, end, isSplit, nodes } = this.#form.layout;
     const { writer } = version;
     if (writer >= 0) for (const reader of version.readers) this.#link(end(writer), begin(reader));
-    // All `readers` will be ordered before the next write of the key. A transaction that both reads this version and
-    // makes that write must be left out if it is a single graph node. Otherwise, it would be ordered before itself.
+    // Every node in `readers` will be ordered before the next write of the key. If the next writer also read this
+    // version, leave it out of `readers`, or it would be ordered before itself. This is unnecessary if `isSplit` is
+    // set, because a transaction's reads and its commit are then separate nodes.
     const next = isSplit ? undefined : this.#next.get(version)?.writer;
     const readers = version.readers.filter((reader) => reader !== next).map(begin);
     let gate = readers[0] ?? (writer < 0 ? -1 : end(writer));

@@ -3,8 +3,11 @@ import { Graph, KIND } from "../graph.ts";
 import { visitChoice, type Block, type OrderProblem } from "./problem.ts";
 
 /**
- * An inferred order of two blocks (chains of consecutive writes to a key). `edges` is the number of edges that
- * `OrderProblem.known` had when the order was inferred. Those edges contain a path that rules out the opposite order.
+ * The conclusion that one block (a run of consecutive writes to a key) must precede another, because the opposite order
+ * would create a cycle.
+ *
+ * `edges` is the length of `OrderProblem.known` when this conclusion was drawn. The explanation of a violation uses it
+ * to look for that cycle among only the edges that existed at the time.
  */
 export interface InferredOrder {
   readonly before: Block;
@@ -19,8 +22,8 @@ export interface InferredOrder {
 export class Pruning {
   readonly #problem: OrderProblem;
   /**
-   * Pruning appends edges to `OrderProblem.known`. For each appended edge, in the same order, this holds the inferred
-   * order of writes that required the edge.
+   * The reason for each edge that this class has appended to `OrderProblem.known`. Element i is the conclusion ("these
+   * writes precede those writes") for which the i-th appended edge was added.
    */
   readonly inferredOrders: InferredOrder[] = [];
   /**
@@ -54,8 +57,9 @@ export class Pruning {
   }
 
   /**
-   * Examines each pair of write chains (blocks) on one key. If one order of a pair would close a cycle, adds the edges
-   * for the opposite order. If both orders would close a cycle, stops and returns them as the contradiction.
+   * Tries to infer the order of each pair of `blocks`, which are the runs of consecutive writes to one key. If "A
+   * before B" would create a cycle, adds the edges for "B before A". If both orders would create a cycle, stops and
+   * returns the two orders as the contradiction.
    */
   #decide(blocks: readonly Block[], closure: Closure, edges: number): readonly InferredOrder[] | undefined {
     const { isExclusive } = this.#problem.form;
@@ -63,10 +67,10 @@ export class Pruning {
     const { sorted, begin, end, last, gate } = positions;
     const isBefore = (one: number, other: number): boolean =>
       closure.has(gate[one]!, end[other]!) && (!isExclusive || closure.has(last[one]!, begin[other]!));
-    // Returns whether putting block `one` before block `other` would create a cycle. A block is a run of consecutive
-    // writes to a key. That order needs these edges:
-    // - From the last write of `one` and its readers (`gate`) to the first commit in `other`.
-    // - Under snapshot isolation, also from the last commit in `one` to the first snapshot in `other`.
+    // Returns whether ordering block `one` before block `other` would create a cycle. A block is a run of consecutive
+    // writes to a key. There is a cycle if the graph already says either of the following:
+    // - `other` commits its first write before the last write of `one`, or before a read of that write.
+    // - Under snapshot isolation only: `other` takes its first snapshot before the last commit of `one`.
     const isImpossible = (one: number, other: number): boolean =>
       end[other] === gate[one] ||
       closure.has(end[other]!, gate[one]!) ||
@@ -106,9 +110,14 @@ export class Pruning {
 }
 
 /**
- * Sorts chains of writes (blocks) by where their first commit falls in a topological order. `position` maps each graph
- * node to its index in that order. Also returns that index for the `begin`, `end`, `last` and `gate` node of each
- * sorted chain.
+ * Sorts blocks (runs of consecutive writes to a key) by their first commit, in a topological order. `position` maps
+ * each graph node to its index in that order.
+ *
+ * The result also has these indexes for each sorted block:
+ *
+ * - `begin`, `end`: the start and the commit of its first writer.
+ * - `last`: the commit of its last writer.
+ * - `gate`: the node that follows its last write and all reads of that write.
  */
 function sortBlocks(
   blocks: readonly Block[],
@@ -146,16 +155,18 @@ function topologicalSort({ nodes, starts, targets }: Graph): Int32Array | undefi
 }
 
 /**
- * The transitive closure of a DAG, stored as a triangular bit matrix. Rows and columns are in topological order, so
- * each row starts at its own position.
+ * The transitive closure of a DAG, stored as a bit matrix. Nodes are numbered in topological order, so node 5 can reach
+ * only nodes 6 and up. Only the upper triangle of the matrix is therefore stored.
  */
 class Closure {
   readonly position: Int32Array;
   readonly #rows: Uint32Array;
   /**
    * Locates each row of the bit matrix: the bit for column c of row r is in the 32-bit word
-   * `#rows[#offsets[r] + (c >> 5)]`. The words to the left of the diagonal are always 0 and are not stored, so each
-   * offset is the row's start minus the number of those words.
+   * `#rows[#offsets[r] + (c >> 5)]`.
+   *
+   * Words to the left of the diagonal are always 0 and are not stored, and the offset compensates for them. For
+   * example, row 64 omits 2 words, so if it is stored from index 500, its offset is 498.
    */
   readonly #offsets: Int32Array;
   /**

@@ -333,8 +333,9 @@ function wallMsSince(startMs: number): number {
 }
 
 /**
- * Computes a run's checks and metrics. After a signal, it falls back to a partial evaluation in which expensive checks
- * are `unknown`. Returns undefined if even the partial evaluation takes too long.
+ * Computes a run's checks and metrics. If the user presses Ctrl+C or the process receives another termination signal,
+ * returns a partial result in which the expensive checks are `unknown`. Returns undefined if even the partial result
+ * takes too long to compute.
  */
 export async function evaluate(
   simulation: Run,

@@ -132,9 +132,10 @@ function constantValue(name: string, cells: readonly CellResult[]): number | und
   const first = cells[0]!.metrics[name]!.value;
   const isSame = cells.every(({ metrics, runs }) => {
     const mean = metrics[name]!;
-    // A constant metric is printed as one line instead of a table. Keep the table if the metric has extra details to
-    // show for each parameter combination: the share of requests that it measured (`coverage`), or runs that gave only
-    // a bound on its value (`bounded`).
+    // The caller replaces the metric's table with one line if this function returns a value. So return none if the
+    // table has details that the line would lose:
+    // - `coverage`: the share of requests that the metric measured.
+    // - `bounded`: the number of runs with an inexact value, such as "at least 5 s".
     return (
       mean.coverage === undefined &&
       mean.bounded === undefined &&

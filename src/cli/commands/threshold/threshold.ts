@@ -281,9 +281,9 @@ function backlogWarning(
 }
 
 function contradictions({ vary: [parameter, range] }: ThresholdFlags, result: ThresholdResult): string[] {
-  // The search rechecks some parameter values with longer runs, which can contradict the shorter ones. For each kind of
-  // contradiction, show only the most informative value: the one that should be safest. For example, if the condition
-  // holds up to some load, show the lowest load.
+  // The search rechecks some parameter values with longer runs. A value may pass in short runs but fail in long ones
+  // (`fails-later`), or the reverse (`fails-early`). Report one value for each of these two cases: the one nearest the
+  // passing end of the range. For example, if loads of 100/s and 200/s both fail later, report 100/s.
   const fromSafeSide = result.holds === "up-to" ? result.contradictions : result.contradictions.toReversed();
   const shown = ["fails-later", "fails-early"].flatMap(
     (kind) => fromSafeSide.find(({ contradiction }) => contradiction === kind) ?? [],

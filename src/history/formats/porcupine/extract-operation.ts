@@ -32,9 +32,11 @@ const PORCUPINE_FIELDS = ["clientid", "input", "output", "call", "return"];
 const GENERIC_TYPE = /^(?:op|operation|event|record|call)$/i;
 
 /**
- * Extracts an operation's input and output from its fields. Porcupine has a dedicated field for each. Other recorders
- * put the operation name next to those fields, or have no such fields, in which case the whole object is both input and
- * output.
+ * Extracts an operation's input and output from a recorded object. The supported layouts include:
+ *
+ * - Porcupine's, with an `input` and an `output` field.
+ * - The same, but with the operation name outside the input: `{"op": "put", "input": 1, "output": null}`.
+ * - A flat object, which serves as both input and output: `{"op": "get", "key": "x", "value": 1}`.
  */
 export function extractOperation(record: ReadonlyMap<string, { readonly value: Value }>): ExtractedOperation {
   if (record.size === PORCUPINE_FIELDS.length && PORCUPINE_FIELDS.every((name) => record.has(name))) {

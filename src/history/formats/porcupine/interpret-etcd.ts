@@ -49,8 +49,9 @@ function openCall(call: RecordedCall): RecordedCall {
 }
 
 /**
- * Returns the call for one of the single-key operations that a request was split into. Each operation after the first
- * gets its own client, because they are concurrent.
+ * Returns the call record for the key at index `part` of a multi-key request, which is checked as one operation per
+ * key. These operations are concurrent and a client runs only one at a time, so each key after the first gets a made-up
+ * client: `3.2`, `3.3` and so on for client 3.
  */
 function partOfCall(call: RecordedCall, part: number): RecordedCall {
   return part === 0 ? call : { ...call, client: `${toKeyString(call.client)}.${part + 1}` };
@@ -180,7 +181,10 @@ function casOf(key: string, old: Value, value: Value, type: CallInterpretation["
   return { f: "cas", key, input: [old, value], type, output: [old, value] };
 }
 
-/** Returns the value that a condition expects, or undefined if the history does not reveal that revision's value. */
+/**
+ * Converts a condition of an etcd transaction, such as "key x is at revision 7", to the value that the key must have.
+ * Returns null if the key must be absent, and undefined if the history does not reveal the value.
+ */
 function expectedValue(
   { Key: key, ExpectedRevision: revision = 0, ExpectedVersion: version = 0 }: Fields,
   { revisions }: EtcdHistory,

@@ -80,8 +80,9 @@ export function interpretPlainCall(
   if (value === undefined) return undefined;
   if (output === undefined) return { ...named, input: value, type: "info", output: null };
   const response = interpretOutput(f, value, output, { omitted, missing: isCourseInput(input) ? "" : null });
-  // A recorder may use one object as both the request and the response. In that case, reject a read that has no result
-  // field, because it would otherwise appear to have read null.
+  // Reject a successful read whose record has no recognizable result, such as `{"op": "get", "key": "x"}`. Otherwise,
+  // the missing result would default to null, as if the key were empty. This applies only to flat records, which serve
+  // as both `input` and `output`.
   const hasResultField =
     input !== output ||
     !isRead(f) ||

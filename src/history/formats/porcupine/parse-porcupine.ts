@@ -225,8 +225,8 @@ function isReturn(kind: Value, offset: number): boolean {
  * Converts calls to history entries in time order. As in Porcupine, intervals that touch are concurrent: a call made at
  * the same time as another's return may have taken effect first.
  *
- * Porcupine does not require client IDs, and recorders that omit them report 0 for every call. A client with
- * overlapping calls therefore carries no session information, so each of its calls gets its own process.
+ * A process runs one operation at a time. So if a client's calls overlap, each of its calls becomes a separate process.
+ * This happens when a recorder omits client IDs, which Porcupine allows, and every call appears to come from client 0.
  */
 function toTimeline(interpreted: readonly InterpretedCall[]): {
   entries: LocatedEntry[];

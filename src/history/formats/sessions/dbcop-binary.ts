@@ -3,7 +3,10 @@ import { HistorySyntaxError } from "../source.ts";
 import type { MicroOperation } from "../../transaction.ts";
 import type { SessionHistory, SessionTransaction } from "./session-history.ts";
 
-/** The size of an event: write flag, variable, value and success flag. */
+/**
+ * The size in bytes of one read or write (an "event" in dbcop): write flag (1), key (8), value (8) and success flag
+ * (1).
+ */
 const EVENT_BYTES = 18;
 
 /** Returns whether the bytes start with dbcop's header: five integers, a string, and two dates. */

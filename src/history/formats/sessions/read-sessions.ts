@@ -34,7 +34,7 @@ function isSeparatedStep(line: string): boolean {
 
 /**
  * Parses AWDIT's test format: one `r key value` or `w key value` per line, with `-----` between transactions and
- * `=====` between sessions. Every value that is read is also written in the file.
+ * `=====` between sessions. Keys start empty, because these files write every value explicitly, including initial ones.
  */
 function parseSeparatedSessions(text: string): SessionHistory {
   const transactions: SessionTransaction[] = [];

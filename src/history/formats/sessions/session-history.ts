@@ -48,11 +48,11 @@ export function withoutClock(completions: readonly LocatedEntry[]): LocatedEntry
 }
 
 /**
- * Determines the initial value of the keys, and rewrites reads of an unwritten key to return it. Some formats record
- * such a read as either 0 or null.
+ * Normalizes reads of keys that have not been written yet. Some formats record the result of such a read as either 0 or
+ * null. This function picks one of the two as the initial value and uses it for all such reads.
  *
- * The initial value is normally 0. It is null if the file treats 0 and null as different values, that is, if one key
- * has both a write of 0 and a read of null.
+ * It normally picks 0. It picks null if some key is both written with 0 and read as null. Changing that read to 0 would
+ * make it look as if it had observed the write.
  */
 export function withInitialZero({ transactions, notes }: SessionHistory): SessionHistory {
   const written = new Set<string>();

@@ -86,8 +86,9 @@ export interface CheckedRun {
 
 export interface Comparison {
   /**
-   * Whether the system is equally degraded without its faults. This can happen if it has periodic pauses and the
-   * baseline period was too short to include one.
+   * Whether the system's failures, latencies and backlogs are about as bad without the faults as with them. For
+   * example, a node that pauses every 30s looks healthy in the 10s before the fault. Its next pause then looks like an
+   * effect of the fault, but occurs in both runs.
    */
   readonly isAsDegraded: boolean;
   /**
@@ -96,10 +97,12 @@ export interface Comparison {
    */
   readonly isHealthy?: boolean;
   /**
-   * Describes a lasting problem of the run without the faults, if there is one.
-   * - If `isAsDegraded` is false, it can be any problem, such as a growing backlog.
-   * - If `isAsDegraded` is true, it is a high failure rate in both runs. A growing backlog is then reported in
-   *   `overload` instead.
+   * Describes a lasting problem that the system has even without the faults, if any.
+   *
+   * - If the faults make the system worse (`isAsDegraded` is false), this can be any problem, such as a growing
+   *   backlog.
+   * - If they do not, this only describes a high failure rate, and states the rate in each run. A growing backlog is
+   *   described in `overload`.
    */
   readonly symptom?: string | undefined;
   /**
@@ -108,16 +111,16 @@ export interface Comparison {
    */
   readonly overload?: string | undefined;
   /**
-   * True if the overload (see `overload`) does not begin late in the run. The test is that, in the run without the
-   * faults, the backlog is already growing by the time at which the last fault ends in the original run.
+   * Whether the overload begins early. "Early" means that the run without the faults already has a growing backlog by
+   * the time the original run's last fault ends.
    */
   readonly isAlwaysOverloaded?: boolean;
   /**
-   * True if the system cannot keep up with its load from the very start, even without the faults: its backlog grows
+   * Whether the system cannot keep up with its load from the very start, even without the faults: its backlog grows
    * early and never empties after startup.
    *
-   * This is stricter than `isAlwaysOverloaded`, which also holds if the system kept up at first and an event, such as a
-   * pause, then triggered the overload.
+   * For example, suppose that a system keeps up until an early pause overloads it. This field is then false, but
+   * `isAlwaysOverloaded` is true.
    */
   readonly isOverloadedFromStart?: boolean;
 }
@@ -133,25 +136,24 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
   if (recovery.kind === "recovered") return { isAsDegraded: false, isHealthy: recovery.recoveryTimeUs === 0 };
   const [found, without] = [symptomsOf(evidence), symptomsOf(control)];
   // Find the kinds of request, such as the reads of one client group, that have a high failure rate even without the
-  // faults. There are two failure rates (see `Symptom.signal`):
-  // - If the run without the faults did not recover, use `failures`, which counts requests in flight as failed.
-  // - Otherwise, use `errors`, which counts only completed requests.
+  // faults. If the analysis found that the control run stays degraded ("not-recovered"), count its requests in flight
+  // as failed (the `failures` rate). Otherwise, count only its completed requests (the `errors` rate).
   const failing = Array.from(without).filter(
     ([, { signal, value }]) =>
       signal === (recovery.kind === "not-recovered" ? "failures" : "errors") && value > MAX_HEALTHY_FAILURES,
   );
   const failures = (symptoms: Symptoms, owner: string): number =>
     symptoms.get(`failures ${owner}`)?.value ?? 0;
-  // Of those kinds of request, keep the ones whose failure rate is about the same with the faults. They are already
-  // failing either way, so the comparison below ignores their latency. If there is any such kind, it also ignores the
-  // backlogs of systems that clients wait for.
+  // Select the kinds of request in `failing` whose failure rate the faults do not raise much further. These requests
+  // fail in both runs, so the comparison below ignores their latency. If any kind is selected, the comparison also
+  // ignores the backlogs of the systems that clients wait for.
   const owners = new Set(
     failing
       .map(([, { owner }]) => owner)
       .filter((owner) => failures(found, owner) <= failures(without, owner) + MAX_FAILURE_DIFFERENCE),
   );
-  // If the system is degraded even without the faults, require stronger evidence to blame them. A measurement with the
-  // faults must then exceed the same measurement without them by more than 3 standard errors.
+  // If the control run is degraded too, allow for sampling error before blaming the faults. A measurement must then
+  // exceed its value in the control run by more than 3 standard errors, in addition to the usual threshold.
   const z = recovery.kind === "not-recovered" ? 3 : 0;
   const isSecondary = ({ signal, owner }: Symptom): boolean =>
     signal === "errors" || (signal === "queue" ? owners.size > 0 : signal === "latency" && owners.has(owner));
@@ -201,12 +203,12 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
 }
 
 /**
- * Returns whether some client group completes significantly fewer requests successfully than in the same run without
- * the faults (`control`). The comparison covers the second half of the time after the last fault. It skips groups that
- * have a high failure rate in `control`.
+ * Returns whether the faults significantly reduce the goodput of any client group, compared with the same run without
+ * the faults (`control`). Skips groups that have a high failure rate in `control`.
  *
- * A request counts at its completion time. Counting by start time would not work for very slow requests: those that
- * start in this period do not finish in either run, so both runs would show no successes.
+ * Goodput is measured over the second half of the time after the last fault, by counting the successful requests that
+ * complete then. Counting the requests that start then would not work for very slow requests. They do not finish in
+ * either run, so both runs would show no successes.
  */
 function hasLostGoodput({ groups, faultEndUs, endUs }: RecoveryEvidence, control: RecoveryEvidence): boolean {
   const completed = (group: ClientGroupEvidence) =>
@@ -236,20 +238,18 @@ export function withRandomPeaks(run: CheckedRun, evidence: RecoveryEvidence): Re
  * Keeps random busy periods from being mistaken for a slow recovery. A queue near capacity has such periods, but the
  * short time before the fault may not show any.
  *
- * If needed, this function simulates a control run (the same run without the faults). Both runs use the same random
- * numbers, so they have the same busy periods once the fault's backlog has drained. High latencies and backlogs from
- * then on are not caused by the faults.
+ * If the recovery appears to take a second or more, this function simulates a control run (the same run without the
+ * faults). Both runs use the same random numbers, so they have the same busy periods once the fault's backlog has
+ * drained. The time span in which the runs match is added to the returned evidence.
  *
- * @returns `evidence`, with the time span in which the runs behave alike in its field `matchesControlUs`. If the
- *   control run does not finish, the reason (a `Stop`).
+ * Returns a `Stop` with the reason if the control run does not finish.
  */
 function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { faultEndUs, endUs, isDisturbed, isLasting, isWithoutEffect } = evidence;
   if (!isDisturbed || isLasting || isWithoutEffect) return evidence;
   const normalUs = normalSince(evidence) ?? 0;
-  // The code below looks for the time from which the runs with and without the faults behave alike, and treats any
-  // later backlog as random noise. A backlog from before the fault also exists in both runs, but is not noise. So start
-  // looking only after that backlog has drained.
+  // Choose when to start comparing this run with the control run. If a backlog built up before the fault, wait until it
+  // has drained. The control run has that backlog too, so the comparison would dismiss it as a random busy period.
   const startUs = Math.max(faultEndUs, endOfEarlierBacklog(evidence));
   if (normalUs - startUs < WINDOW_US) return evidence;
   const lull = startUs === faultEndUs ? findLull(evidence, normalUs) : undefined;
@@ -274,14 +274,15 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
   };
   const bins = Math.floor((normalUs - startUs) / REQUEST_BIN_US);
   const differing = countLeading(bins, (index) => differsFrom(startUs + index * REQUEST_BIN_US));
-  // Find the time from which the runs with and without the faults behave alike. Round it up to the next sample, because
-  // the backlogs of the two runs can be compared only at sample times.
+  // Find the time at which this run starts to match the control run. Round up to the next sample time, because backlogs
+  // are known only at sample times.
   const matchUs = observedAtUs(evidence, startUs + differing * REQUEST_BIN_US);
   const fromUs = lull !== undefined && matchUs <= lull.toUs ? Math.min(matchUs, lull.fromUs) : matchUs;
-  // Store the time span in which the runs with and without the faults behave alike:
-  // - Normally in `matchesControlUs`, which excludes the span from the recovery time.
-  // - If requests fail in the span, in `failsLikeControlFromUs`, which turns the recovery time into a range. An outage
-  //   must be reported even if it also occurs without the faults.
+  // Record when this run matches the control run.
+  // - If no requests fail during the match, set `matchesControlUs`. High latencies and backlogs in that span then do
+  //   not count toward the recovery time.
+  // - If requests fail, set `failsLikeControlFromUs`. An outage must be reported even if it also occurs without the
+  //   faults, so the recovery time becomes a range, from the start of the match to the return to normal.
   const match: Partial<RecoveryEvidence> = hasFailures(evidence, fromUs, toUs)
     ? { failsLikeControlFromUs: fromUs }
     : { matchesControlUs: [fromUs, toUs] };
@@ -294,14 +295,14 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
 }
 
 /**
- * Turns a recovery time into a range if the failures that prolong it may be unrelated to the fault.
+ * Keeps ordinary, occasional request failures from being mistaken for a slow recovery.
  *
  * Some systems always fail a few requests, but the time before the fault can be too short to show that. So this
- * function estimates the normal failure rate from the time after the recovery, and from a control run (the same run
- * without the faults). If that rate explains the last failures before the recovery, the system may have recovered
- * earlier.
+ * function estimates the normal failure rate from the time after the recovery and from a control run (the same run
+ * without the faults). If tolerating that rate gives an earlier recovery, the recovery time is reported as a range
+ * between the two times.
  *
- * If the control run does not finish, returns the reason (a `Stop`).
+ * Returns a `Stop` with the reason if the control run does not finish.
  */
 export function withRandomFailures(
   run: CheckedRun,
@@ -316,9 +317,10 @@ export function withRandomFailures(
     ...(evidence.earlierStages?.find(({ endUs }) => endUs > us) ?? evidence),
     faultEndUs,
   });
-  // `earlierUs` recomputes the time of recovery while tolerating a given normal failure rate. Normal failures may have
-  // made the system look degraded from one fault until the next (`isJoined`), so that the recovery time spans both. In
-  // that case, first check whether the system had in fact recovered before the next fault.
+  // `earlierUs` returns how early the system recovered if a given failure rate counts as normal.
+  //
+  // Ordinary failures can hide a recovery between two faults, so that two outages look like one (`isJoined`). If that
+  // is possible, look for a recovery before the next fault first.
   const [first, last] = [stageAt(faultEndUs), stageAt(normalUs)];
   const isJoined = first.endUs < last.endUs && normalSince(first) === undefined;
   const earlierUs = (randomFailureRate: (group: string, operation: string) => number): number | undefined => {
@@ -329,13 +331,13 @@ export function withRandomFailures(
   if (earlierUs(() => MAX_HEALTHY_FAILURES) === undefined) return recovery;
   const control = controlEvidence(run, evidence);
   if ("advice" in control) return control;
-  // Estimate the rate at which requests normally fail, apart from any recovery. Use the higher of:
+  // Estimate the failure rate of the system in its steady state. Use the higher of:
   //
   // - The rate in the run without the faults.
   // - The rate in this run after the recovery, which includes the effect of permanent faults and changes.
   //
-  // If a fault is permanent, the second estimate counts at least one failure, because a few successes do not prove a
-  // failure rate of zero.
+  // After a permanent fault, assume that at least one request failed, even if none did. For example, 50 successes give
+  // a rate of 2%, because so few requests cannot prove a rate of zero.
   const rates = [
     failureRates(control, faultEndUs, 0),
     failureRates(evidence, lastRecoveryUs ?? normalUs, Number(evidence.isLasting)),
@@ -347,11 +349,14 @@ export function withRandomFailures(
 }
 
 /**
- * Returns a function that computes the failure rate since `fromUs` for a client group and an operation type, such as
- * "read". The result is the higher of that type's rate and the whole group's rate, capped at `MAX_HEALTHY_FAILURES`.
+ * Estimates normal failure rates from the requests that started since `fromUs`. Returns a function that gives the
+ * estimate for a client group and an operation type, such as "read".
  *
- * @param minFailures - A group with fewer failures counts as having this many, because a few successes do not prove a
- *   failure rate of zero.
+ * The estimate is the higher of that type's rate and the whole group's rate. It is capped at `MAX_HEALTHY_FAILURES`,
+ * because a higher rate is never normal.
+ *
+ * @param minFailures - A lower bound on each group's failure count. A few successes do not prove a failure rate of
+ *   zero.
  */
 function failureRates(
   { groups }: RecoveryEvidence,
@@ -374,8 +379,8 @@ function failureRates(
 }
 
 /**
- * Returns a lull: a time span soon after the fault in which failure rates, latencies and backlogs are all temporarily
- * normal. They become abnormal again before the final recovery at `normalUs`.
+ * Looks for a lull: a temporary return to normal soon after the fault, before the final recovery at `normalUs`. The
+ * lull may be the true recovery, if the failures, latencies or backlogs that follow it are unrelated to the fault.
  */
 function findLull(
   evidence: RecoveryEvidence,
@@ -414,18 +419,18 @@ function withLongTails(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvi
 
 /**
  * Adds the latencies of a control run (the same run without the faults) to `evidence`, as a reference for what is
- * normal. If the control run does not finish, returns the reason (a `Stop`).
+ * normal. Returns a `Stop` with the reason if the control run does not finish.
  *
- * The control run is simulated only in one situation: goodput, mean latency and backlogs have recovered, but individual
- * requests or messages still appear to be slow.
+ * This reference is needed only if goodput, mean latency and backlogs have recovered, but individual requests or
+ * messages still appear to be slow. In all other cases, this function simulates nothing and returns `evidence`
+ * unchanged.
  */
 function withNormalLatencies(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { isDisturbed, isWithoutEffect, earlierStages = [] } = evidence;
   const isNeeded = (stage: RecoveryEvidence): boolean => mayHaveSlowSeries(stage, () => normalSince(stage));
   if (!isDisturbed || isWithoutEffect || ![evidence, ...earlierStages].some(isNeeded)) return evidence;
-  // Make the control run omit all faults, starting with the first. Normal latency is otherwise taken from the period
-  // before the analyzed fault (the baseline). That period can follow an earlier fault, whose slow requests would then
-  // count as normal.
+  // Omit every fault from the control run, including those before the analyzed fault. If an earlier fault remained, the
+  // requests that it slowed down would count as normal latency.
   const faultStartUs = Math.min(evidence.faultStartUs, evidence.startsUs[0] ?? Infinity);
   const baselineStartUs = Math.min(evidence.baselineStartUs, faultStartUs);
   const control = controlEvidence(run, { ...evidence, baselineStartUs, faultStartUs });
@@ -439,14 +444,17 @@ function hasCensoredBaseline(evidence: RecoveryEvidence): boolean {
 }
 
 /**
- * Adds reference latencies, which are measured without the faults, to the data of a run that was extended past its end
- * (`latest`). Normally, they are copied from the data of the original run (`initial`).
+ * Supplies the normal latencies that are needed to analyze a run that was continued past its end.
  *
- * They are measured again, in a longer run without the faults, if either of these holds:
+ * They are usually copied from the original run. They are measured again, in a longer run without the faults, in two
+ * cases:
  *
- * - The period before the fault was too short for slow requests to complete in it.
- * - In the extended run, individual requests still appear to be slow after goodput, mean latency and backlogs have
+ * - Slow requests did not have enough time to complete before the fault.
+ * - Individual requests in the continued run still appear to be slow, although goodput, mean latency and backlogs have
  *   recovered.
+ *
+ * @param latest - The evidence from the continued run, to which the latencies are added.
+ * @param initial - The evidence from the original run.
  */
 export function withLaterLatencies(
   run: CheckedRun,
@@ -459,9 +467,9 @@ export function withLaterLatencies(
     ...initial,
     ...(tails && { longTails: new Map([...(initial.longTails ?? []), ...tails]) }),
   });
-  // Under a permanent fault, keep the reference latencies of the original run instead of measuring new ones for the
-  // longer run. `harmComparedWithControl` covers that case, by comparing the end of the longer run with a run without
-  // the faults.
+  // If a fault is permanent, skip the new measurement of normal latencies and keep those of the original run. For
+  // permanent faults, `harmComparedWithControl` separately compares the end of the continued run with a run without the
+  // faults.
   const compared = latest.isLasting ? inherited : withNormalLatencies(run, inherited);
   return "advice" in compared ? inherited : compared;
 }
@@ -483,7 +491,7 @@ export function withLatencies(
   };
 }
 
-/** Describes the backlog of a system if it grows steadily in the second half of the time up to `endUs`. */
+/** Describes the backlog of a system if it grows steadily from `endUs / 2` to `endUs`. */
 function growthOf(evidence: RecoveryEvidence, name: string, endUs = evidence.endUs): string | undefined {
   const systems = evidence.systems.filter((system) => system.name === name);
   const part = truncate({ ...evidence, groups: [], systems }, endUs);
@@ -527,13 +535,13 @@ export function evidenceWithout(
 }
 
 /**
- * Returns whether the `excluded` faults made a visible difference. That is the case if failures, latencies or backlogs
- * are at any time significantly worse than in a control run, which is the same run without those faults. If the control
- * run does not finish, returns the reason (a `Stop`).
+ * Returns whether the `excluded` faults did visible harm, by comparing with a control run: the same run without those
+ * faults. Harm means significantly worse failures, latencies or backlogs, even for a short time. Returns a `Stop` with
+ * the reason if the control run does not finish.
  *
- * @param first - The fault at which the comparison starts. To save time, the control run first covers only the period
- *   until shortly after this fault, and continues only if no difference is found.
- * @param countsImprovement - If true, also returns true if the run is significantly better than the control run.
+ * @param first - The fault at which the comparison starts. To save time, the period around this fault is compared
+ *   first. The rest of the control run is simulated only if that period shows no difference.
+ * @param countsImprovement - Whether doing significantly better than the control run also counts as a difference.
  */
 export function differsFromControl(
   run: CheckedRun,
@@ -544,9 +552,9 @@ export function differsFromControl(
 ): boolean | Stop {
   const control = createControl(run.cluster, withoutDisturbances(run.cluster, excluded));
   const marginUs = CONTROL_MARGIN_US + typicalMaxDurationUs(evidence);
-  // Requests are compared with the control run by start time. A fault can also delay requests that were already in
-  // flight when it began, and if all clients are waiting, those are the only requests. So start early enough to include
-  // the oldest of them.
+  // Start the comparison before the fault, early enough to include the oldest request that was in flight when the fault
+  // began. Requests are selected by start time, so these requests would otherwise be missed. If they block every
+  // client, no new request starts during the fault, and they are the only sign of its effect.
   const fromUs = Math.min(first.fromUs, oldestStartUs(evidence.groups, first.fromUs) + WINDOW_US);
   for (const toUs of [first.toUs + WINDOW_US, evidence.endUs]) {
     // Choose how long to simulate the control run. Requests that started before `toUs` need time to complete there, or
@@ -606,15 +614,15 @@ export function harmComparedWithControl(
 }
 
 /**
- * Double-checks an apparent recovery by comparing later client requests with a control run: the same run with its load
- * changes but no other faults.
+ * Double-checks an apparent recovery by comparing the later client requests with those of a control run. The control
+ * run has the same load as this run, including any `load` faults, but omits all other faults.
  *
  * The recovery was judged against the period before the fault. That period can be a poor reference, because it may have
  * few requests, a lower load or slow requests of its own.
  *
  * @param normalUs - The time at which the system appears to have recovered.
- * @returns A description of the harm that remains, or undefined if there is none. If the control run does not finish,
- *   the reason (a `Stop`).
+ * @returns A description of the remaining harm, undefined if there is none, or a `Stop` that says why the control run
+ *   did not finish.
  */
 export function harmAfterRecovery(
   run: CheckedRun,
@@ -624,11 +632,11 @@ export function harmAfterRecovery(
   const { hasLastingFault, isWithoutEffect, intervals, endUs } = evidence;
   if (isWithoutEffect || intervals.every(({ isLoad }) => isLoad)) return undefined;
   const spansUs: [number, number][] = [[normalUs, endUs]];
-  // Brief harm would be diluted in the whole time after the recovery. So also compare shorter spans with the run
-  // without the faults. They start at the recovery and double in length.
+  // An average over the whole rest of the run would hide a brief slowdown or a brief burst of failures. So also check
+  // shorter spans, which start at the recovery and double in length.
   //
-  // Skip them if a fault is permanent. Reduced capacity makes random latency peaks higher, and a short span would
-  // mistake such a peak for harm.
+  // Skip the shorter spans if a fault is permanent. Reduced capacity makes random latency peaks higher, and in a short
+  // span such a peak would look like harm.
   if (!hasLastingFault)
     for (let us = AFTERMATH_US; normalUs + us < endUs; us *= 2) spansUs.push([normalUs, normalUs + us]);
   return harmComparedWithControl(run, { ...evidence, groups: withoutSeriesTested(evidence) }, spansUs);
@@ -668,11 +676,10 @@ interface Symptom {
    *
    * - `failures`: the failure rate, counting requests in flight as failed.
    * - `errors`: the failure rate among completed requests only.
-   * - `latency`: the mean latency. Open-loop clients have a second measurement of this kind: the mean time between
-   *   successes, which is the inverse of the goodput.
-   * - `queue`: a system's backlog or a similar value, if the backlog delays responses to clients. The backlog of a
-   *   message queue does not, so it counts as `other`.
-   * - `other`: anything else, such as the number of blocked clients.
+   * - `latency`: the mean latency. For open-loop clients, the mean time between successes (the inverse of the goodput)
+   *   also has this kind.
+   * - `queue`: the backlog, or a similar value, of a system whose responses clients wait for.
+   * - `other`: anything else, such as the number of blocked clients or the backlog of an asynchronous message queue.
    */
   readonly signal: "failures" | "errors" | "latency" | "queue" | "other";
   /** A label for what was measured: a system's name, or a phrase such as "read requests". */

@@ -76,9 +76,11 @@ export interface Disturbance {
    */
   readonly fault?: Fault;
   /**
-   * The faults that a rerun schedules to reproduce this disturbance on the same nodes and for the same time span. Set
-   * only if the original `faults` entry cannot be used for that. For example, the entry crashes two nodes that restart
-   * at different times, and this disturbance covers only one of the nodes.
+   * The faults to schedule in place of the original `faults` entry when the scenario is simulated again with some
+   * faults omitted. Set only if this object differs from the entry as written.
+   *
+   * For example, an entry crashes n1 and n2, which restart at different times. The object for n1 then has a plan that
+   * crashes only n1.
    */
   readonly plan?: readonly PlannedFault[];
   /** For an admin command, the nodes in its `target`. */
@@ -96,8 +98,9 @@ export interface Disturbance {
    */
   readonly addedRates?: readonly { readonly node: number; readonly perUs: number }[];
   /**
-   * For a reconfiguration or load reduction that is later undone, the time span in which the new setting applies. It
-   * excludes any gradual ramp to or from that setting.
+   * The time span in which a temporary reconfiguration or a temporarily reduced request rate is fully in effect,
+   * excluding any gradual ramp. Such a change may fix a problem, so recovery can be measured from the start of this
+   * span. Not set for a load increase.
    */
   readonly activeSpan?: { readonly fromUs: number; readonly toUs: number };
   /**
@@ -120,8 +123,9 @@ export function disturbancesOf(cluster: Cluster, toUs: number): Disturbance[] {
 }
 
 /**
- * Converts a temporary reconfiguration or load reduction into a permanent one, by ignoring the later change that
- * reverts it. Recovery can then be measured from the time at which the new setting took effect.
+ * Returns a temporary reconfiguration or load reduction as it looks before it is reverted, that is, as a permanent
+ * change. This is used when the analysis ends before the change is reverted, or when recovery is measured from the time
+ * at which the change took effect.
  */
 export function beforeUndo(one: Disturbance): Disturbance {
   return { ...one, toUs: one.activeSpan!.fromUs, isLasting: true };
@@ -131,8 +135,8 @@ export function beforeUndo(one: Disturbance): Disturbance {
  * Returns the spec of a run without the `excluded` faults, reconfigurations and load changes.
  *
  * Load changes that the workload defines, such as a rise in a `rate` curve or an extra client group that starts late,
- * cannot be removed individually. The workload's changes are cut off at the earliest excluded one, so all later ones
- * are removed too.
+ * cannot be removed individually. For example, if the rate changes at 10s, 20s and 30s, excluding the change at 20s
+ * also removes the change at 30s.
  */
 export function withoutDisturbances(
   cluster: Cluster,
@@ -149,8 +153,9 @@ export function withoutDisturbances(
     const entry = `${atUs} ${JSON.stringify(fault)}`;
     return !entries.has(entry) && !replaced.has(entry);
   };
-  // An early `load` fault can define the normal load. The disturbance is then the end of that load, not its start. If
-  // the caller asked to remove that end, keep the fault but drop its duration, so that the load never ends.
+  // A `load` fault that starts early in the run only sets the usual request rate. What disturbs the system is the rate
+  // change when that fault expires. To exclude that change, keep the fault but drop its duration, so that it never
+  // expires.
   const withoutEnd = (planned: PlannedFault): PlannedFault => {
     const { atUs, fault } = planned;
     if (fault.do !== "load" || fault.forUs === undefined) return planned;
@@ -166,7 +171,10 @@ export function withoutDisturbances(
   };
 }
 
-/** Returns the node specs without the ramps and `surges` that start at or after `fromUs`. */
+/**
+ * Returns the node specs without the load changes that start at or after `fromUs`. Removes the rises and falls in
+ * `rate` curves, and silences the extra client groups listed in `surges`.
+ */
 export function withoutRateChanges(
   cluster: Cluster,
   fromUs: number,
@@ -199,8 +207,8 @@ interface Derived {
   /** The load changes caused by a client group that starts sending while other clients are already sending. */
   readonly surges: readonly Disturbance[];
   /**
-   * The `faults` entries that a rerun must not use as written, each as its start time and JSON. The rerun uses the
-   * replacement faults in `Disturbance.plan` instead.
+   * The `faults` entries to drop when the scenario is simulated again with some faults omitted, because the faults in
+   * `Disturbance.plan` take their place. Each string has the form "<start time> <fault as JSON>".
    */
   readonly replaced: ReadonlySet<string>;
 }
@@ -217,8 +225,9 @@ function derive(cluster: Cluster): Derived {
   const known = derived.get(cluster);
   if (known?.events === events && known.pending === pending) return known;
   const notes = valuesOf(cluster.notes);
-  // A fault that is healed early appears twice in this list: at the time of the `heal`, and when its duration (`for`)
-  // expires. A Map keeps the last value for a key, so reverse the list to keep the earlier time.
+  // Map each fault's ID to its end time. A fault that is healed early has two end times: the time of the `heal`, and
+  // the time at which its duration (`for`) expires. A Map keeps the last value for a key, so reverse the entries to
+  // keep the earlier time.
   const endsUs = new Map(
     [
       ...notes
@@ -286,9 +295,9 @@ function isInitialCrash({ fault, timeUs }: Note, { nodes }: Cluster): boolean {
 }
 
 /**
- * Returns a permanent disturbance for each `restart` fault that starts spare nodes (those with `initiallyDown`),
- * because adding nodes reconfigures the system. A `restart` that also brings back a crashed node is left out, since it
- * already counts as the end of that crash.
+ * Treats starting a spare node (`initiallyDown`) as a permanent reconfiguration, and returns a `Disturbance` for each
+ * `restart` fault that does so. Skips a `restart` that also brings back a crashed node, because the analysis already
+ * measures recovery from that moment, as the end of the crash.
  */
 function spareStarts(
   periods: readonly FaultPeriod[],
@@ -345,7 +354,10 @@ export function canUndo(later: Fault, { kind, fault }: Disturbance, cluster: Clu
     : kind === "clock-drift";
 }
 
-/** A time span in which a rate changes to `perUs`. */
+/**
+ * A change in a client's request rate. The rate moves gradually from its old value at `fromUs` to `perUs` requests per
+ * microsecond at `toUs`. The change is instant if the two times are equal.
+ */
 interface Ramp {
   readonly fromUs: number;
   readonly toUs: number;
@@ -475,7 +487,9 @@ function fromPeriod(period: FaultPeriod, cluster: Cluster): Disturbance {
 
 /**
  * Returns the faults to schedule in a rerun so that they affect exactly the targets and time span of one `FaultPeriod`.
- * An admin command gets no duration, because a separate `faults` entry undoes it.
+ *
+ * An `admin` fault, which sends an operator command such as "drain", gets no duration. It lasts until another `faults`
+ * entry sends the opposite command, such as "ready".
  */
 function planOf({ fault, targets, fromUs, toUs }: FaultPeriod, cluster: Cluster): PlannedFault[] {
   const { forUs: _, ...lasting } = { forUs: undefined, ...fault };
@@ -618,14 +632,20 @@ function loadSteps({ nodes }: Cluster, notes: readonly Note[], endsUs: ReadonlyM
 interface Excursion {
   readonly step: Step;
   readonly before: Value;
-  /** The IDs of the faults whose changes to this setting were reverted or overridden by `step`. */
+  /**
+   * The fault IDs of the earlier changes that this change reverts or overrides. All of them changed the same setting on
+   * the same node.
+   */
   readonly replaces: readonly Step["id"][];
   undo?: Step;
 }
 
 /**
  * Pairs each change to a setting with the later change that undoes it, if any. The changes to each setting must be in
- * time order. Returns the pairs grouped by the event that caused the first change, such as the start of a fault.
+ * time order.
+ *
+ * One event, such as the start of a fault, can change settings on several nodes. The result has one list of pairs for
+ * each such event.
  */
 function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion[][] {
   const open = new Map<string, Excursion[]>();
@@ -646,8 +666,8 @@ function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion
     for (const one of undone) one.undo = step;
     const before = stack.length === 0 ? step.initial : stack.at(-1)!.step.value;
     if (step.value === before && index >= 0) continue;
-    // If the setting keeps its current value, there is nothing to revert later. Mark the change as already ended by
-    // setting `undo` to the change itself.
+    // A change has no effect if it sets the value that the setting already has, or if the node did not apply it. Record
+    // such a change as its own `undo`, which gives it a duration of zero.
     const excursion = {
       step,
       before,
@@ -661,12 +681,12 @@ function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion
 }
 
 /**
- * Returns whether a new change to a setting (the first argument) reverts an earlier change (the second). Except during
- * the warm-up, the rules are:
+ * Returns whether a new change to a setting (the first argument) reverts an earlier change (the second):
  *
  * - A reconfiguration is reverted by any different value.
- * - A rate increase is reverted by any decrease.
  * - A rate decrease is reverted only by a return to at least the previous rate.
+ * - A rate increase is reverted by any decrease. Stricter rules, described below, apply to a warm-up: an increase that
+ *   brings the load to its normal level well before the first fault.
  *
  * For example, if the rate goes from 100 to 500 to 110, the increase is reverted, just as if the rate had returned to
  * 100. The remaining step from 100 to 110 counts as a new change.
@@ -682,11 +702,11 @@ function isUndoneBy(
   if (typeof value !== "number") return value !== step.value;
   if (!isRise({ step, before })) return value >= (before as number);
   const isInitial = step.fromUs < MIN_BASELINE_US;
-  // A rate increase well before the first fault is a warm-up, which sets the normal load. A decrease after the fault
-  // usually does not count as reverting the warm-up, because the normal load would then look like a temporary overload.
-  // The decrease does revert it in two cases:
-  // - The decrease restores the previous nonzero rate exactly, and the increase did not start early in the run (see
-  //   `EARLY_FRACTION`).
+  // Suppose that the rate rises to 500 well before the first fault, and drops to 300 after it. Then 500 is the normal
+  // load and the drop is a new change. Pairing the two would make 500 look like a temporary overload.
+  //
+  // Pair such a rise and drop only in these cases:
+  // - The rate returns exactly to its old nonzero value, and the rise came late (see `EARLY_FRACTION`).
   // - The rate returns to zero because the `load` fault or `rate` curve that raised it has ended.
   const isEarly = isInitial || step.fromUs <= EARLY_FRACTION * firstFaultUs;
   if (
@@ -694,8 +714,9 @@ function isUndoneBy(
     (isInitial && isWarmUp(step.toUs, fromUs - 1, firstStepUs))
   )
     return value === before && (value > 0 ? !isEarly : id === step.id);
-  // During the warm-up, the request rate can overshoot and then settle, as in 0, 500, 300. Such an increase counts as
-  // reverted only if the rate falls all the way back to its previous value or below.
+  // While the load is building up before the first fault, the rate can overshoot and then settle, as in 0, 500, 300.
+  // The drop to 300 does not revert the rise to 500. At this stage, only a drop to the starting rate (here 0) or below
+  // does.
   const mayBeWarmUp = isInitial || (firstFaultUs < Infinity && toUs + MIN_BASELINE_US <= firstFaultUs);
   return mayBeWarmUp ? value <= (before as number) : value < (step.value as number);
 }
@@ -705,8 +726,8 @@ function isRise({ step, before }: Pick<Excursion, "step" | "before">): boolean {
 }
 
 /**
- * Converts the per-node setting changes that one event caused, such as one `load` fault, into `Disturbance` objects.
- * Nodes whose changes end at the same time share one object.
+ * Converts a group of setting changes into `Disturbance` objects. The changes all come from one event. For example, one
+ * `load` fault changes the rate of several clients. Nodes whose changes end at the same time share one object.
  */
 function fromExcursions(
   excursions: readonly Excursion[],

@@ -37,8 +37,8 @@ export interface FaultPeriod {
   /** Infinity if the fault never ends. */
   readonly toUs: number;
   /**
-   * Whether the fault ends while a fault of another kind masks it, such as a pause that ends while its node is crashed.
-   * If so, `toUs` is the time at which the masking began.
+   * Whether another kind of fault makes the end of this fault unobservable. For example, a node is paused from 10s to
+   * 20s and crashed from 15s to 30s. The pause then has this flag, and its `toUs` is 15s instead of 20s.
    */
   readonly isEndHidden?: true;
   /**
@@ -48,8 +48,9 @@ export interface FaultPeriod {
    */
   readonly isWholeEntry: boolean;
   /**
-   * The scenario's `faults` entries that this object combines: the fault itself and any overlapping faults that were
-   * merged with it. An entry is listed once per affected node or link, with the time at which it ends there.
+   * The scenario's `faults` entries behind this period: the fault itself and any overlapping faults that were merged
+   * with it. Each element gives the time at which one entry ends on one node or link, so an entry that affects three
+   * nodes appears three times.
    */
   readonly entries: readonly Release[];
 }
@@ -68,13 +69,13 @@ interface Hold {
   readonly fault: Fault;
   readonly target: Target | undefined;
   /**
-   * The time at which the fault stops affecting this node or link, because of its `for`, a repair or a restart.
-   * Infinity if it never stops.
+   * The time at which the fault stops affecting this node or link, because the fault's duration expires or a repair
+   * such as a `restart` ends it. Infinity if it never stops.
    */
   readonly endUs: number;
   /**
-   * The original faults, each with its own end time. Set only if this object combines several overlapping faults, or if
-   * an overlapping fault extended its end time.
+   * The faults that were merged into this `Hold`, each with its original end time. For example, two overlapping crashes
+   * of a node become one `Hold` that lists both. Also set for a single fault if an overlapping fault extended `endUs`.
    */
   readonly joined?: readonly Release[];
 }
@@ -90,10 +91,10 @@ export function isRepair(fault: Fault, { nodes }: Cluster): boolean {
 /**
  * Returns the time spans in which the given faults are active, in the order of `faults`.
  *
- * @param notes - All annotations that the run recorded, such as fault starts and node status changes.
- * @param faults - The annotations that record the start of each fault. They must not include `load`, `reconfigure` or
- *   repairs such as `restart`.
- * @param endsUs - The time at which `for` or a `heal` ends each fault, by fault ID.
+ * @param notes - The run's log of notable events, such as fault starts and node status changes.
+ * @param faults - The faults to examine, each given as the element of `notes` that records its start. The caller must
+ *   filter out `load`, `reconfigure` and repairs such as `restart`.
+ * @param endsUs - The time at which each fault expires or is ended by a `heal`, by fault ID.
  */
 export function faultPeriods(
   cluster: Cluster,
@@ -102,8 +103,8 @@ export function faultPeriods(
   endsUs: ReadonlyMap<number, number>,
 ): FaultPeriod[] {
   const endOf = findEnds(cluster, notes);
-  // A speedup (a `slow-link` factor below 1) can cancel a slowdown on just some of its links, so each link must then be
-  // tracked separately. That is expensive in a large cluster, so do it only if the run has a speedup.
+  // A speedup (a `slow-link` factor below 1) may cover only some of the links that an earlier fault slowed down. Each
+  // link must then be tracked separately. That is expensive in a large cluster, so do it only if the run has a speedup.
   const tracksLinks = faults.some(
     ({ fault: note }) => note!.fault.do === "slow-link" && note!.fault.factor < 1,
   );
@@ -172,8 +173,8 @@ function isSaturating(fault: Fault): boolean {
 }
 
 /**
- * The link faults that delay a message or its duplicate. These faults still have an effect while a node is temporarily
- * crashed, because the message can arrive after the restart.
+ * The link faults that can make a message, or an extra copy of it, arrive late. A crash at either end of the link hides
+ * these faults only if it is permanent, because a late message can arrive after the node restarts.
  */
 const DELAYING: ReadonlySet<Fault["do"]> = new Set(["slow-link", "duplicate", "reorder"]);
 
@@ -186,20 +187,19 @@ const HIDDEN_BY: Partial<Record<Fault["do"], readonly Fault["do"][]>> = Object.f
 ]);
 
 /**
- * Shortens each fault whose end cannot be observed because another fault hides it. For example, a node is paused from
- * 10s to 20s and crashed from 15s to 30s. The pause makes no difference after 15s, so it is treated as ending then. A
- * fault is shortened only if it is hidden on all of its nodes or links.
+ * Ends a fault early if another fault hides the rest of it on all of its nodes or links. For example, a node is paused
+ * from 10s to 20s and crashed from 15s to 30s. The pause makes no difference after 15s, so it is treated as ending
+ * then.
  *
- * The shortened fault is also used in reruns that measure the effect of one fault by omitting it. Otherwise, in a rerun
- * without the crash, the pause would keep the node unavailable after 15s, and the crash would seem to make no
- * difference.
+ * This also matters when the scenario is rerun without the crash, to measure the crash's effect. A pause until 20s
+ * would keep the node unavailable in that rerun, and make the crash look harmless.
  */
 function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): FaultPeriod[] {
   const linksIn = cachedLinks(cluster);
   const masks = ({ note, targets }: FaultPeriod, [node, other]: Target): boolean =>
     targets.length === 0
       ? hasLink(linksIn(note) ?? [], node, other!)
-      : // A crash at either end of a link hides a fault on that link, unless connections are simulated. With connections, the link fault still matters, because it keeps the peer from noticing the crash.
+      : // A link fault makes no difference while the node at either end is crashed. The exception is a run that simulates connections, where the link fault keeps the peer from noticing the crash.
         (other === undefined || cluster.connections === undefined) &&
         targets.some(([id]) => id === node || id === other);
   const latestFirst = periods.toSorted((a, b) => b.fromUs - a.fromUs);
@@ -236,11 +236,11 @@ function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): Fault
 }
 
 /**
- * Merges overlapping all-or-nothing faults (see `isSaturating`). For example, crashes of one node from 10s to 20s and
- * from 15s to 30s become one crash from 10s to 30s.
+ * Merges overlapping faults whose effects do not add up, such as crashes or partitions. For example, crashes of one
+ * node from 10s to 20s and from 15s to 30s become one crash from 10s to 30s.
  *
- * Faults on exactly the same node or links become one fault. If their links differ, they stay separate, but each lasts
- * until at least one of its links is free of all of these faults.
+ * Only faults on exactly the same node or links are merged. Network faults on different sets of links stay separate.
+ * However, such a fault is extended past its own end for as long as other faults still affect all of its links.
  *
  * @param holds - The faults, each with its target and end time. They must be of one kind and ordered by start time.
  * @param repairsUs - The times of repairs, such as `restart` or `heal`. If a repair and a new fault have the same time,
@@ -253,8 +253,9 @@ function joinOverlapping(
 ): readonly Hold[] {
   if (holds.length < 2) return holds;
   const linksIn = cachedLinks(cluster);
-  // Checks whether the faults in `others` keep the node `target` faulty or, for a network fault, all of the links of
-  // `note`. If so, returns the fault whose end requires checking again. Otherwise, returns undefined.
+  // Checks whether the faults in `others` affect everything that the second argument affects: its node, or all of its
+  // links. Returns undefined if they do not. If they do, returns one of those faults. The answer cannot change until
+  // that fault ends.
   const findCover = (others: readonly Hold[], { note, target }: Hold): Hold | undefined => {
     if (target !== undefined) return others[0];
     const links = linksIn(note);
@@ -342,9 +343,11 @@ function targetsOf({ fault: note }: Note, tracksLinks: boolean): readonly Target
 }
 
 /**
- * Returns a function that finds when a fault stops affecting a given node, for example through a `restart`, a `resume`
- * or an admin command that undoes it. The function ignores `heal` and, for most faults, the duration (`for`). The
- * caller must check those separately.
+ * Returns a function that finds when a fault is repaired on a given node: by a `restart`, a `resume` or an opposite
+ * admin command, such as "ready" after "drain".
+ *
+ * A fault can also end through a `heal` or because its duration (`for`) expires. The function does not detect a `heal`,
+ * and detects the expiry for only a few kinds of fault. The caller must take the earliest of these times.
  */
 function findEnds(
   { nodes }: Cluster,
@@ -404,8 +407,8 @@ function replay(
       if (fault === held.fault || (fault !== undefined && valueOf(fault) === valueOf(held.fault))) continue;
       open.delete(note);
       // Skip zero-length periods that come from handling simultaneous events one at a time. For example, slowdown
-      // factors of 2 and 0.5 cancel each other. If both end at the same time, the second seems active between the two
-      // end events.
+      // factors of 2 and 0.5 cancel each other, and both end at 20s. Removing the 2 first leaves the 0.5 in effect from
+      // 20s to 20s.
       if (fromUs < timeUs || fromUs === note.timeUs) report(held, fromUs, timeUs);
     }
     for (const one of state) if (!open.has(one.note)) open.set(one.note, { hold: one, fromUs: timeUs });
@@ -424,8 +427,8 @@ function delayOf(fault: Slowdown): number {
 }
 
 /**
- * Returns the faults that are in effect on a node or link after the fault in `hold` is added to those in `state`.
- * Slowdown factors multiply, clock steps add up, and the latest clock drift wins.
+ * Applies a new fault (`hold`) on top of the faults that are already in effect on a node or link (`state`), and returns
+ * the resulting faults. Slowdown factors multiply, clock steps add up, and the latest clock drift wins.
  */
 function combine(state: readonly Hold[], hold: Hold, cluster: Cluster): readonly Hold[] {
   const { fault, target } = hold;
@@ -449,10 +452,11 @@ function combine(state: readonly Hold[], hold: Hold, cluster: Cluster): readonly
 }
 
 /**
- * Adds a slowdown or speedup to those already in effect (`state`):
+ * Adds a slowdown or speedup to those already in effect (`state`). The first matching rule applies:
  *
- * - Two factors whose product is 1, such as 4 and 0.25, cancel each other.
- * - Any other speedup (a factor below 1) merges with the most recent slowdown. For example, 10 and 0.5 become 5.
+ * - If the new factor is the inverse of an existing factor, such as 0.25 and 4, the two cancel each other.
+ * - A speedup (a factor below 1) merges with the most recent slowdown. For example, 10 and 0.5 become 5.
+ * - Otherwise, the new fault is appended to the list.
  */
 function combineSlowdowns(state: readonly Hold[], hold: Hold, fault: Slowdown): readonly Hold[] {
   const factors = state.map((one) => (one.fault as Slowdown).factor);

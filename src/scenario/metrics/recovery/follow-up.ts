@@ -46,23 +46,25 @@ export interface FollowUp {
   readonly groupsAtEnd: readonly ClientGroupEvidence[];
   readonly groups: readonly ClientGroupEvidence[];
   /**
-   * A description of a backlog that keeps growing. It suggests that a metric will get worse, but does not prove it. So
-   * a parameter search may treat a condition such as `latency p99 < 50ms` as inconclusive because of it, but never as
-   * false. The same holds for `trend`.
+   * Describes a backlog that keeps growing, if any.
+   *
+   * Such a backlog suggests that a metric will get worse, but is no proof. A parameter search may therefore mark a
+   * condition such as `latency p99 < 50ms` as inconclusive, but never as false. The same rule applies to `trend`.
    */
   readonly backlog?: string | undefined;
   /**
-   * Whether the growing backlog can affect the metric that was passed to `followUp`. True in either case:
+   * Whether the growing backlog can affect the metric that is being measured, such as a p99 latency. True if either of
+   * these holds:
    *
    * - The metric selects specific servers, and the backlog is at one of them.
-   * - When the run is continued past its end, the clients that the metric measures see higher latency or more unserved
-   *   requests than before.
+   * - The clients that the metric covers see higher latency or more unserved requests after the end of the original run
+   *   than during it.
    */
   readonly isAffected?: boolean;
   /**
-   * A description of a sign, other than a growing backlog, that the requested metric has not reached a steady state.
-   * Examples are a rate limiter that is using up its burst capacity, and calls that never release their concurrency
-   * slots.
+   * Describes why the measured metric may not have reached a steady state yet. For example, a rate limiter is using up
+   * its burst capacity, or calls never release their concurrency slots. Growing backlogs are reported in `backlog`
+   * instead.
    */
   readonly trend?: string | undefined;
 }
@@ -78,16 +80,17 @@ const MAX_DURATION = 4;
  * run's duration. The simulation continues past the end only until the first check that finds them all complete.
  */
 const STOPS = [1 + 1 / 64, 1.25, 2, MAX_DURATION];
-/** The number of evenly spaced times, over the whole simulated time, at which the requests in flight are counted. */
+/** The number of samples to take of the in-flight request count. The samples are evenly spaced over the run. */
 const SAMPLES = 64;
 /**
- * The backlog size that suggests overload, as a fraction of all requests in the run. For example, in a run of 500
- * requests, a backlog of only 5 is enough.
+ * A backlog is large enough to suggest overload if it holds at least this fraction of all requests in the run. For
+ * example, the threshold is 5 requests in a run of 500.
  */
 const NOTABLE_BACKLOG = 0.01;
 /**
- * A run with few requests is extended until it has about this many requests, to detect a slowly growing backlog. A
- * backlog of 1% (`NOTABLE_BACKLOG`) then holds 100 requests, enough to stand out from ordinary queueing.
+ * To detect a slowly growing backlog, a run with few requests is extended until it has about this many. The backlog
+ * that suggests overload, 1% of all requests (`NOTABLE_BACKLOG`), is then 100 requests. That is enough to stand out
+ * from ordinary queueing.
  */
 const MAX_EXTENDED_REQUESTS = 10_000;
 /**
@@ -109,8 +112,10 @@ const followUps = new WeakMap<RunView, Map<string, FollowUp>>();
 
 /**
  * Simulates a copy of a finished run past its end, with the load continuing, to find out what happens to its in-flight
- * requests and backlogs. The original run is not modified. Reports a growing backlog only if the metric's time span
- * reaches the end of the run.
+ * requests and backlogs. The original run is not modified.
+ *
+ * The second argument is the metric that the caller is measuring, such as a p99 latency. A growing backlog is reported
+ * only if that metric's time span reaches the end of the run.
  *
  * @param run - The whole run, not restricted to a time span or to some nodes.
  */
@@ -188,12 +193,12 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
     inContinuation(
       cluster,
       drainingBurst(cluster) ??
-        // Look for a leaked concurrency slot: a call that has been in flight for longer than the entire original run.
-        // Do so only if no backlog is growing (`later` is undefined), because a backlog would also explain the long
-        // wait.
+        // Look for a leaked concurrency slot in the continued run. A call counts as leaked if it has been in flight for
+        // longer than the original run lasted. Skip this check if a backlog is growing (`later`), because the backlog
+        // would explain the long wait.
         (later === undefined ? hangingCalls(cluster, untilUs, cluster.nowUs - untilUs) : undefined) ??
-        // Look for a rising number of requests in flight only if latency, failures or backlogs got worse when the run
-        // was continued past its end (`isAffected`). That number also rises and fluctuates in a healthy system.
+        // The number of requests in flight can rise even in a healthy system. So report a rise only if latency,
+        // failures or backlogs got worse in the continued run (`isAffected`).
         (isAffected
           ? findGrowingBacklog(inFlightOverTime(groups, endUs), sampleTimesUs(endUs), endUs)
           : undefined),
@@ -351,8 +356,8 @@ function endsHigh({ backlog }: Backlog): boolean {
 }
 
 /**
- * Describes a backlog that rises in every quarter of a run and never shrinks by more than one request. A slight
- * overload with constant arrivals shows this pattern long before its backlog becomes unusually long.
+ * Describes a backlog that rises in every quarter of a run and never falls more than one request below its earlier
+ * peak. A slight overload with constant arrivals shows this pattern long before its backlog becomes unusually long.
  */
 function findSlowGrowth(systems: readonly Backlog[], requests: number, untilUs: number): string | undefined {
   if (requests < MIN_REQUESTS_FOR_SLOW_GROWTH) return undefined;

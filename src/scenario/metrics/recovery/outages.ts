@@ -4,7 +4,10 @@ import type { ClientGroupEvidence, Outage, RecoveryEvidence } from "../../../met
 import type { ClientOptions } from "../../../workloads/index.ts";
 import { callsOf } from "../../topology/stores.ts";
 
-/** The name under which the gauges and counters, such as queue lengths, of all clients without a group are summed. */
+/**
+ * The group name used for clients that belong to no group. Their gauges and counters, such as queue lengths, are summed
+ * under this name.
+ */
 export const UNGROUPED_CLIENTS = "workload";
 
 type Call = Pick<SystemCall, "system" | "only" | "probability">;
@@ -53,8 +56,9 @@ export function findOutages(
     return {
       reachable: search(true, applies),
       uncached: search(false, applies),
-      // To find the systems that a request cannot do without, follow only the calls that are always made. A call with a
-      // `probability` below 1 is optional, because a retry of the request may skip it.
+      // To find the systems that a request requires, follow only the calls that are always made. A call with a
+      // `probability` below 1 is decided at random on each attempt, so a failed request can succeed on a retry that
+      // does not make the call.
       required: search(false, isCertain),
       requiredOnMiss: search(true, isCertain),
     };
@@ -105,7 +109,8 @@ export function findSubgraphs(nodes: readonly Node[]): Set<string>[] {
   const everything = new Set([...neighbors.keys(), UNGROUPED_CLIENTS]);
   for (const node of nodes)
     for (const { system } of outgoingCalls(node, nodes)) {
-      // If a client does not specify which system to call, it sends to all replicas, so all nodes are connected.
+      // A client that does not name a system to call sends to all replicas. The whole call graph is then a single
+      // connected component.
       if (system === "" || nameOf(node) === "" || !neighbors.has(system)) return [everything];
       neighbors.get(nameOf(node))!.add(system);
       neighbors.get(system)!.add(nameOf(node));
@@ -119,8 +124,8 @@ export function findSubgraphs(nodes: readonly Node[]): Set<string>[] {
     }
     subgraphs.push(names);
   }
-  // Recovery is judged from client requests, so each component of the call graph needs a client that generates load. If
-  // any component has none, return all nodes as a single component.
+  // The caller analyzes the recovery of each connected component separately, from the requests of its clients. That is
+  // impossible for a component in which no client generates load. If there is such a component, do not split the graph.
   const loaded = nodes
     .filter(
       ({ isReplica, spec }) => !isReplica && (spec.options as ClientOptions | undefined)?.load !== undefined,

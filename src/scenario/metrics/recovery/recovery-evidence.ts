@@ -78,11 +78,15 @@ const MAX_STAGES = 100;
 
 /**
  * Collects the input to the recovery analysis for the client groups and systems in `names`, which form a connected
- * component of the call graph. Returns undefined if the run has no fault, or no client with a rate or a think time.
+ * component of the call graph.
+ *
+ * Returns undefined if there is nothing to analyze: either the run has no faults, or none of its clients generates load
+ * (has a rate or a think time).
  *
  * @param fromUs - The time from which recovery is measured. Default: the end of the last fault.
  * @param toUs - The end of the analyzed time.
- * @param ignored - The keys of the faults, reconfigurations and load changes to treat as if they had not occurred.
+ * @param ignored - The faults, reconfigurations and load changes to treat as if they had not occurred. Each is
+ *   identified by its JSON form (`Disturbance.key`).
  */
 export function recoveryEvidence(
   cluster: Cluster,
@@ -112,9 +116,11 @@ export function recoveryEvidence(
 }
 
 /**
- * Looks for a longer baseline, the healthy period that later behavior is compared with. The default baseline is the
- * time before the first fault. Returns the longest gap between faults, reconfigurations or load changes if it is
- * healthy and longer than that default. Otherwise, returns undefined.
+ * Looks for a better baseline, the healthy period that defines normal behavior. By default, the baseline is the time
+ * before the first fault, which can be short.
+ *
+ * The candidate is the longest gap between faults, reconfigurations or load changes. Returns the healthy part of that
+ * gap, or undefined if that part is no longer than the default baseline.
  */
 function laterBaseline(
   cluster: Cluster,
@@ -126,8 +132,8 @@ function laterBaseline(
   let [longestUs, endUs, quietUs] = [minUs, 0, faultStartUs];
   for (const { fromUs, toUs, isLasting } of disturbances.toSorted((a, b) => a.fromUs - b.fromUs)) {
     if (fromUs <= faultEndUs && fromUs - quietUs > longestUs) [longestUs, endUs] = [fromUs - quietUs, fromUs];
-    // Do not look past a permanent fault. If the baseline could follow one, it would already include that fault's
-    // degradation, and a series of small degradations would go unnoticed.
+    // The baseline must come before any permanent fault. A later baseline would treat that fault's degradation as
+    // normal, so a series of small degradations would go unnoticed.
     if (isLasting) break;
     quietUs = Math.max(quietUs, toUs);
   }
@@ -145,8 +151,9 @@ function laterBaseline(
 }
 
 /**
- * Returns the time from which the set of sending clients was stable before a fault: the last time that a client in
- * `names` started or stopped sending. Ignores starts and stops later than `MIN_BASELINE_US` before the fault.
+ * Returns the last time before the fault at which a client in `names` started or stopped sending, or 0 if there is
+ * none. The load counts as stable from then on. Starts and stops in the final 2s (`MIN_BASELINE_US`) before the fault
+ * are ignored.
  */
 function settledLoadUs({ nodes }: Cluster, names: ReadonlySet<string>, faultStartUs: number): number {
   return nodesIn(nodes, names)
@@ -160,8 +167,9 @@ function settledLoadUs({ nodes }: Cluster, names: ReadonlySet<string>, faultStar
  *
  * - `evidence`: the requests, backlogs and fault times. The time before the first fault defines normal behavior.
  * - `disturbances`: the faults, reconfigurations and load changes that the system must recover from.
- * - `relief`: the changes from the initial warm-up, if one of them lowers a request rate. Lowering a rate can end an
- *   overload, so recovery is measured from these changes too. Empty if no rate is lowered.
+ * - `relief`: the load changes and node starts that happen well before the first fault. They usually just set up the
+ *   normal state, and the list is empty. They are listed if any of them lowers a request rate. That can end an
+ *   overload, so recovery is then measured from these changes too.
  */
 function collectEvidence(
   cluster: Cluster,
@@ -184,9 +192,10 @@ function collectEvidence(
   const hasUnusedFault = noted.some(
     (one) => !one.hadEffect && (one.isLasting || one.toUs > toUs) && applies(one),
   );
-  // Recovery is untested in two cases:
+  // The run does not test recovery in two cases:
   // - No fault had any effect.
-  // - No fault has affected the systems in `names` yet, but one of their faults is still active and could do so later.
+  // - No fault has affected the systems being analyzed (`names`) yet, but a fault on those systems is still active and
+  //   may affect them later.
   const isUntested = effective.length === 0 || (hasUnusedFault && !effective.some(applies));
   const all = isUntested ? noted.filter((one) => effective.length === 0 || applies(one)) : effective;
   const disturbances = withoutWarmUps(all.filter(applies));
@@ -202,7 +211,7 @@ function collectEvidence(
   const relief = lowersRate && fromUs === undefined ? warmUps : [];
   const isBystander = everywhere.size > 0 && disturbances.length === 0;
   // The baseline, which defines normal behavior, must start after the initial load changes and node starts (warm-ups).
-  // Find the warm-ups that are listed in `ignored`, because the baseline must start after them too.
+  // This includes warm-ups that the caller excluded from the analysis (`ignored`), so collect those here.
   const own = started.filter((one) => one.hadEffect && applies(one));
   const afterWarmUp = new Set(withoutWarmUps(own));
   const harmlessWarmUps = own.filter(
@@ -285,8 +294,8 @@ function idsOf({ id, entries }: Disturbance): Disturbance["id"][] {
 }
 
 /**
- * Describes a fault with `every` that would keep repeating in a longer run. If there are several, prefers one with an
- * occurrence that is never undone.
+ * Describes a repeating fault (one with the `every` option) that would continue in a longer run. If there are several,
+ * prefers a fault that leaves permanent damage, such as a repeating crash without a restart.
  */
 function repeatingFault(
   { spec, notes }: Cluster,
@@ -346,8 +355,9 @@ function appliesTo({ nodes }: Disturbance, cluster: Cluster, names: ReadonlySet<
 }
 
 /**
- * Returns the time at which the last of the original run's faults ends in `continuation`, a copy of the run that
- * continued past its end. A fault that looked permanent in the original run may be undone in the copy.
+ * Returns the time at which the last fault ends, using a copy of the run that was simulated further (`continuation`).
+ * Only faults that started in the original run count. The copy can give a later time than the original, because a fault
+ * that looked permanent may be undone there.
  */
 export function faultEndIn(continuation: Cluster, { names, startsUs }: RecoveryEvidence): number {
   const starts = new Set(startsUs);
@@ -455,12 +465,13 @@ export function endOfBaseline(cluster: Cluster): number {
 }
 
 /**
- * Removes the warm-ups: changes that only set up the normal state of the system. A warm-up must be complete at least
- * `MIN_BASELINE_US` before the first fault, and is either of these:
+ * Removes the warm-ups: changes that only set up the normal state of the system. There are two kinds:
  *
- * - a load change
- * - the start of an `initiallyDown` node in the first half of the time before the first fault, such as by 20s for a
- *   fault at 40s
+ * - A load change.
+ * - An early start of a spare node (`initiallyDown`). For example, with the first fault at 40s, the node must start by
+ *   the halfway point, 20s.
+ *
+ * Both kinds must be complete at least `MIN_BASELINE_US` before the first fault.
  */
 function withoutWarmUps(all: readonly Disturbance[]): Disturbance[] {
   const otherUs = earliest(
@@ -470,9 +481,10 @@ function withoutWarmUps(all: readonly Disturbance[]): Disturbance[] {
     ({ kind, fromUs }) => kind === "restart" && (otherUs === Infinity || 2 * fromUs > otherUs),
   );
   const firstUs = Math.min(otherUs, earliest(lateStarts));
-  // A scenario may raise the load to cause an overload, and then reconfigure the system to fix it. That raised load is
-  // not the normal load. So if a reconfiguration precedes all faults, only load changes that start at time 0 count as
-  // warm-ups.
+  // A load increase before the first fault usually just sets the normal load, so it is removed as a warm-up. But a
+  // scenario may raise the load to cause an overload, and then reconfigure the system to fix it. That increase must
+  // stay in the analysis. So if a reconfiguration comes before all faults, remove only the load changes that start at
+  // time 0.
   const isFirstReconfiguration = all.some((one) => isReconfiguration(one) && one.fromUs === firstUs);
   const isWarmUp = ({ kind, fromUs, toUs }: Disturbance): boolean =>
     firstUs < Infinity &&
@@ -568,7 +580,8 @@ function isSending(node: Node, endUs: number): boolean {
 /** Returns whether a client's rate has fallen to 0 by `endUs` and no later fault can raise it. */
 function hasRateEnded(node: Node, endUs: number, cluster: Cluster): boolean {
   const ramp = rampsOf(node).at(-1);
-  // A `load` fault replaces the workload's rate curve.
+  // Find the client's final request rate. Use the latest `load` fault if there is one, because it overrides the
+  // workload's rate curve.
   const last = (node.state as ClientState | undefined)?.loads?.at(-1)?.curve.at(-1);
   const isZero =
     last === undefined ? ramp?.perUs === 0 && ramp.toUs <= endUs : last[1] === 0 && last[0] <= endUs;
@@ -629,7 +642,8 @@ export function clientGroups(
       ? untilUs
       : Math.max(...Array.from(operations.values(), ({ byStart }) => byStart.timesUs.at(-1) ?? 0));
   };
-  // A run includes the events at its last instant.
+  // `beforeUs` is an exclusive bound. Add 1 at the end of the run, so that requests at exactly the end time are
+  // included.
   const beforeUs = toUs === cluster.spec.untilUs ? toUs + 1 : toUs;
   const log = Array.from(requestLog(cluster)).filter(([name]) => names?.has(name) !== false);
   return log.map(([name, operations]) => ({
@@ -714,8 +728,8 @@ function sampleTimes({ samples }: Cluster): number[] {
 }
 
 /**
- * The messages that one queue, stream or write-behind cache has discarded or rejected. `Measure` defines the possible
- * outcomes.
+ * The number of messages that one queue, stream or write-behind cache has discarded or rejected. See `Measure.outcome`
+ * for what can happen to such a message, such as being dropped or dead-lettered.
  */
 export interface Discards {
   readonly name: string;
@@ -731,8 +745,8 @@ export interface Discards {
   readonly unconfirmed: number;
   readonly consumerGroups: number;
   /**
-   * Whether the system's consumers call a data store, directly or indirectly. If so, the store's contents show which
-   * updates were lost.
+   * Whether the consumers of this queue, stream or cache call a data store, directly or indirectly. If so, the store's
+   * contents show which updates were lost.
    */
   readonly hasStore: boolean;
   /** Whether the system is a queue or stream rather than a cache. */
@@ -781,13 +795,14 @@ export function discardsOf(view: RunView): Discards[] {
 }
 
 /**
- * Finds the replicas that are still paused at the end of the run while other replicas of their system are up. Maps each
- * replica's ID to the index of the first sample in its pause.
+ * Finds the paused replicas whose queued requests should not count as a backlog. A replica qualifies if it is still
+ * paused at the end of the run while another replica of its system is up. Like requests lost in a crash, its requests
+ * already show up as failures or delays at the callers.
  *
- * The requests that such a replica holds do not count as a backlog. Like requests lost in a crash, they show up as
- * failures or delays at their callers instead.
+ * Replicas of queues and streams do not qualify. No caller waits for their messages, so only the backlog shows that
+ * those messages are stuck.
  *
- * Replicas of queues and streams are never returned, because no caller waits for their messages.
+ * Returns a map from each replica's ID to the index of the first sample in its pause.
  */
 function abandonedReplicas(cluster: Cluster): Map<number, number> {
   const { nodes, notes } = cluster;
@@ -882,8 +897,9 @@ function collectSystemEvidence(
       role === "backlog" && whilePaused === "requests" ? (cpuQueues.get(node) ?? 0) : 0;
     const pausedRow =
       (role === "backlog" || role === "in-flight" ? abandoned?.get(node) : undefined) ?? rows.length;
-    // Ignore a paused replica's backlog only if callers have stopped sending to it, for example after a failover. In
-    // that case, its gauge stays constant over the last quarter of the pause.
+    // Ignore a paused replica's backlog only if callers have stopped sending to it, for example after a failover. To
+    // detect that, check whether its gauge has the same value at the start and the end of the last quarter of the
+    // pause.
     const isAbandoned =
       rows[Math.floor((pausedRow + 3 * rows.length) / 4)]?.[column] === rows.at(-1)?.[column];
     const counted = taken.slice(0, isAbandoned ? pausedRow : rows.length);
@@ -899,14 +915,11 @@ function collectSystemEvidence(
   for (const system of byName.values()) {
     const { backlog, inFlight, isAsync } = system;
     const pairs = [backlog, inFlight].map((sums) => [sums, offGridSums.get(sums) ?? sums] as const);
-    // Periodic work can line up with the regular sample times and distort the samples (aliasing). If it does, use the
-    // off-grid samples, which are taken between the regular times.
+    // Periodic work can line up with the regular sample times and distort the samples (aliasing). Check the backlog for
+    // this. For queues and streams, also check the in-flight count, which only they compare with a threshold.
     //
-    // Replace the backlog and in-flight samples together. Otherwise, they would come from different instants, and a
-    // request that moves from one gauge to the other could be miscounted.
-    //
-    // Aliasing of the in-flight gauge matters only for queues and streams, because only there is it compared with a
-    // threshold.
+    // If either gauge is distorted, switch both to the off-grid samples, which are taken between the regular times.
+    // Sampling them at different instants could miscount a request that moves from the backlog to in flight.
     if (isAliased(...pairs[0]!) || (isAsync && isAliased(...pairs[1]!))) {
       for (const pair of pairs) useOffGrid(...pair);
       byName.set(system.name, { ...system, isOffGrid: true });
@@ -962,10 +975,11 @@ function replicationOf(
 }
 
 /**
- * Returns the replicas of a consensus store that are on the minority side of a partition. These are the running
- * replicas that lack updates and are cut off from the most up-to-date replica.
+ * Returns the replicas of a consensus store that are on the minority side of a partition. A running replica counts as
+ * cut off if it is behind and its link to or from the most up-to-date replica is blocked.
  *
- * The result is empty if the store does not use consensus, or if half or more of the running replicas are cut off.
+ * Returns an empty list if the cut-off replicas are not a minority of the running replicas, or if the store does not
+ * use consensus.
  */
 function cutOffMinority(
   { nodes, network }: Pick<Cluster, "nodes" | "network">,
@@ -1010,8 +1024,8 @@ export function unmeasuredReplication(cluster: Cluster): string[] {
           "cut off and behind",
         ),
       ];
-    // Report replication lag only if some key has several copies. The nodes of a store may instead be shards, or may
-    // only forward requests.
+    // A store with several nodes is not necessarily replicated: its nodes may be shards, or may only forward requests.
+    // So mention replication lag only if some key is stored on more than one node.
     const copies = copiesOf(cluster, new Set(replicas.map(({ id }) => id)));
     const isShared = (key: string): boolean => copiesWith(copies, key).length > 1;
     return copies.some(({ contents }) => Array.from(contents.keys()).some(isShared))
@@ -1033,9 +1047,10 @@ type Waits = SystemEvidence["waits"][number][];
  */
 function waitsByNode(taken: readonly Sample[], nodes: readonly Node[]): Map<number, Waits> {
   const byNode = new Map<number, Waits>();
-  // A resource that is busy in the last sample may just have a few slow items, which is normal. Treat it as a possible
-  // backlog only if work has piled up. Each waiting item is a pending simulator event, so check whether the number of
-  // pending events has grown by at least `MIN_REPORTED_BACKLOG`.
+  // A CPU or network link can be busy in the last sample just because it is handling a few slow requests or messages.
+  // Treat it as a possible backlog only if work has piled up. All waiting work takes the form of pending simulator
+  // events. So check whether the last sample has at least `MIN_REPORTED_BACKLOG` more pending events than some earlier
+  // sample.
   const last = taken.at(-1);
   const hasMany = taken.some(
     ({ pendingEvents }) => last!.pendingEvents - pendingEvents >= MIN_REPORTED_BACKLOG,
@@ -1055,8 +1070,8 @@ function waitsByNode(taken: readonly Sample[], nodes: readonly Node[]): Map<numb
     for (const { node, resource, waitUs } of waits)
       series.get(`${node} ${resource}`)?.fill(waitUs, row, row + 1);
   });
-  // While a node is paused, the samples show a CPU wait time of 0 although work is still waiting. If a long wait time
-  // drops to 0 and later returns to about its previous value, replace the zeros with that value.
+  // Fill in the gaps that pauses leave in the CPU wait times. A paused node reports a wait of 0 although its work is
+  // still waiting. So treat zeros between two similar long waits as a pause, and replace them with the earlier wait.
   for (const waitsUs of series.values()) {
     let busyRow = 0;
     waitsUs.forEach((waitUs, row) => {
@@ -1080,9 +1095,9 @@ export function pendingReaction(
   names?: ReadonlySet<string>,
 ): string | undefined {
   const observedUs = cluster.spec.untilUs - faultEndUs;
-  // Prefer to report a mechanism that blocks traffic, such as an open circuit breaker, because it directly explains why
-  // the system has not recovered. A long-pending timer, such as the TTL of a queued message, may be a result of the
-  // outage rather than its cause.
+  // Check for a mechanism that blocks traffic, such as an open circuit breaker, before checking for pending timers. The
+  // mechanism directly explains why the system has not recovered. A long-pending timer, such as the TTL of a queued
+  // message, may be a result of the outage rather than its cause.
   const cooldown = pendingCooldown(cluster, observedUs, names);
   if (cooldown !== undefined) return cooldown;
   // Look for a long-pending timer that could still bring about a recovery when it fires. A request timeout qualifies
@@ -1132,8 +1147,9 @@ function delayedMessage(
 }
 
 /**
- * Describes a cooldown, such as an open circuit breaker, that is active at the end of a run and lasts for more than a
- * quarter of `observedUs`, the time from the end of the last fault to the end of the run.
+ * Describes a long cooldown, such as an open circuit breaker, that is still active at the end of a run. A cooldown is
+ * long if its total duration exceeds a quarter of `observedUs`, the time from the end of the last fault to the end of
+ * the run.
  */
 export function pendingCooldown(
   { nodes, spec }: Cluster,
@@ -1161,8 +1177,9 @@ function describeCooldown(node: Node, { name, durationUs }: Cooldown): string {
 }
 
 /**
- * Describes a node that is getting closer to an automatic action, such as an ejection or a failover, based on the
- * cluster states `earlier` and `later`. That action may still change whether the system recovers.
+ * Looks for an automatic action, such as an ejection or a failover, whose timer or counter is still advancing toward
+ * its threshold. The action may yet change whether the system recovers. Compares two states of the run, `earlier` and
+ * `later`, and returns a description of the action or undefined.
  */
 export function runningCountdown(
   earlier: Cluster,
@@ -1173,9 +1190,9 @@ export function runningCountdown(
     const before = countdownsAt(earlier, id);
     const running = countdownsAt(later, id).find((countdown, index) => {
       if ("elapsedUs" in countdown) return countdown.elapsedUs > later.nowUs / 4;
-      // Some actions are triggered by a count over a sliding window, such as the number of recent failures. Report
-      // progress toward the threshold only if the window is longer than half of the run. With a shorter window, the
-      // count has already leveled off, and any change is noise.
+      // Some actions are triggered by a count over a sliding window, such as the number of recent failures. The count
+      // climbs only until the window is full. After that, old events expire as fast as new events arrive, and any
+      // change is noise. So treat a rising count as a coming action only if the window is longer than half of the run.
       const { remaining, windowUs = Infinity } = countdown;
       const old = before[index];
       const wasRemaining = old !== undefined && "remaining" in old ? old.remaining : 0;
@@ -1254,9 +1271,9 @@ function endingLoad(
   faultEndUs: number,
 ): string | undefined {
   const ending = nodesIn(nodes, names).filter((node) => isLoadEnding(node, spec.untilUs));
-  // A closed-loop client that is stuck waiting for a response has requests left, but will never send them. Only the
-  // number of stuck clients in each group is known. So a group has a client that can finish only if its unfinished
-  // clients outnumber its stuck ones. `unblocked` computes that difference for each group.
+  // Find a client that will eventually finish sending. A closed-loop client that is stuck waiting for a response never
+  // will. The evidence shows how many clients of each group are stuck, but not which. So count them: if a group has 5
+  // clients in `ending` and 4 are stuck, at least one can finish. `unblocked` holds this difference for each group.
   const unblocked = new Map<string, number>();
   for (const { name, operations, closedLoopClients } of groups) {
     const blocked = Array.from(operations.values()).reduce(
@@ -1297,8 +1314,8 @@ export function spentReserve(cluster: Cluster, fromUs = 0, names?: ReadonlySet<s
   const { untilUs } = cluster.spec;
   const beforeUs = untilUs - (untilUs - fromUs) / 10;
   if (hangingCalls(cluster, fromUs, beforeUs, names) === undefined) return undefined;
-  // A long call may just be slow. Report it as stuck only if it has been in flight for more than 1.5 times the mean
-  // latency of the slowest combination of client group and operation type.
+  // A long call may just be slow. Report it as stuck only if it has been in flight for more than 1.5 times the highest
+  // mean latency. The means are computed per client group and operation type.
   return hangingCalls(
     cluster,
     fromUs,
@@ -1397,13 +1414,14 @@ function unexpiredData(
   } of nodesIn(nodes, names)) {
     const stored = state === undefined ? undefined : program.recovery?.storedData?.(state);
     if (stored === undefined || stored.refreshedUs > middleUs) continue;
-    // Do not report this cache if the only faults are slowdowns of the cache itself that have had no effect. A cache
-    // cannot hide its own slowness, because hits are slowed as much as misses.
+    // A cache can hide a backend's problems but not its own slowness, because a `slow-node` fault on the cache also
+    // slows down cache hits. So if the only faults are such slowdowns and they have had no effect, this cache is hiding
+    // nothing.
     const isExposed = (one: Disturbance): boolean =>
       one.kind === "slow-node" && !one.hadEffect && one.nodes.every((id) => nodes[id]!.spec.group === group);
     if (disturbances.every(isExposed)) continue;
-    // After a load change, entries cached earlier can shield the backend from the new load, but only for one entry
-    // lifetime. Skip this cache if that much time has passed and there is no permanent fault.
+    // After a load change, the cache can keep the new load off the backend only until the entries cached earlier
+    // expire. If their TTL has passed and there is no permanent fault, this cache is hiding nothing.
     if (!hasLastingFault && faultEndUs + stored.lifetimeUs < spec.untilUs) continue;
     if (stored.lifetimeUs < Infinity && stored.refreshedUs + stored.lifetimeUs > middleUs)
       return `${name} still serves data that it fetched earlier, for up to ${formatDuration(stored.lifetimeUs)}`;
@@ -1412,9 +1430,9 @@ function unexpiredData(
 }
 
 /**
- * Describes a write-behind cache or an outbox whose flush timer has been pending for a long time. Its buffered writes
- * have not reached the downstream system yet. So the run does not show whether they will fail because of a fault, or
- * overload that system.
+ * Looks for writes that are still buffered in a write-behind cache or an outbox, and describes the long-pending timer
+ * that will flush them. The run may look healthy only because these writes have not been sent yet. Once sent, they
+ * could fail because of a fault, or overload the downstream system.
  */
 function deferredFlush(cluster: Cluster, names: ReadonlySet<string>, faultEndUs: number): string | undefined {
   const { untilUs } = cluster.spec;

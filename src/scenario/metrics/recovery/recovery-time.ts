@@ -35,8 +35,8 @@ import { recoveryEvidence } from "./recovery-evidence.ts";
 export type Recovered = Extract<Recovery, { kind: "recovered" }>;
 
 /**
- * The maximum number of distinct faults to examine. Finding out whether a fault degraded the system takes a rerun
- * without that fault. If more faults would need a rerun, no recovery time is reported.
+ * The maximum number of distinct faults to test. Each test reruns the scenario without one fault, to see whether that
+ * fault degraded the system. If more faults would need a test, no recovery time is reported.
  */
 const MAX_TESTED_FAULTS = 12;
 /**
@@ -74,8 +74,9 @@ export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidenc
     if (!matters) harmless.push(group);
   }
   const keys = new Set(harmless.map(([first]) => first!.key));
-  // Always keep a reconfiguration that replaces a harmful one, by removing it from the harmless set (`keys`). Its rerun
-  // proves nothing: without the second reconfiguration, the first stays in effect and does its own damage.
+  // A reconfiguration that replaces a harmful reconfiguration never counts as harmless, so delete it from `keys`. The
+  // test above is unreliable for it. In the rerun without the second reconfiguration, the first stays in effect and
+  // keeps doing damage, so the two runs can look alike.
   const tested = new Set(groups.map(([first]) => first!.key));
   const harmfulIds = new Set<number | undefined>();
   for (const { id, key, replaces = [] } of disturbancesOf(run.cluster, endUs)) {
@@ -91,10 +92,11 @@ export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidenc
 }
 
 /**
- * Returns `recovery` with the longest recovery time in the run, instead of the time after the last fault. Each incident
- * has its own recovery time. An incident is a series of faults with no return to normal in between.
+ * Returns `recovery` with its recovery time replaced by the longest in the run. The input covers only the recovery
+ * after the last fault, but the system may have degraded and recovered several times. Each such episode is an incident.
  *
- * Finding the faults that caused an incident takes reruns. If one does not finish, returns the reason (a `Stop`).
+ * An incident can span several faults, so the scenario is rerun to find which of them caused the degradation. Returns a
+ * `Stop` with the reason if a rerun does not finish.
  *
  * @param recovery - The result of `analyzeRecovery` for `evidence`.
  * @param isFromLookahead - Whether the time in `recovery` was measured by continuing the run past its end.
@@ -111,9 +113,9 @@ export function withLongestRecovery(
   const incidents = findIncidents(evidence, lastUs);
   const observeFrom = ({ stage, normalUs }: Incident, faultEndUs: number): number | undefined => {
     if (faultEndUs === evidence.faultEndUs) return lastUs;
-    // The whole run can be used to time this incident's recovery only if the same thresholds apply to both. After a
-    // later permanent fault or load change, the analysis accepts higher latencies and backlogs as normal. That would
-    // make this incident's recovery look too fast, so return undefined.
+    // The code below measures this incident's recovery from the data of the whole run. That is invalid if a permanent
+    // fault or load change follows the incident. The analysis of the whole run then accepts higher latencies and
+    // backlogs as normal, which would make this recovery look too fast.
     const hasSameLimits =
       stage.hasLastingFault === evidence.hasLastingFault &&
       stage.isLoadChanged === evidence.isLoadChanged &&
@@ -122,8 +124,9 @@ export function withLongestRecovery(
     const since = analyzeRecovery({ ...evidence, faultEndUs });
     if (since.kind !== "recovered") return undefined;
     const us = faultEndUs + since.recoveryTimeUs;
-    // Discard the time `us` if it extends past the end of a later incident's faults. It would then include that
-    // incident's degradation, such as the catch-up of a restarted replica, which is timed separately.
+    // `us` is when this incident appears to be over. Discard it if a later incident's faults have ended by then. The
+    // apparent delay would include the recovery from those faults, such as the catch-up of a restarted replica, which
+    // is measured separately.
     const coversAnother = incidents.some(
       (one) => one.stage.faultEndUs > normalUs && one.stage.faultEndUs < Math.min(us, one.normalUs),
     );
@@ -198,17 +201,17 @@ function maxTimeUs({ faults, normalUs }: Incident): number {
 }
 
 /**
- * Returns the faults from which to measure the recovery time of an incident. An incident is a series of faults with no
- * return to normal in between. The faults are identified by rerunning the scenario with some of them removed. All
- * occurrences of a repeating fault are removed together.
+ * Selects the faults from which to measure the recovery time of an incident, a period in which the system stays
+ * degraded. The scenario is rerun with some faults removed to find out which matter. All occurrences of a repeating
+ * fault are removed together.
  *
  * The result contains:
  *
- * - The causes: the faults that degrade the system on their own. If none does, the faults whose removal reduces the
- *   degradation.
+ * - The faults that degrade the system on their own. If it takes a combination, these are the faults whose removal
+ *   reduces the degradation.
  * - Other faults that prolong the outage (see `withSustainingFaults`).
- * - The remedies, if the system is degraded even without the faults. An example is a reconfiguration that ends an
- *   overload.
+ * - Changes that help a system that is degraded even without the faults, such as a reconfiguration that ends an
+ *   overload. The analysis lists such changes among the faults.
  */
 function findCauses(
   run: CheckedRun,
@@ -218,8 +221,10 @@ function findCauses(
   const { intervals } = evidence;
   const { stage, faults, normalUs } = incident;
   // If the run has only one fault, assume that it caused the degradation. A rerun to confirm this would double the cost
-  // of the most common kind of scenario. A reconfiguration or temporary load reduction still needs the rerun, because
-  // it may be a remedy instead.
+  // of the most common kind of scenario.
+  //
+  // `faults` also lists reconfigurations and temporary load reductions. Make no such assumption for those, because they
+  // may have fixed the degradation.
   if (intervals.length === 1 && !faults[0]!.isReconfiguration && !faults[0]!.withoutUndo) return faults;
   const fromUs = faults[0]!.fromUs;
   const toUs = Math.max(normalUs, ...faults.map((one) => one.toUs));
@@ -237,11 +242,12 @@ function findCauses(
   const isMitigated = isWorse(none) && isDegradedAfter(none, faults);
   if (!isCaused && !isMitigated) return [];
   const groups = groupRepetitions(faults);
-  // Recovery is normally measured from the end of a fault. For a temporary reconfiguration or load reduction, measure
-  // from when the change takes effect (`withoutUndo`) in two cases:
-  // - The change relieved a degradation instead of causing it.
-  // - The change is a load reduction that reruns cannot separate from a load increase, as when both are part of one
-  //   `rate` curve.
+  // Choose the time from which to measure each recovery, which is normally the end of the fault. For a temporary
+  // reconfiguration or load reduction, `withoutUndo` gives the time at which the change took effect. Use that time in
+  // two cases:
+  // - The change relieved the degradation instead of causing it.
+  // - The change is a load reduction from the same source as a load increase, such as one `rate` curve. A rerun can
+  //   only remove both, so it cannot show which caused the degradation.
   const timed = new Set(faults.filter((one) => one.withoutUndo === undefined).map(({ key }) => key));
   const origins = faults.map((one) =>
     !isCaused || (!one.isReconfiguration && timed.has(one.key)) ? (one.withoutUndo ?? one) : one,
@@ -278,9 +284,9 @@ function findCauses(
  * Returns `causes` plus any other faults that significantly prolong the recovery. For example, a cache purge starts an
  * overload, and a database crash keeps the overload going.
  *
- * The other faults are examined one at a time, in order of end time, by rerunning the scenario with and without each.
- * Both reruns omit the faults that have not been examined yet, which could prolong the recovery just as much and hide
- * the difference.
+ * Each of the other faults is tested by rerunning the scenario with and without it. The fault that ends first is tested
+ * first. Faults that are still untested are left out of both reruns. If two faults each keep the overload going,
+ * removing just one of them would show no difference.
  *
  * @param causes - The faults that are already known to cause the degradation.
  * @param later - The faults that start after the system recovered. The reruns omit them.
@@ -298,9 +304,9 @@ function withSustainingFaults(
   const pending = groupRepetitions(faults.filter(({ key }) => !keys.has(key))).sort(
     (a, b) => a.at(-1)!.toUs - b.at(-1)!.toUs,
   );
-  // Find the faults that were harmless or had no effect, so that `prolongs` can leave them out of its reruns. Such a
-  // fault may have looked harmless only because another fault had already done the same damage. In a rerun without that
-  // other fault, it would do the damage itself.
+  // Collect the faults that were dismissed as harmless or without effect, so that the reruns below can omit them. They
+  // could distort a rerun. For example, pausing a node is harmless while that node is crashed, but causes an outage in
+  // a rerun without the crash.
   const omitted = disturbancesOf(run.cluster, evidence.endUs).filter(({ key }) =>
     evidence.intervals.every((one) => one.key !== key),
   );
@@ -309,8 +315,9 @@ function withSustainingFaults(
       ...[...omitted, ...later, ...pending.flat()].filter(({ toUs }) => toUs > faultEndUs),
       ...counted().filter(({ fromUs }) => fromUs > faultEndUs),
     ];
-    // Let each rerun continue after the fault for twice as long as the original run took to recover. A system counts as
-    // recovered only if it is normal throughout the second half of that time.
+    // Choose how long to simulate the scenario with and without the tested fault (`group`). If the original run took
+    // 10s to recover, continue for 20s after the fault. The analysis accepts a recovery only if the system is normal
+    // for the second half of the time after the fault, here the last 10s.
     const window = controlWindow(evidence, incident, normalUs + (normalUs - faultEndUs));
     const without = evidenceWithout(run, window, [...excluded, ...group]);
     if ("advice" in without) return without;
@@ -329,8 +336,8 @@ function withSustainingFaults(
     const endsUs = mergeOverlapping(counted())
       .map(({ toUs }) => toUs)
       .filter((us) => us < normalUs && own.some(({ fromUs, toUs }) => fromUs <= us && us < toUs));
-    // A repeating fault can cause many outages, which end at the times in `endsUs`. To limit the number of reruns,
-    // check only whether the candidate fault (`own`) prolongs the first and the last outage.
+    // Test whether the faults in `own` prolong an outage. A repeating fault can cause many outages, which end at the
+    // times in `endsUs`. To limit the number of reruns, test only the first and the last outage.
     for (const us of endsUs.filter((_, index) => index === 0 || index === endsUs.length - 1)) {
       const isSustaining = keys.has(own[0]!.key) || prolongs(own, us);
       if (typeof isSustaining === "object") return isSustaining;
@@ -341,8 +348,9 @@ function withSustainingFaults(
 }
 
 /**
- * Returns the incident's analysis input (`stage`) with its end time set to where a rerun can stop. The rerun is
- * compared with the original run up to `toUs`, so it continues a little longer to let the requests in flight complete.
+ * Returns the evidence for one period of degradation (an incident), with `endUs` set to how far to simulate a control
+ * run, which omits some faults. The two runs are compared up to `toUs`. The control run continues a little longer, so
+ * that its requests in flight can complete.
  */
 function controlWindow({ endUs }: RecoveryEvidence, { stage }: Incident, toUs: number): RecoveryEvidence {
   return { ...stage, endUs: Math.min(endUs, toUs + CONTROL_MARGIN_US + typicalMaxDurationUs(stage)) };
@@ -355,12 +363,12 @@ function groupRepetitions(faults: readonly FaultInterval[]): FaultInterval[][] {
 /**
  * Returns whether failure rates, latencies or backlogs are abnormal during or after the faults.
  *
- * The result of the check depends on the length of the period that it covers. So three periods are checked, and one
+ * Whether a degradation stands out depends on the length of the period examined. So three periods are examined, and one
  * abnormal period is enough. They begin at the start of the first fault, the end of the first fault, and the end of the
- * last fault.
+ * last fault. All of them end at `evidence.endUs`.
  */
 function isDegradedAfter(evidence: RecoveryEvidence, faults: readonly FaultInterval[]): boolean {
-  // Analyze the run as if it had no permanent fault or load change. After such a change, the analysis accepts higher
+  // Clear the flags for permanent faults and permanent load changes. These flags make the analysis accept higher
   // latencies and backlogs as normal, so it could miss a temporary degradation.
   const limits = { isLasting: false, hasLastingFault: false, isLoadChanged: false, isLoadRaised: false };
   return [faults[0]!.fromUs, faults[0]!.toUs, Math.max(...faults.map(({ toUs }) => toUs))].some(

@@ -171,12 +171,13 @@ function degradedForUs(recovery: Recovery | undefined): number | undefined {
 }
 
 /**
- * Returns estimates of the recovery time, whose minimum and maximum bound the true value:
+ * Returns the possible values of the recovery time. The true value lies between the lowest and the highest of them:
  *
- * - the measured time
- * - the shortest time that is consistent with the sampling interval
- * - the time measured when the run was continued past its end
- * - the start and end of a busy period that may be random rather than due to the fault
+ * - The measured time.
+ * - A lower bound, because the system may have recovered between two samples.
+ * - The time measured when the run was continued past its end.
+ * - The start and the end of a busy period, such as a latency peak. If the peak is random, the system had recovered at
+ *   its start. If the fault caused it, the system recovered at its end.
  */
 function possibleTimesUs({
   faultEndUs,
@@ -276,9 +277,9 @@ function analyzeFrom(view: RunView, fromUs: number, toUs: number): Recovery | un
     const last = analyze(view, undefined, toUs);
     if (last?.kind !== "recovered") return last;
   }
-  // The system stayed healthy after the first fault. But the user asked to measure from an earlier time (`fromUs`),
-  // when it may have been degraded, for example by a cold start. Measure the recovery between that time and the first
-  // fault.
+  // The user asked to measure from a time before the first fault (`fromUs`), and the faults caused no degradation. The
+  // system may still have been degraded before them, for example by a cold start. So measure the recovery in the span
+  // from `fromUs` to the first fault.
   if (recovery.recoveryTimeUs === 0 && startUs > fromUs) {
     const earlier = analyze(view, fromUs, startUs - 1);
     if (earlier?.kind === "inconclusive") {
@@ -330,11 +331,11 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
         (firstName(a) < firstName(b) ? -1 : 1),
     );
   /**
-   * Returns whether to leave a part of the system out of the recovery time and the reported impact. A part is left out
-   * if no fault affected it and either of these holds:
+   * Returns whether to leave a part of the system out of the recovery time and the reported impact, because no fault
+   * affected it.
    *
-   * - All faults target other parts.
-   * - A fault did affect another part.
+   * There is one exception, for a run in which the faults affected no part at all. The parts that those faults were
+   * aimed at are then kept, so that there is a verdict to report.
    */
   const isExempt = (one: RecoveryEvidence): boolean =>
     !isAffected(one) && (!one.isDisturbed || isAffected(subgraphs[0]!));
@@ -347,9 +348,9 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
       add(withdrawUnchecked(subgraph, analyzeRecovery(subgraph), compared));
       continue;
     }
-    // Normally, the system counts as recovered once it behaves like a rerun without the faults. Drop that rule if the
-    // two runs already match at the user's start time (`fromUs`). The user may be measuring a degradation that both
-    // runs have, such as a cold start.
+    // Normally, a degradation is ignored while a rerun without the faults has it too. But the user may have set the
+    // metric's `from` parameter (`fromUs`) to measure just such a degradation, such as a cold start. So if the two runs
+    // match from `fromUs` on, discard the match and keep only the rerun's normal latencies.
     const isExplicit = fromUs !== undefined && compared.matchesControlUs?.[0] === fromUs;
     const evidence = isExplicit ? withLatencies(subgraph, compared) : compared;
     const signals = analyzeRecovery(evidence);
@@ -387,8 +388,8 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   const lastRecoveryUs = Math.max(...recovered.map((one) => one.lastRecoveryUs ?? normalUsOf(one)));
   const counted = subgraphs.filter((one) => !isExempt(one));
   const intervals = counted.flatMap((subgraph) => subgraph.intervals);
-  // Choose the faults for the check below, which detects that the clients were idle while the faults were active. Leave
-  // out load changes and client pauses, which may be what made the clients idle, unless the run has no other faults.
+  // Check whether the clients were idle while the faults were active. Load changes and client pauses can be the very
+  // reason for the idleness, so they count as faults here only if the run has no other kind.
   const withoutLoad = intervals.filter((one) => !one.isLoad);
   const faults =
     [withoutLoad.filter((one) => !one.isClientPause), withoutLoad].find(({ length }) => length > 0) ??
@@ -511,11 +512,11 @@ function normalUsOf({ faultEndUs, recoveryTimeUs }: Recovered): number {
 }
 
 /**
- * Returns the verdict with the longest recovery time of any fault in the run. On entry, `verdict` has only the recovery
- * time of the last fault.
+ * Replaces the recovery time in `verdict`, which covers only the last fault, with the longest recovery time of any
+ * fault in the run.
  *
- * The verdict may have a second recovery time (`lookahead`), measured by continuing the run past its end. That time is
- * also replaced if an earlier fault took longer.
+ * The verdict may have a second measurement, taken by continuing the run past its end (`lookahead`). That time is also
+ * replaced if recovery from an earlier fault took longer.
  */
 function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Recovery): Recovery {
   if (verdict.kind !== "recovered") return verdict;
@@ -542,8 +543,8 @@ function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Re
         needsLongerRun: false,
       },
     );
-  // A recovery time of 0 means that no fault degraded the system. In that case, use the end of the last fault as the
-  // start of the measurement.
+  // A recovery time is reported together with the end of the fault that it is counted from (`faultEndUs`). A time of 0
+  // means that no fault degraded the system, so default to the end of the last fault.
   if (lookahead === undefined)
     return now.recoveryTimeUs === 0 ? { ...now, faultEndUs: verdict.faultEndUs } : now;
   const later = withLongestRecovery(
@@ -566,9 +567,9 @@ function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Re
 function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): Recovery {
   const { cluster } = run;
   const canContinue = evidence.endUs === cluster.spec.untilUs;
-  // A verdict is confirmed by continuing the run past its end, but repeating faults (`every`) are not scheduled beyond
-  // that end. So make the verdict inconclusive if more repetitions could change it, by adding damage or by repairing a
-  // fault.
+  // Further repetitions of a repeating fault (`every`) could change the verdict. For example, a repeating crash adds
+  // damage, and a repeating `restart` ends an outage. Continuing the run would not reveal this, because no repetitions
+  // are scheduled past the original end. So make the verdict inconclusive in these cases.
   if (
     signals.kind === "recovered" &&
     !signals.isWithoutEffect &&
@@ -603,8 +604,10 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
       );
   }
   // A degradation that neither improves nor worsens (a plateau) is always inconclusive. Continuing the run past its end
-  // can only tell the user whether a longer run would help. Experiments (`sampling: "recovery"`) skip that step to save
-  // time while the clients are still sending. Once the clients have stopped, it is the only way to find out.
+  // does not change that verdict, but shows whether to advise a longer run.
+  //
+  // To save time, experiments (`sampling: "recovery"`) skip the continuation if the clients are still sending. If the
+  // clients have stopped, only the continuation can show whether a longer run would help.
   const isPlateau =
     signals.kind === "inconclusive" &&
     signals.plateau !== undefined &&
@@ -617,9 +620,11 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
 }
 
 /**
- * Tries to resolve a verdict that is inconclusive only because an action, such as an election timeout, is still
- * pending. Continues a copy of the run for up to 10 times the original duration (see `LOOKAHEAD_FACTORS`). Returns "not
- * recovered" if the action completes by then and the system is still degraded.
+ * Tries to resolve a verdict that is inconclusive only because the system may still heal itself, for example when a
+ * pending election timeout fires.
+ *
+ * Continues a copy of the run for up to 10 times the original duration (see `LOOKAHEAD_FACTORS`). Returns "not
+ * recovered" if nothing is pending by then and the system is still degraded. Otherwise, the verdict stays inconclusive.
  */
 function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): Recovery {
   const settled = { ...evidence, pendingAction: undefined };
@@ -647,9 +652,9 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
         needsLongerRun: true,
       },
     );
-  // The verdict is still inconclusive after continuing the run past its end. Keep the original explanation (`signals`)
-  // if the analysis is still waiting for an action, such as an election timeout. Otherwise, that explanation is
-  // outdated, so use the one from the continued run (`later`).
+  // The continued run is inconclusive too. The original explanation (`signals`) names something pending, such as an
+  // election timeout. Keep that explanation if something is still pending and a longer run would help. Otherwise, use
+  // the continued run's explanation (`later`).
   return later.needsLongerRun && latest.pendingAction !== undefined
     ? signals
     : {
@@ -701,8 +706,8 @@ function withdrawUnchecked(
 }
 
 /**
- * Makes a verdict inconclusive because an automatic action that could reverse it, such as a failover, is still pending
- * even after the run was continued past its end.
+ * Returns an inconclusive verdict that names a pending automatic action, such as a failover. The action had still not
+ * happened when the run was extended to `horizon`, and it could reverse the original verdict.
  */
 function withdrawForCountdown(
   evidence: RecoveryEvidence,
@@ -727,8 +732,8 @@ function notCausedByFault(
   context = "",
 ): Recovery {
   const { symptom, overload, isAlwaysOverloaded = false, isOverloadedFromStart = false } = control;
-  // If a backlog is growing, report it instead of `reason`, because it is the cause of the latency and failures that
-  // clients see.
+  // Choose which problem to describe. Prefer a growing backlog (`overload`) to the high latency or failures described
+  // in `reason`, because those are only symptoms of the backlog.
   const finding =
     overload === undefined
       ? `${reason}, but much the same happens without the fault${symptom === undefined ? "" : `: ${symptom}`}`
@@ -756,13 +761,14 @@ const SUSPICIOUS_BACKLOG = 20;
 const MAX_HEALTHY_FAILURES = 0.02;
 
 /**
- * Returns whether a longer run could reverse a verdict. It could, except in these cases:
+ * Returns whether a longer run could reverse a verdict.
  *
- * - The verdict is inconclusive, so there is nothing to reverse.
- * - The system has recovered, and nothing is left over, such as a permanent fault, a stuck call or a large backlog.
- * - The system has not recovered, new requests keep it overloaded, and nothing can end the overload. That requires all
- *   nodes to be up and the network to be healthy, since a failover could otherwise help. It also requires that there be
- *   no adaptive mechanism, such as a circuit breaker.
+ * - "Recovered" could be reversed if something is left over, such as a permanent fault, a stuck call or a large
+ *   backlog.
+ * - "Not recovered" is final only for a clear collapse: new requests keep the system overloaded, and nothing can
+ *   intervene. A stopped node or a network fault could still trigger a failover, and an adaptive mechanism such as a
+ *   circuit breaker could still react.
+ * - An inconclusive verdict has nothing to reverse, so the result is false.
  */
 function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Cluster): boolean {
   const { systems, isLasting, pendingAction } = evidence;
@@ -793,17 +799,18 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
 }
 
 /**
- * Returns whether `timeUs` is in the last quarter of the time between the end of the last fault and the end of the run.
- * If a delayed effect of the fault, such as a wave of retries, lasts that long, the run may be too short to tell it
- * from random variation.
+ * Returns whether `timeUs` is close to the end of the run: in the last quarter of the time after the last fault. If a
+ * delayed effect of the fault, such as a wave of retries, continues until then, the run may be too short to distinguish
+ * that effect from random variation.
  */
 function isLate(timeUs: number, { faultEndUs, endUs }: RecoveryEvidence): boolean {
   return timeUs > endUs - (endUs - faultEndUs) / 4;
 }
 
 /**
- * Describes a call that still occupies a resource, such as a concurrency slot, and started before the midpoint between
- * the last fault and the end of the run. An example is a call whose request was lost in a crash.
+ * Describes a stuck call that still occupies a resource, such as a concurrency slot. For example, the call's request
+ * was lost in a crash. A call counts as stuck if it has been waiting for more than half of the time since the last
+ * fault ended.
  */
 function stuckCalls(cluster: Cluster, { names, faultEndUs, endUs }: RecoveryEvidence): string | undefined {
   return hangingCalls(cluster, -Infinity, (faultEndUs + endUs) / 2, names);
@@ -856,12 +863,15 @@ function isCollapsing(evidence: RecoveryEvidence): boolean {
 }
 
 /**
- * Returns whether the system may have worked off the backlog from the faults when the run was continued past its end
- * (`latest`). Any backlog that remains would then be ordinary queueing under high load. All of these must hold:
+ * Returns whether the backlog from the faults may have drained once the run was continued past its end, leaving only
+ * the ordinary queueing of a busy system. All of these must hold:
  *
  * - No fault is permanent.
  * - The continued run ends with a backlog that is not growing.
- * - The continued run ends with few failures, or significantly fewer than the original run (`initial`).
+ * - The continued run ends with few failures, or significantly fewer than the original run.
+ *
+ * @param initial - The evidence from the original run.
+ * @param latest - The evidence from the continued run.
  */
 function mayHaveDrained(initial: RecoveryEvidence, latest: RecoveryEvidence): boolean {
   const lateFailures = (one: RecoveryEvidence): number =>
@@ -884,8 +894,8 @@ function failureRate({ groups }: RecoveryEvidence, fromUs: number, toUs: number)
 }
 
 /**
- * Returns whether a client group has stopped sending requests and, for some operation type, most of the requests from
- * its last second of sending did not succeed.
+ * Returns whether a client group was still failing when it stopped sending. "Failing" means that fewer than half of the
+ * requests of some operation type succeeded in the last second of sending. False if the group is still sending.
  */
 function endsInFailure({ isSending, operations }: ClientGroupEvidence): boolean {
   return (
@@ -903,21 +913,22 @@ function endsInFailure({ isSending, operations }: ClientGroupEvidence): boolean 
  */
 const LOOKAHEAD_FACTORS = [2, 4, 10];
 /**
- * Limits the cost of continuing a run past its end while the system stays degraded. The simulation stops when the total
- * number of events reaches this multiple of the original run's events. A small run still gets `CHEAP_EVENTS` additional
- * events.
+ * Limits the cost of continuing a run past its end while the system stays degraded. The simulation stops at this
+ * multiple of the original run's event count, but not before it has executed `CHEAP_EVENTS` additional events.
  */
 const RUNAWAY_FACTOR = 20;
 /**
- * The minimum number of additional events allowed when a run is continued past its end. Confirming a definite verdict
- * may use more (see `RUNAWAY_FACTOR`). An inconclusive verdict gets only this many, because continuing then serves
- * mainly to advise the user whether to run longer.
+ * The base budget of additional events for continuing a run past its end.
+ *
+ * This is the whole budget for an inconclusive verdict, where continuing serves mainly to advise the user whether to
+ * run longer. Confirming "recovered" or "not recovered" can get a larger budget (see `RUNAWAY_FACTOR`).
  */
 const CHEAP_EVENTS = 1_000_000;
 
 /**
  * The slack for comparing two measurements of a recovery time: one from the original run, and one after continuing the
- * run past its end. They agree if `longer <= 2 * shorter + slack`.
+ * run past its end. They agree if the larger time is at most twice the smaller time plus this slack. For example, 3s
+ * agrees with up to 7s.
  */
 const RECOVERY_TIME_SLACK_US = 1_000_000;
 
@@ -926,13 +937,13 @@ interface Continuation {
   readonly latest: RecoveryEvidence;
   readonly later: Recovery;
   /**
-   * A description of an automatic action, such as an ejection or a failover, that is still approaching even after the
-   * run was continued past its end.
+   * Describes an automatic action, such as an ejection or a failover, whose timer or counter is still advancing toward
+   * its threshold at the end of the continued run.
    */
   readonly countdown?: string | undefined;
   /**
-   * The reason why the extended copy of the run stopped early, if it stopped before it could confirm or reverse the
-   * verdict.
+   * Why the simulation past the run's original end was interrupted. Set only if that happened before it could confirm
+   * or reverse the verdict.
    */
   readonly stop?: Stop;
 }
@@ -959,7 +970,8 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
     let stop = runExtra("lookahead", cluster, run.options, untilUs, maxEvents);
     if (stop !== undefined && !isRequired) break;
     for (;;) {
-      // If the simulation was interrupted before it got past the time already analyzed, return the previous result.
+      // The simulation was interrupted and has produced no new data since the previous analysis, so return the result
+      // of that analysis.
       if (stop !== undefined && cluster.nowUs <= reached.latest.endUs && !stop.isAtMaxEvents)
         return { ...reached, stop };
       const endUs = stop === undefined ? untilUs : Math.max(cluster.nowUs, reached.latest.endUs);
@@ -991,9 +1003,9 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
 /**
  * Returns the verdict of a run that was continued past its end, corrected for random spikes.
  *
- * A longer run has more random spikes in latency and backlog, which can be mistaken for effects of the fault. So if the
- * longer run turns "recovered" into a slower recovery or an inconclusive verdict, it is analyzed again. The second
- * analysis ignores the spikes that also occur in a rerun without the faults.
+ * A longer run has more random spikes in latency and backlog. They can make a system that has recovered look slower to
+ * recover, or make the verdict inconclusive. In those two cases, this function repeats the analysis and ignores the
+ * spikes that also occur in a rerun without the faults.
  */
 function withoutRandomPeaks(
   run: Analysis,
@@ -1019,9 +1031,8 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
   const { cluster, latest, countdown, stop } = continuation;
   const later = withoutRandomPeaks(run, continuation, recovery);
   if (recovery.kind === "recovered" && initial.isLasting && run.fromUs === undefined) {
-    // A fault that looked permanent may end when the run is continued past its end (`cluster`). Health after that point
-    // does not show that the system tolerates the fault. So analyze the original run again with the fault's real end
-    // time.
+    // A fault that looked permanent may be undone in the continued run. Being healthy after the fault is undone does
+    // not show that the system tolerates the fault. So analyze the original run again with the fault's real end time.
     const faultEndUs = faultEndIn(cluster, initial);
     if (faultEndUs > initial.endUs) return analyzeRecovery({ ...initial, faultEndUs });
     const undo = scheduledUndo(cluster, initial);
@@ -1033,13 +1044,13 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
   const stoppedEarly = latest.endUs < LOOKAHEAD_FACTORS.at(-1)! * initial.endUs;
   if (recovery.kind === "recovered" && later.kind === "recovered") {
     // To count as recovered, each operation type that succeeded before the faults must succeed again afterward. Skip
-    // this check after a permanent load change, which may be why there are no such requests.
+    // this check after a permanent load change, because the clients may simply have stopped sending that type.
     const unconfirmed = latest.isLoadChanged ? undefined : unconfirmedRequests(latest);
     if (unconfirmed !== undefined && (stoppedEarly || latest.hasUnusedFault || latest.hasLastingFault))
       return inconclusive(initial, `${unconfirmed}, even if the run continues to ${horizon}`);
-    // Make the verdict inconclusive if a timer that may be due to the fault has still not fired, because its effect is
-    // unknown. Examples are retries in a long backoff, and a timeout that would normally have been reset. Timers set at
-    // the very start of the run cannot be due to the fault, so ignore them.
+    // The fault may have left a timer behind, such as a long retry backoff or a timeout that a lost message failed to
+    // reset. If such a timer has still not fired, its effect is unknown, so make the verdict inconclusive. Ignore
+    // timers that were set at the very start of the run, because the fault cannot have caused them.
     const timer = pendingTimer(
       cluster,
       initial.names,
@@ -1049,8 +1060,8 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     if (timer !== undefined)
       return inconclusive(initial, `all signals are normal, but ${timer} ${MAY_BE_UNRELATED}`);
     // Calls that never get a response keep their concurrency slots, which reduces capacity. The resulting overload may
-    // be too slight to detect even in the continued run. So if there are such calls and also a backlog that never
-    // drains, change "recovered" to inconclusive to be safe.
+    // be too slight to detect, even after simulating past the end of the run. So if there are such calls and also a
+    // backlog that never drains, change "recovered" to inconclusive to be safe.
     const stuck = stuckCalls(cluster, latest);
     const standing = stuck && findStandingBacklog(latest);
     if (standing !== undefined)
@@ -1075,9 +1086,11 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
       );
     if (countdown !== undefined) return withdrawForCountdown(initial, recovery, horizon, countdown);
     const [nowUs, laterUs] = [recovery.recoveryTimeUs, later.recoveryTimeUs];
-    // An unfinished wave of retries looks like a random latency spike, so the analysis of the original run may have
-    // ignored it. Make the verdict inconclusive if retries were still going near the end of the original run. The
-    // exception is if continuing the run (`latest`) gave about the same recovery time.
+    // Check whether retries caused by the fault were still going near the end of the original run. The analysis may
+    // have mistaken them for a random latency spike, so the verdict becomes inconclusive.
+    //
+    // The verdict stands if the continued run confirms it: the retries end well before that run does, and it gives
+    // about the same recovery time.
     const retriesUs = endOfRetries(latest, latest.endUs);
     const isSameTime = Math.abs(laterUs - nowUs) <= RECOVERY_TIME_SLACK_US && !isLate(retriesUs, latest);
     if (isLate(retriesUs, initial) && !isSameTime)
@@ -1092,12 +1105,11 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
         initial,
         `if the run continues to ${horizon}, a signal is outside its limits until ${formatInstant(normalUsOf(later))}`,
       );
-    // Check whether continuing the run changed the recovery time. Normally, the two times may differ by a factor of 2
-    // plus `RECOVERY_TIME_SLACK_US`.
+    // Check whether continuing the run changed the recovery time. The allowed difference between the two times is:
     //
-    // The tolerance is only half of that constant if the original run had too few requests before the fault to
-    // establish normal latency. The continued run has more data, so even a small difference suggests that the original
-    // time is wrong.
+    // - Normally, the shorter time plus 1s (`RECOVERY_TIME_SLACK_US`).
+    // - Just 0.5s if the original run had too few requests before the fault to establish normal latency. Its recovery
+    //   time is then less reliable, so even a small difference is reported.
     const shorterUs = Math.min(nowUs, laterUs);
     const toleratedUs = hasUnclassifiedSlowRequests(initial)
       ? RECOVERY_TIME_SLACK_US / 2
@@ -1121,8 +1133,8 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     (later.kind === "not-recovered" || (later.kind === "inconclusive" && hasEndedInFailure))
   )
     return recovery;
-  // Make "not recovered" inconclusive if the clients' request rate is due to change later, because that could end the
-  // overload. Continuing the run may have hit the event limit before reaching that change.
+  // A later change in the clients' request rate could end the overload. The simulation may have stopped at its event
+  // limit before reaching that change. If a change is still ahead, make "not recovered" inconclusive.
   const unreached = laterRateChange(cluster, latest);
   if (recovery.kind === "not-recovered" && later.kind === "not-recovered" && unreached !== undefined)
     return inconclusive(initial, `${recovery.reason}, but ${unreached}`);
@@ -1161,16 +1173,17 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     text.includes(", but "),
   );
   const continued = `${now}${isReversal && !hasContrast ? ", but" : ";"} if the run continues to ${horizon}`;
-  // Continuing the run gave a definite verdict, but it is only preliminary: a real run of that length would go through
-  // further checks. So report the measurements and advise the user to run longer. The measurements show that this helps
-  // even if the clients have stopped sending.
+  // The continued run gave a definite verdict, but has not been through all the checks that a full run gets. So report
+  // what it showed and advise the user to increase `run.until`. Give this advice even if the clients have stopped
+  // sending, because the continued run has just shown that more time decides the verdict.
   const runLonger = { text: "Increase run.until", needsLongerRun: true };
   if (later.kind === "not-recovered")
     return inconclusive(initial, `${continued}, ${later.reason}`, runLonger);
   if (later.kind === "recovered") {
-    // The original run looked degraded, but the continued run counts as recovered. Say when the degradation ended only
-    // if that was after the original end. Otherwise, the system did not change, only the analysis did: with more data,
-    // the same latency or backlog no longer counts as abnormal, or a rare problem carries less weight.
+    // The original run looked degraded, but the continued run counts as recovered. There are two explanations:
+    // - The degradation ended after the original run did. Report when it ended.
+    // - Only the analysis changed. With more data, the same latency or backlog no longer counts as abnormal, or a rare
+    //   problem carries less weight.
     const outcome =
       normalUsOf(later) >= initial.endUs
         ? `the signals are within their limits from ${formatInstant(normalUsOf(later))} until then`

@@ -51,7 +51,8 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
 export const discardedWritesMetric = unknownIfSkipped(missingUpdates);
 
 /**
- * Returns whether any acknowledged update can reach a store for which it is unknown which updates it applied.
+ * Returns whether any acknowledged update can reach a store that is missing from `traces`. There is no way to tell
+ * which updates such a store applied.
  *
  * @param traces - The updates that each store received, for the stores where this is known.
  */
@@ -90,8 +91,10 @@ function keepsLatestWrite({ program, spec }: Node): boolean {
 
 /**
  * Explains why the number of writes that a last-write-wins store discarded is unknown, or returns undefined if it is
- * known. Such a store has no log. So if a write is missing from its final state, for example, the write may have been
- * either dropped or legitimately overwritten.
+ * known.
+ *
+ * For example, a write is missing from the store's final state. The store has no log, so there is no way to tell
+ * whether the write was dropped or legitimately overwritten.
  */
 function describeDoubtfulWrite(view: RunView, replicas: readonly Node[]): string | undefined {
   if (replicas.length === 0) return undefined;
@@ -108,7 +111,10 @@ function describeDoubtfulWrite(view: RunView, replicas: readonly Node[]): string
   );
 }
 
-/** Returns the replicas that store the data of the given `clients`, or of all clients if that field is undefined. */
+/**
+ * Returns the replicas that store the data of the clients that a metric selects. If the metric selects no specific
+ * clients (`clients` is undefined), covers all clients.
+ */
 function storesOfClients({ cluster, clients }: RunView): readonly Node[] {
   if (clients === undefined) return calledReplicas(cluster);
   const entrySystems = new Set(Array.from(clients, (id) => cluster.nodes[id]!.spec.calls));
@@ -142,8 +148,12 @@ function traceStores({ cluster, notes, operations }: RunView): StoreTrace[] {
  * Finds the writes that a last-write-wins store wrongly dropped. That happens if the store keeps write B over write A,
  * although B was acknowledged before A was invoked.
  *
- * If the store received A more than once, A is only `doubtful`, because another copy may have had a later timestamp and
- * taken effect. A is left out if an upstream system, such as a queue, may still deliver it again.
+ * Write A is classified as follows:
+ *
+ * - `certain` if the store received A only once.
+ * - `doubtful` if the store received A several times. Another delivery of A may have had a later timestamp and taken
+ *   effect.
+ * - Neither if an upstream system, such as a queue, may still deliver A again.
  */
 function findLosers(
   { cluster, notes, operations }: RunView,

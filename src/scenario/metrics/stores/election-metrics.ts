@@ -252,9 +252,8 @@ function timeToLeader(
 }
 
 /**
- * Returns the wait for a leader that the `time-to-leader` metrics report. This is the last wait that a fault or load
- * change may have caused or, if there is none, the first wait. Considers only waits between `view.fromUs` and
- * `view.untilUs`.
+ * Picks the leaderless period that the `time-to-leader` metrics report, from those between `view.fromUs` and
+ * `view.untilUs`. Prefers the last period that a fault or load change may have caused. Falls back to the first period.
  */
 function lastWait(view: SystemView): LeaderWait | undefined {
   const { cluster, whole = view, replicas, fromUs, untilUs } = view;
@@ -268,9 +267,11 @@ function lastWait(view: SystemView): LeaderWait | undefined {
 }
 
 /**
- * Returns the nodes that are counted to decide when a majority knows of a new leader in the given node's system. A node
- * qualifies only if its program records a `leader-heard` annotation on learning of a leader. Returns the system's own
- * replicas if they qualify, and otherwise the monitor nodes that watch the system.
+ * Returns the nodes that can report having heard from a new leader of the given node's system. The
+ * `time-to-leader-known` metric waits for a majority of these nodes.
+ *
+ * They are the system's own replicas if their program records `leader-heard` annotations. Otherwise, they are the
+ * monitor nodes that watch the system and record those annotations.
  */
 function leaderObserversOf({ cluster }: RunView, { spec: { group } }: Node): Node[] {
   const observers = cluster.nodes.filter(

@@ -19,9 +19,9 @@ import { cachedLinks, isBlocking } from "../recovery/fault-periods.ts";
 export interface LeaderWait {
   readonly sinceUs: number;
   /**
-   * The start of the earliest fault that slowed the old leader or disrupted its links (see `IMPAIRING`), if that was
-   * before `sinceUs`. The old leader kept its role until `sinceUs`, but may have been unable to serve from this time
-   * on.
+   * An earlier possible start of the wait. It is set if a fault slowed the old leader or disrupted its links before the
+   * wait visibly began at `sinceUs`. The value is the start time of the earliest such fault. The leader still held its
+   * role then, but may already have been unable to serve requests.
    */
   readonly impairedUs?: number | undefined;
   /** The record of the election that produced the new leader. Undefined if no new leader has been elected yet. */
@@ -113,19 +113,23 @@ export function findLeaderWaits(
    */
   const impairments = new Map<number, { timeUs: number; isOver: boolean }>();
   /**
-   * The time at which the leader crashed, was paused or lost contact with a majority. Such a failure is taken as the
-   * cause of the next election, instead of any earlier fault in `impairments`. Not set if an election had already begun
-   * before the failure.
+   * The time at which the leader crashed, was paused or lost contact with a majority. That failure is the cause of the
+   * next election, so slowdowns and link faults from before this time are ignored.
+   *
+   * Stays undefined if an election had already begun, because the failure cannot have caused that election.
    */
   let disabledUs: number | undefined;
   /**
-   * The current leader, if a replica that it can reach is a candidate to replace it. Otherwise undefined. The value is
-   * frozen while the leader is stopped or lacks a majority, so it shows whether an election had begun before that.
+   * The leader's ID while a replica that it can reach is a candidate to replace it. Otherwise undefined.
+   *
+   * This is not updated while the leader is stopped or lacks a majority. It therefore shows whether the election began
+   * before the leader failed.
    */
   let challenged: NodeId | undefined;
   /**
-   * The time at which each node was last asked to become the leader, by an admin command or a leadership transfer. If
-   * that node wins, the transfer is taken as the cause of the election, so earlier faults are ignored.
+   * The time at which each node was last asked to become the leader, by an admin command or a leadership transfer. If a
+   * node wins after such a request, the request counts as the cause of the election. Faults from before the request
+   * then do not count toward the time to elect a leader.
    */
   const takeoverRequestedUs = new Map<NodeId, number>();
   /**
@@ -155,9 +159,10 @@ export function findLeaderWaits(
     if (hadLeader && stopped.has(leader!) && challenged === undefined) disabledUs ??= timeUs;
     leader = latest < 0 || stopped.has(latest) ? undefined : latest;
     if (leader === undefined) {
-      // There is no running leader. If the leader stopped just now, start the wait now, even if it had lost its
-      // majority earlier: it may have served requests until now. But if an election was already in progress, keep the
-      // earlier start.
+      // There is no running leader, so the system is waiting for a new one. If the leader stopped just now, that wait
+      // starts now. A leader that lost its majority earlier may still have served requests until now.
+      //
+      // If an election to replace the leader was already in progress, keep the earlier start time.
       sinceUs = hadLeader && !isContested ? timeUs : (sinceUs ?? timeUs);
       return;
     }
@@ -168,9 +173,9 @@ export function findLeaderWaits(
       if (sinceUs === undefined && challenged === undefined) disabledUs = timeUs;
       sinceUs ??= timeUs;
     } else {
-      // The leader can reach a majority. If it is back from a pause or partition that began after another replica
-      // became a candidate, the election is not due to that interruption. Clear the wait's start time (`sinceUs`), so
-      // that the wait is measured from the winner's candidacy instead.
+      // The leader can reach a majority. It may just have returned from a pause or partition, which started a wait for
+      // a new leader (`sinceUs`). If another replica was already a candidate before that interruption, the interruption
+      // did not cause the election. Clear `sinceUs`, so that the wait starts at the winner's candidacy instead.
       if (leader === challenged && disabledUs === undefined) sinceUs = undefined;
       challenged = reached.some((node) => candidates.has(node)) ? leader : undefined;
       if (challenged === undefined) {
@@ -198,9 +203,10 @@ export function findLeaderWaits(
       isChanged ||= links !== undefined;
     } else if (kind === "fault-end") {
       followsFault ||= ownFaults.has(value);
-      // A fault has ended. Keep it in `impairments` as a possible cause of the next election if the system is waiting
-      // for a leader or has a candidate, because an election can outlast its cause. For a fault that blocked links, a
-      // candidate alone is not enough: the leader must have been lost.
+      // A fault has ended, but an election that it caused can outlast it. Keep the fault in `impairments`, the possible
+      // causes of the next election, in two cases:
+      // - The system is already waiting for a new leader.
+      // - A replica is a candidate, and the fault only degraded the leader or its links instead of blocking links.
       if (sinceUs === undefined && (cuts.has(value) || candidates.size === 0)) impairments.delete(value);
       else if (impairments.has(value)) impairments.get(value)!.isOver = true;
       isChanged = cuts.delete(value) || isChanged;
@@ -227,7 +233,8 @@ export function findLeaderWaits(
       isChanged = false;
     }
   }
-  // Report an unfinished wait only if a new leader can be expected:
+  // If the system is still waiting for a leader at the end, report that wait only if a new leader can be expected. That
+  // is the case if any of these holds:
   // - There is no running leader.
   // - An election to replace the leader is in progress.
   // - A partition has cut the leader off from a majority since it was elected.

@@ -12,7 +12,7 @@ import type { RunView } from "../metric.ts";
 import { findLatestLeader } from "./role-history.ts";
 
 /**
- * Counts acknowledged updates that are definitely lost. Every rule gives a lower bound: an update does not count if
+ * Counts acknowledged updates that are definitely lost. The count is a lower bound: a missing update does not count if
  * another operation may have overwritten or removed it.
  */
 const missingUpdates = unknownIfUninspected(whyIncomplete, {
@@ -81,17 +81,19 @@ export function findMissingWrites(
 }
 
 /**
- * Returns the stores whose running replicas may be out of date, because a down or paused replica may hold newer data.
- * This covers every store with a stopped replica that may hold data, except a store that meets all of these conditions:
+ * Returns the stores whose running replicas may be out of date, because a down or paused replica could hold newer data.
+ *
+ * A store's running replicas count as up to date if its stopped replicas hold no data, or if all of these hold:
  *
  * - The leader with the highest term is running.
  * - At least half of the replicas are up.
- * - The replicas' logs do not conflict.
+ * - The replicas' logs are consistent with each other.
  */
 function findStaleStores({ cluster, notes }: RunView): ReadonlySet<string | undefined> {
   const replicas = calledReplicas(cluster).filter(({ program }) => program.store?.contents !== undefined);
   let restarted: Cluster | undefined;
-  // A node without persistence restarts with an empty log.
+  // To find out whether a stopped replica holds data, restart it in a copy of the cluster and check its log. A node
+  // without persistence comes back with an empty log, so it holds nothing.
   const mayHoldData = ({ id, status }: Node): boolean =>
     status !== "up" && logOf((restarted ??= cluster.withAllRestarted()).nodes[id]!)?.length !== 0;
   const stale = Array.from(groupBy(replicas, ({ spec }) => spec.group)).filter(
@@ -127,8 +129,10 @@ interface FinalKey {
 }
 
 /**
- * Returns the updates and final values of each updated key that the given replicas are responsible for. Returns
- * undefined if lost updates cannot be determined:
+ * Collects the input for counting lost updates: for each updated key, its updates and its final value on each of the
+ * given replicas.
+ *
+ * Returns undefined if such a count is impossible, which is the case if any of these holds:
  *
  * - There are no replicas to examine.
  * - The run has transactions.
@@ -138,8 +142,8 @@ interface FinalKey {
  */
 function finalKeys({ cluster, operations }: RunView, copies: readonly Copy[]): FinalKey[] | undefined {
   if (copies.length === 0 || operations.some(({ f }) => f === "txn")) return undefined;
-  // A missing write proves a loss only at a replica that is meant to receive all of a client's writes. Give up if there
-  // is no such replica, as when the store receives only reads.
+  // A write that is missing from a replica is lost only if every write is supposed to reach that replica. If that is
+  // true of none of the replicas, as in a store that receives only reads, lost updates cannot be counted.
   const written = entrySystemsOf(cluster).map((entrySystem) => reachedByEveryWrite(entrySystem, cluster));
   const isWritten = ({ id }: Copy): boolean => written.some((nodes) => nodes.has(cluster.nodes[id]!));
   if (written.length > 0 && !copies.some(isWritten)) return undefined;
@@ -242,9 +246,10 @@ function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<n
  * A function that counts the lost updates of one key.
  *
  * @param held - The key's final value at each replica.
- * @param pendingEntry - Describes the updates that are still on their way to the store, such as in a queue. It is the
- *   history index of the latest acknowledgment of such an update, Infinity if one is still unacknowledged, or -1 if
- *   there are none.
+ * @param pendingEntry - A cutoff in the operation history. An update that started before it may have been replaced by
+ *   an update that is still on its way to the store, such as in a queue. The cutoff is the index at which the last
+ *   in-transit update was acknowledged to its client. It is Infinity if any such update is unacknowledged, and -1 if no
+ *   update is in transit.
  */
 type Rule = (updates: readonly Operation[], held: readonly ReplicaValue[], pendingEntry: number) => number;
 
@@ -288,9 +293,9 @@ function findLostWrites(
   const explained = new Set(["null", ...writers.map((write) => toCanonicalJson(writtenBy(write)))]);
   if (writers.some(({ type }) => type !== "ok") || Array.from(finals).some((final) => !explained.has(final)))
     return [];
-  // A write-behind cache sends only the latest write of a key, so the writes that it replaced never reach the store but
-  // are not lost. Therefore, count only writes that started after the last pending write was acknowledged
-  // (`pendingEntry`).
+  // A write-behind cache acknowledges writes at once, but later sends only the latest write of each key to the store.
+  // The writes that it skips are overwritten, not lost. So if a write is still buffered, only writes that started after
+  // its acknowledgment (`pendingEntry`) can count as lost.
   const sinceEntry = writers.reduce((last, { completeEntry }) => Math.max(last, completeEntry), pendingEntry);
   return writes.filter(({ type, invokeEntry }) => type === "ok" && invokeEntry > sinceEntry);
 }

@@ -78,8 +78,8 @@ interface LatestLeader {
   /** Whether the replica is up and still the leader at the end of the run. */
   readonly isRunning: boolean;
   /**
-   * Whether stopped replicas can be ignored when looking for lost updates, because this replica has the authoritative
-   * data. True if it is the running leader and at least half of the replicas are up.
+   * Whether this leader has the authoritative data, so that the search for lost updates can ignore down or paused
+   * replicas. True if the leader is still running and at least half of the replicas are up.
    */
   readonly supersedesStopped: boolean;
 }

@@ -128,8 +128,8 @@ export const freshReads: Metric = {
  * Returns the stale reads among the operations of one key. A read that returns the value of write A is stale if some
  * write B was invoked after A completed, and B completed before the read was invoked.
  *
- * Of the writes that completed before the read, only the one invoked last needs checking, so a running maximum is
- * enough.
+ * Among the writes that completed before the read, the best candidate for B is the write that was invoked last. So the
+ * function sorts the writes by completion, and precomputes the latest invocation in each prefix (`latestInvoked`).
  *
  * @param overwrites - Selects the writes that can make a read stale. Default: all writes.
  */

@@ -65,8 +65,8 @@ export function extendPast(cone: LightCone, columns: Columns, maxRecords: number
   let floor = lowest(past);
   let record = cone.pastScannedTo - 1;
   for (; record >= end; record--) {
-    // `past` holds each node's latest record that is known to be in the causal past, and `floor` is the lowest of
-    // these. Stop there: causes precede their effects, so an earlier record cannot raise any entry of `past`.
+    // End the backward scan once it reaches `floor`. On every node, all events up to that index are already known to be
+    // in the causal past, so earlier records can add nothing.
     if (record <= floor) return finishPast(cone);
     if (record > (past[columns.node[record]!] ?? -1) || isDrop(columns.kind[record]!)) continue;
     const cause = columns.cause[record]!;

@@ -100,7 +100,8 @@ export interface LaneSide {
 
 interface Lane {
   /**
-   * The trace indices, in runs A and B, of the last event up to which this node's events are identical in both runs.
+   * How far this node's events have matched between the two runs: the trace index of the last matching event in run A
+   * (`a`) and in run B (`b`).
    */
   a: number;
   b: number;

@@ -13,7 +13,7 @@ export interface ThroughputLimit {
   readonly perSecond: number;
 }
 
-/** The service's capacity and its calls per request are measured once per this interval of simulated time. */
+/** The simulated time between two measurements of a service's capacity and calls per request. */
 const ESTIMATE_INTERVAL_US = 1_000_000;
 
 /**
@@ -54,9 +54,9 @@ export function estimateThroughputLimit(
     const upstream = reached.filter(({ name }) => name !== service && callers.has(name));
     const measured = measurements(load, system, service, upstream, windows);
     if (measured.length === 0) return undefined;
-    // If available, use the capacity measured over the whole period in which no fault starts or ends, instead of each
-    // short window's own measurement. The service's label in the topology view shows that value, and the two should
-    // agree.
+    // Each element of `measured` has a capacity that was measured over a few seconds. Prefer the long-term capacity if
+    // it is available. The topology view shows the long-term value on the service's label, and this estimate should
+    // agree with it.
     const capacity = load.periodCapacity(service, row);
     const estimates = measured
       .map((one) => (capacity ?? one.capacity) / one.callsPerRequest)
@@ -77,13 +77,17 @@ export function limitApplies(load: RunLoad, system: string, row: number): boolea
   );
 }
 
-/** An averaging window that ends at a sample row. */
+/**
+ * A time window for averaging metrics. It is `meanUs` microseconds long, and ends at the metrics sample with index
+ * `row`.
+ */
 type Window = readonly [row: number, meanUs: number];
 
 /**
- * Returns the time windows, at most one per second of the run, in which rates can be measured under the same conditions
- * as at the sample with index `row`. In those windows, the same faults are active and every service has the same
- * concurrency limit. No window spans the start or end of a fault.
+ * Returns the time windows of the run that have the same conditions as the metrics sample with index `row`: the same
+ * active faults and the same concurrency limits.
+ *
+ * At most one window ends in each second of the run. No window spans the start or end of a fault.
  */
 function comparableWindows(load: RunLoad, row: number): Window[] {
   const configuration = load.configurationAt(row);
@@ -105,11 +109,13 @@ interface Measurement {
 }
 
 /**
- * Measures, in each time window, the capacity of `service` and the number of calls that it receives per request to
- * `system`.
+ * Measures two values in each time window: the capacity of `service`, and the number of calls that it receives per
+ * request to `system`.
  *
- * Skips windows in which an upstream service is overloaded, because too few calls get through. Windows with retries
- * show too many calls, so they are used only if there are no others.
+ * Two kinds of window would distort the calls per request:
+ *
+ * - An overloaded upstream service lowers the number. Such windows are skipped.
+ * - Retries raise the number. Such windows are used only if there are no others.
  *
  * @param upstream - The systems through which requests to `system` reach `service`.
  */
@@ -126,9 +132,11 @@ function measurements(
     const [offered, systemOffered] = [rate(service, "offered"), rate(system, "offered")];
     const capacity = load.slotCapacity(service, row, meanUs);
     if (capacity === undefined || offered === 0 || systemOffered === 0) continue;
-    // Skip this time window if a service upstream of `service` is overloaded. Fewer calls than usual then get through,
-    // which would make `callsPerRequest` too low. Only systems of kind `service` are checked. A cache, for example,
-    // does not hold back requests: it forwards all that it cannot serve.
+    // Skip this time window if an upstream service is overloaded. Some of its requests then never reach `service`,
+    // which would make `callsPerRequest` too low.
+    //
+    // Other kinds of upstream system are not checked. A cache, for example, forwards every request that it cannot
+    // serve.
     const isHeldBack = upstream.some(
       ({ name, kind }) =>
         kind === "service" && rate(name, "served") < MIN_COMPLETION_RATIO * rate(name, "offered"),
@@ -158,8 +166,8 @@ export interface ServicePoint {
   readonly capacity: number | undefined;
   readonly done: number;
   /**
-   * Goodput: the rate of completions that a client was still waiting for. Undefined if other systems also call the
-   * service.
+   * Goodput: the rate of requests that the service completed while their client was still waiting. It is derived from
+   * the clients' successes, so it is undefined if the service also has callers that are not clients.
    */
   readonly inTime: number | undefined;
   readonly waiting: number;

@@ -14,11 +14,11 @@ const MIN_SUSTAINED_SAMPLES = 5;
 const MIN_RETRY_FRACTION = 0.05;
 
 /**
- * Returns the faults of the latest incident. Starts at the latest fault and includes the preceding fault as long as
- * either of these holds:
+ * Returns the faults of the latest incident, which is the last group of consecutive faults. Two consecutive faults
+ * belong to the same incident if either of these holds:
  *
- * - The service still had a queue when the later fault began.
- * - The gap between the two faults is less than `INCIDENT_GAP_US`.
+ * - `service` had queued requests when the second fault began.
+ * - The second fault began less than `INCIDENT_GAP_US` after the first ended.
  */
 export function latestIncidentFaults(
   load: RunLoad,
@@ -48,13 +48,13 @@ export interface OverloadOnset {
    */
   readonly saturation: number | undefined;
   readonly retries: number | undefined;
-  /** The index of the sample from which the service rejected requests because its queue was full. */
+  /** The index of the sample at which the service began to reject requests because its queue was full. */
   readonly rejections: number | undefined;
 }
 
 /**
- * For each overload symptom, finds the first row in (from, to] at which it begins and then lasts for
- * `MIN_SUSTAINED_SAMPLES` samples. Symptoms that are already present at `from` are ignored.
+ * Finds when each symptom of overload began, as the index of a metrics sample in (from, to]. A symptom counts only if
+ * it lasts for `MIN_SUSTAINED_SAMPLES` consecutive samples. Symptoms that are already present at `from` are ignored.
  */
 export function findOverloadOnset(load: RunLoad, service: string, from: number, to: number): OverloadOnset {
   const series = load.series(service);

@@ -52,9 +52,9 @@ export function residenceTimeBreakdown(
   // below between the other two states, using the sampled queue length.
   const restUs = residenceUs - slotUs;
   const [sampled, waiting] = [load.meanOf(name, "in-flight", row), load.meanOf(name, "queue-length", row)];
-  // If the sampled number of requests in flight is far from its exact mean, as can happen with a periodic workload, the
-  // sampled queue length cannot be trusted either. In that case, report queue time and time in non-blocking calls as
-  // one component.
+  // Telling queue time from time in non-blocking calls relies on periodic samples, which a periodic workload can bias.
+  // To detect this, compare two means of the number of requests in flight: the one from the samples (`sampled`) and the
+  // exact one (`inFlight`). If they are far apart, report the two times as one component.
   const isUnknown =
     calls.length > 0 && Math.max(sampled / inFlight, inFlight / sampled) > MAX_SAMPLING_FACTOR;
   const hasNonBlockingCalls =

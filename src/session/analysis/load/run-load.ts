@@ -27,9 +27,9 @@ const MIN_COMPLETIONS_PER_SLOT = 10;
 const COMPLETIONS = ["served", "failed", "checked"];
 
 /**
- * The number of metrics samples that `periodCapacity` uses to check that its long-term estimate holds at the queried
- * time. If the mean time per request in those nearby samples differs from the long-term mean by more than three
- * standard errors, it returns no estimate.
+ * The number of consecutive metrics samples that are used to detect a change in a service's speed. `periodCapacity`
+ * compares the mean time per request in these samples with the long-term mean. If the two differ by more than three
+ * standard errors, the long-term capacity estimate is discarded.
  */
 const COMPARED_SAMPLES = 30;
 
@@ -307,8 +307,8 @@ export class RunLoad {
 
   service(group: string, row: number, meanUs = RATE_WINDOW_US): ServiceLoad {
     const rate = (measure: string): number => this.rate(group, measure, row, meanUs) ?? 0;
-    // `row` is -1 before the first sample is taken. The concurrency and queue limits are already in effect then, so
-    // they are read from the first sample in that case.
+    // Reads a gauge from the metrics sample with index `at`. Before the first sample, the index `row` is -1. The
+    // concurrency and queue limits apply from the start of the run, so they are read with `Math.max(0, row)` below.
     const level = (measure: string, at = row): number => this.#series.get(group)?.at(measure, at) ?? 0;
     const [served, failed, slots] = [rate("served"), rate("failed"), level("concurrency", Math.max(0, row))];
     const expired = rate("expired");
@@ -337,9 +337,10 @@ export class RunLoad {
   }
 
   /**
-   * Estimates how many requests per second a service can complete with all of its concurrency slots busy. Unlike
-   * `ServiceLoad.capacity`, it also gives an estimate for an unsaturated service that calls other systems, by assuming
-   * that their latency does not change with load.
+   * Estimates how many requests per second a service can complete with all of its concurrency slots busy.
+   *
+   * For a service that calls other systems, `ServiceLoad.capacity` is available only near saturation. This method also
+   * gives an estimate at lower loads, by assuming that the downstream calls would take just as long at full load.
    */
   slotCapacity(group: string, row: number, meanUs: number): number | undefined {
     return this.#capacity(group, row, meanUs, true);
@@ -360,8 +361,8 @@ export class RunLoad {
       repeated: rate("resent"),
       sent: rate("attempts"),
       completedAttempts: rate("completed-attempts"),
-      // `row` is -1 before the first sample is taken. The clients' configured arrival rate is already in effect then,
-      // so read it from the first sample in that case.
+      // The sample index `row` is -1 before the first metrics sample. Use sample 0 instead, because the clients'
+      // arrival rate applies from the start of the run.
       load: series?.at("load", Math.max(0, row)) ?? 0,
     };
   }
@@ -425,8 +426,8 @@ export class RunLoad {
    * so, that sample's gauges are out of date.
    */
   isStale(nodes: readonly number[], timeUs: number): boolean {
-    // Find the time of the sample that the UI shows at `timeUs`. That is normally the latest sample, but before any has
-    // been taken, the UI shows values from the first one.
+    // Find the time of the sample that the UI shows at `timeUs`. That is normally the last sample at or before
+    // `timeUs`. If the user is viewing a time before the run's first sample, it is that first sample.
     const sampleUs = this.timeAt(Math.max(0, this.rowAt(timeUs)));
     return nodes.some((node) => this.statusOf(node, sampleUs) !== this.statusOf(node, timeUs));
   }
@@ -443,7 +444,7 @@ export class RunLoad {
    * An imbalance in either of two intervals is enough:
    *
    * - the `RATE_WINDOW_US` before the sample with index `row`
-   * - the time from the previous start or end of a fault to the next (see `periodAt`)
+   * - the whole period around that sample in which no fault starts or ends (see `periodAt`)
    */
   isUnevenlyLoaded(group: string, row: number): boolean {
     const { nodes } = this.group(group)!;
@@ -520,12 +521,14 @@ export class RunLoad {
 
   /**
    * Estimates a service's capacity in requests per second, at the sample with index `row`. For example, 10 concurrency
-   * slots that each complete 20 requests per busy second give a capacity of 200. Paused replicas and time spent paused
-   * are excluded.
+   * slots and 50 ms per request give a capacity of 200. Paused replicas and time spent paused are excluded.
    *
-   * Uses the long-term measurement from `periodCapacity` if there is one. Otherwise, measures the last `meanUs`
-   * microseconds, and doubles that window until it holds enough completions. If the longer window gives a rate that the
-   * last `meanUs` microseconds rule out, the service's speed has changed, and the result is undefined.
+   * Uses the long-term estimate from `periodCapacity` if there is one. Otherwise:
+   *
+   * 1. Starts with a window of the last `meanUs` microseconds.
+   * 2. Doubles the window until it holds enough completed requests.
+   * 3. Returns undefined if the result is inconsistent with the initial window, because the service's speed has
+   *    changed.
    *
    * @param extrapolates - Whether to estimate the capacity even while the slots are not saturated. This is never done
    *   for a service with another bottleneck, such as a rate limit.
@@ -571,8 +574,9 @@ export class RunLoad {
   }
 
   /**
-   * Returns a service's capacity in requests per second, measured from the last start or end of a fault before the
-   * sample with index `row` to the next one. This has far less sampling error than a short window.
+   * Returns a service's capacity in requests per second, measured over the whole period around the sample with index
+   * `row` in which no fault starts or ends. For example, if a fault lasts from 10s to 40s, a sample at 15s uses those
+   * 30 seconds. This has far less sampling error than a short window.
    *
    * Returns undefined in these cases:
    *

@@ -7,8 +7,8 @@ interface Change {
 }
 
 /**
- * Matches the trace notes in which a load balancer reports a backend's health. A backend that is unhealthy, ejected, or
- * draining gets no new requests.
+ * Matches the trace notes in which a load balancer reports a backend's health, and captures the backend's name and the
+ * change. The first three alternatives all mean that the backend has left the rotation.
  */
 const HEALTH = /^(.+) (is marked unhealthy|is ejected|is draining|is back in rotation)$/;
 

@@ -16,10 +16,9 @@ export interface EventClass {
 }
 
 /**
- * These two constants set how often `EventClasses` stores a snapshot of its record counts. A snapshot has one counter
- * per event class, so more classes require a longer interval to keep memory use low. The interval is the larger of
- * `MIN_BLOCK_LENGTH` records and `RECORDS_PER_COUNT` records per counter. For example, with 500 classes, it is 1,000
- * records.
+ * These two constants set the number of trace records between two snapshots of the counts in `EventClasses`. The
+ * interval is 2 records per event class, and at least 256 records. A snapshot has one counter per class, so this keeps
+ * the snapshots' memory use proportional to the length of the trace.
  */
 const MIN_BLOCK_LENGTH = 256;
 const RECORDS_PER_COUNT = 2;
@@ -30,16 +29,19 @@ const CACHE_SIZE = 4_096;
  * peer and tag (message or timer name), such as "n1 receives RequestVote from n2".
  *
  * A snapshot of the cumulative counts, called a row, is stored every few hundred records, and a query scans forward
- * from the nearest one. Any sum over classes, such as a node's activity, the traffic on a link or the matches of a
- * search, takes two queries for any time range.
+ * from the nearest one.
+ *
+ * To count the records in a time range, such as the traffic on a link, subtract the counts at its start from those at
+ * its end.
  */
 export class EventClasses {
-  /** In order of first appearance. */
+  /** The event classes seen so far, in order of their first appearance in the trace. A class's ID is its index here. */
   readonly list: EventClass[] = [];
   readonly #ids = new Map<number, number>();
   /**
-   * A direct-mapped cache in front of `#ids`, which maps a record's combination of kind, node, peer and tag to its
-   * index in `list`. A run has only a few hundred combinations, so most lookups are for a known one.
+   * A direct-mapped cache that speeds up lookups in `#ids`. `#recentKeys` holds packed combinations of kind, node, peer
+   * and tag, and `#recentIds` holds the class ID of each. A run has only a few hundred combinations, so most lookups
+   * hit.
    */
   readonly #recentKeys = new Float64Array(CACHE_SIZE).fill(-1);
   readonly #recentIds = new Uint32Array(CACHE_SIZE);
@@ -50,9 +52,9 @@ export class EventClasses {
   #counts = new Uint32Array(64);
   #rows = new Uint32Array(1024);
   /**
-   * The index of the snapshots in `#rows`. A snapshot holds the number of trace records seen so far in each event
-   * class. Snapshot i was taken after `#rowRecord[i]` records, and occupies `#rows` from offset `#rowStart[i]` up to
-   * `#rowStart[i + 1]`.
+   * These two arrays locate the snapshots of the record counts. Snapshot i covers the first `#rowRecord[i]` trace
+   * records. Its counters, one per combination of kind, node, peer and tag, are stored in `#rows` from offset
+   * `#rowStart[i]` up to `#rowStart[i + 1]`.
    */
   readonly #rowRecord: number[] = [0];
   readonly #rowStart: number[] = [0, 0];
@@ -109,9 +111,11 @@ export class EventClasses {
   }
 
   /**
-   * Returns the index of the first matching trace record in [from, end), or −1. `isWanted[i]` is 1 if records with the
-   * kind, node, peer and tag of `list[i]` match. Uses the stored counts to skip stretches of the trace that have no
-   * match.
+   * Returns the index of the first trace record in [from, end) that belongs to a wanted event class, or −1. An event
+   * class is a combination of kind, node, peer and tag. The search skips any block of records over which the wanted
+   * classes' counts do not grow.
+   *
+   * @param isWanted - One flag per event class, indexed by class ID: 1 if the class is wanted.
    */
   nextWanted(isWanted: Uint8Array, from: number, end: number): number {
     const limit = Math.min(end, this.#length);
@@ -168,8 +172,7 @@ export class EventClasses {
   }
 
   /**
-   * Returns the index of the last snapshot of per-class record counts that was taken at or before the trace index
-   * `record`.
+   * Returns the number of the last snapshot of the record counts that was taken at or before the trace index `record`.
    */
   #rowBefore(record: number): number {
     return Math.max(0, countLeading(this.#rowRecord.length, (row) => this.#rowRecord[row]! <= record) - 1);
@@ -240,7 +243,10 @@ function tagOf(columns: Columns, record: number): number {
   return hasTag(columns.kind[record]!) ? columns.tag[record]! : 0;
 }
 
-/** Returns whether records of this kind name a message, a timer, or a disconnection. */
+/**
+ * Returns whether trace records of this kind use the `tag` column, which holds a name such as the message type or the
+ * timer name. Only message, timer and disconnect records do.
+ */
 function hasTag(kind: number): boolean {
   return kind !== EventKind.start && kind !== EventKind.disk && kind !== EventKind.fault;
 }

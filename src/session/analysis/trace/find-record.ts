@@ -79,9 +79,9 @@ export async function findEntryTransition(
   let firstWith = event;
   while (firstWith - lastWithout > 1) {
     const middle = (lastWithout + firstWith) >>> 1;
-    // Only the node's own events can change its log, so inspect the node at its last event at or before `middle`. If
-    // that event is at or before `lastWithout`, the entry is already known not to be in the desired state there, so
-    // skip fetching a frame.
+    // Each step of this binary search fetches a snapshot of the node's state, which is expensive. Only the node's own
+    // events can change its log. So if the node has no event after `lastWithout` and up to `middle`, its log is the
+    // same at both, and the lower bound can advance without a fetch.
     const at = data.lanes.previous(entry.node, middle + 1);
     if (at <= lastWithout) {
       lastWithout = middle;
@@ -94,7 +94,10 @@ export async function findEntryTransition(
   return firstWith;
 }
 
-/** Returns `event`, or the last event before the crash if the node is down, since a crashed node exposes no log. */
+/**
+ * Returns the trace index at which to read a node's log. That is normally `event` itself. A crashed node exposes no
+ * log, so if the node is down at `event`, returns the last event before the crash.
+ */
 function lastEventWhileUp(data: RunData, node: number, event: number): number {
   const phase = data.nodes.at(node, event);
   return phase.status === "down" ? phase.event - 1 : event;

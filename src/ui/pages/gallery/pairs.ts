@@ -95,8 +95,9 @@ export function findPairs(search: string): readonly Pair[] {
 export const PAIR = { shown: 1, compared: 2 } as const;
 
 /**
- * Builds a run with one named branch for each side of a comparison. `second` is the scenario text of the second side.
- * It equals the first side's text if both sides use the same scenario.
+ * Builds a saved run for a side-by-side comparison. Each of the two compared runs becomes a named branch.
+ *
+ * @param second - The scenario text of the second run. If both runs use the same scenario, this is the same as `text`.
  */
 export function pairRun({ sides }: Pair, { file, text }: ScenarioSource, second: string): SavedRun {
   const [a, b] = sides;

@@ -93,9 +93,12 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
   if (isEmbedded) beginLesson(undefined, undefined, undefined);
   else if (info?.hasOwnQuestion === true)
     openLesson(info.isLessonDetached === true ? { ...request, entry: undefined } : request, info.predict);
-  // Choose which question the lesson asks. A built-in lesson normally asks its question only if the run is unedited. A
-  // link that a teacher prepared for a class (`hide` is set) may contain edits and still asks the question, provided
-  // that the main branch has the lesson's original seed and settings.
+  // Open the lesson, with or without its question. The question is asked in these cases:
+  //
+  // - The scenario is not from the gallery and has a question.
+  // - The run is an unedited gallery scenario.
+  // - A teacher prepared the link for a class (`hide` is set), and the main branch has the lesson's original seed and
+  //   settings. Other branches may contain edits.
   else if (!showsLessonEarly)
     openLesson(
       request,
@@ -143,18 +146,21 @@ function hasStartPosition({ position, urlParams }: OpenRequest): boolean {
 }
 
 /**
- * Returns where playback starts for a run that is not an unmodified gallery scenario. Undefined means time 0.
+ * Returns where playback starts for a custom or edited scenario. Undefined means time 0.
  *
- * The scenario builder starts at 5 s for a user who prefers reduced motion. Playback stays paused for that user, and
- * time 0 would show a system with no load yet.
+ * If the user prefers reduced motion, playback stays paused. At time 0 there is no load to see yet, so the scenario
+ * builder opens at 5 s for that user.
  */
 function defaultStart({ page }: RunRoute): GalleryHead["view"] {
   return page === "build" && prefersReducedMotion() ? { from: "5s" } : undefined;
 }
 
 /**
- * Returns whether the run was opened with the scenario's own seed and no overridden settings, ignoring later edits. The
- * lesson's question was written for those settings, and different ones may change its correct answer.
+ * Returns whether the run's main branch uses the gallery scenario's own seed and overrides none of its settings. Edits
+ * in other branches do not affect the result.
+ *
+ * A gallery lesson can ask the user to predict the run's outcome. With another seed or other settings, the lesson's
+ * answer may be wrong.
  */
 function hasOriginalSettings(run: OpenRequest["run"], { seed }: GalleryHead): boolean {
   const { set = [], ...source } = "saved" in run ? run.saved : run.source;

@@ -54,7 +54,8 @@ export function syncUrl(): () => void {
     const written = state && (await buildHistoryEntry(state, serializeBranchTree() !== treeAsOpened));
     if (isEnded || visitNow() !== visit || !isUrlInSync()) return;
     if (written === undefined) return schedule();
-    // Preserve a typed or clicked URL if it is equivalent to the current state.
+    // If the URL that the user typed or clicked already describes the current state, keep its spelling instead of
+    // rewriting it in canonical form.
     const hash = written.hash === canonicalHash(visit.hash) ? visit.hash : written.hash;
     replaceUrl(hash, written.note);
   };

@@ -232,8 +232,8 @@ function DiagramToggle(): ReactNode {
 }
 
 /**
- * Returns whether the views below the topology view are shown in projector mode. Defaults to true if the window is tall
- * enough.
+ * Returns whether the diagram and the other views below the topology view are visible. Applies only to projector mode,
+ * where the user can toggle them. By default, they are visible if the window is tall enough.
  */
 export function useIsDiagramOpen(): boolean {
   const isTall = useIsTall();

@@ -68,8 +68,9 @@ export function RunPage({ route, visit }: Props): ReactNode {
   const isDiagramOpen = useIsDiagramOpen();
   const isLesson = useLesson(hasLesson);
   const isAwaitingPrediction = useQuestion();
-  // Whether the user has moved past the lesson's question (asked at time `gateUs`) without answering it, in projector
-  // mode. That mode has no button to open the lesson panel, so the panel has to stay visible.
+  // Keeps the lesson panel visible in projector mode if the playhead has passed the lesson's question (at time
+  // `gateUs`) and the question is still unanswered. The question is in that panel, and projector mode has no button to
+  // reopen the panel.
   const isOverdue = usePlayhead((state) => state.timeUs > state.gateUs) && isProjector;
   const showsIntro = useLesson((state) => state.intro !== undefined) && !failedToOpen;
   const hasSpace = hasRun && !isNarrow && !isProjector && !isAwaitingPrediction;
@@ -192,8 +193,8 @@ function LazyDialogs(): ReactNode {
  */
 function useQuestion(): boolean {
   const isProjector = useTheme((state) => state.isProjector);
-  // A question at time 0 normally appears only after the run's first event. Projector mode shows it right away, because
-  // that mode hides the lesson panel until the question appears.
+  // A question at time 0 normally waits for the run's first event. In projector mode, the user would see no lesson
+  // panel during that wait, so show the question right away.
   const isAwaitingPrediction = usePlayhead(
     (state) => state.timeUs === state.gateUs && (state.event >= 0 || isProjector),
   );

@@ -212,9 +212,11 @@ interface RunOpener {
 const DEBOUNCE_MS = 200;
 
 /**
- * Finds the best time at which to open each of the given runs, and returns a function that opens a run at that time. It
- * is the time of the first violation if there is one. Otherwise it depends on the measure: for a latency metric, for
- * example, it is the completion of the slowest operation.
+ * Returns a function that opens a run of the sweep at its most interesting time, and precomputes that time for each run
+ * in `rows`.
+ *
+ * A run opens at its first violation. Without a violation, the time depends on the displayed measure. For a latency
+ * metric, for example, the run opens when its slowest operation completes.
  *
  * @param measureName - Name of the displayed measure.
  */
@@ -246,7 +248,8 @@ function useRunOpener(
       clearTimeout(timer);
       pool?.stop();
     };
-    // Depend on the contents of the array instead of its identity.
+    // `rows` can be a new array on every render, so depend on `of`, a string that encodes the row indexes and the
+    // measure's name.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [of, source]);
   const openingTimes = found.of === of ? found.openingTimes : new Map<number, RunPosition>();

@@ -58,7 +58,8 @@ export function useSweep(
     const work = startWork(document, plan, setState, previous);
     stop.current = work.stop;
     return () => work.stop("paused");
-    // Incrementing `round` resumes the sweep. State updates must not restart it.
+    // `resume` increments `round` to rerun this effect. `state` is left out of the dependencies, because each progress
+    // update would otherwise restart the sweep.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [document, plan, round]);
   if (plan === undefined) return undefined;

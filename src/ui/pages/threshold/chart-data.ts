@@ -122,11 +122,11 @@ export function loadZones(
   };
   const safe = result?.safe?.value;
   /**
-   * Classifies the request rates between `from` and `to`, at which most runs recover.
+   * Splits a range of request rates into `safe` and `risky` parts. Most runs recover at every rate in the range.
    *
-   * If the search has confirmed a rate at which recovery is highly probable, the range is split at that rate. The part
-   * next to the threshold is `risky`, and the other part is `safe`. Without a confirmed rate, the whole range is
-   * `unconfirmed`.
+   * The split point is the rate at which the search confirmed that recovery is highly probable. The `risky` part is the
+   * one that borders on the rates at which most runs fail to recover. If the search confirmed no rate, the whole range
+   * is `unconfirmed`.
    */
   const recovering = (from: number, to: number): readonly LoadZone[] => {
     if (safe === undefined) return [{ id: "unconfirmed", from, to }];

@@ -112,8 +112,11 @@ type MitigationCache = Map<string, MitigationRun>;
 
 /**
  * Runs the scenario once with each mitigation, and once with no mitigation as a baseline. A mitigation is a change of
- * settings meant to help the system recover. The mitigations come from the lesson (the teaching text) of this scenario,
- * or from the next lesson.
+ * settings meant to help the system recover.
+ *
+ * The mitigations come from the scenario's claims of the form "with these settings, the system recovers". If the
+ * scenario has no such claims, the scenario of the next lesson in the gallery is used instead, provided that it has the
+ * same systems.
  */
 async function runMitigations(
   pool: WorkerPool,

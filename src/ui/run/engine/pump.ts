@@ -74,8 +74,9 @@ async function updateFrame(
   if (info === undefined || event === undefined || !hasEngine()) return false;
   const requestedMs = performance.now();
   const frame = await queryEngine((api) => api.frame({ event, branch: info.branch }));
-  // The displayed run was replaced or closed during the fetch, so discard this frame. Return true to fetch again,
-  // because any request for the new run's frame was ignored while this fetch was in flight.
+  // The displayed run was replaced or closed during the fetch, so this snapshot of the cluster's state (`frame`) is for
+  // the wrong run. Return true so that the caller fetches a snapshot of the new run. No other fetch could start while
+  // this one was in flight.
   if (store.getState().info !== info) return true;
   if (frame === undefined) return false;
   const isAtPlayhead = eventOf() === event;

@@ -236,8 +236,8 @@ export async function attemptsOf(of: AttemptsQuery): Promise<readonly AttemptInf
 }
 
 /**
- * Follows requests from node to node: either those of one update, or all requests for one key. Returns undefined if the
- * engine did not respond.
+ * Follows requests from node to node. If `of.operationId` is set, returns the requests caused by that write operation.
+ * Otherwise, returns the latest requests for `of.key`. Returns undefined if the engine did not respond.
  */
 export function traceRequests(of: FollowQuery): Promise<FollowResult | undefined> {
   return queryEngine((api) => api.follow(of));

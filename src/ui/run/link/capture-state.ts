@@ -71,7 +71,8 @@ export async function shortestHashFor(state: LinkState): Promise<string> {
 // Formats the state of a run as a human-readable URL. `readable.ts` parses it.
 
 /**
- * Returns the human-readable URL parameters for a state, or undefined if the state requires a packed link.
+ * Returns the human-readable URL parameters for a state. Returns undefined if they cannot express the state, for
+ * example because the run has branches. The caller must then encode the whole state in an opaque link (`#/x/...`).
  *
  * @param isLast - Whether the position's event is the last event at its timestamp. If so, the time alone identifies it
  *   and the URL omits the event number.

@@ -4,8 +4,9 @@ import type { Selection } from "../state/selection-store.ts";
 import { DEFAULT_SAVED_VIEW, type SavedViewState, type RunPosition } from "./link-state.ts";
 
 /**
- * Human-readable URLs, which encode a gallery scenario, its parameter values, and a position. A state with branches,
- * bookmarks, or a customized view requires a packed link.
+ * This module parses human-readable URLs, such as `#/run/consensus/split-vote?seed=42&at=2.1s`. They name a gallery
+ * scenario, its parameter values, and a position in the run. Branches, bookmarks, and customized views need an opaque
+ * link (`#/x/...`) instead.
  */
 
 /** Gallery metadata for the scenario, and the names of its nodes. */

@@ -29,8 +29,9 @@ export function sharedEvents(): number {
 }
 
 /**
- * Maps a position in the main run to an event in the compared run. Within the runs' common prefix, the event index is
- * the same. After the runs diverge, the result is the last event at the same time.
+ * Returns the event in the compared run that corresponds to the main run's event `event` at time `timeUs`. Before the
+ * runs diverge, this is the event with the same index. After that, it is the compared run's last event at or before
+ * `timeUs`.
  */
 export function comparedEventAt(event: number, timeUs: number): number {
   const columns = useCompared.getState().data?.columns;

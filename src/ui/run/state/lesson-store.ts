@@ -104,9 +104,8 @@ export function beginLesson(
 ): void {
   useLesson.setState({ ...none, predict });
   requestedLesson = "";
-  // If an edit has swapped in a different scenario, the original lesson no longer applies, so hide it. Do not hide
-  // lesson text (`text`) or a question (`predict`) that the caller supplied, because those were written for the current
-  // run.
+  // Hide the lesson if the user has replaced the run's scenario with one that the lesson was not written for. A `text`
+  // or `predict` argument was written for the current scenario, so the lesson stays visible if either is passed.
   setDetached(text === undefined && predict === undefined && runNow().info?.isLessonDetached === true);
   if (text !== undefined) useLesson.setState({ status: "ready", text });
   else if (entry !== undefined) void fetchLesson(entry);

@@ -1,15 +1,11 @@
 import { MAJOR_EVENT_KINDS, type KeyEventIndex } from "../../../session/index.ts";
 
 /**
- * Wall-clock seconds that a typical message takes to arrive when playback is slowed down.
+ * Sets the speed of slow-motion playback: a message with the median latency takes this many wall-clock seconds to
+ * arrive on screen. This suits both fast and slow networks.
  *
- * Automatic pacing slows playback near key events: leader and role changes, faults, and violations. It works as
- * follows:
- *
- * - An idle period passes in a few seconds, regardless of its length.
- * - The slow period around a key event lasts a number of median message latencies, so it suits both fast and slow
- *   networks.
- * - The more key events a run has, the less playback time each one gets.
+ * Playback switches to slow motion near key events: leader and role changes, faults, and violations. It fast-forwards
+ * through each idle period in a few seconds. The more key events a run has, the less playback time each one gets.
  */
 const FLIGHT_SECONDS = 0.33;
 /**
@@ -19,9 +15,11 @@ const FLIGHT_SECONDS = 0.33;
 const LEAD = 6;
 const TRAIL = 12;
 /**
- * Wall-clock playback time between two consecutive notable events, such as faults or leader changes. Playback is slow
- * near both events and fast-forwards in between. `IDLE_SECONDS` is the time spent fast-forwarding, and
- * `MAX_INTERVAL_SECONDS` is the maximum for the whole interval.
+ * Two durations, in wall-clock seconds, for playing the interval between two notable events, such as faults or leader
+ * changes:
+ *
+ * - `IDLE_SECONDS`: the time spent fast-forwarding through the middle of the interval.
+ * - `MAX_INTERVAL_SECONDS`: the maximum for the whole interval, including the slow motion near both events.
  */
 const IDLE_SECONDS = 3;
 const MAX_INTERVAL_SECONDS = 15;

@@ -3,7 +3,13 @@ import type { InputError } from "../../../base/index.ts";
 import type { Frame, RunReport, RunInfo, ScenarioSource, RunData } from "../../../session/index.ts";
 import { createSided } from "./sided-store.ts";
 
-/** The state of the open run. An invalid scenario leaves the previous run open. */
+/**
+ * The loading status of the run page:
+ *
+ * - `opening`: no scenario has finished loading yet.
+ * - `ready`: loading has finished. If the scenario was invalid, `errors` is set and any previous run stays open.
+ * - `bug`: the engine has stopped because of an internal failure.
+ */
 export type Phase = "opening" | "ready" | "bug";
 
 /** The reason the engine stopped: a failed internal assertion or a dead worker. */

@@ -7,7 +7,10 @@ import { readLink } from "../link/read-link.ts";
 import { linkHash } from "../link/write-link.ts";
 import { runHash, type Settings } from "../../shared/navigation/route.ts";
 
-/** The scenario reference in an experiment's URL. */
+/**
+ * Identifies the scenario that an experiment (such as a parameter sweep) runs, with an optional seed and setting
+ * overrides. These values come from the page's URL.
+ */
 export interface ScenarioRef {
   /** The name of a gallery scenario, or `x/` followed by the payload of a share link, which encodes a whole run. */
   readonly of: string;

@@ -3,8 +3,8 @@ import type { TagInfo } from "../../../session/index.ts";
 export type Family = TagInfo["family"];
 
 /**
- * The glyph of each message family. `half` is the glyph's half-width as a multiple of the nominal radius, chosen so
- * that all glyphs appear the same size.
+ * The shape that represents each category of message, such as a circle for `append` and a diamond for `vote`. `half` is
+ * the shape's half-width as a multiple of the nominal radius, chosen so that all shapes appear the same size.
  */
 const shapes: Record<Family, { readonly path: (half: number) => string; readonly half: number }> = {
   append: { path: circlePath, half: 1 },

@@ -138,8 +138,11 @@ export const questionHash = (params: Required<Omit<FindUrlParams, "question">>):
   `#/find?question=${btoa(`${params.family} ${params.holds} ${params.broken}`).replace(/=+$/, "")}`;
 
 /**
- * Decodes an exam question's base64 `question` parameter into `family`, `holds`, and `broken`. If `question` is absent
- * or is not valid base64, returns those three parameters as they appear in the URL.
+ * Decodes the base64 `question` parameter of an exam URL. The question is about a history that satisfies one
+ * consistency model (`holds`) and violates another (`broken`). `family` says whether the models are for transactions or
+ * for single operations.
+ *
+ * If `question` is absent or is not valid base64, returns the URL's own `family`, `holds`, and `broken` parameters.
  */
 export function decodeExamQuestion({ question, ...params }: FindUrlParams): FindUrlParams {
   if (question === undefined || !/^[A-Za-z0-9+/]+$/.test(question) || question.length % 4 === 1)

@@ -58,8 +58,8 @@ export interface HistoryEntryState {
    */
   readonly models?: string | undefined;
   /**
-   * Whether this browser history entry was pushed on top of one that shows the same run without the consistency map. If
-   * so, going back closes the map.
+   * Whether this browser history entry was added when the user opened the map of consistency models from the run view.
+   * If so, going back closes the map and returns to the run.
    */
   readonly isAbove?: boolean;
 }

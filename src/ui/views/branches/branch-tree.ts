@@ -53,11 +53,14 @@ interface Line<T> {
 }
 
 /**
- * Each branch is drawn as a horizontal line. The displayed branch's line starts at time 0, and every other line splits
- * off from another one. Returns, for each branch, the start time of its line and the line that it splits off from.
+ * Returns a horizontal line for each branch in the timeline, with its start time and the line that it forks from. The
+ * displayed branch's line starts at time 0.
  *
- * A line can only split off from a line that has already started. For example, suppose that B is identical to the
- * displayed branch C until 5 s, so B's line starts at 5 s. If A diverges from B at 2 s, A's line splits off from C's.
+ * A line normally forks from the line of its parent or child branch. If that line has not started yet, the fork moves
+ * up to the nearest line that has. For example:
+ *
+ * - C is displayed, and B diverges from C at 5 s. B's line starts at 5 s.
+ * - A diverges from B at 2 s. B has no line at 2 s because it is still identical to C, so A's line forks from C's.
  */
 function linesOf<T extends TreeBranch>(
   branches: readonly T[],

@@ -86,10 +86,16 @@ export function defaultPolicyValue(
   return textOf(valueAt(preset, path)) || (hasLayer ? defaultWithLayer : defaultWithoutLayer);
 }
 
-/** The attempts of a call that gets no response. The lists include only the attempts that are drawn. */
+/**
+ * The timing of a call's attempts if none gets a response, for display in the policy panel. `timeoutsUs` and
+ * `backoffsUs` cover only the first `MAX_DRAWN_ATTEMPTS` attempts.
+ */
 export interface Attempts {
   readonly timeoutsUs: readonly number[];
-  /** The backoff before each retry: its maximum if `isBounded`, and otherwise its mean. */
+  /**
+   * The longest possible backoff before each retry. Exponential jitter has no upper bound, so in that case this is the
+   * mean backoff.
+   */
   readonly backoffsUs: readonly number[];
   /** False for exponential jitter, which has no maximum. */
   readonly isBounded: boolean;

@@ -61,7 +61,10 @@ interface TrialSummary {
   readonly previousLabel: string | undefined;
 }
 
-/** Shows the recovery result of the complete run, regardless of the playhead, and the result before the last edit. */
+/**
+ * Shows whether the system recovers from the injected pause. The verdict covers the whole run, wherever the playhead
+ * is. If the user's last edit changed the result, also shows the previous result.
+ */
 function Result({
   text,
   faultDescription,

@@ -43,8 +43,9 @@ const NEIGHBOR_WIDTH = 0.3;
 const MARGIN = 0.06;
 const OUTER_MARGIN = 0.01;
 /**
- * The time axis is the default only if the witness's operations are long enough to see. Their median duration must be
- * at least this fraction of the witness's time span. Shorter operations would look like points.
+ * The x-axis can show either real time or just the order of events. It defaults to real time only if the operations
+ * that prove the violation would be wide enough to see. Their median duration must be at least this fraction of the
+ * time that they span together.
  */
 const MIN_VISIBLE_FRACTION = 1 / 120;
 

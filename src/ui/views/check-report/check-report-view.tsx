@@ -203,7 +203,9 @@ interface StrongerLevelProps {
   readonly onLevel: (name: string) => void;
 }
 
-/** Shows the next stronger consistency level that the history violates, and why. */
+/**
+ * Given a consistency level that holds (`name`), shows the weakest level above it that the history violates, and why.
+ */
 function StrongerLevel({ report: { family, levels }, name, onLevel }: StrongerLevelProps): ReactNode {
   const stronger = violatedAbove(family, levels, name);
   if (stronger === undefined) return null;

@@ -19,12 +19,11 @@ export interface DrawnOperation {
   readonly operation: ReportedOperation | WitnessOperation;
   readonly isWitness: boolean;
   /**
-   * Whether to highlight the operation as incorrect. Among the operations that prove the violation, these are
-   * highlighted:
+   * Whether to highlight the operation as incorrect. This is true for each read that helps prove the violation and
+   * returned an unexpected value.
    *
-   * - Every read that returned an unexpected value.
-   * - If there is no such read, the last successful operation (or the last operation, if none succeeded). If that
-   *   operation is a transaction, nothing is highlighted.
+   * If the violation has no such read, the operation that `culpritOf` picks is highlighted instead. Transactions are
+   * excluded from this fallback.
    */
   readonly isWrong: boolean;
   /** Name of a witness transaction, such as `T1`, as used in the verdict's explanation. */

@@ -177,7 +177,10 @@ interface CallerLane {
 /** If there are at most this many callers, each gets its own lane. */
 const MAX_DEDICATED_LANES = 12;
 
-/** Maximum number of callers listed in a lane's name. This is more than fits in a wide window. */
+/**
+ * Maximum number of callers listed in a lane's name. Further callers would not be visible anyway, because the name is
+ * clipped to the available width, and even a wide window fits fewer.
+ */
 const MAX_NAMED = 30;
 
 /** Sorts n2 before n10. */

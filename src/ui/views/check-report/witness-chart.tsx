@@ -58,7 +58,7 @@ export function WitnessChart({ witness, around, faults, startUs, selected, onSel
         showWitness={() => show(() => axis.witness)}
         showAll={() => show(() => axis.whole)}
       />
-      {/* Focusable for keyboard navigation. The operation list is the text alternative. */}
+      {/* The chart's container is focusable so that the user can navigate it with the keyboard. Screen reader users get the same operations as text in the list below the chart. */}
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions */}
       <div
         ref={area}

@@ -1,12 +1,13 @@
 /**
- * A line segment that spans this many bins or fewer is too short to see. One bin has no length, and two span about one
- * pixel on a phone.
+ * A stretch of a line chart with this many data points (bins) or fewer is too short to see. A single point draws no
+ * line, and a line between two points is about one pixel long on a phone.
  */
 const MAX_ISOLATED_BINS = 2;
 
 /**
- * Returns the bins that a line chart must mark with dots. These bins form a line segment between two gaps in the data,
- * and that segment is too short to see. Considers only the first `shown` bins.
+ * Returns the indexes of the data points (bins) that a line chart must draw as dots, because their line would be too
+ * short to see. A bin qualifies if it is in a stretch of at most `MAX_ISOLATED_BINS` values with no data on either
+ * side. Considers only the first `shown` bins.
  */
 export function isolatedBins(values: ArrayLike<number | null | undefined>, shown: number): number[] {
   const isolated: number[] = [];

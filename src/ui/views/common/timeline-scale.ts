@@ -16,8 +16,8 @@ export interface TimelineRows {
   readonly line: number;
   readonly labels: number;
   /**
-   * The y coordinate of the first row that shows another branch, and the vertical distance between such rows, in
-   * pixels.
+   * Each branch other than the displayed one gets its own row. `branches` is the y coordinate of the first such row,
+   * and `pitch` is the distance between the rows, in pixels.
    */
   readonly branches: number;
   readonly pitch: number;

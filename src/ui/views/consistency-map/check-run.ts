@@ -25,7 +25,7 @@ const startCheckerWorker = (): Remote<LevelChecker> => startRemote(workerUrl, "c
 
 /** Checks the current run against the consistency models in a Web Worker. */
 
-/** Number of history entries sent to the worker per message, which takes a few milliseconds. */
+/** Number of history entries per message to the worker. Sending a batch of this size takes a few milliseconds. */
 const BATCH_SIZE = 5_000;
 
 /** Results cached per run, so that switching back to a branch does not check it again. */

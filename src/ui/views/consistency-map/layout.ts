@@ -193,8 +193,11 @@ function curvesOf(from: PlacedModel, to: PlacedModel, pitch: number, lane: numbe
   if (lane === undefined) return [verticalCurve(start, end)];
   const gap = pitch - from.height;
   // An edge that skips rows has three parts: it curves sideways to x = `lane`, runs straight down past the models in
-  // between, and curves back to its target. The first curve normally ends at the top of the next row.
-  // `LATE_BENDING_EDGE` has an empty row below its source model, so its first curve ends one row lower.
+  // between, and curves back to its target.
+  //
+  // The first curve normally has to reach `lane` before the next row, to avoid the model there. The edge from causal
+  // convergence to monotonic reads (`LATE_BENDING_EDGE`) has no model in its way in that row, so its curve can be one
+  // row taller.
   const bendOffset = `${from.model.id} ${to.model.id}` === LATE_BENDING_EDGE ? pitch : 0;
   const into: Point = [lane, start[1] + gap + bendOffset];
   const outOf: Point = [lane, end[1] - gap];

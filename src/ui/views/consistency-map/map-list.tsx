@@ -14,7 +14,10 @@ interface Props {
   readonly states: ModelStates;
   readonly chosen: string;
   readonly onChoose: (id: string) => void;
-  /** Whether to show the selected model's details inline rather than next to the list. */
+  /**
+   * Whether the list itself contains the details panel, below the selected model's row. If false, the page shows that
+   * panel next to the list.
+   */
   readonly hasPanel: boolean;
 }
 

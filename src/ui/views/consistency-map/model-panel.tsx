@@ -146,8 +146,8 @@ function CostFacts(): ReactNode {
   const isOver = useRun((state) => state.done || state.budget !== undefined);
   const checkedEntries = useKnownLevels()?.entries ?? 0;
   const cost = useMemo(
-    // `data` is mutated in place, so depend on `checkedEntries` as well. That recomputes the cost once per consistency
-    // check rather than for each new record.
+    // Recompute the clients' latency and availability once per consistency check, rather than for each new record.
+    // `data` is mutated in place and would not trigger a recomputation, so `checkedEntries` is a dependency too.
     () =>
       data === undefined || (checkedEntries === 0 && !isOver)
         ? undefined

@@ -30,9 +30,9 @@ export function StrongestLine(): ReactNode {
       </p>
     );
   if (!hasClients) return null;
-  // The list of check results, which appears above this component, may report the check for a consistency model, such
-  // as `linearizable`, as "not applicable". The map runs its own checks and could find that the same model holds. In
-  // that case, show a note instead of the map's result, so that the two do not appear to contradict each other.
+  // Avoid showing two verdicts that seem to contradict each other. The scenario's own check of a model, such as
+  // `linearizable`, may be listed above as "not applicable", while the map of consistency models checks the history
+  // separately and finds that the model holds. In that case, show an explanatory note instead of the map's result.
   const isUnchecked =
     levels !== undefined &&
     checks?.some(({ name, verdict }) => verdict === "inapplicable" && name in levels.results) === true;

@@ -52,8 +52,8 @@ function Timestamps({ event }: { readonly event: number }): ReactNode {
 
 const FAMILIES: readonly Family[] = ["append", "vote", "client", "other"];
 /**
- * Order of preference for the symbol in the legend's single "reply" entry. Each category of messages has its own
- * symbol. The entry shows the symbol of the first category listed here that has a reply message in this run.
+ * The legend has only one "reply" entry, although each category of messages has its own symbol. The entry uses the
+ * symbol of the first category in this list that has a reply message in this run.
  */
 const REPLY_FAMILIES: readonly Family[] = ["append", "other", "vote", "client"];
 

@@ -18,10 +18,12 @@ import type { TimeColumns } from "./scene.ts";
  * - `events` counts the events on a lane.
  * - `flows` counts the messages that pass between a lane and the next lane down, in the column where they arrive or are
  *   dropped.
- * - `lostFromAbove` and `lostFromBelow` count dropped messages by destination lane.
+ * - `lostFromAbove` counts the dropped messages that were sent to a lane from a lane above it.
+ * - `lostFromBelow` counts those that were sent from a lane below it.
  *
- * The counts are differences of running totals, which are kept per class of events (same kind, node, peer, and tag).
- * The cost is therefore O(columns × classes), independent of the length of the run.
+ * Running totals are kept for each class of events (same kind, node, peer, and tag). A column's count is the total at
+ * its end minus the total at its start. The cost is therefore O(columns × classes), independent of the length of the
+ * run.
  */
 export interface Density {
   readonly events: Uint32Array;
@@ -29,8 +31,8 @@ export interface Density {
    * Number of messages that cross each gap between two adjacent lanes, per category of message (such as `append` or
    * `vote`). A message from lane 0 to lane 2 crosses two gaps.
    *
-   * The counts are split by how they are drawn. Messages with no causal relation to the selected event count as
-   * `faded`, and all others as `bright`.
+   * Each category has two arrays. `faded` counts the messages that have no causal relation to the selected event, which
+   * are drawn dimmed. `bright` counts all other messages.
    */
   readonly flows: ReadonlyMap<Family, Flow>;
   readonly lostFromAbove: Uint32Array;
@@ -67,8 +69,10 @@ interface ClassPlacement {
   readonly family: Family | undefined;
   readonly isLost: boolean;
   /**
-   * Trace indexes that tell how the events counted here relate to the selected event. Those with an index below
-   * `pastEnd` are in its causal past. Those with an index of at least `futureStart` are in its causal future.
+   * Two indexes into the run's trace that relate this class's events to the event that the user selected:
+   *
+   * - Events of this class before index `pastEnd` are in the selected event's causal past.
+   * - Events of this class at or after index `futureStart` are in its causal future.
    */
   readonly pastEnd: number;
   readonly futureStart: number;
@@ -149,9 +153,12 @@ function placementsOf({ classes, info, lanes, cone, isHidden }: DensityQuery): C
  * Determines which events of `eventClass` (events with the same kind, node, peer, and tag) are causally related to the
  * selected event. Returns two trace indexes:
  *
- * - Events before `pastEnd` are in its causal past. A message counts as past if its delivery is in the causal past.
- * - Events from `futureStart` onward are in its causal future. A message counts as future if its send is in the causal
- *   future.
+ * - Events before `pastEnd` are in its causal past.
+ * - Events from `futureStart` onward are in its causal future.
+ *
+ * The trace records a message as one event, at its delivery. The message belongs to the causal past if that delivery
+ * does, but to the causal future only if it was also sent there. For a class of messages, `futureStart` therefore
+ * depends on the sender as well.
  */
 function coneBoundsOf(
   eventClass: EventClass,
@@ -171,7 +178,10 @@ interface CachedDensity {
   /** Cache key, built from every input that affects the counts except the time range. */
   readonly key: string;
   readonly density: Density;
-  /** Index of the first cached column, counting columns from time 0. */
+  /**
+   * The diagram divides time into equal intervals, called columns, numbered from time 0. This is the number of the
+   * first column that has cached counts.
+   */
   readonly first: number;
   readonly count: number;
   /** Number of leading time columns whose counts are final, because all of their records have been played. */
@@ -246,7 +256,10 @@ interface ColumnRange {
   readonly lanes: number;
 }
 
-/** Copies a range of columns into the target, for all lanes and flows. */
+/**
+ * Copies the event and message counts of `count` consecutive time intervals (columns) from `source` to `target`, for
+ * every node. The range starts at column `from` in `source` and at column `at` in `target`.
+ */
 function paste(
   target: ReturnType<typeof emptyDensity>,
   targetCount: number,

@@ -109,7 +109,11 @@ const MIN_LABELED_HEIGHT = 22;
 
 /**
  * Returns the y coordinates at which to draw a network partition: between adjacent lanes that are on different sides of
- * it. Client lanes count only in runs with several systems.
+ * it.
+ *
+ * In a run with one system, the partition is drawn only between replicas, so client lanes are ignored. With several
+ * systems, client lanes are sorted by side along with the replicas, so the partition can also be drawn next to a
+ * client.
  */
 export function wallHeights(lanes: readonly Lane[], groups: readonly (readonly number[])[]): number[] {
   const groupOf = (node: number): number => groups.findIndex((group) => group.includes(node));
@@ -140,8 +144,8 @@ function groupedOrder(
   const cells = systems.map((system) => {
     const clients = (callers.get(system.name) ?? []).flatMap(({ nodes }) => nodes);
     const homeSide = majoritySide(system.nodes, sideOf);
-    // A client that the partition does not name can reach all sides. Draw its lane on the side that has most of the
-    // replicas of the system that it calls.
+    // A client that the partition does not name can reach all sides. Draw its lane on `homeSide`, the side with the
+    // most replicas of this system.
     const members = [
       ...clients.map((id) => ({ id, side: sideOf(id) < 0 ? homeSide : sideOf(id) })),
       ...system.nodes.map((id) => ({ id, side: sideOf(id) })),

@@ -44,7 +44,10 @@ export interface Scene {
   readonly witness?: ReadonlySet<number>;
   /** Time at which the compared run diverges, overall and per node. */
   readonly difference?: { readonly atUs: number; readonly lanesFromUs: readonly number[] } | undefined;
-  /** Whether a computation is incomplete, so that another frame must be drawn. */
+  /**
+   * Whether the search results, the logical timestamps, or the selected event's causal past and future are still being
+   * computed. If so, the diagram must be drawn again in another frame.
+   */
   readonly isUnfinished?: boolean;
   /** Creates a path that `context` can stroke. A context other than a canvas supplies its own implementation. */
   readonly newPath?: () => Path2D;
@@ -86,8 +89,10 @@ export function seenX(scene: Scene): number {
 }
 
 /**
- * Returns the time described by the node state labels to the right of the plot. If the playhead is visible, this is the
- * playhead's time. Otherwise it is the window's right edge or the furthest time played, whichever is earlier.
+ * The labels to the right of the plot show each node's state at one point in time. Returns that time:
+ *
+ * - If the playhead is in the visible time range, the playhead's time.
+ * - Otherwise, the end of the visible range, but no later than playback has reached so far.
  */
 export function stateLabelTime({
   data,

@@ -80,14 +80,17 @@ export interface TimeWindow {
   readonly toUs: number;
 }
 
-/** Minimum window length, at which individual microseconds are distinguishable. */
+/** Shortest time range that the user can zoom the diagram to. At this zoom level, each microsecond is visible. */
 export const MIN_WINDOW_US = 10;
 
 /** Default window length, in multiples of the typical message latency. */
 const DEFAULT_SPAN_IN_LATENCIES = 56;
 const PHONE_SPAN_IN_LATENCIES = 24;
 
-/** Returns a round window length at which messages appear as sloped lines. */
+/**
+ * Returns how much time the diagram shows by default. The duration is proportional to the median message latency, so
+ * that messages appear as sloped lines. It is rounded to 1, 2, 3, or 5 times a power of ten.
+ */
 export function defaultSpanUs(medianFlightUs: number, isPhone: boolean): number {
   const wanted = medianFlightUs * (isPhone ? PHONE_SPAN_IN_LATENCIES : DEFAULT_SPAN_IN_LATENCIES);
   const decade = 10 ** Math.floor(Math.log10(Math.max(1, wanted)));

@@ -6,13 +6,14 @@ import { useView } from "../../run/state/view-store.ts";
 import { fit, follow, currentTimeWindow, zoomBy } from "./view.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 
-/** Shows the window length and the zoom buttons. */
+/** Shows how much simulated time is visible in the diagram, along with the zoom buttons. */
 export function ZoomTools({ isPhone = false }: { readonly isPhone?: boolean }): ReactNode {
   const isFollowing = useView((state) => state.isFollowing);
   useView((state) => state.spanUs);
   useRun((state) => state.data?.medianFlightUs);
   useRun((state) => state.done);
-  // The window's length also depends on the playhead, because the window widens at the end of an idle run.
+  // The visible duration also depends on the playhead. If a run ends with a long period without events and the playhead
+  // reaches the end, the diagram zooms out to include the last event.
   const lengthUs = usePlayhead(() => {
     const { fromUs, toUs } = currentTimeWindow(isPhone);
     return Math.round(toUs - fromUs);

@@ -189,7 +189,8 @@ function literals(schema: JsonSchema): readonly unknown[] {
   if (schema.const !== undefined) return [schema.const];
   if (schema.enum !== undefined) return schema.enum;
   if (schema.type === "boolean") return [true, false];
-  // Do not suggest example names, since the scenario defines its own.
+  // If the field takes a name, such as a node's, skip the schema's example values. The valid names depend on the
+  // scenario, and `namesFor` suggests those.
   return schema.title === "a name" ? [] : (schema.examples ?? []);
 }
 

@@ -32,7 +32,10 @@ export interface Draft {
   readonly theirs: string | undefined;
 }
 
-/** Debounce delay for validation, chosen so that errors appear within 150 ms. */
+/**
+ * Debounce delay for validation. The goal is to show errors within 150 ms of a keystroke, including the time that
+ * validation itself takes.
+ */
 const CHECK_AFTER_MS = 60;
 /** Idle time after which valid text is applied to the run. */
 const APPLY_AFTER_MS = 400;

@@ -84,7 +84,10 @@ export const hoverHelp = hoverTooltip((view, offset) => {
   return { pos: location.from, end: location.to, above: true, create: () => ({ dom: render(explanation) }) };
 });
 
-/** Returns the same help as the tooltip for the line below the editor, so that it is accessible without a pointer. */
+/**
+ * Returns the help for the key or value at `offset`. The status line below the editor shows it, so that keyboard users
+ * get the same help as the hover tooltip provides.
+ */
 export function explanationAt(text: string, offset: number): Explanation | undefined {
   const schema = currentScenarioSchema();
   const location = schema === undefined ? undefined : yamlLocationAt(text, offset);

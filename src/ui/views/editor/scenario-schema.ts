@@ -25,8 +25,9 @@ export function loadScenarioSchema(): void {
 export const currentScenarioSchema = (): JsonSchema | undefined => useScenarioSchema.getState();
 
 /**
- * Parses the schema and replaces each `$ref` with the `callPolicy` definition. That definition must precede its
- * references in the file. Properties next to a `$ref` override those of the definition.
+ * Parses the scenario's JSON Schema and inlines its `$ref` references. Every `$ref` is assumed to point to the schema's
+ * one shared definition, `callPolicy`, which must come before them in the file. Properties next to a `$ref` override
+ * those of the definition.
  */
 export function parseScenarioSchema(text: string): JsonSchema {
   let shared: object | undefined;

@@ -21,7 +21,7 @@ export function SeedField({ seed }: { readonly seed: string }): ReactNode {
       </Popover.Trigger>
       <Popover.Portal>
         <Popover.Content className="seed-form" sideOffset={4} align="start" aria-label="Seed">
-          {/* The key resets the field whenever the run's seed changes. */}
+          {/* Using the seed as the React `key` remounts the form when the run's seed changes, which resets the text field. */}
           <form key={seed} onSubmit={onSubmit}>
             <label htmlFor="seed-text">Seed: decides every random choice of the run</label>
             <input

@@ -50,7 +50,8 @@ export function sweepHash({ of, seed, set = [], vary, metrics = [], ...rest }: S
   for (const metric of metrics) query.append("metric", metric);
   for (const [name, value] of Object.entries(rest))
     if (value !== undefined && value !== "") query.set(name, String(value));
-  // Without the format version, metric names are read as version 1 names.
+  // If the URL contains metric names, add `lightcone=2` to mark them as names from version 2 of the scenario format.
+  // Otherwise, `parseSweepUrl` would treat them as version 1 names and translate them.
   if (["metric", "show", "against", "constraint", "cost"].some((name) => query.has(name)))
     query.set("lightcone", "2");
   const text = query.toString();

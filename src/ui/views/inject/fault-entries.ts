@@ -151,10 +151,11 @@ const HEAL_ENTRIES: readonly {
 /**
  * Returns the menu items that heal network faults, such as cuts or slow links.
  *
- * @param local - The kinds of network faults that affect the menu's target. An item is offered only if it heals one of
- *   them.
- * @param active - The kinds of network faults anywhere in the network. Healing applies to the whole network, so an
- *   item's label lists each of these that it heals.
+ * An item is offered only if it heals a fault on the menu's target. However, it heals the whole network. For example,
+ * if the target link is slow and another link is lossy, the label is "Heal slow and lossy links".
+ *
+ * @param local - The kinds of network faults that affect the menu's target.
+ * @param active - The kinds of network faults anywhere in the network.
  */
 function healChoices(local: ReadonlySet<Condition>, active: ReadonlySet<Condition>): FaultChoice[] {
   return HEAL_ENTRIES.filter(({ labels }) => labels.some(([kind]) => local.has(kind))).map(

@@ -51,7 +51,7 @@ function Line({
 }): ReactNode {
   const tag = useRun((state) => state.info?.tags[message.tag]?.name);
   const peer = useRun((state) => state.info?.nodes[message[endpoint]]?.name);
-  // Subscribe to whole percentages to avoid rerendering on every animation frame.
+  // Rerender only when the message has advanced by another 1% of its flight time, rather than on every animation frame.
   usePlayhead((state) => percentRemaining(message, state.timeUs));
   const remainingUs = Math.max(0, message.arrivesUs - playheadNow().timeUs);
   return (

@@ -43,9 +43,10 @@ export function hasOtherChanges(
 }
 
 /**
- * Returns the baseline against which the user's changes to the settings are detected. Normally, the baseline is the run
- * as it was first opened. If the user has since replaced the whole scenario with a different one, the baseline is the
- * current run.
+ * Returns the run whose settings count as the originals, so that the UI can show which ones the user has changed.
+ *
+ * Normally, this is the run as it was first opened. If the user has since replaced the whole scenario, the old settings
+ * are irrelevant. The current run is then returned, so none of its settings appear as changed.
  */
 export function baselineOf({ opened, info }: RunState): RunInfo | undefined {
   const isDetached = info?.isLessonDetached === true || opened?.isLessonDetached === true;

@@ -42,10 +42,11 @@ export function VariantClaims(): ReactNode {
 type Settings = RunInfo["claimsElsewhere"][number]["set"];
 
 /**
- * Runs the original scenario with only the given settings changed.
+ * Runs the scenario with the setting overrides in `set`, leaving out the user's other changes.
  *
- * Normally, this creates a branch of the main run. If the main run was opened from a link that overrides the seed or
- * other settings, a branch would inherit those overrides. In that case, the scenario is reopened instead.
+ * Normally, this switches to the main branch and applies `set` as edits, which creates a new branch. However, the URL
+ * that opened the run may have overridden the seed or other settings, and a new branch would inherit those. In that
+ * case, this navigates to a new URL that contains only the overrides in `set`.
  */
 export async function runWithSettings(set: Settings): Promise<void> {
   await showBranch(0);

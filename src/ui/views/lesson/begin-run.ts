@@ -9,7 +9,7 @@ import { askedAtUs, commitPrediction, useLesson } from "../../run/state/lesson-s
 
 type View = GalleryHead["view"];
 
-/** Delay before playback starts, so that the user can read the opening line. */
+/** Delay before playback starts, so that the user can read the lesson's introductory sentence. */
 const OPENING_DELAY_MS = 900;
 
 /** The playback speed requested by the scenario, until the user or another scenario overrides it. */
@@ -18,11 +18,11 @@ let requestedSpeed: number | undefined;
 /**
  * Starts playback at the time `view.from` and the speed `view.speed`.
  *
- * If the lesson has an introductory sentence (`view.opening`) and an unanswered question, the page first shows only
- * that sentence and the topology view, with nothing selected.
+ * A lesson with an unanswered question can begin with an introduction. The page then shows only one sentence
+ * (`view.opening`) and the topology view, with nothing selected.
  *
- * If the user prefers reduced motion, playback stays paused. A lesson with an introductory sentence is then positioned
- * at the time of its question.
+ * If the user prefers reduced motion, playback stays paused. The playhead is placed at the time of the question if
+ * there is an introduction, and at `view.from` otherwise.
  */
 export function beginRun(view: View, hasNavigatedAway: () => boolean): void {
   const fromUs = timeUs(view?.from) ?? 0;

@@ -59,15 +59,16 @@ export function roundAttempts({
 }
 
 /**
- * Formats the rate at which the clients send requests, if it needs to be shown next to the rate of new requests.
- * Examples:
+ * Formats a label for the rate of requests that are actually sent. Retries, client-side limits, and load balancers can
+ * make it differ from the rate at which operations start. Returns undefined if none of these has an effect.
  *
- * - `120 sent`: the clients sent 120 new requests and retries per second.
- * - `120 sent, 30 held back`: they also queued or rejected 30 locally.
- * - `120 sent (30 other attempts)`: 30 of the 120 were neither new nor retries. They may have been queued earlier.
- * - `90 forwarded`: a load balancer passed on 90, which differs from the rate that the clients sent.
+ * Examples, all per second:
  *
- * Returns undefined if there are no retries, held-back requests, or load balancer differences to report.
+ * - `120 sent`: first attempts and retries add up to 120.
+ * - `120 sent, 30 held back`: the clients also queued or rejected 30 requests locally.
+ * - `120 sent (30 other attempts)`: new operations and retries explain only 90. The other 30 may have been queued
+ *   earlier.
+ * - `90 forwarded`: a load balancer passed on 90, although the clients sent a different number.
  */
 export function formatSent(exchange: Exchange, isWide: boolean): string | undefined {
   const forwarded = exchange.forwarded?.sent ?? exchange.sent;

@@ -16,8 +16,8 @@ interface Props {
    */
   readonly showsRequests: boolean;
   /**
-   * The item to keep selected when the user clicks a row. A click moves the playhead to the event that sent the row's
-   * request, and would otherwise select that event.
+   * What the inspector should still show after the user clicks a row, such as an operation. A click moves the playhead
+   * to the event that sent the row's request. Passing this selection keeps that event from becoming selected.
    */
   readonly selection: Selection;
 }

@@ -47,7 +47,7 @@ export function IncidentList({ load, service, row, timeUs: nowUs }: Props): Reac
         <span>{title}</span>
       </h3>
       {times !== undefined && <p>median latency {times.now}</p>}
-      {/* Show the latency from before the first fault only once the run's report is ready. The report says when the first real fault starts. Without it, a load change during warm-up could be mistaken for that fault. */}
+      {/* Wait for the run's report before showing the median latency from before the first fault. Only the report can tell that fault apart from setup steps, such as the initial ramp up to normal load. */}
       {report !== undefined && times?.before !== undefined && times.before !== times.now && (
         <p className="second">before the first fault: {times.before}</p>
       )}

@@ -93,9 +93,11 @@ function overloadEvents(load: RunLoad, service: string, from: number, to: number
 }
 
 /**
- * Formats the median latency of a service's clients at two times: at the metrics sample with index `row`, and just
- * before the first fault. A median includes only successful requests, so each text states what fraction of the
- * completed requests succeeded, as well as the time span. Returns undefined if no request succeeded.
+ * Formats the median latency of a service's clients, both at the metrics sample with index `row` (`now`) and just
+ * before the first fault (`before`). Returns undefined if no request succeeded.
+ *
+ * Example: `12 ms from 4.0 s to 5.0 s (covers 80% of completed requests)`. The percentage is shown because the median
+ * includes only successful requests.
  */
 export function formatMedianLatencies(
   load: RunLoad,
@@ -104,8 +106,8 @@ export function formatMedianLatencies(
   row: number,
   { skippedFaultIds, baselineEndUs }: Pick<RunReport, "skippedFaultIds" | "baselineEndUs"> = {},
 ): { readonly now: string; readonly before: string | undefined } | undefined {
-  // The start of the run's first fault, which is when the healthy baseline latency is measured. A later fault would not
-  // do, because the system may still be suffering from an earlier one.
+  // The healthy baseline latency is measured just before this time, the start of the run's first fault. Before any
+  // later fault, the system may still be degraded by an earlier one.
   const firstUs =
     baselineEndUs ?? data.faults.spans.find(({ id }) => !skippedFaultIds?.includes(id))?.startUs ?? Infinity;
   const medianAt = (at: number): string | undefined => {

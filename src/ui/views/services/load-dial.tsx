@@ -131,8 +131,9 @@ const isLoadChangeFor = (name: string, { yaml = "" }: FaultInfo): boolean =>
   yaml.includes(`load: ${name},`) && RATE.test(yaml);
 
 /**
- * A `load` entry in the scenario's `faults` list changes a client group's request rate. If such an entry took effect
- * between the last metrics sample and the playhead, returns its rate per second, which the samples do not show yet.
+ * Returns a client group's request rate per second if it changed after the last metrics sample, and undefined
+ * otherwise. The samples do not show such a change yet, so the rate is read from the latest `load` entry in the
+ * scenario's `faults` list, up to the playhead.
  */
 function unsampledLoad(name: string, sampledUs: number): number | undefined {
   const { timeUs } = playheadNow();

@@ -23,8 +23,8 @@ export function DownloadRun({ state, children, className = "primary" }: Props): 
 }
 
 /**
- * Button that downloads the current scenario with its seed. The file reproduces the run on its own, and its name
- * matches the displayed command.
+ * Button that downloads the current scenario with its seed, so that the file alone reproduces the run. The file is
+ * saved under the name used in the `npx lightcone run <file>` command that the UI shows.
  */
 export function DownloadScenario({ className }: { readonly className: string }): ReactNode {
   const info = useRun((state) => state.info);

@@ -4,15 +4,14 @@ import { scenarioName } from "../../shared/catalog/scenarios.ts";
 type Branches = SavedRun["branches"];
 
 /**
- * Returns a copy of a saved run for sharing, without the branches that do not lead to the displayed one.
+ * Returns a copy of a saved run for sharing. It keeps only the edits that produced the displayed branch.
  *
- * The edits that lead to the displayed branch are stored in one of two ways:
+ * Edits made before the lesson's question was written (or all edits, if there is no question) are merged into the
+ * scenario's text. If the run uses a gallery lesson, they are merged into one branch instead, because the lesson
+ * belongs to the original text.
  *
- * - If a gallery scenario's lesson still applies, they remain branches of that scenario, which preserves the lesson.
- * - If not, they are merged into the scenario's text.
- *
- * In both cases, edits made after the lesson's question was written stay in branches of their own. The app can then
- * tell that the settings have changed, and avoids grading students against an answer that may no longer be correct.
+ * Edits made after the question was written are always stored as branches. The app can then tell that the settings have
+ * changed, and avoids grading students against an answer that may no longer be correct.
  */
 export function onlyShownBranch(run: SavedRun, info: RunInfo, hasGalleryLesson: boolean): SavedRun {
   if (run.shown === 0) return { ...run, branches: [] };
@@ -24,12 +23,13 @@ export function onlyShownBranch(run: SavedRun, info: RunInfo, hasGalleryLesson: 
   const after = pathTo(run, run.shown).slice(before.length);
   if (hasGalleryLesson && info.isLessonDetached !== true)
     return withPath(run, [...squashBranches(before), ...squashBranches(after)]);
-  // Rename the file if it has a gallery scenario's name, because opening it would load that scenario's lesson.
+  // The app finds a gallery lesson by file name. That lesson does not apply to this run, so rename the file if it has a
+  // gallery scenario's name.
   const file = scenarioName(run.file) === undefined ? run.file : "scenario.yaml";
   const source = before.length === 0 ? {} : { text: base.text, seed: base.seed, set: [] };
-  // Keep each edit in `after` (the edits made since the question was written) as its own branch. The app treats a
-  // branch that changes both the title and the systems as a brand-new scenario, and assumes that the question was
-  // written for it. Merging the edits could produce such a branch.
+  // Do not merge the edits in `after`, which were made after the lesson's question was written. One edit might change
+  // the title and another the systems. The app would mistake a single branch with both changes for a new scenario with
+  // its own question, and would grade answers against the outdated question.
   return withPath({ ...run, file, ...source }, after);
 }
 

@@ -64,7 +64,8 @@ const OUTCOMES: ReadonlyMap<string, ReturnType<typeof outcomeAt>> = new Map([
 
 export interface OperationFilter {
   /**
-   * The requested outcomes. They are matched separately because an operation's outcome depends on playback progress.
+   * The outcomes named in the search text, such as `ok` or `fail`. `isMatch` ignores them, so the caller must check
+   * them itself: an operation's displayed outcome changes as playback advances.
    */
   readonly outcomes: readonly ReturnType<typeof outcomeAt>[];
   /**

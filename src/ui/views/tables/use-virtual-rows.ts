@@ -43,8 +43,10 @@ export function visibleRowRange(
   const total = Math.min(MAX_SCROLL_HEIGHT, count * rowHeight);
   const top = scrollTop / pxPerRow(count, height, rowHeight);
   // Compute the range of rows that can be rendered without sticking out of the top or bottom of the scrollable area.
-  // This matters only for a list that is compressed to fit `MAX_SCROLL_HEIGHT`. For example, if scrolling 10 px
-  // advances one 20 px row, then at `scrollTop` 40 there are four rows above the viewport but space for only two.
+  //
+  // This matters only for a list that is compressed to fit `MAX_SCROLL_HEIGHT`, where rows are taller than the scroll
+  // distance that they account for. For example, suppose that rows are 20 px tall and `scrollTop` is 40. Only two rows
+  // can be rendered above the viewport, even if four rows have been scrolled past.
   const highest = Math.ceil(top - scrollTop / rowHeight - ROUNDING);
   const lowest = Math.floor(top + (total - scrollTop) / rowHeight + ROUNDING);
   const first = Math.max(0, Math.min(count, Math.max(highest, Math.floor(top) - OVERSCAN)));

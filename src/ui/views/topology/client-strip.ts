@@ -10,7 +10,7 @@ export interface ClientStrip {
   readonly groups: readonly { readonly nodes: readonly number[]; readonly columns: number }[];
   /** Side length of a square, in pixels. */
   readonly side: number;
-  /** Size of a grid cell: a square plus its label. */
+  /** Width and height of the grid cell for one client, which holds the client's square icon and its label. */
   readonly pitch: Point;
   /** Height of a group's title. */
   readonly title: number;
@@ -22,7 +22,10 @@ const LABEL_HEIGHT = 3.2;
 const TITLE = 1.5;
 /** Gap between unlabeled squares, in pixels. */
 const GAP_PX = 6;
-/** Longer names are truncated. */
+/**
+ * Maximum number of characters of a client group's name that the layout reserves space for. A name beyond this length
+ * is truncated.
+ */
 const MAX_NAME_LENGTH = 12;
 
 /** Lays out client groups in a strip. Returns undefined if they do not fit the height, unless `force` is set. */
@@ -83,7 +86,7 @@ export function placeClients(
 
 const MAX_LABEL_LINES = 4;
 
-/** Dimensions in pixels. */
+/** The sizes that determine how much space there is for the labels below the clients' square icons, in pixels. */
 interface LabelSpace {
   readonly side: number;
   /** Height of the topology view. */

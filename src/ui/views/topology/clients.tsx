@@ -25,8 +25,8 @@ interface Props {
   readonly selected: number;
   readonly isPhone: boolean;
   /**
-   * Whether the run has several systems. If so, the label that shows each client's latest operation always has two
-   * lines, and it is not narrowed on a phone.
+   * Whether the run has several systems. That layout reserves a fixed space below each client for the label with its
+   * latest operation. The label then always gets two lines, and keeps its full width on a phone.
    */
   readonly isGrouped: boolean;
   /** Width of the topology view, in pixels. Labels that would overflow are aligned to its edges. */
@@ -246,7 +246,7 @@ function LabelLines({ lines, y, textSize, edge, isPhone, classOf }: LinesProps):
   const anchor = isCentered ? "mid" : edge < 0 ? "" : "end";
   return lines.map((line, index) => (
     <text
-      // A line is identified by its index.
+      // The lines of a label have no IDs, so use the array index as the React key.
       // oxlint-disable-next-line react/no-array-index-key
       key={index}
       className={`${anchor} ${classOf(index)} halo`}

@@ -1,8 +1,8 @@
 import { isSystem, type NodeGroup } from "../../run/data/groups.ts";
 
 /**
- * Divides the topology view among systems. Each side of a network partition gets a zone (a rectangle), ordered from
- * left to right. A zone has one cell per system.
+ * This module lays out the topology view for runs with several systems. It divides the view into one rectangle (a zone)
+ * per side of the network partition, from left to right. It then divides each zone into one cell per system.
  */
 
 /** The nodes of a group that are drawn together under its name. */

@@ -16,10 +16,11 @@ interface Props {
    */
   readonly messages: readonly Endpoints[] | undefined;
   /**
-   * Returns the index of the side of the network partition that a node is on. Returns -1 for a node that is not
-   * confined to one side, such as one that can reach both.
+   * Returns the index of the side of the network partition that a node is on, or -1 if the node is not confined to one
+   * side.
    *
-   * A link between two sides is drawn dashed. Any other link is drawn solid, with a cross for each blocked direction.
+   * The result determines each link's style. A link whose two nodes are on different sides is dashed. Any other link is
+   * solid, with a cross for each blocked direction.
    */
   readonly sideOf: (node: number) => number;
   readonly selected: string;

@@ -189,9 +189,9 @@ export const NodeLabel = memo(function NodeLabel(props: NodeLabelProps): ReactNo
   const phaseText = formatPhase(phase, isShort);
   const lines = phaseText === "" ? wrapWords(brief ?? "", BRIEF_CHARS, BRIEF_LINES) : [phaseText];
   const step = textSize * 1.2;
-  // The y coordinate of the first line's baseline. A label above the node has space for two lines of text, because a
-  // multiline label shows no log entries. Shift a longer label up by one line for each line beyond two, so that it does
-  // not overlap the node.
+  // The y coordinate of the first line's baseline. A label above the node has space for two lines: its usual line of
+  // text, and the row normally used for log entries, which a multiline label lacks. Shift the label up for each further
+  // line so that it does not overlap the node.
   const first = text - (side === "above" ? Math.max(0, lines.length - 2) : 0) * step;
   const stripX = anchor === "mid" ? -width / 2 : anchor === "end" ? x - width : x;
   return (

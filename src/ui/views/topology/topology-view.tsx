@@ -99,7 +99,9 @@ export function ClusterDrawing({
     () => (groups.length === 0 ? names : info.nodes.map(nameInGroup)),
     [groups, names, info],
   );
-  // Phases, partitions, and links rarely change, so subscribe to these derived keys instead of the playhead.
+  // Avoid rerendering on every playhead move. The drawing depends on each node's role, term, and status, and on the
+  // network partitions, all of which rarely change. Subscribe to two strings that change only when those do: `phaseKey`
+  // for the nodes and `groupKey` for the partitions.
   useRun((state) => state.version);
   const phaseKey = usePlayhead((state) =>
     info.nodes.map((_, id) => data.nodes.indexAt(id, state.event)).join(),

@@ -97,8 +97,8 @@ interface Related {
 }
 
 /**
- * Drops redundant real-time edges. For each operation, keeps only the edge from the predecessor that completed last,
- * because that edge implies the others.
+ * Removes redundant real-time ("ended before") edges from the drawing. For example, if A ends at 1 s, B ends at 2 s,
+ * and C starts at 3 s, keeps B → C and drops A → C. A ended even earlier than B, so it clearly ended before C started.
  */
 function dropImpliedRelations(
   relations: readonly Related[],

@@ -51,8 +51,8 @@ export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Viewp
   // Put the arrow's label directly below the upper row, because the space above the lower row holds that row's bar
   // labels.
   const middle = Math.min(from.y, to.y) + BAR_HEIGHT / 2 + textSize + 1;
-  // Each bar's label is above the bar, so arrows avoid the top of the lower bar. A downward arrow enters the lower bar
-  // at its left end, and an upward arrow leaves the lower bar at its left end.
+  // The arrow connects bars in two different rows. Each bar has its label above it, so the arrow must avoid the top
+  // edge of the bar in the lower row. It attaches to that bar's left end instead, whether it points down or up.
   const outX = Math.max(from.x + 4, Math.min(from.x + from.width - 5, to.x - ARROWHEAD_LENGTH));
   if (edge > 0 && outX + 8 < to.x)
     return {
@@ -63,8 +63,8 @@ export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Viewp
         [outX - 8, "end", middle],
       ],
     };
-  // If the two bars overlap in time, draw an upward arrow as a straight vertical line, just to the right of the lower
-  // bar's label.
+  // If the arrow points up and the two bars overlap in time, draw it as a straight vertical line. Place the line just
+  // to the right of the lower bar's label.
   const upX = from.labelEnd + 8;
   if (edge < 0 && upX >= to.x + 4 && upX <= Math.min(from.x + from.width, to.x + to.width) - 4)
     return {

@@ -55,7 +55,8 @@ export function WitnessDrawing({ witness, callerOf }: Props): ReactNode {
             </g>
           ))}
           {layout.joins.map((join, index) => (
-            // Several relations of the same kind may join the same two operations.
+            // Use the array index as the React key. The endpoints and kind are not unique, because two operations can
+            // have several relations of the same kind.
             // oxlint-disable-next-line react/no-array-index-key
             <JoinLine key={index} join={join} arrow={arrow} />
           ))}

@@ -113,8 +113,8 @@ const LANE_OFFSET = 6;
 const CROSS = 2.5;
 
 /**
- * Draws dropped messages in the zoomed-out view. A time column with drops gets a cross if there is room. If nearby
- * columns also have drops, each gets a tick whose length grows with the count.
+ * Marks dropped messages in the zoomed-out view, with one mark per lane and time column. An isolated mark is an ×.
+ * Where the × marks would overlap, each is replaced by a vertical line whose length grows with the number of drops.
  */
 function drawLosses(scene: Scene, density: Density, edges: Float64Array, opacity: number): void {
   const { context, palette, lanes } = scene;

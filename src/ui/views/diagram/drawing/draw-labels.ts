@@ -198,8 +198,8 @@ function roleLabel(scene: Scene, node: number, event: number): [string, string, 
   const maxWidth = (scene.isPhone ? PHONE_ROLE_WIDTH_EM : ROLE_WIDTH_EM) * scene.textSize;
   const short = formatPhase(phase, true);
   const candidates = scene.isPhone ? [short] : [formatPhase(phase), short];
-  // Use the longest description of the node's state that fits. If even the short one is too wide, a running node shows
-  // only its role. The topology view has the full text.
+  // Show as much of the node's state as fits. Try `leader, term 4`, then the abbreviation `leader, t4`, and finally,
+  // for a running node, just `leader`. The topology view has the full text.
   const text =
     candidates.find((candidate) => scene.context.measureText(candidate).width <= maxWidth) ??
     (phase.status === "up" ? phase.role : short);

@@ -36,8 +36,11 @@ export function drawOperations(scene: Scene): void {
 }
 
 /**
- * Returns the index of the first operation that overlaps the window. Stops early once there are too many to draw
- * individually.
+ * Returns the index of the first operation that overlaps the visible time window, by scanning backward from index
+ * `end`.
+ *
+ * The scan stops once the range exceeds `MAX_OPERATIONS`, and returns the index that it has reached. The caller then
+ * draws counts instead of individual bars, so the exact index is not needed.
  */
 function firstVisibleIndex(scene: Scene, list: readonly Operation[], end: number): number {
   let first = end;

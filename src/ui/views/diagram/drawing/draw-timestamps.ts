@@ -9,7 +9,10 @@ const MAX_EVENTS = 600;
 const GAP = 6;
 /** Offset from an event to its label, in pixels. */
 const LABEL_OFFSET = 5;
-/** Offset from the selected event to its label, in pixels. Clears the selection ring. */
+/**
+ * Offset from the selected event to its label, in pixels. It places the label outside the ring that marks the
+ * selection.
+ */
 const RING = 13;
 /** Time budget per frame for computing vector timestamps. The rest are drawn in a later frame. */
 const BUDGET_MS = 6;

@@ -25,8 +25,11 @@ export class Search {
   readonly #info: RunInfo;
   readonly #words: readonly string[];
   /**
-   * Predicates that test an event against the query. `#classFilter` looks only at names, so one result applies to all
-   * events with the same kind, node, peer, and tag. `#filter` also looks at the text of faults.
+   * Predicates that test an event against the query:
+   *
+   * - `#classFilter` searches only the names of the event's kind, node, peer, and message or timer. It gives the same
+   *   result for all events that share those names.
+   * - `#filter` also searches the descriptions of faults.
    */
   readonly #classFilter: EventFilter | undefined;
   readonly #filter: EventFilter | undefined;

@@ -99,9 +99,9 @@ function createBinnedChart<T>(
       }
     },
     rows: () => rowsOf(all, { byBin: peaks, isReplicated }),
-    // Reuse the chart's own formatting for the sample at index `row`: append the sample to the series as a temporary
-    // last point, build the chart rows, and format that last point. The sample alone is not enough, because `rowsOf`
-    // decides from the whole series which quantities to show.
+    // Format the metrics sample at index `row` by treating it as an extra point at the end of the series. `rowsOf`
+    // needs the whole series, because it decides from all points which quantities to show. This way, the values match
+    // the chart's own quantities and formatting.
     valuesAt: (row, isStale = false) => {
       const rows = rowsOf([...all, at(row, RATE_WINDOW_US)], {
         byBin: [...peaks, peaksAt(row, RATE_WINDOW_US)],
@@ -228,8 +228,8 @@ function queueRowsOf(all: readonly QueueLoad[], peaks: Peaks): readonly LoadRow[
       shapes: [...length.shapes, { variant: "limit", values: bound, label: "limit" }],
       format(bin) {
         const [current, peak] = length.format(bin);
-        // Append the number of messages that are with consumers, as in "peak 40, 5 out". Omit it if the queue has
-        // several replicas, because their longer prefix, "replica peak", leaves no space.
+        // Append the number of messages that have been delivered but not yet acknowledged, as in "peak 40, 5 out". For
+        // a replicated queue, the text is already longer ("replica peak 40"), so there is no space for this number.
         return [current, peaks.isReplicated ? peak : `${peak}, ${formatInteger(all[bin]?.out ?? 0)} out`];
       },
     },

@@ -23,11 +23,12 @@ export function outcomeAt(
   if (recovery.kind === "recovered") {
     if (timeUs < (recovery.lastRecoveryUs ?? recovery.faultEndUs + recovery.recoveryTimeUs)) return undefined;
     if (recovery.isWithoutEffect) return "unknown";
-    // Return "valid" only for a full recovery. The run's summary rates a recovery as degraded in these cases:
+    // Return "valid" only for a full recovery, and "inapplicable" for a partial one. The run's summary gives a partial
+    // recovery the status `degraded`. That happens in these cases:
     //
     // - A harmful fault keeps repeating.
     // - Requests that were in flight at the recovery are still in flight at the end of the run.
-    // - A lasting fault keeps a system saturated.
+    // - A fault that is still in effect keeps a system saturated.
     const { title } = formatRecovery(recovery);
     const conclusion = [summary, ...summary.others].find((one) => one.title === title);
     return conclusion?.status === "degraded" ? "inapplicable" : "valid";

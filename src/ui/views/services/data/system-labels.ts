@@ -73,8 +73,8 @@ export function cacheFacts(now: CacheLoad): readonly SampledFact[] {
 }
 
 /**
- * If a queue's capacity is at least this many times its longest length so far, the capacity is not used as the scale of
- * the drawing.
+ * A queue's bar is normally scaled to the queue's capacity. If the capacity is at least this many times the queue's
+ * peak length, the bar would look empty, so it is scaled to the peak length instead.
  */
 const MAX_CAPACITY_RATIO = 100;
 

@@ -26,8 +26,8 @@ export function useLoad(): LoadNow | undefined {
   const load = info === undefined || data === undefined ? undefined : loadOf(info, data);
   const changedUs = (): number => load?.lastChangeUs(playhead.getState().timeUs) ?? 0;
   usePlayhead(changedUs);
-  // The subscription above rerenders the caller when the playhead moves to another sample. This one rerenders it when
-  // the playhead is ahead of the simulation and new samples arrive.
+  // Rerender when new samples arrive, too. If the playhead is ahead of the simulation, the latest sample before the
+  // playhead can change even though the playhead has not moved.
   useRun(changedUs);
   // Also update when the run finishes, because capacity estimates use the samples after the playhead too.
   useRun((state) => state.done);

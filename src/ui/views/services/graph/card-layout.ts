@@ -7,7 +7,10 @@ export interface Card {
   readonly group: CallGroup;
   readonly box: Box;
   readonly bar: Box;
-  /** Number of text lines that fit below the bar. */
+  /**
+   * Number of text lines that fit below `bar`, the area that holds the card's graphic (such as traffic bars or a row of
+   * nodes).
+   */
   readonly lines: number;
 }
 

@@ -225,7 +225,8 @@ interface Point {
 
 interface LoopPaths {
   /**
-   * The band for first attempts (as opposed to retries), in three pieces from left to right:
+   * The stroke that represents first attempts (as opposed to retries). Its width is proportional to the request rate.
+   * It has three pieces, from left to right:
    *
    * 1. The requests that the workload generates, from the left edge to the clients' icon.
    * 2. The requests that the clients actually send.
@@ -237,17 +238,20 @@ interface LoopPaths {
   readonly late: Flow;
   readonly inTime: Flow;
   readonly errors: Flow;
-  /** Positions of the × marks that label the bands for rejections and errors as failed traffic. */
+  /** Positions of the × marks that are drawn along the `rejected` and `errors` paths to mark that traffic as failed. */
   readonly crosses: readonly Point[];
   /** Position of the clients, where responses arrive and retries leave. */
   readonly clients: Point;
-  /** Free space inside the loop, to the right of the clients. */
+  /**
+   * The empty area to the right of the clients' icon, between the request paths at the top and the response paths at
+   * the bottom.
+   */
   readonly interior: Box;
   /** A point just right of where rejected requests turn back. */
   readonly turnsAt: Point;
   /**
-   * Anchor for the "late or duplicate" label. It lies on the left edge of the band of responses, halfway down the part
-   * that descends from the system.
+   * Position of the "late or duplicate" label. The response paths run down from the system and then turn left toward
+   * the clients. This point is on the left edge of their vertical part, halfway down.
    */
   readonly fallsAt: Point;
 }
@@ -334,8 +338,8 @@ function loopPaths({ x0, y0, x1, y1 }: Box, widths: LoopWidths, exitX: number, e
 }
 
 /**
- * Returns the positions of the × marks that label rejected requests. They follow the semicircular U-turn that starts at
- * the given point, and then the horizontal line back to `toX`.
+ * Returns the positions of the × marks along the path of rejected requests. Those requests turn around in front of the
+ * system, so their path is a semicircle that starts at the given point, followed by a horizontal line back to `toX`.
  */
 function crossesOn({ x, y }: Point, radius: number, toX: number): Point[] {
   const round = Math.PI * radius;

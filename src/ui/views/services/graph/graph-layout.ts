@@ -96,7 +96,10 @@ function chainOf(groups: readonly CallGroup[]): Chain | undefined {
   return isChain ? { clients, target, store } : undefined;
 }
 
-/** Aligns the store vertically with its caller, as far as the labels below it allow. */
+/**
+ * Returns the store's bounding box, vertically centered on the box of the system that calls the store. The store moves
+ * up if its labels would not fit below it.
+ */
 function storeBox({ y0, y1 }: Box, { height, textSize }: GraphViewport, x1: number): Box {
   const free = height - STORE_LABEL_HEIGHT * textSize;
   const half = Math.max(textSize, Math.min(textSize * 2.5, height * 0.28, free / 2 - textSize * 0.6));

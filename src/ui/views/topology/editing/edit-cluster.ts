@@ -81,8 +81,11 @@ const COUNTED: Readonly<Record<string, readonly [one: string, many: string]>> = 
 const NUMBERS = ["no", "a", "two", "three", "four", "five", "six"];
 
 /**
- * Each validation error has a line and column in the scenario's YAML `text`. Returns a phrase that names what is at
- * those positions, without duplicates, such as `initialLeader, c1's target and two claims`.
+ * Lists the parts of a scenario that still refer to a removed node, for the message "n1 cannot be removed: it is
+ * referenced by ...". An example result is `initialLeader and two claims`.
+ *
+ * @param text - The scenario's YAML after the removal.
+ * @param errors - The validation errors in `text`. Each one points at a reference to the node.
  */
 export function describeReferences(
   text: string,

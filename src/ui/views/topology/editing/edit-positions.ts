@@ -110,8 +110,9 @@ function sideOf(
 }
 
 /**
- * Cost that `sideOf` adds to a label position for each node that the label covers, and for leaving the view. It exceeds
- * any distance within the view, so avoiding overlap outweighs facing away from the other nodes.
+ * Penalty for a label position that covers another node or extends outside the view. `sideOf` also prefers positions
+ * that face away from the other nodes. The penalty is far larger than any score for that preference, so avoiding
+ * overlap always comes first.
  */
 const OVERLAP_PENALTY = 100_000;
 
@@ -146,8 +147,11 @@ function isCovered({ x, y }: Point, radius: number, { x0, x1, y0, y1 }: Box): bo
 }
 
 /**
- * Scores how far a side faces away from the centroid of the other nodes, and thus from the links. Left and right weigh
- * more because labels are wider than they are tall.
+ * Scores a label position (left of, right of, above, or below its node). The score is higher the more the label points
+ * away from the other nodes, and thus from the links. Left and right weigh more because labels are wider than they are
+ * tall.
+ *
+ * @param away - The vector from the centroid of the other nodes to this node.
  */
 function outwardScore(side: LabelSide, away: Point): number {
   if (side === "left" || side === "right") return (side === "left" ? -1 : 1) * away.x * 1.5;

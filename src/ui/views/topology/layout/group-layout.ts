@@ -107,8 +107,8 @@ function findBestLayout(zones: readonly Zone[], input: GroupInput): Placed {
     ...candidatesByRadius(max, MIN_RADIUS + 1, { label: 0, rows: Infinity }),
   ];
   for (const candidate of candidates) {
-    // With several systems, the label next to a node has no space for the node's name. Skip a layout that has labels if
-    // its nodes are too small to show their names inside.
+    // In this layout, labels never include the node's name, so the name must fit inside the node's circle. Skip a
+    // labeled layout if its circles are too small for that.
     if (candidate.label > 0 && nameSizeOf(candidate.radius, input.maxNameLength) === undefined) continue;
     const placed = placeZones(zones, candidate, input, false);
     if (placed !== undefined) return placed;
@@ -140,8 +140,8 @@ function placeZones(
   const fit = zones.every((zone) => {
     const max = zone.cells.length;
     for (let rows = 1; rows <= Math.min(max, candidate.rows); rows++) {
-      // `force` is the last resort when no layout fits in the view. It accepts overlapping nodes, but only once there
-      // are enough rows to make the grid of systems roughly square.
+      // If `force` is set, no layout fits and nodes are allowed to overlap. Allow that only from √n rows on, for n
+      // systems, so that the systems form a roughly square grid instead of one crowded row.
       const found = placeRows(zone, rows, candidate, input, force && rows >= Math.sqrt(max));
       if (found === undefined) continue;
       found.forEach((cell) => add(cell, placed));

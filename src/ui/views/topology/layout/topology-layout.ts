@@ -192,9 +192,9 @@ function put({ nodes }: Column, found: Placement, placement: Placement): void {
  */
 const MAX_BRIDGES_IN_ROW = 3;
 /**
- * A network partition is drawn as a vertical band between its sides. Nodes that can reach more than one side are drawn
- * below that band. If those nodes form a ring, the top of the view is reserved for the band, and this is the reserved
- * fraction of the height.
+ * Fraction of the view's height that is reserved at the top for the vertical band that marks a network partition. It
+ * applies when so many nodes can reach both sides that they are arranged in a circle. That circle gets the remaining
+ * height, below the band.
  */
 const WALL_FRACTION = 0.3;
 
