@@ -254,7 +254,9 @@ function withShape(args: readonly string[], build: (us: number, shape: number) =
   if (args.length !== 2) return parseError(`expected a duration and a number, found ${args.length} values`);
   const shape = Number(args[1]);
   if (!(shape > 0 && shape < 1e6))
-    return parseError(`"${shorten(args[1]!.trim())}" is not a positive number`);
+    return parseError(
+      `"${shorten(args[1]!.trim())}" must be a number greater than 0 and less than 1,000,000`,
+    );
   return withDurations([args[0]!], 1, ([us]) => build(us!, shape));
 }
 

@@ -90,7 +90,7 @@ export interface ControlRequests {
 export interface LongTail {
   readonly byOperation: ReadonlyMap<string, ControlRequests>;
   readonly all: ControlRequests;
-  /** The part of the fault-free run in which the tail was measured: its length (`spanUs`) and its end (`endUs`), µs. */
+  /** The length and the end of the time span in which the fault-free tail was measured, in microseconds. */
   readonly spanUs: number;
   readonly endUs: number;
   /** The duration of the longest slow request, µs. */

@@ -158,7 +158,7 @@ function isBeingCommitted({ active }: TransactionalState, key: string): boolean 
  * Aborts are logged too. Once the client has been notified of an abort, a duplicate of its request must not commit,
  * even after a crash.
  */
-export const LOG_FILE = "endings";
+export const LOG_FILE = "transaction-log";
 
 /** Commits a transaction that has executed all of its steps. A read-only transaction needs no log record. */
 function commit(state: TransactionalState, transaction: Transaction, ctx: Context): readonly Grant[] {

@@ -1,5 +1,5 @@
 import { useMemo, type ReactNode } from "react";
-import { formatTime, pluralize } from "../../../base/index.ts";
+import { formatTime } from "../../../base/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { Facts, type Fact } from "../../shared/components/facts.tsx";
 import { useRun } from "../../run/state/run-store.ts";
@@ -113,7 +113,7 @@ function sizeOf(load: RunLoad, { kind, nodes }: CallGroup, row: number): string 
   const sizes = [...new Set(load.levels("concurrency", nodes, Math.max(0, row)))].filter(
     (slots) => slots > 0,
   );
-  const each = sizes.length === 1 ? pluralize(sizes[0]!, "slot") : "";
+  const each = sizes.length === 1 ? `concurrency ${formatInteger(sizes[0]!)}` : "";
   return nodes.length === 1 ? each : `${count} replicas${each === "" ? "" : `, ${each} each`}`;
 }
 
