@@ -33,7 +33,11 @@ describe("transaction validation", () => {
       "[[:append 1 2] 3]",
       "h.edn:1:1: micro-operation 2 of this transaction: expected a list of three items (operation, key, value), not 3",
     ],
-    ["list-append", "[[:append 1]]", "h.edn:1:1: micro-operation 1 of this transaction: it must be a name"],
+    [
+      "list-append",
+      "[[:append 1]]",
+      "h.edn:1:1: micro-operation 1 of this transaction: expected a list of three",
+    ],
     ["rw-register", "[[:w :x nil]]", "so a write requires a non-nil value"],
     ["list-append", "[[:w :x 1]]", 'in a list-append history, it must be a read or a write, not "w"'],
     ["list-append", "[[:apend :x 1]]", 'not "apend"\n  did you mean "append"?\n  expected: r, append'],
