@@ -5,6 +5,7 @@ export { checkHistory, type CheckHistoryOptions } from "./library/check-history.
 export {
   defineProgram,
   type InvariantDefinition,
+  type MetricDefinition,
   type OptionDefinition,
   type ProgramDefinition,
 } from "./library/define-program.ts";

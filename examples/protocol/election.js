@@ -37,6 +37,15 @@ export default defineProgram({
     countVote(state, ctx.self, ctx);
   },
 
+  metrics: [
+    {
+      name: "votes-cast",
+      description: "Votes that nodes cast, including those for themselves.",
+      kind: "counter",
+      value: (state) => state.votesCast,
+    },
+  ],
+
   invariants: [
     {
       name: "one-leader-per-term",
@@ -51,7 +60,7 @@ export default defineProgram({
 });
 
 function start({ timeout }, term, ctx) {
-  const state = { timeoutUs: timeout, role: "follower", term, votedFor: null, voters: [] };
+  const state = { timeoutUs: timeout, role: "follower", term, votedFor: null, voters: [], votesCast: 0 };
   resetElectionTimer(state, ctx);
   return state;
 }
@@ -60,6 +69,7 @@ function start({ timeout }, term, ctx) {
 function vote(state, term, candidate, ctx) {
   const role = candidate === ctx.self ? "candidate" : "follower";
   Object.assign(state, { role, term, votedFor: candidate, voters: [] });
+  state.votesCast++;
   ctx.disk.write("term", term);
   ctx.disk.sync(term);
   resetElectionTimer(state, ctx);

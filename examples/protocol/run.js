@@ -7,7 +7,9 @@ const scenario = await readFile(new URL("election.yaml", import.meta.url));
 const programs = [election];
 
 const { verdict, metrics } = await simulate(scenario, { programs });
-console.log(`One run: ${verdict}, first leader after ${metrics["time-to-leader"]} ms`);
+console.log(
+  `One run: ${verdict}, a leader after ${metrics["time-to-leader"]} ms, ${metrics["votes-cast"]} votes`,
+);
 
 for (const durable of [true, false]) {
   const result = await fuzz(scenario, {

@@ -15,6 +15,7 @@ import {
   type Durable,
   type Invariant,
   type Message,
+  type MetricsCapability,
   type NetworkCapability,
   type NodeId,
   type Program,
@@ -22,7 +23,7 @@ import {
   type Role,
   type StoreCapability,
 } from "../runtime/index.ts";
-import { toCustomProgram, type CustomProgram } from "../scenario/index.ts";
+import { isClauseKeyword, toCustomProgram, type CustomProgram } from "../scenario/index.ts";
 import { invalid, parseOptions } from "./options.ts";
 
 /** An option that scenarios can set under `options`. Without a `default`, it is required. */
@@ -62,6 +63,22 @@ export interface InvariantDefinition<S> {
   check(state: S, ghost: Record<string, unknown>, node: string): string | undefined;
 }
 
+/** A metric that scenarios, claims and experiments can use by its name, like a built-in one. */
+export interface MetricDefinition<S> {
+  /** Lowercase letters, digits and hyphens. No other metric may have this name. */
+  readonly name: string;
+  readonly description: string;
+  /**
+   * - `counter`: the increase of `value`, summed over the nodes. `value` starts at 0, also after a crash, and never decreases.
+   * - `max`: the greatest `value` at any one node. It is read after every event.
+   */
+  readonly kind: "counter" | "max";
+  /** Set if `value` returns microseconds. The metric is then in milliseconds. */
+  readonly unit?: "ms";
+  /** Returns a finite number that is not negative. Must not modify the state. */
+  value(state: S): number;
+}
+
 /**
  * A state machine that runs on each node. Handlers update `state` in place and act only through `ctx`. State and messages must be
  * plain data, and a message must not be modified after it is sent.
@@ -88,6 +105,7 @@ export interface ProgramDefinition<S, M extends Message, O extends Record<string
   /** Returns the state after a crash, given what was synced to disk. Default: calls `init`. */
   onRestart?(durable: Durable, ctx: Context, options: OptionValues<O>): S;
   readonly invariants?: readonly InvariantDefinition<S>[];
+  readonly metrics?: readonly MetricDefinition<S>[];
 }
 
 const nameSchema = z.string().regex(/^[a-z][a-z\d-]*$/, "expected lowercase letters, digits and hyphens");
@@ -139,6 +157,24 @@ const definitionShape = {
   invariants: z
     .array(z.strictObject({ name: nameSchema, description: z.string(), check: handler }))
     .optional(),
+  metrics: z
+    .array(
+      z.strictObject({
+        name: nameSchema.refine(
+          (name) => !isClauseKeyword(name),
+          "this word is reserved for the clauses of a metric",
+        ),
+        description: z.string(),
+        kind: z.enum(["counter", "max"]),
+        unit: z.literal("ms").optional(),
+        value: handler,
+      }),
+    )
+    .refine(
+      (all) => new Set(all.map(({ name }) => name)).size === all.length,
+      "two metrics have the same name",
+    )
+    .optional(),
 };
 
 /**
@@ -152,7 +188,7 @@ export function defineProgram<
   O extends Record<string, OptionDefinition> = Record<string, never>,
 >(definition: ProgramDefinition<S, M, O>): CustomProgram {
   parseOptions(definitionShape, definition, { argument: "definition", member: "member" });
-  const { options, messages, timers = [], invariants = [], ...handlers } = definition;
+  const { options, messages, timers = [], invariants = [], metrics = [], ...handlers } = definition;
   if (timers.length > 0 && handlers.onTimer === undefined)
     throw invalid("onTimer", "a program with timers requires this handler");
   if ((handlers.roles === undefined) !== (handlers.roleOf === undefined))
@@ -181,6 +217,7 @@ export function defineProgram<
     safety: { invariants: invariants.map(toInvariant) },
     ...(onDisk && { disk: { onDisk } }),
     ...(onDisconnect && { network: { onDisconnect } }),
+    ...(metrics.length > 0 && { metrics: toMeasures(name, metrics) }),
     ...(contents && { store: { contents } }),
     ...(roles && roleOf && { replication: { roles, roleOf } }),
   };
@@ -188,7 +225,39 @@ export function defineProgram<
     ([key, option]) => [key, toOptionSchema(key, option)] as const,
   );
   const schema = z.strictObject(Object.fromEntries(shape)) as z.ZodType as z.ZodType<OptionValues<O>>;
-  return toCustomProgram(createProgramEntry({ program: withRoleNotes(program), options: schema }));
+  const declared = metrics.map((metric) => ({ ...metric, measure: measureOf(name, metric) }));
+  return toCustomProgram(
+    createProgramEntry({ program: withRoleNotes(program), options: schema, metrics: declared }),
+  );
+}
+
+/** Qualifies the name of a measure, because the engine interprets names such as `hits` and `queue-length`. */
+function measureOf(program: string, { name }: { readonly name: string }): string {
+  return `${program}/${name}`;
+}
+
+function toMeasures<S>(program: string, metrics: readonly MetricDefinition<S>[]): MetricsCapability<S> {
+  return {
+    measures: Object.fromEntries(
+      metrics.map((metric) => [
+        measureOf(program, metric),
+        // Without `canChange`, the measure would mark the program as a service (see `hasServices`).
+        {
+          kind: metric.kind === "max" ? "gauge" : "counter",
+          description: metric.description,
+          canChange: () => true,
+        },
+      ]),
+    ),
+    measure: (state) =>
+      metrics.map((metric) => {
+        const value = metric.value(state);
+        if (Number.isFinite(value) && value >= 0) return value;
+        throw new TypeError(
+          `the metric "${metric.name}" must return a finite number that is not negative, not ${String(value)}`,
+        );
+      }),
+  };
 }
 
 /**

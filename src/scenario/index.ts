@@ -22,6 +22,7 @@ export { findKeyEvent, type RunPosition } from "./evaluate/key-events.ts";
 export { countOperations, isDone, evaluateRun, type EvaluateOptions } from "./evaluate/evaluate-run.ts";
 export { faultMessagePairs } from "./run/fault-coverage.ts";
 export type { Unit } from "./metrics/metric.ts";
+export { isClauseKeyword } from "./metrics/metric-request.ts";
 export { knownMetric, metricNames } from "./metrics/metric-names.ts";
 export {
   argumentsToClauses,
@@ -49,7 +50,7 @@ export {
 } from "./metrics/recovery/recovery-evidence.ts";
 export { disturbancesOf, sparePeriodsOf } from "./metrics/recovery/disturbances.ts";
 export { loadPlansOf } from "./metrics/recovery/load-plan.ts";
-export { findMetric, metrics } from "./metrics/registry.ts";
+export { allMetrics, findMetric } from "./metrics/registry.ts";
 export { skippedFaultReasons } from "./metrics/skipped-faults.ts";
 export {
   firstSkippedEntry,

@@ -13,6 +13,7 @@ import { protocols } from "../protocols/index.ts";
 import type { ProgramEntry, ProgramLoader, ProgramRegistry } from "../runtime/index.ts";
 import { DEFAULT_PROGRAM, services } from "../services/index.ts";
 import { ENGINE } from "./engine.ts";
+import { KNOWN_METRICS, PROGRAM_METRIC_UNITS } from "./metrics/known-metrics.ts";
 import { valueAtPath } from "./parse/source-location.ts";
 
 type LoadedPrograms = Readonly<Record<string, ProgramEntry>>;
@@ -104,10 +105,24 @@ export function extendRegistry(added: readonly CustomProgram[]): Result<ProgramR
       return err(
         `the program "${name}" was defined with ${engine}, but must use the running version, ${ENGINE}`,
       );
-    if (!Object.hasOwn(registry, name)) registry[name] = entry;
-    else if (registry[name] !== entry) return err(`a program named "${name}" already exists`);
+    if (registry[name] === entry) continue;
+    if (Object.hasOwn(registry, name)) return err(`a program named "${name}" already exists`);
+    const taken = entry.metrics?.find((metric) => hasMetric(registry, metric.name));
+    if (taken !== undefined)
+      return err(`the program "${name}" declares the metric "${taken.name}", which already exists`);
+    registry[name] = entry;
   }
   return ok(registry);
+}
+
+function hasMetric(registry: ProgramRegistry, name: string): boolean {
+  return (
+    PROGRAM_METRIC_UNITS.has(name) ||
+    KNOWN_METRICS.some(([, , , , , names]) => names.includes(name)) ||
+    Object.values(registry).some(
+      (entry) => typeof entry !== "function" && entry.metrics?.some((metric) => metric.name === name),
+    )
+  );
 }
 
 /**

@@ -29,6 +29,23 @@ test("run, sweep and rerun agree on a custom program's fingerprint", () => {
   });
 });
 
+test("sweep reports a plugin's metric from worker threads", () => {
+  const metric = "votes-cast to 1s";
+  const { code, out } = runAlone(
+    "sweep",
+    SCENARIO,
+    ...PLUGIN,
+    "--seeds",
+    "2",
+    "--workers",
+    "2",
+    "--metric",
+    metric,
+  );
+  expect(code).toBe(0);
+  expect(out).toContain(metric);
+});
+
 test("rerun warns about a changed plugin, and merge rejects its shards", () => {
   const reexport = `export { default } from "${pathToFileURL(PLUGIN[1]!).href}";`;
   const changed = ["--plugin", write("changed.mjs", reexport)];

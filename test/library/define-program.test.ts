@@ -35,6 +35,18 @@ function counter(increment: number): CustomProgram {
       role: index === 0 && count >= 2 * increment ? "leader" : "follower",
       term: 1,
     }),
+    metrics: [
+      { name: "ticks", description: "Ticks.", kind: "counter", value: ({ count }) => count },
+      // The cache has a measure with this name.
+      { name: "misses", description: "The highest count.", kind: "max", value: ({ count }) => count },
+      {
+        name: "uptime",
+        description: "Time up to the last tick.",
+        kind: "counter",
+        unit: "ms",
+        value: ({ count, intervalUs }) => count * intervalUs,
+      },
+    ],
     invariants: [
       {
         name: "bounded",
@@ -185,4 +197,74 @@ test("a read that fails without an error is rejected instead of counting as a su
   await expect(simulate(reads, { programs: [failing] })).rejects.toThrow(
     'a "fail" response to a read requires an `error`',
   );
+});
+
+test("computes custom metrics across a crash, for nodes and time spans, and in claims", async () => {
+  // n1 ticks 10 times. n2 ticks 3 times before its crash and 5 times after its restart at 520 ms.
+  const metrics = {
+    ticks: 18,
+    "ticks of n2": 8,
+    "ticks from 500ms": 11,
+    misses: 10,
+    "misses of n2": 5,
+    uptime: 1_800,
+    "cache-misses": null,
+  };
+  const result = await simulate(
+    {
+      ...scenario,
+      faults: [{ at: "350ms", crash: "n2", for: "170ms" }],
+      metrics: Object.keys(metrics),
+      claims: [{ description: "It counts.", expect: "metric(ticks) == 18 and metric(uptime) == 1.8s" }],
+    },
+    { programs },
+  );
+  expect(result).toMatchObject({ verdict: "valid", metrics, claims: [{ verdict: "valid" }] });
+});
+
+test("requesting a custom metric does not change the run", async () => {
+  const { fingerprint } = await simulate(scenario, { programs });
+  expect(await simulate({ ...scenario, metrics: ["ticks", "misses"] }, { programs })).toMatchObject({
+    fingerprint,
+  });
+});
+
+test("sweeps a custom metric", async () => {
+  const result = await sweep(
+    { ...scenario, metrics: ["ticks"] },
+    { programs, seeds: 2, vary: { "cluster.nodes": [1, 3] } },
+  );
+  expect(result.runs.map(({ metrics }) => metrics["ticks"])).toEqual([10, 10, 30, 30]);
+});
+
+test("knows a custom metric only in calls that pass its program", async () => {
+  const raft = { ...scenario, cluster: { program: "raft" }, metrics: ["ticks"] };
+  expect((await simulate(raft, { programs })).metrics).toEqual({ ticks: null });
+  await expect(simulate({ ...raft, metrics: ["tikcs"] }, { programs })).rejects.toThrow(
+    'did you mean "ticks"?',
+  );
+  await expect(simulate(raft)).rejects.toThrow('unknown metric "ticks"');
+});
+
+test.each([
+  ["availability", 0, 'declares the metric "availability", which already exists'],
+  ["hit-ratio", 0, 'declares the metric "hit-ratio", which already exists'],
+  ["ticks", 0, 'declares the metric "ticks", which already exists'],
+  ["from", 0, "reserved"],
+  ["mine", NaN, 'the metric "mine" must return a finite number'],
+])("rejects a custom metric named %s with the value %d", async (name, value, problem) => {
+  const run = async () => {
+    const other = defineProgram({
+      name: "other",
+      messages: [],
+      init: () => ({}),
+      onMessage() {},
+      metrics: [{ name, description: "", kind: "counter", value: () => value }],
+    });
+    return simulate(
+      { ...scenario, cluster: { program: "other" }, metrics: [name] },
+      { programs: [...programs, other] },
+    );
+  };
+  await expect(run()).rejects.toThrow(problem);
 });

@@ -3,7 +3,7 @@ import { valuesOf } from "../../src/base/index.ts";
 import type { Cluster } from "../../src/runtime/index.ts";
 import {
   createRun,
-  metrics,
+  allMetrics,
   warningsOf,
   type Run,
   type RunResult,
@@ -42,7 +42,7 @@ export interface Findings {
 export function checkRun(data: Generated): Findings {
   try {
     return withHangGuard(() => {
-      const scenario = parse({ ...data, metrics: metrics.map(({ name }) => name) });
+      const scenario = parse({ ...data, metrics: allMetrics().map(({ name }) => name) });
       warningsOf(scenario);
       const run = createRun(scenario);
       run.advance({ maxEvents: scenario.limits.events / 2 });
@@ -130,7 +130,7 @@ function falseViolations(
 const SIGNED = ["error-budget"];
 
 function metricsOutOfRange({ untilUs }: Scenario, { metrics: values, operations }: RunResult): string[] {
-  const failures = metrics.flatMap(({ name, unit, isFraction }) => {
+  const failures = allMetrics().flatMap(({ name, unit, isFraction }) => {
     const value = values[name] ?? 0;
     const max =
       isFraction === true || unit === "1 or 0" ? 1 : unit === "ms" ? untilUs / 1_000 : Number.MAX_VALUE;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
-import { createRun, metrics, withValueAt } from "../../src/scenario/index.ts";
+import { createRun, allMetrics, withValueAt } from "../../src/scenario/index.ts";
 import { scaledRuns } from "../thorough.ts";
 import { components, parse, servicesOf, systemOf, tryParse } from "./components.ts";
 import { drawScenario, type Generated } from "./draw-scenario.ts";
@@ -15,7 +15,7 @@ function observe(data: Data, subject?: Generated): Data {
     replicas: Object.keys(subject.services),
     clients: Object.keys(subject.clients),
   };
-  const requested = metrics.flatMap(({ name, scope }) => {
+  const requested = allMetrics().flatMap(({ name, scope }) => {
     if (scopes === undefined) return [name];
     return scope === undefined ? [] : [`${name} of ${scopes[scope].join(" ")}`];
   });

@@ -1,13 +1,13 @@
 import { expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
-import { metrics } from "../../src/scenario/metrics/registry.ts";
+import { allMetrics } from "../../src/scenario/metrics/registry.ts";
 import { metricsOf, runOf, script } from "../services/harness.ts";
 
 /** Metrics and measures of resources and of backend health, which probes do affect. */
 const PHYSICAL =
   /utilization|\bactive$|^(available|busy)-(slot|core)-time$|^(health-check-time|concurrency|limit|checked|healthy|ejections|burst-usage|members|rebalances)$/;
 
-const NAMES = metrics
+const NAMES = allMetrics()
   .filter(({ name, isSampled }) => isSampled && !PHYSICAL.test(name))
   .map(({ name }) => name);
 

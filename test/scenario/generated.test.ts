@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { metrics, scenarioReference, serializeScenarioSchema } from "../../src/scenario/index.ts";
+import { allMetrics, scenarioReference, serializeScenarioSchema } from "../../src/scenario/index.ts";
+import { commonMetrics } from "../../src/scenario/metrics/registry.ts";
 
 /**
  * Checks three generated files: the JSON Schema for editors, the format reference, and a table of the metrics that the
@@ -18,7 +19,7 @@ test("docs/scenario-format.md is up to date", async () => {
 
 test("src/scenario/metrics/known-metrics.ts is up to date", async () => {
   const groups = new Map<string, string[]>();
-  for (const metric of metrics) {
+  for (const metric of commonMetrics) {
     const { name, unit, hasWindow, scope, needsHistory, isSampled, hasLevel, readsRecovery } = metric;
     const needs = needsHistory
       ? "history"
@@ -37,7 +38,12 @@ test("src/scenario/metrics/known-metrics.ts is up to date", async () => {
     groups.set(facts, [...(groups.get(facts) ?? []), JSON.stringify(name)]);
   }
   const lines = Array.from(groups, ([facts, names]) => `  [${facts}, [${names.join(", ")}]],\n`);
-  const fractions = metrics.filter(({ isFraction }) => isFraction).map(({ name }) => JSON.stringify(name));
+  const units = allMetrics()
+    .slice(commonMetrics.length)
+    .map(({ name, unit }) => `["${name}", "${unit}"]`);
+  const fractions = allMetrics()
+    .filter(({ isFraction }) => isFraction)
+    .map(({ name }) => JSON.stringify(name));
   const text = `import type { Scope, Unit } from "./metric.ts";
 
 type KnownMetrics = readonly [
@@ -53,6 +59,10 @@ type KnownMetrics = readonly [
 // prettier-ignore
 export const KNOWN_METRICS: readonly KnownMetrics[] = [
 ${lines.join("")}];
+
+/** Generated from the entries of the built-in programs, for threads that do not load them. */
+// prettier-ignore
+export const PROGRAM_METRIC_UNITS: ReadonlyMap<string, Unit> = new Map([${units.join(", ")}]);
 
 // prettier-ignore
 export const FRACTION_METRICS: readonly string[] = [${fractions.join(", ")}];

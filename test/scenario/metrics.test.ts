@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
 import { Cluster, EventKind, isDrop } from "../../src/runtime/index.ts";
 import { toOperations, toCanonicalJson, type Operation, type Value } from "../../src/history/index.ts";
-import { compile, findMetric, metrics, type Scenario } from "../../src/scenario/index.ts";
+import { compile, findMetric, allMetrics, type Scenario } from "../../src/scenario/index.ts";
 import { staleReads } from "../../src/scenario/metrics/stores/staleness-metrics.ts";
 import { open } from "./open.ts";
 import { scaledRuns } from "../thorough.ts";
@@ -114,7 +114,7 @@ describe.each(["1", "2", "3", "4"])("metrics of a run with faults, seed %s", (se
   it("are the same without a trace", () => {
     const off = Cluster.create(compile(open(SOURCE), seed), seed, "off");
     off.run(Infinity);
-    for (const { name } of metrics)
+    for (const { name } of allMetrics())
       expect([name, compute(name, off)]).toEqual([name, compute(name, cluster)]);
   });
 });

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { createRun, metrics, parseScenario, type Scenario } from "../../src/scenario/index.ts";
+import { createRun, allMetrics, parseScenario, type Scenario } from "../../src/scenario/index.ts";
 import { isThorough } from "../thorough.ts";
 import { open, resultOf } from "./open.ts";
 
@@ -22,7 +22,7 @@ function openWithMetrics(name: string, set: SettingTexts = []): Scenario {
   const path = `scenarios/${name}.yaml`;
   const text = readFileSync(path, "utf8");
   const { clients, replicas, untilUs } = open(text);
-  const names = metrics.flatMap(({ name: metric, scope, hasWindow, needsHistory }) => {
+  const names = allMetrics().flatMap(({ name: metric, scope, hasWindow, needsHistory }) => {
     if (needsHistory) return [];
     // Some metrics are sampled every 100 ms.
     const tenth = (us: number): number => Math.floor(us / 100_000) * 100;
@@ -53,7 +53,7 @@ describe.each(GALLERY)("%s with record: full and record: metrics", (name) => {
     expect(full.operations.ok).toBeGreaterThan(0);
     for (const [metric, value] of Object.entries(full.metrics)) {
       const other = counted.metrics[metric]!;
-      const isEstimated = metrics.some((one) => one.isEstimated && metric.startsWith(one.name));
+      const isEstimated = allMetrics().some((one) => one.isEstimated && metric.startsWith(one.name));
       if (value === null || !isEstimated) expect([metric, other]).toEqual([metric, value]);
       else expect(Math.abs(other - value), metric).toBeLessThanOrEqual(value / 128 + 1e-9);
     }

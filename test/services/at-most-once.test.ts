@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { Cluster } from "../../src/runtime/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
 import { compile } from "../../src/scenario/index.ts";
-import { measureAt } from "../../src/scenario/metrics/service-metrics.ts";
+import { measureAt } from "../../src/scenario/metrics/sampled-metrics.ts";
 import { open, resultOf } from "../scenario/open.ts";
 import { scaledRuns } from "../thorough.ts";
 

@@ -47,7 +47,7 @@ export function readSweepFormInfo(source: SweepSource): Result<SweepFormInfo, re
     engine: ENGINE,
     params,
     paths: settablePaths(document).filter((path) => !path.startsWith("params")),
-    metrics: metricNames,
+    metrics: metricNames(),
     faults: faults.map(({ text }) => formatFaultLabel(text)),
     untilUs,
   });

@@ -1,5 +1,6 @@
 import type * as z from "zod";
 import type { Message, Program } from "./program.ts";
+import type { ProgramMetric } from "./program-metric.ts";
 
 /**
  * Programs by name. An entry is either loaded or a function that imports the module that exports it. A registry is
@@ -18,6 +19,8 @@ export interface ProgramEntry {
   readonly problems: (options: unknown, replicas: readonly string[]) => readonly OptionProblem[];
   /** Returns the other systems that the program calls, as named in its options. */
   readonly calls: (options: unknown) => readonly SystemCall[];
+  /** The named metrics that the program adds to those of every scenario. */
+  readonly metrics?: readonly ProgramMetric[];
   /**
    * Whether the program is a service with flat configuration. In a scenario's `services` entry, its options are written
    * at the top level instead of under `options`, and the number of nodes is called `replicas`. The options schema must

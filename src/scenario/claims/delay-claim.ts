@@ -1,5 +1,4 @@
-import { FRACTION_METRICS } from "../metrics/known-metrics.ts";
-import { knownMetric } from "../metrics/metric-names.ts";
+import { knownMetric, programMetrics } from "../metrics/metric-names.ts";
 import type { MetricRequest } from "../metrics/metric-request.ts";
 import { referencesIn, type Expression } from "../expressions/expression.ts";
 import type { Claim } from "./claim.ts";
@@ -108,16 +107,19 @@ const NEGATED: Readonly<Record<string, string>> = {
 };
 
 /**
- * Matches unitless metrics that are levels, such as a queue length, rather than counts of events. `isCount` excludes
+ * Matches the common unitless metrics that are levels, such as a queue length, rather than counts of events. `isCount` excludes
  * them, because they do not accumulate over a longer run.
  */
-const GAUGE_METRIC =
-  /^(in-flight mean|queue-length max|consumer-lag max|operations-in-flight|staleness-versions .*)$/;
+const GAUGE_METRIC = /^(queue-length max|operations-in-flight|staleness-versions .*)$/;
 
 function isCount({ metric }: Call): boolean {
   if (metric === undefined || !isDelayed(metric)) return false;
   const { name } = metric;
-  return knownMetric(name)!.unit === "" && !FRACTION_METRICS.includes(name) && !GAUGE_METRIC.test(name);
+  const { unit, isFraction } = knownMetric(name)!;
+  const declared = programMetrics().get(name);
+  const isGauge =
+    declared?.kind === "max" ? !declared.isCumulative : (declared?.isBacklog ?? GAUGE_METRIC.test(name));
+  return unit === "" && !isFraction && !isGauge;
 }
 
 function isDelayed({ name, toUs }: MetricRequest): boolean {

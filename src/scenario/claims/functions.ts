@@ -166,7 +166,7 @@ export function acceptedArguments(kind: ArgumentKind, known: KnownNames): readon
     case "check":
       return known.checks;
     case "metric":
-      return metricNames;
+      return metricNames();
     case "replica":
       return known.replicas;
     case "client":

@@ -7,7 +7,7 @@ import type { Call } from "../claims/functions.ts";
 import { partOfRequest, requiresHistory, type MetricRequest } from "../metrics/metric-request.ts";
 import { groupNames } from "../metrics/request-log.ts";
 import type { Scenario } from "../scenario.ts";
-import { knownMetric, rangeOf, TRACKED_MEASURES } from "../metrics/metric-names.ts";
+import { gaugeOf, knownMetric, rangeOf } from "../metrics/metric-names.ts";
 
 /**
  * The kinds of notes that metrics, role queries and fault reports depend on. They are infrequent, so they are recorded
@@ -99,9 +99,9 @@ export function samplingOf(scenario: Scenario): "all" | undefined {
 export function trackedGaugesOf(scenario: Scenario): readonly TrackedGauge[] {
   const gauges = new Map<string, TrackedGauge>();
   for (const request of requestedMetrics(scenario)) {
-    const measure = TRACKED_MEASURES[request.name];
-    if (measure === undefined) continue;
-    const gauge = { measure, isAge: measure === "age", range: rangeOf(request) };
+    const tracked = gaugeOf(request.name);
+    if (tracked === undefined) continue;
+    const gauge = { ...tracked, range: rangeOf(request) };
     gauges.set(JSON.stringify(gauge), gauge);
   }
   return Array.from(gauges.values());

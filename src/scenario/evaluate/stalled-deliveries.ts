@@ -6,7 +6,7 @@ import { valuesOf } from "../../base/index.ts";
 import type { Cluster } from "../../runtime/index.ts";
 import { MAX_TRANSIT_US } from "./delivery.ts";
 import { sampledSystems, type Discards } from "../metrics/recovery/recovery-evidence.ts";
-import { findMissingDeliveries } from "../metrics/stream-metrics.ts";
+import { findMissingDeliveries } from "../metrics/lost-messages.ts";
 
 export interface StalledDeliveries {
   /** The name of the system. */

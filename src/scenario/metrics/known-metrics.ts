@@ -26,15 +26,18 @@ export const KNOWN_METRICS: readonly KnownMetrics[] = [
   ["", false, "replicas", "history", undefined, ["updates-undelivered", "updates-duplicated", "updates-reordered"]],
   ["ms", true, undefined, "recovery", undefined, ["recovery-time"]],
   ["1 or 0", true, undefined, "recovery", undefined, ["recovered"]],
-  ["", true, "replicas", "samples", undefined, ["requests", "requests-retried", "requests-queued", "requests-expired", "requests-rejected", "requests-throttled", "requests-shed", "requests-served", "ejections", "cache-hits", "cache-misses", "cache-fetches", "cache-evictions", "hit-ratio", "utilization", "cpu-utilization", "in-flight mean", "messages-dropped", "dead-letters", "queue-length max", "messages-processed", "messages-redelivered", "messages-lost", "rebalances", "consumer-lag max"]],
+  ["", true, "replicas", "samples", undefined, ["requests", "requests-retried", "requests-queued", "requests-rejected", "requests-throttled", "queue-length max", "messages-lost"]],
   ["", true, undefined, "samples", undefined, ["attempts", "late-responses", "wasted-work"]],
   ["per s", true, "clients", "samples", undefined, ["offered-load"]],
-  ["ms", true, "replicas", "samples", undefined, ["queue-age max", "message-age max"]],
-  ["ms", true, "replicas", "level", undefined, ["time-until active", "time-until queue-length", "time-until consumer-lag"]],
+  ["ms", true, "replicas", "level", undefined, ["time-until queue-length"]],
   ["", false, undefined, "samples", "exact", ["error-budget"]],
   ["ms", false, undefined, "samples", undefined, ["time-to-detect 1h", "time-to-detect 6h", "time-to-detect 3d"]],
   ["", false, undefined, undefined, undefined, ["messages", "network-delivered", "network-dropped", "network-dropped loss", "network-dropped partition", "network-dropped down", "network-dropped overflow", "network-dropped closed", "network-dropped fault", "events"]],
 ];
 
+/** Generated from the entries of the built-in programs, for threads that do not load them. */
 // prettier-ignore
-export const FRACTION_METRICS: readonly string[] = ["availability", "error-rate", "fresh-reads", "hit-ratio", "wasted-work", "utilization", "cpu-utilization"];
+export const PROGRAM_METRIC_UNITS: ReadonlyMap<string, Unit> = new Map([["ejections", ""], ["cache-hits", ""], ["cache-misses", ""], ["cache-fetches", ""], ["cache-evictions", ""], ["hit-ratio", ""], ["messages-processed", ""], ["messages-redelivered", ""], ["queue-age max", "ms"], ["message-age max", "ms"], ["messages-dropped", ""], ["dead-letters", ""], ["requests-expired", ""], ["requests-shed", ""], ["requests-served", ""], ["utilization", ""], ["cpu-utilization", ""], ["in-flight mean", ""], ["time-until active", "ms"], ["rebalances", ""], ["consumer-lag max", ""], ["time-until consumer-lag", "ms"]]);
+
+// prettier-ignore
+export const FRACTION_METRICS: readonly string[] = ["availability", "error-rate", "fresh-reads", "wasted-work", "hit-ratio", "utilization", "cpu-utilization"];

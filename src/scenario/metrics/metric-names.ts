@@ -1,9 +1,12 @@
-import { KNOWN_METRICS } from "./known-metrics.ts";
+import type { ProgramMetric, TrackedGauge } from "../../runtime/index.ts";
+import { programs } from "../programs.ts";
+import { FRACTION_METRICS, KNOWN_METRICS, PROGRAM_METRIC_UNITS } from "./known-metrics.ts";
 import type { GaugeRange, Scope, Unit } from "./metric.ts";
 
 /** The metadata that the parser needs about a metric, without its implementation. */
 interface KnownMetric {
   readonly unit: Unit;
+  readonly isFraction: boolean;
   readonly hasWindow: boolean;
   readonly scope: Scope | undefined;
   /** Whether the metric requires a fully recorded run. */
@@ -42,31 +45,68 @@ const byName = new Map<string, KnownMetric>(
       usesTally: tally !== undefined,
       isEstimated: tally === "estimate",
     };
-    return names.map((name) => [name, known] as const);
+    return names.map((name) => [name, { ...known, isFraction: FRACTION_METRICS.includes(name) }] as const);
   }),
 );
 
-export const metricNames: readonly string[] = Array.from(byName.keys());
+const declaredByPrograms = new WeakMap<object, ReadonlyMap<string, ProgramMetric>>();
 
-/** Returns the metadata of a metric, or undefined for an unknown name. */
-export function knownMetric(name: string): KnownMetric | undefined {
-  return byName.get(name);
+/** Returns the metrics that the loaded programs declare, by name. */
+export function programMetrics(): ReadonlyMap<string, ProgramMetric> {
+  const declared =
+    declaredByPrograms.get(programs) ??
+    new Map(
+      Object.values(programs).flatMap(({ metrics = [] }) =>
+        metrics.map((metric) => [metric.name, metric] as const),
+      ),
+    );
+  declaredByPrograms.set(programs, declared);
+  return declared;
+}
+
+/** Returns the names of the metrics that a scenario can request: the common ones and those of the loaded programs. */
+export function metricNames(): readonly string[] {
+  return [...byName.keys(), ...programMetrics().keys()];
 }
 
 /**
- * Maps a metric's name to the gauge that it is computed from. These metrics report a gauge's maximum, or the time until
- * the gauge reaches a threshold. A run reads a gauge after every event only if such a metric is requested.
+ * Returns the metadata of a metric, or undefined for an unknown name. It also covers built-in programs that are not
+ * loaded, because the web app's main thread formats metrics but loads no programs.
  */
-export const TRACKED_MEASURES: Readonly<Record<string, string>> = {
-  "dead-letters": "dead-letters",
-  "queue-length max": "queued",
-  "queue-age max": "age",
-  "consumer-lag max": "consumer-lag",
-  "message-age max": "age",
-  "time-until active": "active",
-  "time-until queue-length": "queued",
-  "time-until consumer-lag": "consumer-lag",
-};
+export function knownMetric(name: string): KnownMetric | undefined {
+  const declared = programMetrics().get(name);
+  const unit = declared === undefined ? PROGRAM_METRIC_UNITS.get(name) : unitOf(declared);
+  if (unit === undefined) return byName.get(name);
+  return {
+    unit,
+    isFraction: declared?.kind === "derived" ? declared.isFraction === true : FRACTION_METRICS.includes(name),
+    hasWindow: true,
+    scope: "replicas",
+    needsHistory: false,
+    isSampled: true,
+    readsRecovery: false,
+    hasLevel: declared?.kind === "time-until",
+    usesTally: false,
+    isEstimated: false,
+  };
+}
+
+export function unitOf(metric: ProgramMetric): Unit {
+  if (metric.kind === "derived") return "";
+  return metric.kind === "time-until" ? "ms" : (metric.unit ?? "");
+}
+
+/** The gauge of waiting requests that the simulator maintains for every replica. */
+export const QUEUED = "queued";
+
+/** Returns the gauge that a run must read after every event in order to compute a metric, if any. */
+export function gaugeOf(name: string): Omit<TrackedGauge, "range"> | undefined {
+  if (name === "queue-length max" || name === "time-until queue-length")
+    return { measure: QUEUED, isAge: false };
+  const metric = programMetrics().get(name);
+  if (metric?.kind !== "max" && metric?.kind !== "time-until") return undefined;
+  return { measure: metric.measure, isAge: metric.kind === "max" && metric.isAge === true };
+}
 
 /** Returns the range of values that a `time-until` metric waits for, or undefined for any other metric. */
 export function rangeOf({

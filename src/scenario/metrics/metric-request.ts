@@ -10,7 +10,6 @@ import { parseError } from "../expressions/parse-expression.ts";
 import { migrateMetricName } from "../migrate/v1-names.ts";
 import type { TextDiagnostic } from "../parse/diagnostic.ts";
 import { stepAt, type NodeId } from "../../runtime/index.ts";
-import { FRACTION_METRICS } from "./known-metrics.ts";
 import { knownMetric, metricNames } from "./metric-names.ts";
 import type { Scope, Unit } from "./metric.ts";
 import { findTermAlias } from "../schema/aliases.ts";
@@ -78,16 +77,13 @@ const KEYWORDS = {
 /** A mutable request that is filled in as its clauses are parsed. */
 type Draft = { -readonly [key in keyof MetricRequest]: MetricRequest[key] };
 
-const LEVEL_METRICS = metricNames.filter((name) => knownMetric(name)!.hasLevel);
-
 /**
  * Parses a request such as `latency p99 of c1 from 2s to 6s`. Clauses may appear in any order, each at most once. Error
  * offsets are relative to the start of `text`.
  */
 export function parseMetric(text: string, names: MetricNames): Result<MetricRequest, TextDiagnostic> {
   const name = metricNameOf(text);
-  const metric = knownMetric(name);
-  if (metric === undefined) return err(unknownMetric(name));
+  if (!metricNames().includes(name)) return err(unknownMetric(name));
   const { clauses } = splitClauses(text, KEYWORDS);
   const malformed = validateClauses(clauses, KEYWORDS);
   if (malformed !== undefined) return err(malformed);
@@ -104,11 +100,16 @@ export function parseMetric(text: string, names: MetricNames): Result<MetricRequ
   return ok(request);
 }
 
+/** Returns whether a word starts a clause, so that it cannot be the name of a metric. */
+export function isClauseKeyword(word: string): boolean {
+  return CLAUSES.includes(word);
+}
+
 /** Returns the metric that an unknown name most likely refers to. */
 export function nearestMetric(name: string): string | undefined {
   const renamed = migrateMetricName(name);
   if (renamed !== name) return renamed;
-  return findTermAlias(name, (known) => knownMetric(known) !== undefined) ?? nearestName(name, metricNames);
+  return findTermAlias(name, (known) => knownMetric(known) !== undefined) ?? nearestName(name, metricNames());
 }
 
 function unknownMetric(name: string): TextDiagnostic {
@@ -137,7 +138,7 @@ export function isBooleanMetric(text: string): boolean {
 
 /** Returns whether a metric is a fraction from 0 to 1, such as `availability`. */
 export function isFractionMetric(text: string): boolean {
-  return FRACTION_METRICS.includes(metricNameOf(text));
+  return knownMetric(metricNameOf(text))?.isFraction === true;
 }
 
 /** Returns the maximum possible value of a metric. The minimum is always 0. */
@@ -220,7 +221,11 @@ function checkNumber(name: string, { text, offset }: Word): TextDiagnostic | und
 /** Validates a `>=` or `<=` clause. */
 function checkLevel(name: string, { text, offset }: Word): TextDiagnostic | undefined {
   if (!knownMetric(name)!.hasLevel)
-    return { problem: `${name} does not take a threshold`, offset, accepted: LEVEL_METRICS };
+    return {
+      problem: `${name} does not take a threshold`,
+      offset,
+      accepted: metricNames().filter((one) => knownMetric(one)!.hasLevel),
+    };
   return /^\d+(\.\d+)?$/.test(text) ? undefined : { problem: `"${text}" is not a number`, offset };
 }
 

@@ -25,7 +25,8 @@ import { errorBudgetAt, groupsOf } from "./slo-metrics.ts";
 import { countOverdue, exceedsUnserved, inFlightStarts } from "./overdue.ts";
 import { findMetric } from "./registry.ts";
 import { requestLog } from "./request-log.ts";
-import { hasCacheMisses, measureAt } from "./service-metrics.ts";
+import { gaugeOf, programMetrics } from "./metric-names.ts";
+import { hasCacheMisses, measureAt } from "./sampled-metrics.ts";
 import { STATISTICS } from "./summary-statistics.ts";
 
 const LATENCY = /^((?:\w+-)?latency) (.+)$/;
@@ -67,19 +68,7 @@ interface ObjectiveValue {
   readonly unknown?: string;
 }
 
-/**
- * The metrics that measure the latency of asynchronous work as a maximum message age. A discarded message counts as
- * infinitely late, so a single discard exceeds any limit.
- */
-const BACKLOG_METRICS: ReadonlySet<string> = new Set(["queue-age max", "message-age max"]);
 const ERROR_BUDGET = "error-budget";
-/** The metrics other than latencies that are unbounded while a backlog grows. */
-const UNBOUNDED_METRICS: ReadonlySet<string> = new Set([
-  ...BACKLOG_METRICS,
-  "queue-length max",
-  "consumer-lag max",
-  "in-flight mean",
-]);
 /**
  * Matches the metrics, other than latencies, that are measured at the clients. `findBacklog` treats these metrics
  * specially, because a backlog can grow without changing them. For example, a queue acknowledges messages immediately,
@@ -87,6 +76,19 @@ const UNBOUNDED_METRICS: ReadonlySet<string> = new Set([
  */
 const CLIENT_METRIC =
   /^(availability|error-rate|error-budget|goodput|throughput|request-rate|offered-load|operations(-.+)?)$/;
+
+/**
+ * Returns whether a metric measures the latency of asynchronous work as a maximum message age. A discarded message
+ * counts as infinitely late, so a single discard exceeds any limit.
+ */
+function isAgeMetric(name: string): boolean {
+  return gaugeOf(name)?.isAge === true;
+}
+
+/** Returns whether a metric other than a latency is unbounded while a backlog grows. */
+function isUnboundedMetric(name: string): boolean {
+  return isAgeMetric(name) || name === "queue-length max" || programMetrics().get(name)?.isBacklog === true;
+}
 
 function isLatencyMetric(name: string): boolean {
   return LATENCY.test(name) || LATENCY_PARTS.has(name);
@@ -116,13 +118,9 @@ export function objectiveValue(
   bounded: readonly MetricRequest[],
   run: RunView,
 ): ObjectiveValue {
-  const missed = BACKLOG_METRICS.has(request.name) ? describeDiscards(request, bounded, run) : undefined;
+  const missed = isAgeMetric(request.name) ? describeDiscards(request, bounded, run) : undefined;
   if (missed !== undefined) return { value: Infinity, text: missed };
-  if (
-    BACKLOG_METRICS.has(request.name) &&
-    !allowsDiscards(request, bounded) &&
-    brokerDiscards(run).length > 0
-  )
+  if (isAgeMetric(request.name) && !allowsDiscards(request, bounded) && brokerDiscards(run).length > 0)
     return {
       value: Infinity,
       text: "over any limit if an unconfirmed delivery was lost",
@@ -352,7 +350,7 @@ export function costValue(
       ? { ...objective, bounds: computeBounds(request, objective.value, run) }
       : { ...objective, value: null };
   }
-  const hasNoLimit = isLatencyMetric(request.name) || UNBOUNDED_METRICS.has(request.name);
+  const hasNoLimit = isLatencyMetric(request.name) || isUnboundedMetric(request.name);
   const note = hasNoLimit ? findBacklog(request, run).measured : undefined;
   return note === undefined ? { ...objective, value: null } : { ...objective, value: Infinity, note };
 }
@@ -451,7 +449,7 @@ export function findUncertainDiscards(
 ): "unconfirmed" | "overlap" | "span" | undefined {
   const { name, fromUs, toUs } = request;
   const hasUnconfirmed = brokerDiscards(view).some(({ unconfirmed }) => unconfirmed > 0);
-  if (BACKLOG_METRICS.has(name)) return hasUnconfirmed ? "unconfirmed" : undefined;
+  if (isAgeMetric(name)) return hasUnconfirmed ? "unconfirmed" : undefined;
   if (!isLatencyMetric(name) && ![AVAILABILITY, ERROR_RATE, ERROR_BUDGET].includes(name)) return undefined;
   const { min, max } = countDiscarded(request, view);
   if (min === max) return undefined;

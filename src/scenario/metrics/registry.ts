@@ -9,14 +9,15 @@ import { skippedFaultsMetric } from "./skipped-faults.ts";
 import { sloMetrics } from "./slo-metrics.ts";
 import { recoveryMetrics } from "./recovery/recovery.ts";
 import { freshReads, resurrectedKeys, stalenessMetrics, staleReads } from "./stores/staleness-metrics.ts";
-import { serviceMetrics } from "./service-metrics.ts";
-import { streamMetrics } from "./stream-metrics.ts";
+import { sampledMetrics, toMetric } from "./sampled-metrics.ts";
+import { programMetrics } from "./metric-names.ts";
+import { messagesLost } from "./lost-messages.ts";
 
 /**
- * All metrics. To add a metric, define it in the file for its category. A new category needs a new file and an entry
- * here. `known-metrics.ts`, which the parser uses, is generated from this list.
+ * The metrics that apply to every scenario, or to every program with a capability such as leader election. A metric of
+ * one program belongs in its `ProgramEntry.metrics`. `known-metrics.ts` is generated from both.
  */
-export const metrics: readonly Metric[] = [
+export const commonMetrics: readonly Metric[] = [
   ...electionMetrics,
   ...operationMetrics,
   staleReads,
@@ -27,17 +28,23 @@ export const metrics: readonly Metric[] = [
   discardedWritesMetric,
   ...deliveryMetrics,
   ...recoveryMetrics,
-  ...serviceMetrics,
-  ...streamMetrics,
+  ...sampledMetrics,
+  messagesLost(),
   ...latencyBreakdownMetrics,
   ...sloMetrics,
   ...messageMetrics,
   skippedFaultsMetric,
 ];
 
-const byName = new Map(metrics.map((metric) => [metric.name, metric]));
+const byName = new Map(commonMetrics.map((metric) => [metric.name, metric]));
+
+/** Returns the common metrics, followed by those of the loaded programs. */
+export function allMetrics(): readonly Metric[] {
+  return [...commonMetrics, ...Array.from(programMetrics().values(), toMetric)];
+}
 
 /** Returns the metric with the given name, or undefined if there is none. */
 export function findMetric(name: string): Metric | undefined {
-  return byName.get(name);
+  const declared = programMetrics().get(name);
+  return declared === undefined ? byName.get(name) : toMetric(declared);
 }

@@ -2,7 +2,7 @@ import { describeChecks } from "./describe-checks.ts";
 import { claimFunctions } from "../claims/functions.ts";
 import { documentJsonSchema } from "./json-schema.ts";
 import { METRIC_CLAUSES } from "../metrics/metric-request.ts";
-import { metrics } from "../metrics/registry.ts";
+import { allMetrics } from "../metrics/registry.ts";
 import { programs } from "../programs.ts";
 import type { JsonSchema } from "./schema-walk.ts";
 
@@ -45,7 +45,7 @@ function withNames(schema: JsonSchema): JsonSchema {
     checks: { ...checks, items: checkEntry([...describeChecks(), ...all]) },
     metrics: {
       ...wanted,
-      items: withClauses(oneOfNames(metrics.map(({ name, description }) => [name, description]))),
+      items: withClauses(oneOfNames(allMetrics().map(({ name, description }) => [name, description]))),
     },
     claims: withExpressions(claims!),
   };

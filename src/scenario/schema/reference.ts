@@ -2,7 +2,7 @@ import { describeChecks } from "./describe-checks.ts";
 import { claimFunctions } from "../claims/functions.ts";
 import { ENGINE } from "../engine.ts";
 import { documentJsonSchema } from "./json-schema.ts";
-import { metrics } from "../metrics/registry.ts";
+import { allMetrics } from "../metrics/registry.ts";
 import { STATISTICS } from "../metrics/summary-statistics.ts";
 import { programs } from "../programs.ts";
 import { code, describeSection, table } from "./reference-tables.ts";
@@ -206,7 +206,7 @@ function metricsPart(): string[] {
   const statistics = Object.keys(STATISTICS);
   const familyOf = (name: string): string | undefined =>
     statistics.find((statistic) => name.endsWith(`latency ${statistic}`));
-  const rows = metrics
+  const rows = allMetrics()
     .filter(({ name }) => [undefined, statistics[0]].includes(familyOf(name)))
     .map(({ name, unit, description, hasWindow, scope, needsHistory }) => {
       const isFamily = familyOf(name) !== undefined;

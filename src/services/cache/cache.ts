@@ -36,6 +36,7 @@ import {
   type Task,
 } from "./state.ts";
 import { cacheMeasures, countCrashLosses, measureCache, measureDownCache } from "./measures.ts";
+import { cacheMetrics } from "./metrics.ts";
 import {
   cacheCalls,
   cacheOptions,
@@ -187,6 +188,7 @@ export const entry = createProgramEntry({
   options: cacheOptions,
   problems: cacheProblems,
   calls: cacheCalls,
+  metrics: cacheMetrics,
   isFlat: true,
   hintFor: (key) => (/^(warm|pre-?(warm|load|fill))/i.test(key) ? WARM_UP_HINT : undefined),
 });

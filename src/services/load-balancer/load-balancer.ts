@@ -187,6 +187,15 @@ export const entry = createProgramEntry({
   options: balancerOptions,
   problems: balancerProblems,
   calls: balancerCalls,
+  metrics: [
+    {
+      name: "ejections",
+      kind: "counter",
+      measure: "ejections",
+      description:
+        "Times that a balancer took a backend out of rotation because its `healthCheck` failed or `passiveHealthCheck` applied. Each balancer replica and each of the two mechanisms counts separately. Draining is not counted.",
+    },
+  ],
   isFlat: true,
 });
 

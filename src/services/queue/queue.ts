@@ -23,6 +23,7 @@ import {
   saveAccounting,
   type QueueAccounting,
 } from "./measures.ts";
+import { queueMetrics } from "./metrics.ts";
 import {
   isHeartbeatReply,
   onHeartbeatReply,
@@ -228,6 +229,7 @@ export const entry = createProgramEntry({
   options: queueOptions,
   problems: queueProblems,
   calls: queueCalls,
+  metrics: queueMetrics,
   isFlat: true,
 });
 

@@ -37,6 +37,7 @@ import {
   type Job,
 } from "./work.ts";
 import { measureService, serviceMeasures } from "./measures.ts";
+import { serviceMetrics } from "./metrics.ts";
 import {
   ineffectiveServiceOptions,
   serviceCalls,
@@ -235,6 +236,7 @@ export const entry = createProgramEntry({
   options: serviceOptions,
   problems: serviceProblems,
   calls: serviceCalls,
+  metrics: serviceMetrics,
   isFlat: true,
 });
 

@@ -20,6 +20,7 @@ import { MAX_DOWNSTREAM_SYSTEMS, recordArrival } from "../../rpc/index.ts";
 import { onPoll, onReply, onRetry, replay } from "./responses.ts";
 import { setCommitTimer } from "./commits.ts";
 import { measureStream, streamMeasures, undeliveredOf } from "./measures.ts";
+import { streamMetrics } from "./metrics.ts";
 import {
   assignPartitions,
   HEARTBEAT_US,
@@ -298,6 +299,7 @@ export const entry = createProgramEntry({
   options: streamOptions,
   problems: streamProblems,
   calls: streamCalls,
+  metrics: streamMetrics,
   isFlat: true,
   hintFor: (key) => KAFKA_HINTS.get(key),
 });

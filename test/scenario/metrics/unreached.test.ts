@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { claimFunctions, type ArgumentKind } from "../../../src/scenario/claims/functions.ts";
 import { createRun, type Run, type RunOptions } from "../../../src/scenario/index.ts";
-import { metrics } from "../../../src/scenario/metrics/registry.ts";
+import { allMetrics } from "../../../src/scenario/metrics/registry.ts";
 import { open } from "../open.ts";
 
 /** Spans that a run of at most 5 s does not cover: after its end, partly simulated, or starting at its end. */
 const SPANS = ["from 8s to 10s", "from 1s to 6s", "to 10s", "from 8s", "from 5s"];
-const UNREACHED = metrics
+const UNREACHED = allMetrics()
   .filter(({ hasWindow }) => hasWindow)
   .flatMap(({ name, hasLevel }) => SPANS.map((span) => `${name}${hasLevel ? " >= 1" : ""} ${span}`));
 

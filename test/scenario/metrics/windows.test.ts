@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { LATENCY_COMPONENT } from "../../../src/rpc/index.ts";
-import { createRun, metrics } from "../../../src/scenario/index.ts";
+import { createRun, allMetrics } from "../../../src/scenario/index.ts";
 import { scaledRuns } from "../../thorough.ts";
 import { open } from "../open.ts";
 
@@ -60,7 +60,7 @@ const spans = fc
   .map(([a, b]) => [`from 0s to ${a}ms`, `from ${a}ms to ${b}ms`, `from ${b}ms to 4s`]);
 
 const PARTS = Object.keys(LATENCY_COMPONENT).map((part) => `${part}-time`);
-const COUNTS = metrics
+const COUNTS = allMetrics()
   .map(({ name }) => name)
   .filter((name) =>
     /^(operations|reads|writes|requests|cache-|messages-|attempts|late-responses|rebalances|skipped-faults)/.test(

@@ -24,7 +24,7 @@ describe("migrateMetricName", () => {
   );
 
   it("maps version 1 metrics to distinct metrics that exist", () => {
-    expect(metricNames).toEqual(expect.arrayContaining(Object.values(metrics)));
+    expect(metricNames()).toEqual(expect.arrayContaining(Object.values(metrics)));
     expect(new Set(Object.values(metrics)).size).toBe(Object.keys(metrics).length);
   });
 

@@ -7,7 +7,7 @@ import { TERM_ALIASES } from "../../../src/scenario/schema/aliases.ts";
 it("maps every alias from another tool to an existing key, value or metric", () => {
   const format = JSON.stringify(documentJsonSchema());
   const names = Object.values(TERM_ALIASES).flatMap((candidates) =>
-    candidates.flatMap((candidate) => (metricNames.includes(candidate) ? [] : candidate.split("."))),
+    candidates.flatMap((candidate) => (metricNames().includes(candidate) ? [] : candidate.split("."))),
   );
   expect(names.filter((name) => !format.includes(`"${name}"`))).toEqual([]);
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import type { Value } from "../../../src/runtime/index.ts";
 import type { Run } from "../../../src/scenario/index.ts";
-import { measureAt } from "../../../src/scenario/metrics/service-metrics.ts";
+import { measureAt } from "../../../src/scenario/metrics/sampled-metrics.ts";
 import { countUnsettled } from "../../../src/services/stream/consumer-group.ts";
 import type { StreamState } from "../../../src/services/stream/state.ts";
 import { runOf, WITH_CONNECTIONS } from "../harness.ts";

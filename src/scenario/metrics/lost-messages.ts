@@ -9,40 +9,11 @@ import {
   type Node,
   type PendingUpdate,
 } from "../../runtime/index.ts";
-import { counterMetric, gaugeMaxMetric, measureAt, timeUntilMetric } from "./service-metrics.ts";
+import { counterMetric, measureAt } from "./sampled-metrics.ts";
 import type { Metric, RunView } from "./metric.ts";
 
-/**
- * The sampled metrics of queues and streams. In a stream with several consumer groups, each message counts once per
- * group.
- */
-export const streamMetrics: readonly Metric[] = [
-  counterMetric(
-    "messages-processed",
-    "processed",
-    "Messages of queues and streams that consumers have processed, including redeliveries, once for each consumer group. A message counts when the response reaches the process that sent it, so not if the response is lost or that process has crashed. A stream does not count the results of a consumer that has left its group, or of redeliveries that a `replay` interrupts. With `commit: before`, the first result of a message counts even then, or after a restart of the stream. A cas that finds another value is a failed delivery, not a processed message.",
-  ),
-  counterMetric(
-    "messages-redelivered",
-    "redelivered",
-    "Messages that were sent to a consumer again after an earlier delivery.",
-  ),
-  messagesLost(),
-  counterMetric("rebalances", "rebalances", "Times that consumers joined or left a group."),
-  gaugeMaxMetric(
-    "consumer-lag max",
-    "",
-    "The greatest consumer lag of a group: the retained messages from the first unprocessed one of each partition on. With `maxPollRecords` above 1, this can include processed messages.",
-  ),
-  gaugeMaxMetric(
-    "message-age max",
-    "ms",
-    "The greatest age of a retained message that a group had not processed. A message that must be processed again, because its offset was not committed, counts as unprocessed. For a queue it equals `queue-age max`.",
-  ),
-  timeUntilMetric("consumer-lag", "a given number of messages are unprocessed"),
-];
-
-function messagesLost(): Metric {
+/** Applies to every program that forwards messages asynchronously. */
+export function messagesLost(): Metric {
   const metric = counterMetric(
     "messages-lost",
     "lost",

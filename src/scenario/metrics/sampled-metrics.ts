@@ -1,54 +1,64 @@
+import { assert, countLeading, isDeepEqual, lastOf, valueAt, valuesOf } from "../../base/index.ts";
 import {
-  assert,
-  countLeading,
-  formatPercent,
-  isDeepEqual,
-  lastOf,
-  valueAt,
-  valuesOf,
-} from "../../base/index.ts";
-import { measureNode, type Node, type NodeId, type TrackedGauge } from "../../runtime/index.ts";
+  measureNode,
+  type MeasuredSpan,
+  type Node,
+  type NodeId,
+  type ProgramMetric,
+  type TrackedGauge,
+} from "../../runtime/index.ts";
 import { rightCensored, sampledMetricFields, type Bounds, type Metric, type RunView } from "./metric.ts";
 import { perSecond } from "./operation-metrics.ts";
 import { MIN_OVERDUE_US } from "../../metrics/index.ts";
-import { TRACKED_MEASURES } from "./metric-names.ts";
+import { QUEUED, unitOf } from "./metric-names.ts";
 
-// Metrics for the maximum of a gauge, such as a queue length, and for the time at which it first reaches a threshold.
-// They come from `GaugeTracker`, so they are exact.
-
-/** Defines a metric for the maximum of a gauge at any one node. A gauge in microseconds is reported in milliseconds. */
-export function gaugeMaxMetric(name: string, unit: "" | "ms", description: string): Metric {
-  const measure = TRACKED_MEASURES[name]!;
+/** Implements a metric that is declared in terms of the programs' counters and gauges. */
+export function toMetric(declared: ProgramMetric): Metric {
+  const { name, description } = declared;
+  const fields = { ...sampledMetricFields(name, description), unit: unitOf(declared) };
+  const inUnit = (value: number | null): number | null =>
+    value !== null && fields.unit === "ms" ? value / 1000 : value;
+  if (declared.kind === "derived")
+    return {
+      ...fields,
+      ...(declared.isFraction && { isFraction: true }),
+      compute: (view) => declared.compute(spanOf(view)),
+      note: (view) => declared.note?.(spanOf(view)) ?? "",
+      whyUnknown: (view) => declared.whyUnknown?.(spanOf(view)),
+    };
+  const { measure } = declared;
+  if (declared.kind === "counter")
+    return {
+      ...fields,
+      compute: (view) => inUnit(counterIncrease(view, measure)),
+      whyNone: () => "none of these nodes runs a program that reports it",
+    };
+  if (declared.kind === "max")
+    return {
+      ...fields,
+      description: `${description} Data on the disk of a crashed node still counts. The value is exact, not sampled.`,
+      compute: (view) => inUnit(resultOf(view, measure)),
+      ...(declared.isAge && { bounds: (value, view) => risingAgeBounds(value, view, measure) }),
+    };
   return {
-    ...sampledMetricFields(
-      name,
-      `${description} Data on the disk of a crashed node still counts. The value is exact, not sampled.`,
-    ),
-    unit,
-    compute(view) {
-      const max = resultOf(view, measure);
-      return max !== null && unit === "ms" ? max / 1000 : max;
-    },
-    ...(unit === "ms" && { bounds: (value, view) => risingAgeBounds(value, view, measure) }),
-  };
-}
-
-export function timeUntilMetric(level: string, description: string): Metric {
-  const name = `time-until ${level}`;
-  const measure = TRACKED_MEASURES[name]!;
-  return {
-    ...sampledMetricFields(
-      name,
+    ...fields,
+    description:
       `Time from the start, or from the beginning of the span, until ${description} at some node: \`${name} >= 40\`, or \`<= 5\`; ` +
-        "by default, 1 or more. The value is exact. An upper limit must hold after all events of an instant, and a node that is down never meets it. None if the threshold is never reached.",
-    ),
-    unit: "ms",
+      "by default, 1 or more. The value is exact. An upper limit must hold after all events of an instant, and a node that is down never meets it. None if the threshold is never reached.",
     hasLevel: true,
     compute(view) {
       const timeUs = resultOf(view, measure) ?? Infinity;
-      return timeUs === Infinity ? null : (timeUs - view.fromUs) / 1000;
+      return timeUs === Infinity ? null : inUnit(timeUs - view.fromUs);
     },
     ...rightCensored((view) => (resultOf(view, measure) === null ? undefined : view.untilUs - view.fromUs)),
+  };
+}
+
+function spanOf(view: RunView): MeasuredSpan {
+  return {
+    nodes: view.cluster.nodes.filter(({ id, isReplica }) => isReplica && view.replicas?.has(id) !== false),
+    durationUs: view.untilUs - view.fromUs,
+    increase: (measure, nodes) => counterIncrease(view, measure, nodes && new Set(nodes.map(({ id }) => id))),
   };
 }
 
@@ -113,8 +123,11 @@ function risingAgeBounds(valueMs: number | null, view: RunView, measure: string)
   };
 }
 
-/** The metrics of services. They are computed from samples, and are exact at sample times and at the end of the run. */
-export const serviceMetrics: readonly Metric[] = [
+/**
+ * The metrics of the counters and gauges that clients, the simulator or several kinds of programs report. They are exact
+ * at sample times and at the end of the run.
+ */
+export const sampledMetrics: readonly Metric[] = [
   counterMetric(
     "requests",
     "arrived",
@@ -139,11 +152,6 @@ export const serviceMetrics: readonly Metric[] = [
     },
   },
   counterMetric(
-    "requests-expired",
-    "expired",
-    "Requests that a service dropped because their `queueTimeout` ran out, their propagated deadline passed or their caller canceled them, whether they were queued or had started.",
-  ),
-  counterMetric(
     "requests-rejected",
     "rejected",
     "Requests that a service or a queue rejected because it was full.",
@@ -153,43 +161,6 @@ export const serviceMetrics: readonly Metric[] = [
     "throttled",
     "Requests over the rate limit of a service or a balancer.",
   ),
-  counterMetric(
-    "requests-shed",
-    "shed",
-    "Requests that a service shed from its queue to reduce queueing delay.",
-  ),
-  counterMetric(
-    "requests-served",
-    "served",
-    "Requests that services completed successfully, whether or not the caller was still waiting, including a cas that found another value.",
-  ),
-  counterMetric(
-    "ejections",
-    "ejections",
-    "Times that a balancer took a backend out of rotation because its `healthCheck` failed or `passiveHealthCheck` applied. Each balancer replica and each of the two mechanisms counts separately. Draining is not counted.",
-  ),
-  {
-    ...sampledMetricFields(
-      "cache-hits",
-      "Reads that caches served from memory, with a fresh or a stale value.",
-    ),
-    compute: cacheHits,
-  },
-  counterMetric("cache-misses", "misses", "Reads for which a cache needed the system behind it."),
-  counterMetric(
-    "cache-fetches",
-    "fetched",
-    "Reads that caches sent to the system behind them, ahead of time or for a miss, including retries and hedges.",
-  ),
-  counterMetric("cache-evictions", "evicted", "Cache entries that were evicted to free capacity."),
-  {
-    ...sampledMetricFields("hit-ratio", "The fraction of reads that caches served from memory, 0 to 1."),
-    isFraction: true,
-    compute(view) {
-      const [hits, misses] = [cacheHits(view), counterIncrease(view, "misses")];
-      return hits === null || misses === null || hits + misses === 0 ? null : hits / (hits + misses);
-    },
-  },
   globalCounterMetric("attempts", "attempts", "Requests that clients sent, including retries."),
   {
     ...sampledMetricFields(
@@ -226,119 +197,23 @@ export const serviceMetrics: readonly Metric[] = [
       return fractions.length === 0 ? null : Math.max(...fractions);
     },
   },
-  {
-    ...sampledMetricFields(
-      "utilization",
-      "The mean fraction of slots in use, while their replicas were not down. The slots of a paused replica stay as they were. It is weighted by slot time, so a service with many slots can hide a saturated one with few. It ignores `cores`; see `cpu-utilization`.",
-    ),
-    isFraction: true,
-    compute: (view) => fractionInUse(view, "slot"),
-    note: describeBusierCores,
-    whyUnknown: (view) =>
-      counterIncrease(view, "available-slot-time") === null
-        ? 'it measures the slots of services, and none of these nodes has slots; "queue-length max" shows the requests that wait for a CPU'
-        : whyUnavailable(view, "slot"),
-  },
-  {
-    ...sampledMetricFields(
-      "cpu-utilization",
-      "The mean fraction of the `cores` of services in use, while their replicas were not down. A request uses a core for its `serviceTime`, including the time that `slow-node` with a `factor`, `contention`, `warmUp`, `coldStart` and `pauses` add to it, but not while it waits for a call. A paused replica uses none. Without `cores`, each slot has a core. It is weighted by core time. CPU time per event is not measured: the metric is unknown for nodes with `cpuPerEvent`, and leaves out the `add` of `slow-node`.",
-    ),
-    isFraction: true,
-    compute: (view) => (hasEventCost(view) ? null : fractionInUse(view, "core")),
-    whyUnknown: (view) =>
-      counterIncrease(view, "available-core-time") === null
-        ? "it measures the cores of services, and none of these nodes has cores"
-        : hasEventCost(view)
-          ? "it measures the `serviceTime` of services, but these nodes also spend `cpuPerEvent` time on each event"
-          : whyUnavailable(view, "core"),
-  },
-  {
-    ...sampledMetricFields(
-      "in-flight mean",
-      "The mean number of requests in flight at services: running, queued, waiting for a call, or waiting for a pause to end. A request that waits for the node's `cpuPerEvent` has not entered yet.",
-    ),
-    compute(view) {
-      const inFlightUs = counterIncrease(view, "in-flight-time");
-      return inFlightUs === null || view.untilUs === view.fromUs
-        ? null
-        : inFlightUs / (view.untilUs - view.fromUs);
-    },
-  },
-  counterMetric(
-    "messages-dropped",
-    "dropped",
-    "Messages that queues dropped because they were full or the messages had expired. For streams, see `messages-lost`.",
-  ),
-  gaugeMaxMetric(
-    "dead-letters",
-    "",
-    "The greatest number of dead-lettered messages stored at one queue node.",
-  ),
-  gaugeMaxMetric(
-    "queue-length max",
-    "",
-    "The greatest number of requests or messages that waited at one node of any program, including requests that waited for its CPU or for it to resume from a pause. Requests that have started are not included: those that share `cores` or wait for a bulkhead, a cache's fetch, a disk or a lock. Neither are senders that a full queue holds back, or unpublished changes in an outbox.",
-  ),
-  gaugeMaxMetric(
-    "queue-age max",
-    "ms",
-    "The greatest age of a message in a queue, from when it was stored until it was acknowledged, dropped or dead-lettered. It includes messages that wait for their `deliveryDelay`, for a redelivery or behind their key, and those that are delivered or prefetched but not acknowledged. For a stream it equals `message-age max`.",
-  ),
-  timeUntilMetric("active", "a given number of slots are in use"),
-  timeUntilMetric(
-    "queue-length",
-    "a given number of requests wait for a slot, the CPU or the end of a pause",
-  ),
+  toMetric({
+    name: "queue-length max",
+    kind: "max",
+    measure: QUEUED,
+    description:
+      "The greatest number of requests or messages that waited at one node of any program, including requests that waited for its CPU or for it to resume from a pause. Requests that have started are not included: those that share `cores` or wait for a bulkhead, a cache's fetch, a disk or a lock. Neither are senders that a full queue holds back, or unpublished changes in an outbox.",
+  }),
+  toMetric({
+    name: "time-until queue-length",
+    kind: "time-until",
+    measure: QUEUED,
+    description: "a given number of requests wait for a slot, the CPU or the end of a pause",
+  }),
 ];
 
-function fractionInUse(view: RunView, resource: "slot" | "core", nodeIds = view.replicas): number | null {
-  const available = counterIncrease(view, `available-${resource}-time`, nodeIds);
-  return available === null || available === 0
-    ? null
-    : counterIncrease(view, `busy-${resource}-time`, nodeIds)! / available;
-}
-
-function whyUnavailable(view: RunView, resource: "slot" | "core"): string | undefined {
-  return counterIncrease(view, `available-${resource}-time`) === 0 && view.untilUs > view.fromUs
-    ? "the replicas were down throughout this time span"
-    : undefined;
-}
-
-function hasEventCost({ cluster, replicas }: RunView): boolean {
-  return cluster.nodes.some(
-    ({ id, isReplica, spec }) => isReplica && replicas?.has(id) !== false && spec.costUs !== undefined,
-  );
-}
-
-/**
- * Names the services whose CPU utilization is higher than the fraction of their concurrency slots in use. The
- * `utilization` metric counts only slots, so it understates the load of these services.
- */
-function describeBusierCores(view: RunView): string {
-  const notes = callingTiers(view).flatMap((tier) => {
-    const ids = new Set(Array.from(tier).filter((id) => view.replicas?.has(id) !== false));
-    const cores = fractionInUse(view, "core", ids);
-    if (cores === null || cores <= fractionInUse(view, "slot", ids)!) return [];
-    const { spec, name } = view.cluster.nodes[Array.from(ids)[0]!]!;
-    return `the cores of "${spec.group ?? name}" are ${formatPercent(cores)} busy`;
-  });
-  return notes.length === 0
-    ? ""
-    : `counts concurrency slots only; ${notes.join(", ")}: see "cpu-utilization"`;
-}
-
-function cacheHits(view: RunView): number | null {
-  const fresh = counterIncrease(view, "hits");
-  return fresh === null ? null : fresh + counterIncrease(view, "stale")!;
-}
-
 export function counterMetric(name: string, measure: string, description: string): Metric {
-  return {
-    ...sampledMetricFields(name, description),
-    compute: (view) => counterIncrease(view, measure),
-    whyNone: () => "none of these nodes runs a program that reports it",
-  };
+  return toMetric({ name, kind: "counter", measure, description });
 }
 
 /**

@@ -1,0 +1,61 @@
+import type { Node } from "../node/node.ts";
+
+/**
+ * A named metric that a program adds to scenarios, such as `hit-ratio`. It is computed from the counters and gauges in
+ * `Program.metrics.measures`, and has no value in a run whose nodes lack them.
+ */
+export type ProgramMetric = MetricBase & (CounterMetric | MaxMetric | TimeUntilMetric | DerivedMetric);
+
+interface MetricBase {
+  /** Must be unique. Programs that share a metric list the same object. */
+  readonly name: string;
+  /** The definition, for the reference and for editors. */
+  readonly description: string;
+  /** Whether the metric is a number of unfinished items, which grows without bound under overload. */
+  readonly isBacklog?: true;
+}
+
+/** The increase of a counter, summed over the nodes. */
+interface CounterMetric {
+  readonly kind: "counter";
+  readonly measure: string;
+  /** Set if the measure is in microseconds. The metric is then in milliseconds. */
+  readonly unit?: "ms" | undefined;
+}
+
+/** The exact maximum of a gauge at any one node. */
+interface MaxMetric {
+  readonly kind: "max";
+  readonly measure: string;
+  /** Set if the measure is in microseconds. The metric is then in milliseconds. */
+  readonly unit?: "ms" | undefined;
+  /** Whether the gauge is the age of the oldest unfinished message, which also rises between events. */
+  readonly isAge?: true;
+  /** Whether the gauge accumulates over a run, as a counter does. */
+  readonly isCumulative?: true;
+}
+
+/** The time until a gauge reaches a threshold. The description completes the phrase "Time until …". */
+interface TimeUntilMetric {
+  readonly kind: "time-until";
+  readonly measure: string;
+}
+
+/** A unitless function of several counters. */
+interface DerivedMetric {
+  readonly kind: "derived";
+  readonly isFraction?: true;
+  compute(span: MeasuredSpan): number | null;
+  /** Returns a caveat about the value, or an empty string. */
+  note?(span: MeasuredSpan): string;
+  /** Returns the reason why the metric does not apply or cannot be determined, if any. */
+  whyUnknown?(span: MeasuredSpan): string | undefined;
+}
+
+/** The replicas and the time span that a scenario selects for a metric. */
+export interface MeasuredSpan {
+  readonly nodes: readonly Node[];
+  readonly durationUs: number;
+  /** Returns the increase of a counter, summed over `nodes` (default: all selected), or null if none of them has it. */
+  increase(measure: string, nodes?: readonly Node[]): number | null;
+}

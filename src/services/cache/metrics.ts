@@ -1,0 +1,44 @@
+import type { MeasuredSpan, ProgramMetric } from "../../runtime/index.ts";
+
+export const cacheMetrics: readonly ProgramMetric[] = [
+  {
+    name: "cache-hits",
+    kind: "derived",
+    description: "Reads that caches served from memory, with a fresh or a stale value.",
+    compute: countHits,
+  },
+  {
+    name: "cache-misses",
+    kind: "counter",
+    measure: "misses",
+    description: "Reads for which a cache needed the system behind it.",
+  },
+  {
+    name: "cache-fetches",
+    kind: "counter",
+    measure: "fetched",
+    description:
+      "Reads that caches sent to the system behind them, ahead of time or for a miss, including retries and hedges.",
+  },
+  {
+    name: "cache-evictions",
+    kind: "counter",
+    measure: "evicted",
+    description: "Cache entries that were evicted to free capacity.",
+  },
+  {
+    name: "hit-ratio",
+    kind: "derived",
+    isFraction: true,
+    description: "The fraction of reads that caches served from memory, 0 to 1.",
+    compute(span) {
+      const [hits, misses] = [countHits(span), span.increase("misses")];
+      return hits === null || misses === null || hits + misses === 0 ? null : hits / (hits + misses);
+    },
+  },
+];
+
+function countHits(span: MeasuredSpan): number | null {
+  const fresh = span.increase("hits");
+  return fresh === null ? null : fresh + span.increase("stale")!;
+}

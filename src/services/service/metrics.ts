@@ -1,0 +1,103 @@
+import { formatPercent } from "../../base/index.ts";
+import type { MeasuredSpan, ProgramMetric } from "../../runtime/index.ts";
+
+export const serviceMetrics: readonly ProgramMetric[] = [
+  {
+    name: "requests-expired",
+    kind: "counter",
+    measure: "expired",
+    description:
+      "Requests that a service dropped because their `queueTimeout` ran out, their propagated deadline passed or their caller canceled them, whether they were queued or had started.",
+  },
+  {
+    name: "requests-shed",
+    kind: "counter",
+    measure: "shed",
+    description: "Requests that a service shed from its queue to reduce queueing delay.",
+  },
+  {
+    name: "requests-served",
+    kind: "counter",
+    measure: "served",
+    description:
+      "Requests that services completed successfully, whether or not the caller was still waiting, including a cas that found another value.",
+  },
+  {
+    name: "utilization",
+    kind: "derived",
+    isFraction: true,
+    description:
+      "The mean fraction of slots in use, while their replicas were not down. The slots of a paused replica stay as they were. It is weighted by slot time, so a service with many slots can hide a saturated one with few. It ignores `cores`; see `cpu-utilization`.",
+    compute: (span) => fractionInUse(span, "slot"),
+    note: describeBusierCores,
+    whyUnknown: (span) =>
+      span.increase("available-slot-time") === null
+        ? 'it measures the slots of services, and none of these nodes has slots; "queue-length max" shows the requests that wait for a CPU'
+        : whyUnavailable(span, "slot"),
+  },
+  {
+    name: "cpu-utilization",
+    kind: "derived",
+    isFraction: true,
+    description:
+      "The mean fraction of the `cores` of services in use, while their replicas were not down. A request uses a core for its `serviceTime`, including the time that `slow-node` with a `factor`, `contention`, `warmUp`, `coldStart` and `pauses` add to it, but not while it waits for a call. A paused replica uses none. Without `cores`, each slot has a core. It is weighted by core time. CPU time per event is not measured: the metric is unknown for nodes with `cpuPerEvent`, and leaves out the `add` of `slow-node`.",
+    compute: (span) => (hasEventCost(span) ? null : fractionInUse(span, "core")),
+    whyUnknown: (span) =>
+      span.increase("available-core-time") === null
+        ? "it measures the cores of services, and none of these nodes has cores"
+        : hasEventCost(span)
+          ? "it measures the `serviceTime` of services, but these nodes also spend `cpuPerEvent` time on each event"
+          : whyUnavailable(span, "core"),
+  },
+  {
+    name: "in-flight mean",
+    kind: "derived",
+    isBacklog: true,
+    description:
+      "The mean number of requests in flight at services: running, queued, waiting for a call, or waiting for a pause to end. A request that waits for the node's `cpuPerEvent` has not entered yet.",
+    compute(span) {
+      const inFlightUs = span.increase("in-flight-time");
+      return inFlightUs === null || span.durationUs === 0 ? null : inFlightUs / span.durationUs;
+    },
+  },
+  {
+    name: "time-until active",
+    kind: "time-until",
+    measure: "active",
+    description: "a given number of slots are in use",
+  },
+];
+
+function fractionInUse(span: MeasuredSpan, resource: "slot" | "core", nodes = span.nodes): number | null {
+  const available = span.increase(`available-${resource}-time`, nodes);
+  return available === null || available === 0
+    ? null
+    : span.increase(`busy-${resource}-time`, nodes)! / available;
+}
+
+function whyUnavailable(span: MeasuredSpan, resource: "slot" | "core"): string | undefined {
+  return span.increase(`available-${resource}-time`) === 0 && span.durationUs > 0
+    ? "the replicas were down throughout this time span"
+    : undefined;
+}
+
+function hasEventCost({ nodes }: MeasuredSpan): boolean {
+  return nodes.some(({ spec }) => spec.costUs !== undefined);
+}
+
+/**
+ * Names the services whose CPU utilization is higher than the fraction of their concurrency slots in use. The
+ * `utilization` metric counts only slots, so it understates the load of these services.
+ */
+function describeBusierCores(span: MeasuredSpan): string {
+  const systems = new Set(span.nodes.map(({ spec }) => spec.group));
+  const notes = Array.from(systems).flatMap((system) => {
+    const nodes = span.nodes.filter(({ spec }) => spec.group === system);
+    const cores = fractionInUse(span, "core", nodes);
+    if (cores === null || cores <= fractionInUse(span, "slot", nodes)!) return [];
+    return `the cores of "${system ?? nodes[0]!.name}" are ${formatPercent(cores)} busy`;
+  });
+  return notes.length === 0
+    ? ""
+    : `counts concurrency slots only; ${notes.join(", ")}: see "cpu-utilization"`;
+}

@@ -1,0 +1,26 @@
+import type { ProgramMetric } from "../../runtime/index.ts";
+import { brokerMetrics } from "../broker-metrics.ts";
+
+export const streamMetrics: readonly ProgramMetric[] = [
+  ...brokerMetrics,
+  {
+    name: "rebalances",
+    kind: "counter",
+    measure: "rebalances",
+    description: "Times that consumers joined or left a group.",
+  },
+  {
+    name: "consumer-lag max",
+    kind: "max",
+    measure: "consumer-lag",
+    isBacklog: true,
+    description:
+      "The greatest consumer lag of a group: the retained messages from the first unprocessed one of each partition on. With `maxPollRecords` above 1, this can include processed messages.",
+  },
+  {
+    name: "time-until consumer-lag",
+    kind: "time-until",
+    measure: "consumer-lag",
+    description: "a given number of messages are unprocessed",
+  },
+];
