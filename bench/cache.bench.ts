@@ -25,12 +25,12 @@ const speeds = await measure(
 const fastest = Math.max(...Object.keys(peers).map((name) => speeds[name]!.perSecond));
 for (const policy of POLICY_NAMES) {
   const hasTarget = policy === "lru" || policy === "sieve";
-  const beside = Object.keys(peers).map((name) => ({
+  const comparison = Object.keys(peers).map((name) => ({
     name,
     speed: speeds[name]!,
     atLeast: hasTarget && speeds[name]!.perSecond === fastest ? 2 : undefined,
   }));
-  reportSpeed(`cache replay, ${policy}`, "requests/s", speeds[policy]!, undefined, beside);
+  reportSpeed(`cache replay, ${policy}`, "requests/s", speeds[policy]!, undefined, comparison);
 }
 
 for (const policy of ["lru", "sieve"] as const) {

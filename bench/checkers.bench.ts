@@ -74,7 +74,7 @@ reportSeconds("checker: 102 etcd-like histories of 84 operations", speeds.etcd, 
 reportSeconds("checker: kv, 1,700 operations of 50 clients", speeds.kv, 0.2);
 reportSeconds("checker: register, 100,000 operations, unique writes", speeds.register, 1);
 reportSeconds("levels: kv, 10,000 operations of 10 clients, all", speeds.all, 5);
-reportSeconds("levels: the same, each without what others tell", speeds.alone, 5);
+reportSeconds("levels: the same, each checked independently", speeds.alone, 5);
 reportSeconds("levels: the same with stale reads, all, with witnesses", speeds.stale, 5);
 if (labeled.length > 0)
   reportSeconds(`checker: ${labeled.length} labeled histories, to linearizability`, speeds.labeled, 0.3);
@@ -96,7 +96,7 @@ function reportMany(): void {
   const { decide: _, narrow: __, ...plain } = models["register"]!;
   const few = manyOperations("register", { ...registers, operations: 10_000 });
   const plainSeconds = secondsOf(() => checkLinearizable(few, plain));
-  const beside = `10,000 to linearizability by search alone: ${formatFigure(plainSeconds)} s`;
+  const comparison = `10,000 to linearizability by search alone: ${formatFigure(plainSeconds)} s`;
   for (const [what, kind, shape] of [
     ["levels: register, 1,000,000 operations, all", "register", registers],
     ["levels: the same with stale reads", "register", { ...registers, staleEvery: 100 }],
@@ -110,7 +110,7 @@ function reportMany(): void {
       const { verdict } = checkLevels(operations, models[kind]!, "all").results["linearizable"]!;
       if (verdict !== expected) throw new Error(`${what}: ${verdict}`);
     });
-    reportFigure({ what, value, unit: "s", atMost: 30, beside });
+    reportFigure({ what, value, unit: "s", atMost: 30, comparison });
   }
 }
 
@@ -141,8 +141,8 @@ async function reportGrowth(): Promise<void> {
     ["staleness: 40,000 writes and a lagging reader", grown.lagging, grown.laggingTenth, 0.2],
   ] as const;
   for (const [what, large, small, atMost] of rows) {
-    const beside = `a tenth: ${formatFigure(1 / small.perSecond)} s`;
-    reportFigure({ what, value: 1 / large.perSecond, unit: "s", atMost, beside });
+    const comparison = `a tenth: ${formatFigure(1 / small.perSecond)} s`;
+    reportFigure({ what, value: 1 / large.perSecond, unit: "s", atMost, comparison });
   }
 }
 

@@ -86,7 +86,7 @@ reportFigure({
   unit: "%",
   atLeast: 93,
   atMost: 97,
-  beside: summaries.join("; "),
+  comparison: summaries.join("; "),
 });
 
 reportFigure({

@@ -43,13 +43,13 @@ async function reportFindRate(): Promise<void> {
     if (!isFound) missed.push(name);
   }
   reportFigure({
-    what: "known-bad programs whose mistake lightcone fuzz finds within 60 s",
+    what: "known-bad programs whose bug lightcone fuzz finds within 60 s",
     value: names.length - missed.length,
     unit: `of ${names.length}`,
     atLeast: names.length,
-    beside: missed.join(", "),
+    comparison: missed.join(", "),
   });
-  reportTimes("time until the mistake is found, two cores", times, { median: 5_000 });
+  reportTimes("time until the bug is found, two cores", times, { median: 5_000 });
 }
 
 /** Returns whether fuzzing finds the bug. A failure counts only if the fixed program passes the same trial. */

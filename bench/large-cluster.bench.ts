@@ -57,6 +57,6 @@ if (!isServing) {
     value: ((cpuMs() - from) / runMs) * 100,
     unit: "%",
     atMost: 1,
-    beside: `${queue.count} pending events at the end`,
+    comparison: `${queue.count} pending events at the end`,
   });
 }

@@ -53,7 +53,7 @@ async function reportLongest(browser: Browser, page: Page, what: string, work: S
     value: longest.cpuMs,
     unit: "ms",
     atMost: MAX_TASK_MS,
-    beside: longest.cpuMs > MAX_TASK_MS ? formatBreakdown(longest) : `${tasks.length} tasks`,
+    comparison: longest.cpuMs > MAX_TASK_MS ? formatBreakdown(longest) : `${tasks.length} tasks`,
   });
 }
 

@@ -25,7 +25,7 @@ reportFigure({
   value: (many - few) / 1e6,
   unit: "MB more",
   atMost: 1,
-  beside: `${(few / 1e6).toFixed(2)} MB, then ${(many / 1e6).toFixed(2)} MB`,
+  comparison: `${(few / 1e6).toFixed(2)} MB, then ${(many / 1e6).toFixed(2)} MB`,
 });
 
 /** Runs a scenario with checkpoints, as a session does. */
@@ -43,5 +43,5 @@ reportFigure({
   value: manyKeys / fewKeys,
   unit: "times",
   atMost: 1.5,
-  beside: `${(fewKeys / 1e6).toFixed(0)} MB, then ${(manyKeys / 1e6).toFixed(0)} MB`,
+  comparison: `${(fewKeys / 1e6).toFixed(0)} MB, then ${(manyKeys / 1e6).toFixed(0)} MB`,
 });

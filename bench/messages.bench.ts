@@ -48,11 +48,11 @@ for (let round = 0; round < 4; round++)
 const calls = best.get("calls")!;
 for (const name of ["a queue", "a consumer group"])
   reportFigure({
-    what: `messages through ${name}, beside calls of the same workers through a balancer`,
+    what: `messages through ${name}, compared with calls of the same workers through a balancer`,
     value: best.get(name)! / calls,
     unit: "×",
     atLeast: 0.5,
-    beside: `${Math.round(best.get(name)! / 1000)}k messages a second, ${Math.round(calls / 1000)}k calls`,
+    comparison: `${Math.round(best.get(name)! / 1000)}k messages/s, ${Math.round(calls / 1000)}k calls`,
   });
 
 const short = measure(systems["a queue"], updates).peakMb;
@@ -62,5 +62,5 @@ reportFigure({
   value: long / short,
   unit: "×",
   atMost: 1.3,
-  beside: `${Math.round(short)} MB, then ${Math.round(long)} MB`,
+  comparison: `${Math.round(short)} MB, then ${Math.round(long)} MB`,
 });

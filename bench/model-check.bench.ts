@@ -47,8 +47,8 @@ for (let run = -1; run < runs; run++) {
 }
 const peers = spin === undefined ? [] : [{ name: "spin", speed: speedOf(states, theirs), atLeast: 0.7 }];
 reportSpeed(name, "states/s", speedOf(states, ours), 200_000, peers);
-const beside = spin === undefined ? "" : `spin ${Math.round(spinBytes)}`;
-reportFigure({ what: "the same, memory", value: bytes, unit: "bytes a state", atMost: 250, beside });
+const comparison = spin === undefined ? "" : `spin ${Math.round(spinBytes)}`;
+reportFigure({ what: "the same, memory", value: bytes, unit: "bytes per state", atMost: 250, comparison });
 if (spin === undefined) reportMissing("spin on the same model", "spin or gcc is not installed");
 spin?.remove();
 

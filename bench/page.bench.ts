@@ -50,10 +50,10 @@ async function measure(built: BuiltApp): Promise<void> {
   await measureSteps(page, million);
   await measureEdit(page, million);
   reportFigure({
-    what: "page's heap a million events, beside the worker's",
+    what: "page heap per million events, compared with the worker heap",
     value: pageHeap / events,
     unit: "MB",
-    beside: `worker ${formatFigure(workers / events)} MB a million`,
+    comparison: `worker ${formatFigure(workers / events)} MB per million`,
   });
 }
 
@@ -92,7 +92,7 @@ async function measureFirstLoad({ browser, url, folder, workerFile }: BuiltApp):
     value: kinds.reduce((sum, bytes) => sum + bytes, 0) / 1_000,
     unit: "kB",
     atMost: 350,
-    beside: Array.from(sizes, ([kind, bytes]) => `${kind} ${formatFigure(bytes / 1_000)}`).join(", "),
+    comparison: Array.from(sizes, ([kind, bytes]) => `${kind} ${formatFigure(bytes / 1_000)}`).join(", "),
   });
 }
 

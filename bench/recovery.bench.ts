@@ -30,7 +30,7 @@ reportFigure({
   value: percentile(ratios, 0.5),
   spread: [percentile(ratios, 0.25), percentile(ratios, 0.75)],
   unit: "×",
-  beside: `in total ${formatFigure(total("ms") / total("plainMs"))} ×; at most ${formatFigure(worst.ratio)} × (${worst.file})`,
+  comparison: `in total ${formatFigure(total("ms") / total("plainMs"))} ×; at most ${formatFigure(worst.ratio)} × (${worst.file})`,
 });
 reportFigure({
   what: "the same, most CPU time added to a run",

@@ -41,14 +41,14 @@ reportFigure({
   value: first.seconds,
   unit: "s",
   atMost: isQuick ? 2 : 5,
-  beside: `again ${counted.seconds.toFixed(1)} s; recorded in full ${full.seconds.toFixed(1)} s`,
+  comparison: `again ${counted.seconds.toFixed(1)} s; recorded in full ${full.seconds.toFixed(1)} s`,
 });
 reportFigure({
   what: "the same: memory of the whole process",
   value: first.peakMb,
   unit: "MB",
   atMost: 150,
-  beside: `ten times as many requests ${long.peakMb.toFixed(0)} MB; recorded in full ${full.peakMb.toFixed(0)} MB`,
+  comparison: `ten times as many requests ${long.peakMb.toFixed(0)} MB; recorded in full ${full.peakMb.toFixed(0)} MB`,
 });
 
 if (!isQuick) {
@@ -57,6 +57,6 @@ if (!isQuick) {
     what: "a million requests to five systems, with an election and a failover",
     value: systems.seconds,
     unit: "s",
-    beside: `memory of the whole process ${systems.peakMb.toFixed(0)} MB`,
+    comparison: `memory of the whole process ${systems.peakMb.toFixed(0)} MB`,
   });
 }

@@ -11,7 +11,7 @@ export interface Row {
   readonly ours: string;
   readonly target: string;
   /** Comparisons with peers and baselines measured in the same run. */
-  readonly beside: string;
+  readonly comparison: string;
   readonly met: boolean | undefined;
 }
 
@@ -30,9 +30,9 @@ interface Figure {
   readonly unit: string;
   readonly atLeast?: number | undefined;
   readonly atMost?: number;
-  readonly beside?: string;
-  /** Whether the comparisons in `beside` meet their targets. */
-  readonly besideMet?: boolean;
+  readonly comparison?: string;
+  /** Whether the comparisons in `comparison` meet their targets. */
+  readonly comparisonMet?: boolean;
 }
 
 /** Reports a speed in units per second. */
@@ -50,8 +50,8 @@ export function reportSpeed(
     spread: [speed.slow, speed.fast],
     unit,
     ...(atLeast === undefined ? {} : { atLeast }),
-    beside: ratios.map(formatPeer).join("; "),
-    besideMet: ratios.every(({ ratio, atLeast: wanted = 0 }) => ratio >= wanted),
+    comparison: ratios.map(formatPeer).join("; "),
+    comparisonMet: ratios.every(({ ratio, atLeast: wanted = 0 }) => ratio >= wanted),
   });
 }
 
@@ -91,8 +91,8 @@ export function reportTimes(
     spread: [quantile(times, 0.25), quantile(times, 0.75)],
     unit: "ms",
     ...(median === undefined ? {} : { atMost: median }),
-    beside: `p99 ${formatFigure(slowest)} ms${p99 === undefined ? "" : ` (want ≤ ${p99})`}, ${times.length} times`,
-    besideMet: slowest <= (p99 ?? Infinity),
+    comparison: `p99 ${formatFigure(slowest)} ms${p99 === undefined ? "" : ` (want ≤ ${p99})`}, ${times.length} times`,
+    comparisonMet: slowest <= (p99 ?? Infinity),
   });
 }
 
@@ -103,25 +103,25 @@ function quantile(values: readonly number[], fraction: number): number {
 
 /** Sends a row to the benchmark runner, or prints it when running standalone. */
 export function reportFigure(figure: Figure): void {
-  const { what, value, spread, unit, atLeast, atMost, beside = "", besideMet = true } = figure;
+  const { what, value, spread, unit, atLeast, atMost, comparison = "", comparisonMet = true } = figure;
   const limits = [
     ...(atLeast === undefined ? [] : [`≥ ${formatFigure(atLeast)}`]),
     ...(atMost === undefined ? [] : [`≤ ${formatFigure(atMost)}`]),
   ];
-  const isMet = value >= (atLeast ?? -Infinity) && value <= (atMost ?? Infinity) && besideMet;
+  const isMet = value >= (atLeast ?? -Infinity) && value <= (atMost ?? Infinity) && comparisonMet;
   const quartiles = spread === undefined ? "" : ` (${formatFigure(spread[0])} – ${formatFigure(spread[1])})`;
   report({
     what,
     ours: `${formatFigure(value)} ${unit}${quartiles}`,
     target: limits.join(", "),
-    beside,
-    met: limits.length > 0 || beside.includes("want") ? isMet : undefined,
+    comparison,
+    met: limits.length > 0 || comparison.includes("want") ? isMet : undefined,
   });
 }
 
 /** Reports that a benchmark was skipped, with the reason. */
 export function reportMissing(what: string, why: string): void {
-  report({ what, ours: "–", target: "", beside: why, met: undefined });
+  report({ what, ours: "–", target: "", comparison: why, met: undefined });
 }
 
 function report(row: Row): void {

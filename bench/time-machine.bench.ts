@@ -27,7 +27,7 @@ async function measure(built: BuiltApp): Promise<void> {
   const ofSystems = `in ${(many / 1e6).toFixed(2)}M events of three systems`;
   const limits = { seek: { median: 40, p99: 100 }, edit: { median: 100 } };
   reportTimes(
-    `seek to a random moment ${ofSystems}`,
+    `seek to a random time ${ofSystems}`,
     await call<number[]>("seek", isQuick ? 100 : 1000),
     limits.seek,
   );
@@ -37,7 +37,7 @@ async function measure(built: BuiltApp): Promise<void> {
   const { workers } = await heapsOf(page);
   const run = `in a run of ${(events / 1e6).toFixed(2)}M events`;
   const seeks = await call<number[]>("seek", isQuick ? 100 : 1000);
-  reportTimes(`seek to a random moment ${run}`, seeks, limits.seek);
+  reportTimes(`seek to a random time ${run}`, seeks, limits.seek);
   reportTimes(`step back one event ${run}`, await call<number[]>("stepBack", isQuick ? 50 : 300));
   reportTimes(
     `edit → frame, in the middle ${run}`,

@@ -78,13 +78,13 @@ function reportShapes(): void {
   }
   reportTimes(`snapshot isolation: ${times.length} histories without a clock`, times, { median: 2000 });
   reportFigure({
-    what: "answered, of the same",
+    what: "decided, of the same",
     value: times.length - open.length,
     unit: `of ${times.length}`,
     atLeast: times.length,
-    beside: `${invalid} invalid; plain search, ${isQuick ? 1 : NAIVE_SEARCH_SECONDS} s each: ${plain} of the ${WORKLOADS.length} correct ones`,
+    comparison: `${invalid} invalid; plain search, ${isQuick ? 1 : NAIVE_SEARCH_SECONDS} s each: ${plain} of the ${WORKLOADS.length} correct ones`,
   });
-  for (const one of open) console.log(`not answered: ${one}`);
+  for (const one of open) console.log(`undecided: ${one}`);
 }
 
 function naiveSearchFinishes(operations: readonly Operation[]): boolean {

@@ -68,7 +68,7 @@ export function findFormerFile(file, commit) {
 export const measureCpuTime = {
   name: "lightcone:measure-cpu-time",
   transform: {
-    filter: { id: /\/bench\/(measure|(checkers|crowd|large-cluster|transactions)\.bench)\.ts$/ },
+    filter: { id: /\/bench\/(measure|(checkers|large-cluster|transactions)\.bench)\.ts$/ },
     handler: (code) =>
       code.replaceAll(
         "performance.now()",

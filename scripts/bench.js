@@ -129,8 +129,8 @@ async function run(root, file) {
 }
 
 function printRows(rows, comparison) {
-  for (const [index, { what, ours, target, beside, met }] of rows.entries()) {
-    printLine(met === undefined ? "" : met ? "✓" : "✗", what, ours, target, beside);
+  for (const [index, { what, ours, target, comparison: peers, met }] of rows.entries()) {
+    printLine(met === undefined ? "" : met ? "✓" : "✗", what, ours, target, peers);
     if (comparison !== undefined) printLine("", `  ${comparison.lines[index]}`);
   }
   for (const { what, ours } of comparison?.unmatched ?? [])

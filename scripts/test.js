@@ -47,18 +47,18 @@ if ((await run("setup", "node", ["scripts/setup.js", ...wanted], "inherit")) !==
   process.exit(1);
 }
 
-const asked = Object.entries(steps).filter(([name]) => wanted.length === 0 || wanted.includes(name));
+const selected = Object.entries(steps).filter(([name]) => wanted.length === 0 || wanted.includes(name));
 const results = new Map();
 // The static checks mostly use one core each. Browser tests are partly idle, so they run in parallel with the CPU-bound
 // tests.
 const [isBuilt] = await Promise.all([wanted.length === 0 && buildOnce(), ...runChecks()]);
-const beside = asked.length > 1 ? "pipe" : "inherit";
-const inPackage = () => runTests(["package"], beside);
-await Promise.all([runTests(computing), runTests(["browser"], beside), isBuilt && inPackage()]);
+const stdio = selected.length > 1 ? "pipe" : "inherit";
+const inPackage = () => runTests(["package"], stdio);
+await Promise.all([runTests(computing), runTests(["browser"], stdio), isBuilt && inPackage()]);
 // Without a prebuilt app, the package tests rebuild it, which would replace files that the other tests use.
 if (!isBuilt) await inPackage();
 
-const inOrder = asked.map(([name]) => ({ name, ...results.get(name) }));
+const inOrder = selected.map(([name]) => ({ name, ...results.get(name) }));
 const sum = (key) => inOrder.reduce((count, result) => count + result[key], 0);
 const total = {
   passed: sum("passed"),
@@ -106,7 +106,7 @@ function formatCounts({ passed, failed, skips, deferred }) {
 }
 
 function runChecks() {
-  return asked.filter(([, step]) => step !== "vitest").map(([name, step]) => runCheck(name, step));
+  return selected.filter(([, step]) => step !== "vitest").map(([name, step]) => runCheck(name, step));
 }
 
 /**
@@ -143,7 +143,7 @@ function secondsSince(start) {
  * file that fails to load, an unexplained nonzero exit code, and a project without tests each count as one failure.
  */
 async function runTests(names, output = "inherit") {
-  const projects = names.filter((name) => asked.some(([one]) => one === name));
+  const projects = names.filter((name) => selected.some(([one]) => one === name));
   if (projects.length === 0) return;
   // The prefix avoids the name "package.json", which Node would treat as the manifest for the modules in that
   // directory.

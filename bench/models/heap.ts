@@ -44,11 +44,11 @@ function sendTo(session: CDPSession, sessionId: string, method: Method): Promise
   const id = nextId++;
   return new Promise((resolve, reject) => {
     const onMessage = (event: { sessionId: string; message: string }): void => {
-      const answer = JSON.parse(event.message) as { id: number; result?: unknown; error?: unknown };
-      if (event.sessionId !== sessionId || answer.id !== id) return;
+      const response = JSON.parse(event.message) as { id: number; result?: unknown; error?: unknown };
+      if (event.sessionId !== sessionId || response.id !== id) return;
       session.off("Target.receivedMessageFromTarget", onMessage);
-      if (answer.error === undefined) resolve(answer.result);
-      else reject(new Error(`${method}: ${JSON.stringify(answer.error)}`));
+      if (response.error === undefined) resolve(response.result);
+      else reject(new Error(`${method}: ${JSON.stringify(response.error)}`));
     };
     session.on("Target.receivedMessageFromTarget", onMessage);
     session

@@ -43,7 +43,7 @@ class NaiveSearch {
   readonly #sessions: readonly (readonly Transaction[])[];
   readonly #shouldStop: () => boolean;
   /** Number of snapshots and commits executed so far in each session. */
-  readonly #places: number[];
+  readonly #positions: number[];
   readonly #held = new Map<Value, Value>();
   readonly #writing = new Set<Value>();
   readonly #failed = new Set<string>();
@@ -51,7 +51,7 @@ class NaiveSearch {
   constructor(sessions: readonly (readonly Transaction[])[], shouldStop: () => boolean) {
     this.#sessions = sessions;
     this.#shouldStop = shouldStop;
-    this.#places = sessions.map(() => 0);
+    this.#positions = sessions.map(() => 0);
   }
 
   run(): boolean | undefined {
@@ -66,7 +66,7 @@ class NaiveSearch {
         frames.pop()!.takeBack();
         continue;
       }
-      const takeBack = this.#goOn(frame.next++);
+      const takeBack = this.#advance(frame.next++);
       if (takeBack === undefined) continue;
       if (this.#failed.has(this.#state())) takeBack();
       else frames.push({ next: 0, takeBack });
@@ -75,14 +75,14 @@ class NaiveSearch {
   }
 
   #state(): string {
-    return `${this.#places.join()} ${JSON.stringify([...this.#held.values()])}`;
+    return `${this.#positions.join()} ${JSON.stringify([...this.#held.values()])}`;
   }
 
   /**
    * Executes a session's next snapshot or commit. Returns an undo function, or undefined if the step is not enabled.
    */
-  #goOn(session: number): (() => void) | undefined {
-    const position = this.#places[session]!;
+  #advance(session: number): (() => void) | undefined {
+    const position = this.#positions[session]!;
     const transaction = this.#sessions[session]![position >> 1];
     if (transaction === undefined) return undefined;
     const { reads, writes } = transaction;
@@ -93,9 +93,9 @@ class NaiveSearch {
     for (const [key, value] of reads) if ((this.#held.get(key) ?? null) !== value) return undefined;
     if (written.some((key) => this.#writing.has(key))) return undefined;
     for (const key of written) this.#writing.add(key);
-    this.#places[session]!++;
+    this.#positions[session]!++;
     return () => {
-      this.#places[session]!--;
+      this.#positions[session]!--;
       for (const key of written) this.#writing.delete(key);
     };
   }
@@ -106,9 +106,9 @@ class NaiveSearch {
       this.#held.set(key, value);
       this.#writing.delete(key);
     }
-    this.#places[session]!++;
+    this.#positions[session]!++;
     return () => {
-      this.#places[session]!--;
+      this.#positions[session]!--;
       for (const [key, value] of before) {
         this.#held.set(key, value);
         this.#writing.add(key);

@@ -1,5 +1,5 @@
 lightcone: 2
-title: A million requests beside an election
+title: A million requests during an election
 concept: overload
 summary: A store of Raft, a Redis pair with its Sentinels, two services, and a million requests in 95 s.
 services:

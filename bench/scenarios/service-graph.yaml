@@ -1,5 +1,5 @@
 lightcone: 2
-title: A thousand requests a second through a balancer and ten replicas to a store
+title: A thousand requests per second through a balancer and ten replicas to a store
 concept: overload
 services:
   gateway: { program: load-balancer, calls: orders, algorithm: least-connections }

@@ -16,8 +16,8 @@ export interface BudgetExceeded {
 }
 
 /** A resumable computation that reports its step count and memory use. */
-export interface Interruptible<Answer extends string> {
-  run(steps: number): Answer | "running";
+export interface Interruptible<Outcome extends string> {
+  run(steps: number): Outcome | "running";
   readonly steps: number;
   readonly bytes: number;
 }
@@ -45,7 +45,7 @@ export class Budget {
    * Runs `work` for at most `steps` steps. Returns `running` if the work is unfinished, either because it used those
    * steps or because the budget is exhausted. Check `exceeded` to distinguish the two cases.
    */
-  run<Answer extends string>(work: Interruptible<Answer>, steps: number): Answer | "running" {
+  run<Outcome extends string>(work: Interruptible<Outcome>, steps: number): Outcome | "running" {
     const end = work.steps + steps;
     for (;;) {
       const stepsBefore = work.steps;
@@ -62,7 +62,7 @@ export class Budget {
   }
 
   /** Runs `work` until it finishes or the budget is exhausted. */
-  finish<Answer extends string>(work: Interruptible<Answer>): Answer | "running" {
+  finish<Outcome extends string>(work: Interruptible<Outcome>): Outcome | "running" {
     return this.run(work, Infinity);
   }
 

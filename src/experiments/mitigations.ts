@@ -65,10 +65,10 @@ export interface MitigationRun {
  *   have the same services and clients. Its request rate is then set to that of `source`.
  */
 export function findMitigations(source: SweepSource, next?: SweepSource): MitigationSet | undefined {
-  const asked = parseCombination(source, []);
+  const parsed = parseCombination(source, []);
   // The overrides in `source.set` may be invalid for this scenario. In that case, offer no mitigations.
-  if (!asked.ok) return undefined;
-  const scenario = asked.value;
+  if (!parsed.ok) return undefined;
+  const scenario = parsed.value;
   const load = variedLoad(scenario);
   if (!load.ok) return undefined;
   const common = { seed: scenario.seed, load: load.value.load };

@@ -1,5 +1,5 @@
 /** Library functions that run a scenario many times. All runs execute on the calling thread. */
-import { err, InvalidInputError } from "../base/index.ts";
+import { err } from "../base/index.ts";
 import * as z from "zod";
 import {
   asThresholdErrors,
@@ -37,14 +37,7 @@ import {
   type Variations,
 } from "../experiments/index.ts";
 import { withRegistry } from "../scenario/index.ts";
-import {
-  invalid,
-  parseOptions,
-  settingSchema,
-  unwrap,
-  withOptionNames,
-  type SettingValue,
-} from "./options.ts";
+import { invalid, parseOptions, settingSchema, unwrap, type SettingValue } from "./options.ts";
 import {
   checkSettings,
   scenarioShape,
@@ -286,8 +279,6 @@ export function runInline<Job, Output>(
     signal,
     onResults,
     onProgress: (progress) => onProgress?.(progress),
-  }).catch((error: unknown) => {
-    throw error instanceof InvalidInputError ? withOptionNames(error.errors) : error;
   });
 }
 

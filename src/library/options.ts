@@ -48,16 +48,7 @@ export function invalid(name: string, problem: string): InvalidInputError {
 /** Returns the value of an engine result, or throws its errors. */
 export function unwrap<T>(result: Result<T, readonly InputError[]>): T {
   if (result.ok) return result.value;
-  throw withOptionNames(result.error);
-}
-
-/** Converts CLI flag names in errors to option names, such as `--max-runs` to `maxRuns`. */
-export function withOptionNames(errors: readonly InputError[]): InvalidInputError {
-  const toOption = (flag: string): string =>
-    flag.slice(2).replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
-  return new InvalidInputError(
-    errors.map((error) => ({ ...error, file: error.file.replace(/^--[\w-]+/, toOption) })),
-  );
+  throw new InvalidInputError(result.error);
 }
 
 export function at(file: string): Pick<InputError, "file" | "line" | "column"> {

@@ -17,6 +17,7 @@ import {
   type ProgramRegistry,
   type Scenario,
 } from "../scenario/index.ts";
+import { toLibraryError } from "./errors.ts";
 import { at, invalid, settingSchema, unwrap, type SettingValue } from "./options.ts";
 
 /** The name of a bundled scenario (`"overload/retry-storm"`), YAML as text or UTF-8 bytes, or the equivalent plain object. */
@@ -77,7 +78,8 @@ export async function withScenario<T>(
       await new Promise((resolve) => setTimeout(resolve));
       pauseAtMs = performance.now() + TIME_SLICE_MS;
     }
-  } catch (error) {
+  } catch (thrown) {
+    const error = toLibraryError(thrown, file);
     if (!(error instanceof InvalidInputError && isPlainObject(input))) throw error;
     throw new InvalidInputError(error.errors.map((one) => withPropertyPath(one, text)));
   }
@@ -99,7 +101,7 @@ export function parseSource(source: SweepSource, later: LaterSettings = {}): Sce
  */
 export function checkSettings(source: SweepSource, later: LaterSettings): void {
   const conflicts = findSettingConflicts(source, later);
-  if (conflicts.length > 0) unwrap({ ok: false, error: conflicts });
+  if (conflicts.length > 0) throw new InvalidInputError(conflicts);
 }
 
 /**

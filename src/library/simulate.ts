@@ -17,6 +17,7 @@ import {
   type UntriggeredSetting,
 } from "../scenario/index.ts";
 import { EXPORT_FORMATS, exportFactsOf, exportParts, type ExportFormat } from "../session/index.ts";
+import { toLibraryError } from "./errors.ts";
 import { invalid, parseOptions, seedSchema } from "./options.ts";
 import {
   parseSource,
@@ -122,8 +123,15 @@ export async function createSimulation(
   });
   const { cluster } = run;
   let outcome: Advance = "running";
+  const callEngine = <T>(action: () => T): T => {
+    try {
+      return withRegistry(parsed.programs, action);
+    } catch (error) {
+      throw toLibraryError(error, run.scenario.file);
+    }
+  };
   const advance = (limits: AdvanceLimits): void => {
-    if (outcome === "running") outcome = withRegistry(parsed.programs, () => run.advance(limits));
+    if (outcome === "running") outcome = callEngine(() => run.advance(limits));
   };
   return {
     get nowUs() {
@@ -142,7 +150,7 @@ export async function createSimulation(
         ...(state === undefined ? {} : program.replication?.roleOf?.(state)),
         state: clone(state),
       })),
-    result: () => withRegistry(parsed.programs, () => evaluate(run, outcome)),
+    result: () => callEngine(() => evaluate(run, outcome)),
   };
 }
 

@@ -92,10 +92,10 @@ export class ResponseCountSeries implements ResponseCounts {
  * Estimates the request rate, per µs, that a client group would have had before the run began. An alert needs this rate
  * because its window, such as 1 hour, can be longer than the run so far.
  *
- * @param answers - The group's cumulative counts of successful and failed requests over time.
+ * @param responses - The group's cumulative counts of successful and failed requests over time.
  * @param at - The index of the latest data point to use. It must not decrease from one call to the next.
  */
-export type PriorRate = (answers: ResponseCounts, at: number) => number;
+export type PriorRate = (responses: ResponseCounts, at: number) => number;
 
 /**
  * Threshold of the CUSUM test that detects an outage. An outage begins when there are this many more failures than

@@ -80,7 +80,7 @@ export interface Call extends Operation, Omit<CallOptions, "node"> {
   /** The timing data from the response. */
   timing: Pick<ClientResponse, "spent" | "queuedUs" | "cpuUs"> | undefined;
   /**
-   * True if the request was answered without a data store, for example by a service that makes no downstream calls. No
+   * True if the request was served without a data store, for example by a service that makes no downstream calls. No
    * data was read or changed.
    */
   isStateless: boolean;

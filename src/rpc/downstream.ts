@@ -60,7 +60,7 @@ export function createDownstream(
 export function callDownstream(
   downstreams: readonly Downstream[],
   { index }: Pick<DownstreamConfig, "index">,
-  place: number,
+  handle: number,
   operation: Operation,
   origin: RequestContext | undefined,
   ctx: Context,
@@ -69,7 +69,7 @@ export function callDownstream(
   const isReadOnly = operation.f === "read";
   const callOptions = { isReadOnly, isDrawn: false, node: ctx.random(), jitter: ctx.random(), origin };
   const session = beginCall(caller, operation, callOptions, routeTo(downstreams, index, ctx));
-  upstreamHandles[slotOf(caller, session)] = place;
+  upstreamHandles[slotOf(caller, session)] = handle;
 }
 
 /** Handles a downstream response. Returns undefined if it does not end a call. */
@@ -176,8 +176,8 @@ function routeTo(downstreams: readonly Downstream[], index: number, ctx: Context
 }
 
 function createRoutes(downstreams: readonly Downstream[], ctx: Context): readonly Route[] {
-  return downstreams.map(({ to }, place) => ({
-    ctx: new ScopedCallContext(ctx, downstreams.length, place),
+  return downstreams.map(({ to }, index) => ({
+    ctx: new ScopedCallContext(ctx, downstreams.length, index),
     replicas: ctx.resolve(to),
     callers: SESSION_STEP,
   }));

@@ -27,7 +27,7 @@ export const EventKind = {
    * A time marker that the `session` module adds to the trace of a run that records only event counts, not individual
    * events. It is not a real event and is not part of any fingerprint.
    */
-  moment: 13,
+  timeMarker: 13,
 } as const;
 
 export type EventKind = (typeof EventKind)[keyof typeof EventKind];

@@ -69,7 +69,7 @@ export function formatTraceEvent(cluster: Names, trace: Trace, index: number): s
       return `${node}: the disk has synced`;
     case EventKind.fault:
       return (trace.payload(index) as FaultPayload | undefined)?.text ?? "a fault";
-    case EventKind.moment:
+    case EventKind.timeMarker:
       return `${trace.payload(index) as number} events so far`;
     case EventKind.disconnect:
       return formatDisconnect(node, from, tag);

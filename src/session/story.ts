@@ -19,7 +19,7 @@ export interface RecordedRun {
 /** A client call: its invocation and, if there is one, its completion. */
 interface Call {
   readonly invoke: RecordedEntry;
-  readonly answer: RecordedEntry | undefined;
+  readonly completion: RecordedEntry | undefined;
 }
 
 /**
@@ -77,7 +77,7 @@ function callsOf(entries: readonly RecordedEntry[]): Call[] {
   return entries.flatMap((invoke, at) => {
     if (invoke.type !== "invoke") return [];
     const next = entries.slice(at + 1).find(({ process }) => process === invoke.process);
-    return [{ invoke, answer: next?.type === "invoke" ? undefined : next }];
+    return [{ invoke, completion: next?.type === "invoke" ? undefined : next }];
   });
 }
 
@@ -134,7 +134,7 @@ function leadersAt(cluster: Cluster, event: number): StoryLine[] {
     }));
 }
 
-function callLines({ invoke, answer }: Call, { cluster, trace }: RecordedRun): StoryLine[] {
+function callLines({ invoke, completion }: Call, { cluster, trace }: RecordedRun): StoryLine[] {
   const client = cluster.nameOf(invoke.node);
   const requestLine: StoryLine = {
     kind: "call",
@@ -142,16 +142,16 @@ function callLines({ invoke, answer }: Call, { cluster, trace }: RecordedRun): S
     event: invoke.event,
     text: `${client} requests: ${formatCall(invoke)}`,
   };
-  if (answer === undefined) return [requestLine];
-  const replica = trace.kind(answer.event) === EventKind.deliver ? trace.peer(answer.event) : -1;
+  if (completion === undefined) return [requestLine];
+  const replica = trace.kind(completion.event) === EventKind.deliver ? trace.peer(completion.event) : -1;
   const by = replica < 0 ? "" : `${cluster.nameOf(replica)} responds to `;
   return [
     requestLine,
     {
       kind: "call",
-      timeUs: answer.timeUs,
-      event: answer.event,
-      text: `${by}${client}: ${formatResponse(invoke, answer)}`,
+      timeUs: completion.timeUs,
+      event: completion.event,
+      text: `${by}${client}: ${formatResponse(invoke, completion)}`,
     },
   ];
 }
@@ -161,7 +161,7 @@ function callLines({ invoke, answer }: Call, { cluster, trace }: RecordedRun): S
  * the time that the server sent its response to that call, not at the later time that the client received it.
  */
 function stateAtResponse(calls: readonly Call[], event: number, { trace, at }: RecordedRun): StoryLine[] {
-  const key = calls.find(({ answer }) => answer?.event === event)?.invoke.key;
+  const key = calls.find(({ completion }) => completion?.event === event)?.invoke.key;
   const cause = trace.cause(event);
   const responseEvent = cause === NO_CAUSE ? event : cause;
   return key === undefined ? [] : stateLine(at(responseEvent + 1), key, responseEvent);

@@ -34,7 +34,7 @@ class TickTrace {
   }
 
   add(events: number): void {
-    this.trace.append(this.nextUs, EventKind.moment, NO_NODE, NO_NODE, 0, NO_CAUSE, events);
+    this.trace.append(this.nextUs, EventKind.timeMarker, NO_NODE, NO_NODE, 0, NO_CAUSE, events);
     this.#events.push(events);
   }
 

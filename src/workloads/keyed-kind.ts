@@ -38,7 +38,7 @@ interface KeyedKind<M extends string, Fields extends z.ZodRawShape> {
     scripted: readonly Operation[],
   ): (what: M, key: string, random: number, memory: ClientMemory) => GeneratedOperation;
   /** Returns the key's value after a successful write, as far as the client knows. */
-  resultOf(operation: Operation, answer: Value): Value;
+  resultOf(operation: Operation, response: Value): Value;
 }
 
 /**

@@ -68,7 +68,7 @@ export interface OperationGenerator {
   /** Whether the operation has no side effects, so that a missing response counts as a definite failure. */
   isReadOnly(operation: Operation): boolean;
   /** Returns the key's value after a successful operation, as far as the client knows. */
-  resultOf(operation: Operation, answer: Value): Value;
+  resultOf(operation: Operation, response: Value): Value;
 }
 
 /**

@@ -17,11 +17,15 @@ const REPLACEMENTS: readonly (readonly [RegExp, string])[] = [
   [/\bmend(?:s|ed)?\b/i, "fix"],
   [/\bcarr(?:y|ies|ied) out\b/i, "execute"],
   [/\bhand(?:s|ed) on\b/i, "propagate"],
+  [/\bjudge?ments?\b/i, "report, verdict"],
+  [/\bremed(?:y|ies)\b/i, "mitigation"],
+  [/\b(?:requests|calls|messages|events) a second\b/i, "per second"],
+  [/underWay|[cC]arriedOut|\b(?:MOST|LEAST|FEWEST|USUAL)_/, "inFlight, executed, MAX_, MIN_, DEFAULT_"],
   [/\b(?:behaviour|neighbour|colour|cancelled)/i, "American spelling"],
 ];
 
-/** The conversion from version 1 must name the old terms. */
-const EXEMPT = /^src\/scenario\/migrate\//;
+/** The conversion from version 1, its tests and this file must name the old terms. */
+const EXEMPT = /^(?:src|test)\/scenario\/migrate\/|^test\/architecture\/vocabulary\.test\.ts$/;
 
 function findPhrases(file: string, text: string): string[] {
   return text.split("\n").flatMap((line, index) =>
@@ -38,12 +42,12 @@ it("reports a nonstandard phrase with its location and replacement", () => {
   ]);
 });
 
-it.each(["src", "workers", "scenarios", "courses", "docs", "examples", "bench", "scripts", "."])(
+it.each(["src", "test", "workers", "scenarios", "courses", "docs", "examples", "bench", "scripts", "."])(
   "%s uses standard terms",
   (folder) => {
     const files = readdirSync(folder, { recursive: folder !== ".", encoding: "utf8" })
       .map((file) => `${folder}/${file.replaceAll("\\", "/")}`)
-      .filter((file) => /\.(?:tsx?|js|css|md|yaml|html)$/.test(file) && !EXEMPT.test(file));
+      .filter((file) => /\.(?:tsx?|js|css|md|yaml|html|tsv)$/.test(file) && !EXEMPT.test(file));
     expect(files).not.toEqual([]);
     expect(files.flatMap((file) => findPhrases(file, readFileSync(file, "utf8")))).toEqual([]);
   },

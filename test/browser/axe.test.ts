@@ -190,7 +190,7 @@ async function walkGallery(walk: Walk): Promise<void> {
   await page.evaluate(() => (location.hash = "#/gallery"));
   const kept = page.getByRole("region", { name: "Saved on this device" });
   await kept.getByRole("link", { name: "Mine" }).waitFor();
-  await walk.stop("gallery with a kept run");
+  await walk.stop("gallery with a saved run");
   await kept.getByRole("button", { name: "Rename Mine" }).click();
   await walk.stop("gallery while renaming", kept);
   await page.evaluate(() => (location.hash = "#/matrix"));
@@ -221,7 +221,7 @@ const walksOfWide: Walks = {
       await fault(page, "Partition by names…").click();
       return page.getByRole("dialog", { name: /^Partition at/ });
     });
-    await walk.dialog("moments", async () => {
+    await walk.dialog("key events", async () => {
       await page.getByRole("button", { name: "Key events" }).click();
       return page.getByRole("dialog", { name: "Key events" });
     });
@@ -304,5 +304,5 @@ browserTest("axe finds no violations in an embedded frame", async ({ openPage })
   await until("the run is there", async () => (await page.locator(".topology .node").count()) === 5);
   expect(await axeFindings(page)).toEqual([]);
   await page.emulateMedia({ colorScheme: "dark" });
-  expect(await axeFindings(page, "colours")).toEqual([]);
+  expect(await axeFindings(page, "colors")).toEqual([]);
 });

@@ -213,25 +213,25 @@ const axeSource = readFileSync(createRequire(import.meta.url).resolve("axe-core/
  * and elements.
  *
  * Pass a locator to check only part of the page, because a page with many markers takes axe about a second. The
- * `colours` mode runs only the color rules, for elements that were already checked in the other theme.
+ * `colors` mode runs only the color rules, for elements that were already checked in the other theme.
  */
-export async function axeFindings(of: Page | Locator, look: "all" | "colours" = "all"): Promise<string[]> {
+export async function axeFindings(of: Page | Locator, look: "all" | "colors" = "all"): Promise<string[]> {
   const part = "page" in of ? of : of.locator("html");
   const isThere = await part.evaluate(() => "axe" in window);
   if (!isThere) await part.page().evaluate(axeSource);
-  const results = await part.evaluate(async (element, isOfColours) => {
+  const results = await part.evaluate(async (element, isColorOnly) => {
     const { axe } = window as unknown as {
       axe: { run: (of: Element, options: object) => Promise<AxeResults> };
     };
     const resultTypes = ["violations"];
-    const onColours = { type: "rule", values: ["color-contrast", "link-in-text-block"] };
-    if (isOfColours) return axe.run(element, { runOnly: onColours, resultTypes });
+    const colorRules = { type: "rule", values: ["color-contrast", "link-in-text-block"] };
+    if (isColorOnly) return axe.run(element, { runOnly: colorRules, resultTypes });
     const tags = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice", "experimental"];
     // This experimental rule conflicts with another: a scrollable region must be focusable, even though it is not a
     // widget.
     const rules = { "focus-order-semantics": { enabled: false } };
     return axe.run(element, { runOnly: { type: "tag", values: tags }, rules, resultTypes });
-  }, look === "colours");
+  }, look === "colors");
   return results.violations.map(
     (violation) =>
       `${violation.id} (${violation.impact}): ${violation.help}: ${violation.nodes.map((node) => node.target.join(" ")).join(", ")}`,

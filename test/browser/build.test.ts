@@ -68,7 +68,7 @@ browserTest("evaluates a trial again after each edit", async ({ visit }) => {
   await tries.press("Enter");
   await panel(page).getByText("Recovered after").waitFor();
   await panel(page).getByText("before your last edit: orders paused for 3 s: No recovery").waitFor();
-  expect(await axeFindings(page, "colours")).toEqual([]);
+  expect(await axeFindings(page, "colors")).toEqual([]);
   await screenshot(page, "build-trial");
   expect(problems).toEqual([]);
 });

@@ -161,7 +161,7 @@ browserTest(
     await lesson.getByRole("button", { name: "Write" }).click();
     await lesson.getByLabel("Text, in Markdown").fill("# My lesson\n\nWatch the *timers*.");
     await lesson.getByLabel("Question", { exact: true }).fill("Who leads?");
-    await lesson.getByLabel("Answers, one per line").fill("n1\nn2\nnobody");
+    await lesson.getByLabel("Answers, one per line").fill("n1\nn2\nno node");
     await lesson.getByLabel("Correct answer number").fill("3");
     await lesson.getByLabel("Asked at").fill("soon");
     await lesson.getByRole("button", { name: "Apply the question" }).click();
@@ -180,7 +180,7 @@ browserTest(
     await waitForRun(student.page);
     await student.page.getByText("Who leads?").waitFor();
     expect(await student.page.getByText("My lesson").count()).toBe(0);
-    await student.page.getByRole("radio", { name: "nobody" }).check();
+    await student.page.getByRole("radio", { name: "no node" }).check();
     await student.page.getByRole("button", { name: "Commit and watch" }).click();
     await student.page.getByText("Look again.", { exact: true }).waitFor();
     await student.page.getByRole("heading", { name: "My lesson" }).waitFor();

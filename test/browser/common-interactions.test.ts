@@ -29,7 +29,7 @@ const headerBoxes = (page: Page): Promise<string[]> =>
 browserTest("opening and closing a dialog does not shift the header", async ({ visit }) => {
   const { page, problems } = await visit(run);
   await waitForRun(page);
-  await until("it is judged", async () => (await page.locator(".head [href], .head a").count()) > 1);
+  await until("the run is evaluated", async () => (await page.locator(".head [href], .head a").count()) > 1);
   const usual = await headerBoxes(page);
   const openers: Readonly<Record<string, () => Promise<unknown>>> = {
     share: () => openShare(page),
@@ -104,7 +104,7 @@ browserTest(
 );
 
 const broken = `lightcone: 2
-title: Mended here
+title: Fixed in the editor
 cluster: { nodes: 3, program: raftt }
 run: { until: 1s }
 `;
@@ -119,7 +119,7 @@ browserTest("an invalid file can be corrected in the web app", async ({ visit })
   await page.locator(".cm-content").click();
   await page.keyboard.press("Control+a");
   await page.keyboard.insertText(broken.replace("raftt", "raft"));
-  await page.getByRole("heading", { level: 1, name: "Mended here" }).waitFor();
+  await page.getByRole("heading", { level: 1, name: "Fixed in the editor" }).waitFor();
   await waitForRun(page);
   expect(problems).toEqual([]);
 });

@@ -17,11 +17,13 @@ test("the verdict panel links to the consistency map, which shows the same verdi
   const { page, problems } = await visit(`#/run/${name}`);
   await waitForRun(page);
   const line = page.locator(".strongest");
-  await until("it is judged", async () => ((await line.textContent()) ?? "").includes("Strongest model"));
+  await until("the history is checked", async () =>
+    ((await line.textContent()) ?? "").includes("Strongest model"),
+  );
   expect(await line.textContent()).toContain("Strongest model that held: PRAM");
   await line.getByRole("button", { name: "see the map" }).click();
   await heading(page).waitFor();
-  await judged(page);
+  await waitForVerdicts(page);
   for (const [title, word] of verdictsInNode()) await expectLit(page, title, word);
   await expectLit(page, "Strict serializable", "for transactions violated");
   await expectLit(page, "Serializable", "for transactions not checked");
@@ -30,7 +32,7 @@ test("the verdict panel links to the consistency map, which shows the same verdi
 
 test("arrow keys move between models, and Enter shows the selected model in the panel", async ({ visit }) => {
   const { page, problems } = await visit(`#/run/${name}?models=linearizable`);
-  await judged(page);
+  await waitForVerdicts(page);
   await expectTitle(page, "Linearizable");
   await model(page, "Linearizable").focus();
   for (const key of ["ArrowDown", "ArrowDown", "ArrowRight", "ArrowDown"]) await page.keyboard.press(key);
@@ -45,7 +47,7 @@ test("arrow keys move between models, and Enter shows the selected model in the 
 test("draws and copies the smallest witness, and navigates to it in the run and back", async ({ visit }) => {
   const { page, problems } = await visit(`#/run/${name}?models=writes-follow-reads`);
   await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
-  await judged(page);
+  await waitForVerdicts(page);
   const drawing = panel(page).getByRole("img", { name: /^Witness: / });
   expect(await drawing.getAttribute("aria-label")).toContain("reads from");
   expect(await drawing.locator(".witness-bar").count()).toBe(5);
@@ -54,7 +56,7 @@ test("draws and copies the smallest witness, and navigates to it in the run and 
   expect(lines.trim().split("\n")).toHaveLength(10);
   for (const colorScheme of ["light", "dark"] as const) {
     await page.emulateMedia({ colorScheme });
-    expect(await axeFindings(page, colorScheme === "dark" ? "colours" : "all"), colorScheme).toEqual([]);
+    expect(await axeFindings(page, colorScheme === "dark" ? "colors" : "all"), colorScheme).toEqual([]);
   }
 
   const show = panel(page).getByRole("button", { name: /^Show in the run at/ });
@@ -117,7 +119,7 @@ test("on a phone, the models form a list and the selected one expands in place",
   expect(await chosen.getByRole("button").first().textContent()).toContain("Causal");
   await chosen.getByRole("img", { name: /^Witness: / }).waitFor();
   await page.locator('[data-model="pram"]').click();
-  await until("PRAM tells of itself", async () => ((await chosen.textContent()) ?? "").startsWith("PRAM"));
+  await until("PRAM is described", async () => ((await chosen.textContent()) ?? "").startsWith("PRAM"));
   const isWide = await page.evaluate(() => document.documentElement.scrollWidth > innerWidth);
   expect(isWide).toBe(false);
   expect(await axeFindings(page)).toEqual([]);
@@ -134,8 +136,8 @@ const heading = (page: Page): Locator =>
   page.getByRole("heading", { name: "Consistency models that this run satisfies" });
 
 /** Waits until all consistency models that apply to the run are checked. */
-function judged(page: Page): Promise<void> {
-  return until("the models are judged", async () => {
+function waitForVerdicts(page: Page): Promise<void> {
+  return until("the models are checked", async () => {
     const text =
       (await panel(page)
         .textContent()

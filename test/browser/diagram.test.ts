@@ -68,7 +68,7 @@ browserTest(
   async ({ visit }) => {
     const { page, problems } = await visit(landing);
     await whole(page);
-    const usualUs = await shownUs(page);
+    const defaultUs = await shownUs(page);
     expect(await isFollowing(page)).toBe(true);
     await page.keyboard.press("f");
     await until("all is shown", async () => (await shownUs(page)) === 10e6);
@@ -95,7 +95,7 @@ browserTest(
     await page.keyboard.press("0");
     await until(
       "following again",
-      async () => (await isFollowing(page)) && (await shownUs(page)) === usualUs,
+      async () => (await isFollowing(page)) && (await shownUs(page)) === defaultUs,
     );
     expect(problems).toEqual([]);
   },

@@ -53,7 +53,7 @@ describe("the scenario editor", () => {
     expect(await first.textContent()).toContain('9:45 unknown key "heartbeatIntervals"');
     expect(await first.textContent()).toContain("expected: electionTimeout");
     await first.getByRole("button", { name: "Change to heartbeatInterval" }).click();
-    await until("the first is mended", async () => (await first.count()) === 0);
+    await until("the first error is fixed", async () => (await first.count()) === 0);
     await placeCursorAfter(page, "heartbeatInterval");
     await page.keyboard.type("s");
     await standing(page).getByRole("button").click();
@@ -61,7 +61,7 @@ describe("the scenario editor", () => {
     expect(await list.textContent()).toContain('9:45 unknown key "heartbeatIntervals"');
     await list.getByRole("button", { name: /Change to heartbeatInterval/ }).click();
     await until(
-      "it is mended",
+      "the error is fixed",
       async () => (await standing(page).textContent()) === "The run uses this text",
     );
     expect(await fingerprint(page)).toBe(before);

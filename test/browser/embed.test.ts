@@ -85,7 +85,7 @@ browserTest(
       { lightcone: 1, type: "open", hash: "https://example.org" },
     ];
     for (const message of wrong) await say(page, message);
-    await until("four answers", async () => (await errors()).length >= wrong.length);
+    await until("four errors are reported", async () => (await errors()).length >= wrong.length);
     expect(await errors()).toEqual([
       "this page supports version 1 of the protocol",
       'unknown type "explode"; expected: play, pause, seek, open',

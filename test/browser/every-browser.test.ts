@@ -50,9 +50,9 @@ test("the sample covers every program in the gallery", () => {
 });
 
 test("the comparison detects differences", () => {
-  const judged = { checks: [], claims: [] };
+  const report = { checks: [], claims: [] };
   const one = toSummary("a", 1, {
-    ...judged,
+    ...report,
     metrics: [
       ["x", 1],
       ["y", null],
@@ -60,7 +60,7 @@ test("the comparison detects differences", () => {
     ],
   });
   const other = toSummary("b", 1, {
-    ...judged,
+    ...report,
     metrics: [
       ["x", 1 + 2 ** -52],
       ["z", -0],

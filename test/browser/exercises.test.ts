@@ -17,7 +17,7 @@ browserTest(
     await page.getByRole("button", { name: "Identify the bug" }).click();
     await panelOf(page).getByText("Which rule does the code break?").waitFor();
     expect(await page.getByRole("button", { name: "Identify the bug" }).count()).toBe(0);
-    await screenshot(page, "find-the-mistake-phone");
+    await screenshot(page, "find-the-bug-phone");
     expect(problems).toEqual([]);
   },
 );
@@ -39,7 +39,7 @@ browserTest(
     await panel.getByRole("heading", { name: "Correct", exact: true }).waitFor();
     expect(await panel.textContent()).toContain("fsync");
     expect(await axeFindings(panel)).toEqual([]);
-    await screenshot(page, "find-the-mistake");
+    await screenshot(page, "find-the-bug");
     await page.locator(".cm-content").getByText("ack-before-sync").waitFor();
 
     await page.reload();

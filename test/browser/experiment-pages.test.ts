@@ -19,7 +19,7 @@ browserTest("the matrix computes the same result as Node, and a cell opens its r
   await screenshot(page, "matrix-light");
   await button.press("Enter");
   await waitForRun(page);
-  await until("the run is the one that was judged", async () =>
+  await until("the run is the one that was checked", async () =>
     ((await page.getByTestId("fingerprint").textContent()) ?? "").includes(cell.fingerprint),
   );
   expect(problems).toEqual([]);

@@ -28,7 +28,7 @@ async function save(page: Page, button: string): Promise<Saved> {
   await page.getByRole("button", { name: button, exact: true }).click();
   const file = await download;
   await until(
-    "it is told",
+    "the message is shown",
     async () => (await page.getByText(`Saved ${file.suggestedFilename()}.`).count()) > 0,
   );
   return { name: file.suggestedFilename(), bytes: readFileSync(await file.path()) };

@@ -9,10 +9,10 @@ const BUDGET = 350_000;
 test("keeps the initial load of the web app and its worker within the size budget", () => {
   const folder = inject("pageFolder");
   const html = readFileSync(`${folder}/index.html`, "utf8");
-  const asked = [...html.matchAll(/(?:src|href)="\.\/([^"]+\.js)"/g)].map((match) => match[1]!);
+  const requested = [...html.matchAll(/(?:src|href)="\.\/([^"]+\.js)"/g)].map((match) => match[1]!);
   const workers = readdirSync(`${folder}/assets`).filter((file) => /^session\.worker-.*\.js$/.test(file));
   expect(workers).toHaveLength(1);
-  const page = gzippedBytes(withImports(folder, asked));
+  const page = gzippedBytes(withImports(folder, requested));
   // The first scenario runs Raft, which the worker imports as soon as it opens that scenario.
   const engine = withImports(folder, [`assets/${workers[0]!}`]);
   const [raft] = /\braft-[\w-]+\.js/.exec(Buffer.concat([...engine.values()]).toString())!;

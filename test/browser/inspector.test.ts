@@ -106,7 +106,7 @@ browserTest(
     await history.getByRole("button", { name: "write x 5" }).click();
     const invoked = await clock(page);
     await history.getByRole("button", { name: "ok" }).click();
-    await until("the answer is later", async () => (await clock(page)) > invoked);
+    await until("the playhead is at the response", async () => (await clock(page)) > invoked);
     expect(await history.locator("tr.selected").count()).toBe(1);
     await inspector(page)
       .getByRole("heading", { name: /^write x 5/ })

@@ -282,7 +282,7 @@ browserTest(
     const path = await saved.path();
     await escape(page);
     // The URL refers to a copy in browser storage, so a reload restores the run.
-    await until("it is kept", async () => Promise.resolve(fragment(page).startsWith("#/saved/")));
+    await until("the run is saved", async () => Promise.resolve(fragment(page).startsWith("#/saved/")));
     await page.reload();
     await waitForRun(page);
     await until("the same state", async () => (await readShareDetails(page)) === facts);

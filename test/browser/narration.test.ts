@@ -14,7 +14,7 @@ browserTest(
     await timeline(page).focus();
     await page.keyboard.press("l");
     const story = page.getByRole("log", { name: "Story of the run" });
-    await until("n4's election is told", async () => /n4 leads/.test((await story.textContent()) ?? ""));
+    await until("n4's election is narrated", async () => /n4 leads/.test((await story.textContent()) ?? ""));
     await page.keyboard.press("k");
     expect(problems).toEqual([]);
   },

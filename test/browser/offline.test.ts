@@ -34,7 +34,7 @@ async function served(folder: string): Promise<StaticServer> {
 }
 
 function kept(page: Page): Promise<void> {
-  return until("the page is kept", () =>
+  return until("the page is cached", () =>
     page.evaluate(
       async () => (await navigator.serviceWorker.getRegistration())?.active?.state === "activated",
     ),
@@ -111,8 +111,8 @@ browserTest(
 async function expectManifest(page: Page): Promise<void> {
   const manifest = await page.evaluate(async () => {
     const link = document.querySelector<HTMLLinkElement>("link[rel=manifest]");
-    const answer = await fetch(link?.href ?? "");
-    return (await answer.json()) as { name: string; icons: { src: string; sizes: string }[] };
+    const response = await fetch(link?.href ?? "");
+    return (await response.json()) as { name: string; icons: { src: string; sizes: string }[] };
   });
   expect(manifest.name).toBe("Lightcone");
   for (const { src, sizes } of manifest.icons) {

@@ -142,13 +142,17 @@ browserTest("draws only active links in a large cluster", async ({ visit }) => {
   const { page, problems } = await visit(landing);
   await waitForRun(page);
   const text = readFileSync("scenarios/consensus/first-election.yaml", "utf8");
-  await openText(page, "crowd.yaml", text.replace("nodes: 5", "nodes: 25").replace(/^lesson:.*$/m, ""));
+  await openText(
+    page,
+    "large-cluster.yaml",
+    text.replace("nodes: 5", "nodes: 25").replace(/^lesson:.*$/m, ""),
+  );
   await until("25 nodes", async () => (await page.locator(".topology .node").count()) === 25);
   await waitForFingerprint(page);
   await scrubTo(page, 0.2);
   await until("links are drawn", async () => (await page.locator(".topology .link").count()) > 0);
   expect(await page.locator(".topology .link").count()).toBeLessThan(300);
-  await screenshot(page, "page-crowd");
+  await screenshot(page, "page-large-cluster");
   expect(problems).toEqual([]);
 });
 

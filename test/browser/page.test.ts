@@ -32,11 +32,11 @@ browserTest(
     expect(await page.locator(".topology").textContent()).not.toContain("majority");
     expect(await axeFindings(page)).toEqual([]);
     await screenshot(page, "page-opening");
-    const asked = await clock(page);
+    const questionTime = await clock(page);
     await playSlowly(page);
     await answer.click();
     await panels.first().waitFor();
-    await until("the run goes on", async () => (await clock(page)) > asked);
+    await until("the run resumes", async () => (await clock(page)) > questionTime);
     await page.getByText(/you said this/).waitFor();
     expect(await page.getByText(/a majority\. It acknowledges c2's write/).count()).toBe(0);
     await page.getByRole("button", { name: "Explain it now" }).click();
@@ -89,7 +89,7 @@ browserTest("crashes a node at the playhead from its menu, and undoes the crash"
   const { page, problems } = await visit(landing);
   await waitForRun(page);
   await scrubTo(page, 0.1);
-  await until("somebody leads", async () => (await page.locator(".node-leader").count()) > 0);
+  await until("a leader is elected", async () => (await page.locator(".node-leader").count()) > 0);
   const leader = page.locator(".node:has(.node-leader)").first();
   const name = await leader.locator(".node-name").textContent();
   const fingerprint = await waitForFingerprint(page);
@@ -135,10 +135,10 @@ browserTest("nodes, faults, the timeline and help are reachable by keyboard", as
   // The first key event may be at time 0.
   await page.keyboard.press("PageDown");
   await page.keyboard.press("PageDown");
-  const moment = await clock(page);
-  expect(moment).toBeGreaterThan(0);
+  const earlierTime = await clock(page);
+  expect(earlierTime).toBeGreaterThan(0);
   await page.keyboard.press("ArrowRight");
-  expect(await clock(page)).toBeGreaterThanOrEqual(moment);
+  expect(await clock(page)).toBeGreaterThanOrEqual(earlierTime);
   await page.keyboard.press("?");
   await page.getByRole("dialog").waitFor();
   await escape(page);

@@ -103,13 +103,13 @@ browserTest("a key event's label seeks to it on click and scrubs on drag", async
   const box = (await words.boundingBox())!;
   const [x, y] = [box.x + box.width - 6, box.y + box.height / 2];
   await page.mouse.click(x, y);
-  const atMoment = await clock(page);
+  const startTime = await clock(page);
   await page.mouse.move(x, y);
   await page.mouse.down();
   await page.mouse.move(x + 200, y, { steps: 4 });
-  await until("it was taken along", async () => (await clock(page)) > atMoment + 1);
+  await until("it was taken along", async () => (await clock(page)) > startTime + 1);
   await page.mouse.up();
-  expect(await clock(page)).toBeGreaterThan(atMoment + 1);
+  expect(await clock(page)).toBeGreaterThan(startTime + 1);
   expect(problems).toEqual([]);
 });
 
@@ -128,7 +128,7 @@ browserTest(
       await page.getByRole("dialog").waitFor({ state: "detached" });
     };
     await find("n4 leads");
-    await until("its moment", async () => Math.abs((await clock(page)) - 2.133) < 0.001);
+    await until("the playhead is at the event", async () => Math.abs((await clock(page)) - 2.133) < 0.001);
     await inspector(page)
       .getByRole("heading", { name: /^Event / })
       .waitFor();
@@ -169,18 +169,18 @@ browserTest("M adds a bookmark that can be named, revisited and deleted", async 
   await page.keyboard.press("m");
   const marks = page.getByRole("region", { name: "Bookmarks" });
   const name = marks.getByRole("textbox");
-  await name.fill("my moment");
+  await name.fill("my bookmark");
   const at = await clock(page);
   // Typing in a field must not trigger the shortcut.
   await name.press("m");
   expect(await marks.getByRole("listitem").count()).toBe(1);
   await scrubTo(page, 0.1);
-  await marks.getByRole("button", { name: /go to my moment/ }).click();
+  await marks.getByRole("button", { name: /go to my bookmark/ }).click();
   await waitForClock(page, at);
   await scrubTo(page, 0.1);
   await page.locator(".mark-flag").click();
   await waitForClock(page, at);
-  await marks.getByRole("button", { name: "Delete my moment" }).click();
+  await marks.getByRole("button", { name: "Delete my bookmark" }).click();
   expect(await page.locator(".mark-flag").count()).toBe(0);
 
   // With single-key shortcuts disabled, the key does nothing.

@@ -202,11 +202,11 @@ export async function placeCursorAfter(page: Page, text: string): Promise<void> 
       selection.anchorOffset === left
     )
       return;
-    const told = new Promise((resolve) =>
+    const notified = new Promise((resolve) =>
       document.addEventListener("selectionchange", resolve, { once: true }),
     );
     selection.collapse(walker.currentNode, left);
-    await told;
+    await notified;
   }, text);
 }
 

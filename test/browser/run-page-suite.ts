@@ -45,7 +45,7 @@ export function testRunPage(name: string, page: () => DrivenPage): void {
     expect(await page().evaluate("document.querySelectorAll('.topology .node').length")).toBe(5);
     await page().click(".opening-skip");
     await until("the diagram is there", async () => (await text(".space-time")) !== "");
-    await until("the diagram has colours", async () => (await page().evaluate(inksOfDiagram)) as boolean);
+    await until("the diagram has colors", async () => (await page().evaluate(inksOfDiagram)) as boolean);
     if (isThorough) mkdirSync("dist/screenshots", { recursive: true });
     if (isThorough) writeFileSync(`dist/screenshots/page-in-${name}.png`, await page().screenshot());
   });

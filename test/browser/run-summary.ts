@@ -13,12 +13,12 @@ export interface RunSummary {
 }
 
 /** The fields common to a run's result and a session's report. */
-interface Judged extends Pick<RunResult, "checks" | "claims"> {
+interface Report extends Pick<RunResult, "checks" | "claims"> {
   readonly metrics: Iterable<readonly [name: string, value: number | null, unit?: string]>;
 }
 
-export function toSummary(fingerprint: string, events: number, judged: Judged): RunSummary {
-  const { metrics, checks, claims } = judged;
+export function toSummary(fingerprint: string, events: number, report: Report): RunSummary {
+  const { metrics, checks, claims } = report;
   const verdicts = [
     ...checks.map(({ name, verdict }) => [name, verdict] as const),
     ...claims.map(({ description, verdict }) => [description, verdict] as const),

@@ -113,7 +113,7 @@ browserTest("reports that a run with services does not recover, and why", async 
   await screenshot(page, "services");
   await page.emulateMedia({ colorScheme: "dark" });
   for (const part of [page.locator(".topology"), inspector(page)])
-    expect(await axeFindings(part, "colours")).toEqual([]);
+    expect(await axeFindings(part, "colors")).toEqual([]);
   const why = inspector(page).getByRole("list", { name: "Why does it not recover?" });
   await why.getByRole("button", { name: "alert: 14.4× over 1 h" }).waitFor();
   await why.getByRole("button", { name: /crash store.leader$/ }).click();

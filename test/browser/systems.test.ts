@@ -27,7 +27,7 @@ async function openSystems(visit: Visit): Promise<OpenedPage> {
 }
 
 /** Returns the x coordinates of the elements in the topology view whose names start with `group`. */
-function placesOf(page: Page, group: string): Promise<number[]> {
+function positionsOf(page: Page, group: string): Promise<number[]> {
   return page
     .locator(`.topology-drawing [role=button][aria-label^="${group}"]:not([aria-haspopup=menu])`)
     .evaluateAll((marks) => marks.map((mark) => mark.getBoundingClientRect().x));
@@ -42,12 +42,12 @@ browserTest(
     await edge.waitFor();
     const wall = (await edge.boundingBox())!.x;
     for (const group of ["store", "people"]) {
-      const places = await placesOf(page, group);
-      expect(places.length, group).toBeGreaterThan(1);
-      expect(Math.max(...places), group).toBeLessThan(wall);
+      const positions = await positionsOf(page, group);
+      expect(positions.length, group).toBeGreaterThan(1);
+      expect(Math.max(...positions), group).toBeLessThan(wall);
     }
     for (const group of ["backup", "robots"])
-      expect(Math.min(...(await placesOf(page, group))), group).toBeGreaterThan(wall);
+      expect(Math.min(...(await positionsOf(page, group))), group).toBeGreaterThan(wall);
     expect(await axeFindings(page.locator(".topology"))).toEqual([]);
     await screenshot(page, "systems");
     expect(problems).toEqual([]);

@@ -16,7 +16,7 @@ run: { until: 14s }
 params:
   load: { path: clients.people.rate, range: [30/s, 90/s] }
 claims:
-  - { description: Nobody asks again., with: { clients.people.policy.retry.maxAttempts: 1 }, expect: metric(recovered) == 1 }
+  - { description: Clients do not retry., with: { clients.people.policy.retry.maxAttempts: 1 }, expect: metric(recovered) == 1 }
 `;
 
 browserTest(

@@ -38,17 +38,17 @@ export class WebDriver {
   /** Evaluates an expression in the page and awaits its result. */
   async evaluate(expression: string): Promise<unknown> {
     const script = `
-      const answer = arguments[arguments.length - 1];
+      const reply = arguments[arguments.length - 1];
       Promise.resolve().then(() => (${expression})).then(
-        (value) => answer({ value }),
-        (error) => answer({ error: String(error) }),
+        (value) => reply({ value }),
+        (error) => reply({ error: String(error) }),
       );`;
-    const answer = (await this.#post("execute/async", { script, args: [] })) as {
+    const reply = (await this.#post("execute/async", { script, args: [] })) as {
       value?: unknown;
       error?: string;
     };
-    if (answer.error !== undefined) throw new Error(`in the page: ${answer.error}`);
-    return answer.value;
+    if (reply.error !== undefined) throw new Error(`in the page: ${reply.error}`);
+    return reply.value;
   }
 
   /** Clicks the center of the first element that matches a CSS selector. */

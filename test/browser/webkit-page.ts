@@ -59,8 +59,8 @@ function drivenPage(page: WebDriver): Omit<DrivenPage, "close"> {
 async function openSession(address: string, browser: string, driver: ChildProcess): Promise<WebDriver> {
   const endMs = performance.now() + START_MS;
   while (!(await WebDriver.isReady(address))) {
-    if (hasEnded(driver)) throw new Error("WebKitWebDriver ended at once");
-    if (performance.now() > endMs) throw new Error("WebKitWebDriver does not answer");
+    if (hasEnded(driver)) throw new Error("WebKitWebDriver exited immediately");
+    if (performance.now() > endMs) throw new Error("WebKitWebDriver does not respond");
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
   return WebDriver.open(address, {
@@ -88,7 +88,7 @@ function firstLine(group: ChildProcess): Promise<string> {
       resolve(String(data).trim());
     });
     group.once("error", reject);
-    group.once("exit", () => reject(new Error("Xvfb ended at once")));
+    group.once("exit", () => reject(new Error("Xvfb exited immediately")));
   });
 }
 

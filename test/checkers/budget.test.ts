@@ -37,8 +37,8 @@ describe("an exhausted budget gives unknown and names the limit", () => {
   });
 
   it("stop request", () => {
-    let asked = 0;
-    const result = checkLinearizable(hard, model, { shouldStop: () => ++asked > 0 });
+    let polls = 0;
+    const result = checkLinearizable(hard, model, { shouldStop: () => ++polls > 0 });
     expect(result).toMatchObject({ verdict: "unknown", budget: { kind: "stopped" } });
   });
 

@@ -182,7 +182,7 @@ function mutexKind(): ModelWorkload {
 
 const multiRegisterKind: ModelWorkload = {
   model: "multi-register",
-  about: "one or two at once",
+  about: "one or two registers per operation",
   ask(draw) {
     const lot = draw(5);
     if (lot < 2) return { f: "read", input: null };

@@ -13,10 +13,14 @@ const TWO_WRITES = "0 invoke write 1\n0 ok write 1\n0 invoke write 2\n0 ok write
 
 it.each([
   ["the latest value is fresh", `${TWO_WRITES}1 invoke read\n1 ok read 2`, [[0, 0]]],
-  ["one behind, since the newer write was answered", `${TWO_WRITES}1 invoke read\n1 ok read 1`, [[1, 1000]]],
+  [
+    "one version behind, because the newer write has completed",
+    `${TWO_WRITES}1 invoke read\n1 ok read 1`,
+    [[1, 1000]],
+  ],
   ["the initial value is behind both", `${TWO_WRITES}1 invoke read\n1 ok read null`, [[2, 3000]]],
   [
-    "a write that is not answered yet makes nothing certainly old",
+    "a pending write does not make a read stale",
     "0 invoke write 1\n0 ok write 1\n0 invoke write 2\n1 invoke read\n0 ok write 2\n1 ok read 1",
     [[0, 0]],
   ],
@@ -40,7 +44,7 @@ it.each([
     `${TWO_WRITES}0 invoke cas [2,3]\n0 ok cas [2,3]\n1 invoke read\n1 ok read 2`,
     [[1, 1000]],
   ],
-  ["what nobody wrote has no age", `${TWO_WRITES}1 invoke read\n1 ok read 9`, []],
+  ["a value that was never written has no age", `${TWO_WRITES}1 invoke read\n1 ok read 9`, []],
 ])("%s", (_, text, expected) => {
   expect(stalenessOf(text)).toEqual(expected);
 });

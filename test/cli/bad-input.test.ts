@@ -59,9 +59,9 @@ describe("an invalid scenario", () => {
     const { code, out, err } = await run("validate", ...paths);
     expect(code).toBe(3);
     expect(out).toBe("");
-    const told = err.split(/^(?=case-)/m);
+    const printed = err.split(/^(?=case-)/m);
     for (const [index, [what, , says]] of cases.entries()) {
-      const own = told.filter((error) => error.startsWith(`case-${index}/`)).join("");
+      const own = printed.filter((error) => error.startsWith(`case-${index}/`)).join("");
       for (const text of says) expect(own, what).toContain(text);
     }
   });

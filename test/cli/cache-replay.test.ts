@@ -69,7 +69,7 @@ describe("lightcone cache-replay", () => {
 
   it.each<[string, readonly string[], string[]]>([
     ["an unknown policy", ["trace.txt", "--capacity", "2", "--policy", "lur"], ["lur", "did you mean lru"]],
-    ["no room at all", ["trace.txt", "--capacity", "0"], ["whole number"]],
+    ["a capacity of 0", ["trace.txt", "--capacity", "0"], ["whole number"]],
     ["a file that is no text", ["image"], ["image:1:1", "UTF-8"]],
     ["a program or a database", ["binary"], ["binary:2:1", "binary"]],
     ["a packed file", ["trace.gz"], ["compressed", "gunzip trace.gz"]],

@@ -72,7 +72,7 @@ describe("lightcone check", () => {
 
   it.each<[string, string | Uint8Array, string[]]>([
     ["a line cut off", `${lines(good)}\n{"type":"inv`, ["h.jsonl:5:"]],
-    ["a completion nobody invoked", lines(good.slice(1)), ["h.jsonl:1:"]],
+    ["a completion without an invocation", lines(good.slice(1)), ["h.jsonl:1:"]],
     ["a vector cut off", "[{:process 0 :type :invoke :f :read :value nil}", ["h.jsonl:1:"]],
     ["an unknown type", lines([{ ...good[0]!, type: "invoked" }]), ["h.jsonl:1:", "invoke"]],
     [

@@ -65,10 +65,10 @@ it.each([
 
 it("distinguishes an infeasible constraint from running out of time", async () => {
   write("small.yaml", small);
-  const ask = ["--vary", "loss=0,0.1", "--minimize", "loss", "--constraint", "metric(operations) > 1000"];
-  const none = await run("optimize", "small.yaml", ...ask);
+  const flags = ["--vary", "loss=0,0.1", "--minimize", "loss", "--constraint", "metric(operations) > 1000"];
+  const none = await run("optimize", "small.yaml", ...flags);
   expect([none.code, none.out]).toEqual([1, expect.stringContaining("No combination meets the constraint")]);
-  const many = ["--vary", "workload.rate=linear(10/s..100/s, 200)", ...ask];
+  const many = ["--vary", "workload.rate=linear(10/s..100/s, 200)", ...flags];
   const cut = await run("optimize", "small.yaml", ...many, "--time-limit", "1ms");
   expect([cut.code, cut.err]).toEqual([2, expect.stringContaining("Stopped during startup")]);
 });

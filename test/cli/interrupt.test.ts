@@ -354,7 +354,7 @@ it("shrink stops while it parses a large scenario", () => {
 });
 
 it("optimize reports that too few runs finished in time", () => {
-  const ask = [
+  const flags = [
     "--vary",
     "services.s.concurrency=1,2",
     "--minimize",
@@ -362,7 +362,15 @@ it("optimize reports that too few runs finished in time", () => {
     "--constraint",
     "metric(latency p99) < 1s",
   ];
-  const { code, out } = runAlone("optimize", "endless.yaml", ...ask, "--workers", "1", "--time-limit", "2s");
+  const { code, out } = runAlone(
+    "optimize",
+    "endless.yaml",
+    ...flags,
+    "--workers",
+    "1",
+    "--time-limit",
+    "2s",
+  );
   expect([code, out]).toEqual([2, expect.stringContaining("too few runs")]);
 });
 

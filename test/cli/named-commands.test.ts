@@ -79,8 +79,8 @@ it("recommends a command that works if the scenario is not stationary", async ()
   const words = /`lightcone (.*?)`/
     .exec(out.replace(/\s+/g, " "))![1]!
     .match(/(?<=")[^ "][^"]*(?=")|[^ "]+/g)!;
-  const answer = await run(...words.map((word) => word.replace("FILE", "queue.yaml")), "--workers", "1");
-  expect(answer).toMatchObject({
+  const result = await run(...words.map((word) => word.replace("FILE", "queue.yaml")), "--workers", "1");
+  expect(result).toMatchObject({
     code: 0,
     out: expect.stringContaining("time-until queue-length >= 7") as string,
   });

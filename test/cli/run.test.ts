@@ -116,9 +116,9 @@ claims: [{ description: "It is no longer linearizable", expect: "violated(linear
     expect(linearizable.verdict).toBe("invalid");
     expect(linearizable.event).toBeGreaterThan(0);
     expect(linearizable.why).not.toBe("");
-    const told = (await run("run", "bad.yaml", "--explain")).out;
-    expect(told).toMatch(/linearizable: .*\n( {6}[\d.]+ s {2}.*\n)* {6}[\d.]+ s {2}isolate follower/);
-    expect(told).toMatch(/x = \d+ at n\d/);
+    const explanation = (await run("run", "bad.yaml", "--explain")).out;
+    expect(explanation).toMatch(/linearizable: .*\n( {6}[\d.]+ s {2}.*\n)* {6}[\d.]+ s {2}isolate follower/);
+    expect(explanation).toMatch(/x = \d+ at n\d/);
   });
 
   it("exits with 2 and names the limit that was reached", async () => {

@@ -55,8 +55,8 @@ describe("a saved run on the command line", () => {
     const verified = await run("check-determinism", file);
     expect(verified.code).toBe(1);
     expect(verified.out).toMatch(/✓ same .*\n✗ invalid .*differs from the saved run/);
-    const told = await run("check-determinism", file, "--json");
-    expect([told.code, JSON.parse(told.out)]).toMatchObject([
+    const checked = await run("check-determinism", file, "--json");
+    expect([checked.code, JSON.parse(checked.out)]).toMatchObject([
       1,
       { same: true, saved: { fingerprint: NONE, verdict: "invalid" } },
     ]);

@@ -13,7 +13,7 @@ const plan: CellSweepPlan = {
 /** Runs a sweep in which `measure` computes the metric of each run. */
 function sweep(
   { changes = {}, metric = "wait" }: { changes?: Partial<CellSweepPlan>; metric?: string },
-  measure: (set: Readonly<Record<string, string>>, luck: number) => number | null,
+  measure: (set: Readonly<Record<string, string>>, noise: number) => number | null,
 ) {
   const cells = new CellSweep([{ kind: "metric", name: metric }], { ...plan, ...changes });
   const seen: string[] = [];
@@ -21,7 +21,7 @@ function sweep(
     cells.take(
       jobs.map(({ seed, set, index }) => {
         expect(index).toBe(seen.push(seed) - 1);
-        const random = new RandomStreams(seed).get("luck");
+        const random = new RandomStreams(seed).get("noise");
         const value = measure(Object.fromEntries(set), drawExponential(random));
         return { seed, metrics: { [metric]: value }, verdicts: {}, claims: {} } as unknown as SweepRow;
       }),
@@ -30,7 +30,7 @@ function sweep(
 }
 
 it("repeats every combination with the same seeds", () => {
-  const cells = sweep({}, ({ load }, luck) => luck + (load === "b" ? 1 : 0));
+  const cells = sweep({}, ({ load }, noise) => noise + (load === "b" ? 1 : 0));
   expect(cells.map(({ set }) => set.map(([, value]) => value).join(""))).toEqual([
     "1a",
     "1b",
@@ -47,7 +47,7 @@ it("computes paired differences from the baseline, in which common random number
   const added = { a: 0, b: 0.1, c: 0.2 };
   const cells = sweep(
     { changes: { baseline: ["load", "b"] } },
-    ({ load, servers }, luck) => luck + added[load as "a"] * Number(servers),
+    ({ load, servers }, noise) => noise + added[load as "a"] * Number(servers),
   );
   expect(cells.map(({ difference }) => difference?.["wait"]?.value?.toFixed(6))).toEqual([
     "-0.100000",
@@ -64,7 +64,7 @@ it("computes paired differences from the baseline, in which common random number
 
 it("pairs only seeds for which both combinations gave a value", () => {
   const changes = { points: combinationsOf([["load", ["a", "b"]]]), baseline: ["load", "a"] } as const;
-  const cells = sweep({ changes }, ({ load }, luck) => (load === "a" && luck > 1 ? null : luck));
+  const cells = sweep({ changes }, ({ load }, noise) => (load === "a" && noise > 1 ? null : noise));
   const { runs } = cells[0]!.metrics["wait"]!;
   expect(runs).toBeLessThan(40);
   expect(cells[1]!.difference!["wait"]).toMatchObject({ pairs: runs, value: 0 });
@@ -75,7 +75,7 @@ it("gives more runs to the combination with the higher relative variance", () =>
     points: combinationsOf([["load", ["a", "b"]]]),
     replication: { confidence: 0.95, precision: 0.1, maxRuns: 10_000 },
   } as const;
-  const [steady, wild] = sweep({ changes }, ({ load }, luck) => (load === "a" ? 10 + luck : luck));
+  const [steady, wild] = sweep({ changes }, ({ load }, noise) => (load === "a" ? 10 + noise : noise));
   expect([steady!.runs, steady!.isPrecise, wild!.isPrecise]).toEqual([30, true, true]);
   expect(wild!.runs).toBeGreaterThan(300);
 });

@@ -13,12 +13,12 @@ ${more}`;
 
 const crash = "faults: [{ at: 3s, crash: shop1, for: 1s }]";
 
-const ask = (text: string, range?: string): ReturnType<typeof planLoadSearch> =>
+const planSearch = (text: string, range?: string): ReturnType<typeof planLoadSearch> =>
   planLoadSearch({ file: "shop.yaml", text, set: [] }, range);
 
 test("takes the range from the load parameter and holds the rest of the scenario fixed", () => {
   const params = "params: { load: { path: clients.people.rate, range: [600/min, 90/s] } }";
-  const read = ask(shop("rate: 60/s", `${crash}\n${params}`));
+  const read = planSearch(shop("rate: 60/s", `${crash}\n${params}`));
   expect(read.ok && read.value).toMatchObject({
     vary: ["load", { low: 10, high: 90, unit: "/s" }],
     load: 60,
@@ -32,9 +32,9 @@ test("takes the range from the load parameter and holds the rest of the scenario
 
 test("defaults to a range around the scenario's load if there is no parameter", () => {
   const text = shop("rate: 60/s", crash);
-  const usual = ask(text);
+  const usual = planSearch(text);
   expect(usual.ok && usual.value.vary).toEqual(["clients.people.rate", { low: 15, high: 120, unit: "/s" }]);
-  const given = ask(text, "50/s..300/s");
+  const given = planSearch(text, "50/s..300/s");
   expect(given.ok && given.value.vary[1]).toEqual({ low: 50, high: 300, unit: "/s" });
 });
 
@@ -46,7 +46,7 @@ test("ignores the scenario's metrics if they conflict with other settings", () =
 });
 
 test.each([
-  ["clients that wait for their answers", shop("thinkTime: 1s", crash), "have no rate"],
+  ["closed-loop clients", shop("thinkTime: 1s", crash), "have no rate"],
   ["a load that changes", shop("rate: [[0s, 10/s], [9s, 50/s]]", crash), "no single value"],
   ["a run without a fault", shop("rate: 60/s"), "no fault to recover from"],
   [
@@ -56,6 +56,6 @@ test.each([
   ],
   ["a document with an error", shop("rate: fast", crash), "shop.yaml:"],
 ])("explains why the search does not apply to %s", (_, text, why) => {
-  const read = ask(text);
+  const read = planSearch(text);
   expect(read.ok ? "a question" : read.error).toContain(why);
 });

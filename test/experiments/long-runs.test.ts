@@ -15,7 +15,7 @@ import {
   type Experiment,
 } from "../../src/experiments/index.ts";
 
-function conduct(search: Experiment, text: string, condition: string): void {
+function runSearch(search: Experiment, text: string, condition: string): void {
   const source = { file: "s.yaml", text, set: conditionSettings(parseSearchCondition(condition)) };
   for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) {
     const rows = runJobs(source, jobs);
@@ -45,7 +45,7 @@ function boundary(text: string, condition: string, changes: Partial<ThresholdPla
     maxRuns: 2_000,
     ...changes,
   });
-  conduct(search, text, condition);
+  runSearch(search, text, condition);
   return search.result();
 }
 
@@ -59,7 +59,7 @@ function cheapest(text: string, condition: string, path: string, values: string[
     confidence: 0.95,
     maxRuns: 100,
   });
-  conduct(search, text, condition);
+  runSearch(search, text, condition);
   return search.result();
 }
 

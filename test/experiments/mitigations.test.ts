@@ -8,13 +8,13 @@ function lesson(name: string, set: SweepSource["set"] = []): SweepSource {
 }
 
 test("a lesson without mitigations uses those of the next lesson if it has the same services", () => {
-  const asked = lesson("metastable-failure", [["load", "140/s"]]);
-  const found = findMitigations(asked, lesson("retry-storm-mitigations"));
+  const overloaded = lesson("metastable-failure", [["load", "140/s"]]);
+  const found = findMitigations(overloaded, lesson("retry-storm-mitigations"));
   expect(found).toMatchObject({ isFromNextLesson: true, load: 140 });
   expect(found!.list).toHaveLength(10);
   expect(found!.list).toMatchObject(found!.list.map(() => ({ atUs: 14_000_000, isFromStart: false })));
-  expect(findMitigations(asked, lesson("aggressive-timeouts"))).toBeUndefined();
-  expect(findMitigations(asked)).toBeUndefined();
+  expect(findMitigations(overloaded, lesson("aggressive-timeouts"))).toBeUndefined();
+  expect(findMitigations(overloaded)).toBeUndefined();
 });
 
 test("a mitigation run reports its recovery time, retries and errors", () => {
@@ -29,16 +29,16 @@ faults:
   - { at: 3s, crash: shop1, for: 1s }
 run: { until: 14s }
 claims:
-  - { description: Nobody asks again., with: { clients.people.policy.retry.maxAttempts: 1 }, expect: metric(recovered) == 1 }
+  - { description: Clients do not retry., with: { clients.people.policy.retry.maxAttempts: 1 }, expect: metric(recovered) == 1 }
   - { description: It has fewer requests., with: { clients.people.rate: 20/s }, expect: metric(recovered) == 1 }
 `;
   const found = findMitigations({ file: "shop.yaml", text, set: [] })!;
   expect(found.list).toMatchObject([
-    { description: "Nobody asks again.", atUs: 3_000_000, isFromStart: true },
+    { description: "Clients do not retry.", atUs: 3_000_000, isFromStart: true },
   ]);
-  const [remedy] = found.list;
-  const helped = runMitigation(found.source, remedy!, "1");
-  const alone = runMitigation(found.source, { ...remedy!, set: [] }, "1");
+  const [mitigation] = found.list;
+  const helped = runMitigation(found.source, mitigation!, "1");
+  const alone = runMitigation(found.source, { ...mitigation!, set: [] }, "1");
   expect(alone.recovery?.kind).toBe("not-recovered");
   expect(alone.retries).toBeGreaterThan(alone.operations);
   // The fault starts at 3 s and ends at 4 s.

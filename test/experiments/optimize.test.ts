@@ -46,10 +46,10 @@ function search(
     cheapest.take(
       jobs.map(({ seed, set }) => {
         const [replicas, slots] = set.map(([, value]) => Number(value)) as [number, number];
-        const luck = new RandomStreams(seed).get("luck")();
+        const uniform = new RandomStreams(seed).get("outcome")();
         const probability = chance(replicas, slots);
         const metrics = {
-          recovered: probability === undefined ? null : Number(luck < probability),
+          recovered: probability === undefined ? null : Number(uniform < probability),
           price: replicas * slots,
         };
         return { metrics, claims: {} } as unknown as SweepRow;

@@ -39,8 +39,8 @@ describe("a sweep plan", () => {
 });
 
 describe("sweep rows", () => {
-  const answer = runJobs(source, planSweep([], ["1"]));
-  const [row] = (answer as { value: SweepRow[] }).value;
+  const batchResult = runJobs(source, planSweep([], ["1"]));
+  const [row] = (batchResult as { value: SweepRow[] }).value;
   const scenario = parseScenario(text, "small.yaml");
   const columns = sweepColumns([], scenario.ok ? [scenario.value] : []);
 

@@ -118,7 +118,7 @@ const TABLE: [name: string, text: string | number[], place: string, report: RegE
     /process must be an integer or a name, not 1.5/,
   ],
   [
-    "a process that is nobody",
+    "an invalid process ID",
     `{"type":"invoke","process":null,"f":"read"}`,
     "1:28",
     /process must be an integer or a name, not null/,
@@ -179,7 +179,7 @@ const TABLE: [name: string, text: string | number[], place: string, report: RegE
     /time of this ok is before that of the invoke in line 1/,
   ],
   [
-    "times that go back beside entries without",
+    "decreasing times among entries without a time",
     `{"process":0,"type":"invoke","f":"read","time":9000}\n{"process":0,"type":"ok","f":"read","value":1}\n{"process":1,"type":"invoke","f":"read","time":2000}`,
     "3:1",
     /earlier than line 1, but line 2 has no time/,
@@ -239,7 +239,7 @@ describe("a malformed history", () => {
         `${text.slice(0, at)}"${text.slice(at)}`,
       ]),
     );
-    const answers = damaged.flat().map((text) => readHistory(text, "h"));
-    expect(answers.every((answer) => answer.ok || answer.error.length > 0)).toBe(true);
+    const results = damaged.flat().map((text) => readHistory(text, "h"));
+    expect(results.every((result) => result.ok || result.error.length > 0)).toBe(true);
   });
 });

@@ -19,8 +19,8 @@ it("stops reading a large file that is not a history after the first chunks", ()
   function* pieces(): Generator<string> {
     for (; read < 1000; read++) yield "lorem ipsum\n";
   }
-  const answer = readRecording({ length: 12_000, pieces }, "h");
-  expect(!answer.ok && answer.error[0]).toMatchObject({ line: 1, column: 1 });
+  const result = readRecording({ length: 12_000, pieces }, "h");
+  expect(!result.ok && result.error[0]).toMatchObject({ line: 1, column: 1 });
   expect(read).toBeLessThan(10);
 });
 

@@ -28,8 +28,8 @@ const VALUES: readonly (readonly MicroOperation[])[] = [
 
 test("returns steps as they were added", () => {
   const steps = new StepColumns();
-  const places = VALUES.map((value) => steps.add(value as unknown as Value)!);
-  expect(places.map((place) => steps.read(place))).toEqual(VALUES);
+  const handles = VALUES.map((value) => steps.add(value as unknown as Value)!);
+  expect(handles.map((place) => steps.read(place))).toEqual(VALUES);
 });
 
 test("does not store values that are not lists of steps, or steps with compound keys", () => {
@@ -42,8 +42,8 @@ test("does not store values that are not lists of steps, or steps with compound 
 test("stores steps across multiple pages", () => {
   const steps = new StepColumns();
   const written = Array.from({ length: 23_000 }, (_, at): MicroOperation[] => [["w", at % 7, at]]);
-  const places = written.map((value) => steps.add(value)!);
-  expect(places.map((place) => steps.read(place))).toEqual(written);
+  const handles = written.map((value) => steps.add(value)!);
+  expect(handles.map((place) => steps.read(place))).toEqual(written);
 });
 
 test("an operation stored in columns can be copied like a plain object", () => {

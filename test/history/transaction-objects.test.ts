@@ -10,7 +10,7 @@ const READ = { op: "read", key: "x", value: 1 };
  * Returns the read-atomic verdict for two transactions from two clients. The second reads the first one's write to `x`
  * and reads null from `y`. If `wrote` is false, the first also writes `y`, which makes the read fractured.
  */
-function judge(record: (steps: readonly object[], client: number) => object, wrote = true): string {
+function checkRecorded(record: (steps: readonly object[], client: number) => object, wrote = true): string {
   const first = [WRITE, ...(wrote ? [] : [{ ...WRITE, key: "y" }])];
   const lines = [first, [READ, { op: "read", key: "y", value: null }]].map(record);
   const whole = checkHistory(JSON.stringify(lines), undefined, "read-atomic").verdict;
@@ -59,8 +59,8 @@ describe("transactions recorded as one object each", () => {
     ],
     ["a hybrid clock's times", (ops, sid) => ({ sid, sts: { p: 10, l: sid }, cts: { p: 11, l: sid }, ops })],
   ])("are parsed if they include %s", (_, record) => {
-    expect(judge(record)).toBe("valid");
-    expect(judge(record, false)).toBe("invalid");
+    expect(checkRecorded(record)).toBe("valid");
+    expect(checkRecorded(record, false)).toBe("invalid");
   });
 
   it("are parsed as failed if they are marked as aborted", () => {
@@ -69,8 +69,8 @@ describe("transactions recorded as one object each", () => {
       { committed: false, start: 1, end: 2 },
       { status: "aborted", start: 1, end: 2 },
     ];
-    for (const told of types) {
-      const recording = readRecording(JSON.stringify([{ client: 0, ops: [WRITE], ...told }]), "h");
+    for (const typeFields of types) {
+      const recording = readRecording(JSON.stringify([{ client: 0, ops: [WRITE], ...typeFields }]), "h");
       expect(recording.ok && recording.value.entries.at(-1)!.type).toBe("fail");
     }
   });

@@ -6,14 +6,14 @@ import {
   type Value,
 } from "../../src/history/index.ts";
 
-const asked: Value = [
+const requested: Value = [
   ["r", "x", null],
   ["append", "y", 3],
 ];
 
 describe("a transaction", () => {
   it("is a list of three-element steps, each a read, write or append", () => {
-    expect(microOperationsOf(asked)).toBe(asked);
+    expect(microOperationsOf(requested)).toBe(requested);
     expect(microOperationsOf([])).toEqual([]);
     for (const other of [null, 7, "r", [["r", "x"]], [["cas", "x", 1]], [1, 2, 3]])
       expect(microOperationsOf(other as Value)).toBeUndefined();
@@ -21,12 +21,12 @@ describe("a transaction", () => {
 
   it("is read-only if all its steps are reads", () => {
     expect(isReadOnlyTransaction([["r", "x", null]])).toBe(true);
-    expect(isReadOnlyTransaction(asked)).toBe(false);
+    expect(isReadOnlyTransaction(requested)).toBe(false);
     expect(isReadOnlyTransaction(null)).toBe(false);
   });
 
   it("is formatted with read results only once they are known", () => {
-    expect(formatTransactionSteps(asked, false)).toBe("r x, append y 3");
+    expect(formatTransactionSteps(requested, false)).toBe("r x, append y 3");
     expect(
       formatTransactionSteps(
         [

@@ -112,7 +112,7 @@ describe("event queue", () => {
   });
 
   it("preserves order with hundreds of pending events and many ties", () => {
-    const crowd = fc.array(
+    const denseSteps = fc.array(
       fc.oneof(
         { weight: 6, arbitrary: fc.record({ do: fc.constant("schedule" as const), delayUs: fc.nat(400) }) },
         {
@@ -131,7 +131,16 @@ describe("event queue", () => {
       ),
       { minLength: 1500, maxLength: 2000 },
     );
-    fc.assert(fc.property(crowd, replay), { numRuns: scaledRuns(10) });
+    fc.assert(fc.property(denseSteps, replay), { numRuns: scaledRuns(10) });
+  });
+
+  it("pops an event at exactly untilUs, but not a later one", () => {
+    const queue = new EventQueue();
+    const due = queue.schedule(100, 1, 0, 0, 0, 0, 0, null);
+    queue.schedule(101, 1, 0, 0, 0, 0, 0, null);
+    expect([queue.pop(99), queue.nowUs, queue.count]).toEqual([-1, 0, 2]);
+    expect([queue.pop(100), queue.nowUs, queue.count]).toEqual([due, 100, 1]);
+    expect([queue.pop(100), queue.nowUs, queue.count]).toEqual([-1, 100, 1]);
   });
 
   it("preserves order when events are scheduled before those already sorted by a pop that reached its horizon", () => {

@@ -153,6 +153,30 @@ test("an exception in a handler is the cause of the rejection", async () => {
   await expect(simulate(scenario, { programs: [broken] })).rejects.toMatchObject({ cause, seed: "1" });
 });
 
+test("an exception in a handler is reported with the options that reproduce it", async () => {
+  const broken = defineProgram({
+    ...minimal,
+    timers: ["tick"],
+    init(_, ctx) {
+      ctx.setTimer("tick", 1_000);
+      return {};
+    },
+    onTimer() {
+      throw new Error("broken");
+    },
+  });
+  const options = { programs: [broken] };
+  const replay = "replay: call simulate() with the same scenario and programs, and ";
+  await expect(simulate(scenario, { ...options, seed: 7, set: { "run.until": "2s" } })).rejects.toThrow(
+    `${replay}{ seed: "7", set: {"run.until":"2s"} }`,
+  );
+  await expect(sweep(scenario, { ...options, vary: { "run.until": ["3s"] } })).rejects.toThrow(
+    `${replay}{ seed: "1", set: {"run.until":"3s"} }`,
+  );
+  const simulation = await createSimulation(scenario, options);
+  expect(() => simulation.runUntil()).toThrow(`${replay}{ seed: "1" }`);
+});
+
 test.each<[string, (ctx: Context) => unknown]>([
   [
     'the delay of the timer "tick" must be a number of microseconds, not 5s',

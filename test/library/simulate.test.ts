@@ -106,6 +106,15 @@ describe("rejects invalid input", () => {
     ["set.latency: expected a string, a finite number", () => simulate(NAME, { set: { latency: NaN } })],
     [/^set latensy=1ms: [^]*did you mean "latency"/, () => simulate(NAME, { set: { latensy: "1ms" } })],
     ["the seed option overrides it", () => simulate(NAME, { seed: 1, set: { seed: 2 } })],
+    [
+      /^set latency: the same setting is given twice: `vary` latency overrides it/,
+      () => sweep(NAME, { set: { latency: "1ms" }, vary: { latency: ["2ms"] } }),
+    ],
+    [/^metrics: .*"--set"/, () => sweep(NAME, { metrics: ["--set"] })],
+    [
+      /^metrics: `metrics` has no effect, because `vary` replaces/,
+      () => sweep(NAME, { metrics: ["elections"], vary: { metrics: [["messages"]] } }),
+    ],
     ["seeds: expected number to be >=1", () => sweep(NAME, { seeds: 0 })],
     [/^vary network.latency=fast: /, () => sweep(NAME, { vary: { latency: ["1ms", "fast"] } })],
     [/^vary.latency: .*needs a range/, () => sweep(NAME, { vary: { latency: "linear(1ms)" } })],

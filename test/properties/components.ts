@@ -11,7 +11,7 @@ export interface Component extends ProgramEntry {
   readonly name: string;
   /** Schemas of its options, by key. */
   readonly fields: Readonly<Record<string, JsonSchema>>;
-  readonly answersClients: boolean;
+  readonly servesClients: boolean;
   /**
    * Returns the minimal options that make the program call `system`. Undefined if the program cannot call other
    * systems.
@@ -42,25 +42,25 @@ export const components: readonly Component[] = Object.entries(programs).map(([n
     ...entry,
     name,
     fields,
-    answersClients: "Response" in entry.program.messages,
+    servesClients: "Response" in entry.program.messages,
     calling: isCaller ? calling : undefined,
   };
 });
 
 /** Programs that store data and serve clients. */
 export const stores = components.filter(
-  ({ program, answersClients }) => answersClients && program.store?.contents !== undefined,
+  ({ program, servesClients }) => servesClients && program.store?.contents !== undefined,
 );
 
 /** Programs that serve clients and can call another system. */
 export const callers = components.filter(
-  ({ calling, answersClients }) => answersClients && calling !== undefined,
+  ({ calling, servesClients }) => servesClients && calling !== undefined,
 );
 
 /** Returns false if `caller` declares that it works only with other programs, as a stream does with its consumers. */
 export function canCall({ calls, options, calling }: Component, callee: Component): boolean {
   return calls(options.parse(calling!("callee"))).every(
-    (call) => call.accepts?.(callee.program) ?? callee.answersClients,
+    (call) => call.accepts?.(callee.program) ?? callee.servesClients,
   );
 }
 

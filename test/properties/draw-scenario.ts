@@ -53,10 +53,10 @@ const FIXED_CLIENT_KEYS = [
  * set.
  */
 export function drawScenario(seed: number): Generated {
-  const luck = new FuzzRandom(String(seed), "scenario");
+  const random = new FuzzRandom(String(seed), "scenario");
   for (;;) {
-    const systems = drawSystems(luck);
-    const clients = drawClients(systems, luck);
+    const systems = drawSystems(random);
+    const clients = drawClients(systems, random);
     const base = {
       lightcone: 2,
       title: `Generated scenario ${seed}`,
@@ -68,11 +68,12 @@ export function drawScenario(seed: number): Generated {
         ]),
       ),
       clients,
-      network: { latency: luck.pick(["1ms", "0.2ms..3ms", "lognormal(3ms, 0.8)"]) },
+      network: { latency: random.pick(["1ms", "0.2ms..3ms", "lognormal(3ms, 0.8)"]) },
       faults: [],
       run: { until: "2s", limits: { events: 40_000 } },
     };
-    if (tryParse(base) !== undefined) return applyValid(base, drawEdits(systems, clients, luck)) as Generated;
+    if (tryParse(base) !== undefined)
+      return applyValid(base, drawEdits(systems, clients, random)) as Generated;
   }
 }
 
@@ -80,11 +81,11 @@ export function drawScenario(seed: number): Generated {
  * Generates systems from the backend to the frontend. Each calls the previous one, and its options may name any earlier
  * one.
  */
-function drawSystems(luck: FuzzRandom): DrawnSystem[] {
+function drawSystems(random: FuzzRandom): DrawnSystem[] {
   const systems: DrawnSystem[] = [];
   const add = (component: Component, callee?: string): void => {
     const name = "abcdefghij"[systems.length]!;
-    const count = component.isFlat === true ? luck.pick([1, 1, 2, 3]) : luck.pick([1, 2, 3, 3, 3, 4]);
+    const count = component.isFlat === true ? random.pick([1, 1, 2, 3]) : random.pick([1, 2, 3, 3, 3, 4]);
     const nodes = Array.from({ length: count }, (_, index) => `${name}${index + 1}`);
     const callees = systems.map((system) => system.name);
     const base = callee === undefined ? {} : component.calling!(callee);
@@ -92,61 +93,61 @@ function drawSystems(luck: FuzzRandom): DrawnSystem[] {
       name,
       component,
       nodes,
-      options: drawOptions(component, base, { nodes, words: callees.length > 0 ? callees : nodes }, luck),
+      options: drawOptions(component, base, { nodes, words: callees.length > 0 ? callees : nodes }, random),
     });
   };
   const leaves = components.filter(
-    ({ answersClients, options }) => answersClients && options.safeParse({}).success,
+    ({ servesClients, options }) => servesClients && options.safeParse({}).success,
   );
-  add(luck.pick(luck.chance(0.7) ? stores : leaves));
-  if (luck.chance(0.15)) add(luck.pick(leaves));
-  for (let tiers = luck.pick([0, 1, 1, 2, 2]); tiers > 0; tiers--) {
-    const [caller, callee] = [luck.pick(luck.chance(0.7) ? proxies : callers), systems.at(-1)!];
+  add(random.pick(random.chance(0.7) ? stores : leaves));
+  if (random.chance(0.15)) add(random.pick(leaves));
+  for (let tiers = random.pick([0, 1, 1, 2, 2]); tiers > 0; tiers--) {
+    const [caller, callee] = [random.pick(random.chance(0.7) ? proxies : callers), systems.at(-1)!];
     if (!canCall(caller, callee.component)) add(adapterBetween(caller, callee.component), callee.name);
     add(caller, systems.at(-1)!.name);
   }
-  for (const component of components.filter(({ answersClients }) => !answersClients)) {
+  for (const component of components.filter(({ servesClients }) => !servesClients)) {
     const isMonitor = component.calling !== undefined;
-    if (isMonitor ? canCall(component, systems[0]!.component) && luck.chance(0.7) : luck.chance(0.04))
+    if (isMonitor ? canCall(component, systems[0]!.component) && random.chance(0.7) : random.chance(0.04))
       add(component, isMonitor ? "a" : undefined);
   }
   // Vary the order in which systems are listed, because it is part of the input.
-  return luck.chance(0.5) ? systems : systems.toReversed();
+  return random.chance(0.5) ? systems : systems.toReversed();
 }
 
 function drawOptions(
   { fields, options, problems }: Component,
   base: Data,
   names: Names,
-  luck: FuzzRandom,
+  random: FuzzRandom,
 ): Data {
   return drawFields(
     base,
     without(fields, ["bug"]),
     options,
-    luck,
+    random,
     names,
     (parsed) => problems(parsed, names.nodes).length === 0,
   );
 }
 
 /** Generates a client group for each system that no other system calls, and sometimes one for an inner system. */
-function drawClients(systems: readonly DrawnSystem[], luck: FuzzRandom): Record<string, Data> {
+function drawClients(systems: readonly DrawnSystem[], random: FuzzRandom): Record<string, Data> {
   const called = systems
-    .filter(({ component }) => component.answersClients)
+    .filter(({ component }) => component.servesClients)
     .flatMap(({ component, options }) =>
       component.calls(component.options.parse(options)).map(({ system }) => system),
     );
   const fronts = systems.filter(
-    ({ name, component }) => component.answersClients && (!called.includes(name) || luck.chance(0.1)),
+    ({ name, component }) => component.servesClients && (!called.includes(name) || random.chance(0.1)),
   );
   return Object.fromEntries(
     fronts.map(({ name, component: { program, options: schema }, options }) => [
       `to-${name}-`,
       {
         calls: name,
-        count: luck.between(1, 3),
-        kind: luck.pick(
+        count: random.between(1, 3),
+        kind: random.pick(
           program.server?.workloads?.(schema.parse(options)) ?? [
             "key-value",
             "key-value",
@@ -154,14 +155,20 @@ function drawClients(systems: readonly DrawnSystem[], luck: FuzzRandom): Record<
             "write-then-read",
           ],
         ),
-        ...(luck.chance(0.7) ? { rate: luck.pick(["20/s", "60/s"]) } : { thinkTime: "exponential(40ms)" }),
-        until: luck.pick(["1200ms", "2s"]),
+        ...(random.chance(0.7)
+          ? { rate: random.pick(["20/s", "60/s"]) }
+          : { thinkTime: "exponential(40ms)" }),
+        until: random.pick(["1200ms", "2s"]),
       },
     ]),
   );
 }
 
-function drawEdits(systems: readonly DrawnSystem[], clients: Record<string, Data>, luck: FuzzRandom): Edit[] {
+function drawEdits(
+  systems: readonly DrawnSystem[],
+  clients: Record<string, Data>,
+  random: FuzzRandom,
+): Edit[] {
   const replicas = systems.flatMap(({ nodes }) => nodes);
   const edits: Edit[] = [];
   const addEdits = (
@@ -171,8 +178,8 @@ function drawEdits(systems: readonly DrawnSystem[], clients: Record<string, Data
     names: Names,
   ): void => {
     for (const [key, schema] of Object.entries(fields)) {
-      if (!luck.chance(key === "policy" ? 0.4 : density)) continue;
-      const value = drawValue(schema, luck, names);
+      if (!random.chance(key === "policy" ? 0.4 : density)) continue;
+      const value = drawValue(schema, random, names);
       edits.push((data) => withValueAt(data, [...path, key], value) as Data);
     }
   };
@@ -184,7 +191,7 @@ function drawEdits(systems: readonly DrawnSystem[], clients: Record<string, Data
       0.06,
       names,
     );
-    if (luck.chance(0.05))
+    if (random.chance(0.05))
       addEdits(["services", name, "nodeOptions", nodes[0]!], without(component.fields, ["bug"]), 0.15, names);
   }
   for (const [name, { kind }] of Object.entries(clients)) {
@@ -196,22 +203,22 @@ function drawEdits(systems: readonly DrawnSystem[], clients: Record<string, Data
     addEdits(["clients", name], without(properties!, FIXED_CLIENT_KEYS), 0.12, names);
   }
   addEdits(["network"], without(networkFields, ["latency"]), 0.06, { nodes: replicas, words: replicas });
-  for (let count = luck.between(0, 4); count > 0; count--) {
-    const fault = drawFault(systems, Object.keys(clients), luck);
+  for (let count = random.between(0, 4); count > 0; count--) {
+    const fault = drawFault(systems, Object.keys(clients), random);
     edits.push((data) => ({ ...data, faults: [...(data["faults"] as Data[]), fault] }));
   }
   return edits;
 }
 
-function drawFault(systems: readonly DrawnSystem[], groups: readonly string[], luck: FuzzRandom): Data {
+function drawFault(systems: readonly DrawnSystem[], groups: readonly string[], random: FuzzRandom): Data {
   const formOf = (action: string): JsonSchema =>
     faultForms.find(({ required }) => required!.includes(action))!;
   // Crashes, pauses and reconfigurations interact with the most code, so half of all faults are drawn from them.
-  const form = luck.chance(0.5)
-    ? formOf(luck.pick(["crash", "pause", "reconfigure"]))
-    : luck.pick(faultForms);
+  const form = random.chance(0.5)
+    ? formOf(random.pick(["crash", "pause", "reconfigure"]))
+    : random.pick(faultForms);
   const replicas = systems.flatMap(({ name, nodes }) => [name, ...nodes]);
-  const nodes = luck.chance(0.2) ? [...replicas, ...groups.map((name) => `${name}1`)] : replicas;
+  const nodes = random.chance(0.2) ? [...replicas, ...groups.map((name) => `${name}1`)] : replicas;
   const words = systems.flatMap(({ component: { program } }) => [
     ...program.timers,
     ...(program.admin?.commands ?? []),
@@ -219,15 +226,15 @@ function drawFault(systems: readonly DrawnSystem[], groups: readonly string[], l
   ]);
   const fault = drawValue(
     { ...form, properties: without(form.properties!, ["disabled", "every", "until"]) },
-    luck,
+    random,
     { nodes, words },
   ) as Data;
   const timing = {
-    at: `${luck.between(50, 1_200)}ms`,
-    ...("for" in form.properties! && luck.chance(0.8) ? { for: `${luck.between(5, 600)}ms` } : {}),
-    ...(luck.chance(0.1) ? { every: "700ms" } : {}),
+    at: `${random.between(50, 1_200)}ms`,
+    ...("for" in form.properties! && random.chance(0.8) ? { for: `${random.between(5, 600)}ms` } : {}),
+    ...(random.chance(0.1) ? { every: "700ms" } : {}),
   };
-  if ("load" in fault) return { ...fault, ...timing, load: luck.pick(groups) };
+  if ("load" in fault) return { ...fault, ...timing, load: random.pick(groups) };
   if (!("reconfigure" in fault)) return { ...fault, ...timing };
   const targets = [
     ...groups.map((name) => ({ name, keys: ["policy"] })),
@@ -235,10 +242,10 @@ function drawFault(systems: readonly DrawnSystem[], groups: readonly string[], l
       program.config?.reconfigurable === undefined ? [] : [{ name, keys: program.config.reconfigurable }],
     ),
   ];
-  const { name, keys } = luck.pick(targets);
-  const to = luck
+  const { name, keys } = random.pick(targets);
+  const to = random
     .subset(keys)
-    .map((key) => [key, drawValue(form.properties!["to"]!.properties![key]!, luck, { nodes, words })]);
+    .map((key) => [key, drawValue(form.properties!["to"]!.properties![key]!, random, { nodes, words })]);
   return { ...timing, reconfigure: name, to: Object.fromEntries(to) as Data };
 }
 

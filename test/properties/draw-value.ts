@@ -52,31 +52,31 @@ export function formsOf(schema: JsonSchema): readonly JsonSchema[] {
  * Generates a random value that matches the schema. JSON Schema omits zod refinements, so the parser may still reject
  * the value.
  */
-export function drawValue(union: JsonSchema, luck: FuzzRandom, names: Names): unknown {
-  const schema = luck.pick(formsOf(union));
+export function drawValue(union: JsonSchema, random: FuzzRandom, names: Names): unknown {
+  const schema = random.pick(formsOf(union));
   if (Object.keys(schema.properties ?? {}).join() === POLICY_KEYS)
-    return drawFields({}, schema.properties!, callPolicy, luck, names);
+    return drawFields({}, schema.properties!, callPolicy, random, names);
   const { type, title = "", examples = [], properties, required = [], items, prefixItems } = schema;
   if (schema.const !== undefined) return schema.const;
-  if (schema.enum !== undefined) return luck.pick(schema.enum);
-  if (title === "a name") return luck.pick(names.nodes);
+  if (schema.enum !== undefined) return random.pick(schema.enum);
+  if (title === "a name") return random.pick(names.nodes);
   if (examples.length > 0)
-    return luck.pick([...(QUANTITIES[title] ?? examples), ...examples.filter(isNegative)]);
-  if (type === "boolean") return luck.chance(0.5);
+    return random.pick([...(QUANTITIES[title] ?? examples), ...examples.filter(isNegative)]);
+  if (type === "boolean") return random.chance(0.5);
   if (type === "integer" || type === "number") {
-    const value = luck.pick(type === "integer" ? [0, 1, 1, 2, 3, 5, 20] : [0.5, 1, 2, 10]);
+    const value = random.pick(type === "integer" ? [0, 1, 1, 2, 3, 5, 20] : [0.5, 1, 2, 10]);
     return Math.min(schema.maximum ?? Infinity, Math.max(schema.minimum ?? 0, value));
   }
-  if (prefixItems !== undefined) return prefixItems.map((item) => drawValue(item, luck, names));
+  if (prefixItems !== undefined) return prefixItems.map((item) => drawValue(item, random, names));
   if (typeof items === "object")
-    return Array.from({ length: luck.between(1, 2) }, () => drawValue(items, luck, names));
+    return Array.from({ length: random.between(1, 2) }, () => drawValue(items, random, names));
   if (properties !== undefined) {
-    const keys = Object.keys(properties).filter((key) => required.includes(key) || luck.chance(0.3));
-    return Object.fromEntries(keys.map((key) => [key, drawValue(properties[key]!, luck, names)]));
+    const keys = Object.keys(properties).filter((key) => required.includes(key) || random.chance(0.3));
+    return Object.fromEntries(keys.map((key) => [key, drawValue(properties[key]!, random, names)]));
   }
   if (typeof schema.additionalProperties === "object")
-    return { [luck.pick(names.nodes)]: drawValue(schema.additionalProperties, luck, names) };
-  return luck.pick(names.words);
+    return { [random.pick(names.nodes)]: drawValue(schema.additionalProperties, random, names) };
+  return random.pick(names.words);
 }
 
 /** Adds random fields to `base`, one at a time, and keeps those that `validator` and `isValid` accept. */
@@ -84,21 +84,21 @@ export function drawFields(
   base: Data,
   fields: Readonly<Record<string, JsonSchema>>,
   validator: ZodType,
-  luck: FuzzRandom,
+  random: FuzzRandom,
   names: Names,
   isValid: (parsed: unknown) => boolean = () => true,
 ): Data {
-  const density = luck.pick([0.1, 0.3, 0.6]);
+  const density = random.pick([0.1, 0.3, 0.6]);
   const data = { ...base };
   for (const [key, schema] of Object.entries(fields)) {
-    if (!luck.chance(density)) continue;
-    let value = drawValue(schema, luck, names);
+    if (!random.chance(density)) continue;
+    let value = drawValue(schema, random, names);
     let parsed = validator.safeParse({ ...data, [key]: value });
     // Preset names are not in the JSON Schema, but the validation error lists them.
     const { accepted = [] } =
       (parsed.error?.issues[0] as { params?: { accepted?: string[] } } | undefined)?.params ?? {};
     if (typeof value === "string" && accepted.length > 0) {
-      value = luck.pick(accepted);
+      value = random.pick(accepted);
       parsed = validator.safeParse({ ...data, [key]: value });
     }
     if (parsed.success && isValid(parsed.data)) data[key] = value;

@@ -43,14 +43,14 @@ const generated = Array.from({ length: scaledRuns(1_200) }, (_, index): Generate
 
 /** Each program with its default options under load, followed by whatever it needs to call. */
 const defaults = components.map((component) => {
-  const isMonitor = !component.answersClients && component.calling !== undefined;
+  const isMonitor = !component.servesClients && component.calling !== undefined;
   const accepts = isMonitor ? component.calls(component.options.parse({}))[0]!.accepts : undefined;
   const data: Generated = {
     lightcone: 2,
     title: component.name,
     services: servicesOf([component, ...components.filter(({ program }) => accepts?.(program))]),
     clients:
-      component.answersClients || isMonitor
+      component.servesClients || isMonitor
         ? { app: { calls: isMonitor ? "s1" : "s0", rate: "60/s", keys: 5 } }
         : {},
     network: NETWORK,
@@ -100,7 +100,7 @@ describe("adding an idle system before the others", () => {
       const extended = {
         ...data,
         services: { idle: { program: "single-node" }, ...data.services },
-        clients: { nobody: { calls: "idle", count: 2, rate: "1/s", maxOperations: 0 }, ...data.clients },
+        clients: { inactive: { calls: "idle", count: 2, rate: "1/s", maxOperations: 0 }, ...data.clients },
       };
       const [alone, second] = [observe(data, data), observe(extended, data)];
       expect.soft(second["metrics"], JSON.stringify(data)).toEqual(alone["metrics"]);
@@ -174,9 +174,7 @@ describe("a neutral setting", () => {
 });
 
 describe("adding an idle store with clients", () => {
-  const stores = components.filter(
-    ({ answersClients, program }) => answersClients && program.store?.contents,
-  );
+  const stores = components.filter(({ servesClients, program }) => servesClients && program.store?.contents);
   const NEIGHBORS = ["single-node", "quorum", "abd"];
 
   // These metrics have no `of` clause, so they cover both stores.
@@ -189,7 +187,7 @@ describe("adding an idle store with clients", () => {
           services: { ...servicesOf([component]), ...(neighbor && { idle: { program: neighbor } }) },
           clients: {
             app: { calls: "s0", rate: "20/s", mix: { write: 1 }, keys: 100, until: "3s" },
-            ...(neighbor && { nobody: { calls: "idle", rate: "0/s" } }),
+            ...(neighbor && { inactive: { calls: "idle", rate: "0/s" } }),
           },
           network: NETWORK,
           faults: [
@@ -222,7 +220,7 @@ it("an idle system with clients changes neither the verdict nor the loss counts 
     const extended = report({
       ...data,
       services: { ...data.services, idle: { program: ["single-node", "abd", "service"][index % 3] } },
-      clients: { ...data.clients, nobody: { calls: "idle", rate: "0/s" } },
+      clients: { ...data.clients, inactive: { calls: "idle", rate: "0/s" } },
     })!;
     expect.soft(extended.verdict, JSON.stringify(data)).toBe(alone.verdict);
     // The idle store can turn a null count into 0, or 0 into null if no client sends updates.

@@ -23,7 +23,7 @@ it.each(choices)(
         lightcone: 2,
         title: "One node is configured differently",
         services: { ...services, s0: { ...services["s0"], nodeOptions } },
-        clients: component.answersClients
+        clients: component.servesClients
           ? { app: { calls: "s0", kind, rate: "50/s", target: "random" } }
           : {},
         network: {},

@@ -13,9 +13,9 @@ const changeable = formsOf(format.properties!["faults"]!.items as JsonSchema).fi
 
 /** Returns every value of an enum, or up to `count` distinct random values of any other schema. */
 function valuesOf(schema: JsonSchema, count: number, name: string): unknown[] {
-  const luck = new FuzzRandom("1", name);
+  const random = new FuzzRandom("1", name);
   const drawn = Array.from({ length: count }, () =>
-    drawValue(schema, luck, { nodes: ["app1"], words: ["none"] }),
+    drawValue(schema, random, { nodes: ["app1"], words: ["none"] }),
   );
   return [...(schema.enum ?? new Map(drawn.map((value) => [JSON.stringify(value), value])).values())];
 }

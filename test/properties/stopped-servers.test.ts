@@ -3,7 +3,7 @@ import { createRun } from "../../src/scenario/index.ts";
 import { components, parse, servicesOf } from "./components.ts";
 
 const cases = components
-  .filter(({ answersClients }) => answersClients)
+  .filter(({ servesClients }) => servesClients)
   .flatMap((component) => ["crash", "pause"].map((fault) => ({ name: component.name, component, fault })));
 
 it.each(cases)("$name completes no request during a $fault", ({ component, fault }) => {

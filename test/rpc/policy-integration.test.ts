@@ -109,11 +109,11 @@ describe.each(["circuitBreaker, rateLimit", "circuitBreaker, retry", "circuitBre
 it("a circuit breaker without half-open calls stays open longer each time it opens", () => {
   const policy =
     "policy: { timeout: 50ms, circuitBreaker: { consecutiveFailures: 1, openDuration: [500ms, 5s], halfOpenCalls: 0 } }";
-  const answers = collectResponses(
+  const responses = collectResponses(
     "s: { serviceTime: constant(100ms) }",
     script(["read: a", "read: b", "read: c"], policy),
   );
-  expect(answers.map(([, , error]) => error)).toEqual(["timeout", "timeout", "circuit-open"]);
+  expect(responses.map(([, , error]) => error)).toEqual(["timeout", "timeout", "circuit-open"]);
 });
 
 describe("adaptive throttling", () => {

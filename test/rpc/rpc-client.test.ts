@@ -31,7 +31,7 @@ describe("a call", () => {
     ]);
     expect(lone.fire("timeout")).toMatchObject({ type: "info", error: "timeout" });
     expect(lone.localUs).toBe(250);
-    expect(lone.begin("write"), "a late attempt may still be carried out in the old session").toBe(14);
+    expect(lone.begin("write"), "a late attempt may still execute in the old session").toBe(14);
   });
 
   it("follows redirects, but backs off in a redirect loop", () => {

@@ -82,7 +82,7 @@ describe("drop-message", () => {
     ["was sent a microsecond later", [20_500, drop(19_999)]],
     ["went the other way", [20_500, { ...drop(20_000), from: ["n2"], to: ["n1"] }]],
     ["is of another kind", [20_500, drop(20_000, { type: "Boat" })]],
-    ["is not the second of its moment", [20_500, drop(20_000, { nth: 2 })]],
+    ["is not the second message sent at that time", [20_500, drop(20_000, { nth: 2 })]],
   ] as const)("annotates that nothing matched if the message %s", (_what, [atUs, fault]) => {
     const cluster = runWith([[atUs, fault]]);
     expect(heard(cluster)).toEqual(heard(runWith([])));
@@ -92,10 +92,10 @@ describe("drop-message", () => {
   it("can select the nth of several messages sent at the same time", () => {
     const twice = { duplicate: 1 };
     const both = [0, 1].map((nth) => rows(runWith([[20_500, drop(20_000, { nth: nth + 1 })]], twice)));
-    const fates = both.map((all) =>
+    const outcomes = both.map((all) =>
       all.filter(({ timeUs, to }) => timeUs === 21_000 && to === 1).map(({ kind }) => kind),
     );
-    expect(fates).toEqual([
+    expect(outcomes).toEqual([
       [EventKind.dropFault, EventKind.deliver],
       [EventKind.deliver, EventKind.dropFault],
     ]);

@@ -190,13 +190,13 @@ describe("stale reads", () => {
     });
     fc.assert(
       fc.property(fc.array(call, { maxLength: 14 }), (calls) => {
-        const moments = calls.flatMap(({ start, length }, index) => [
+        const boundaries = calls.flatMap(({ start, length }, index) => [
           { at: start, index, end: false },
           { at: start + length, index, end: true },
         ]);
-        moments.sort((a, b) => a.at - b.at || a.index - b.index);
+        boundaries.sort((a, b) => a.at - b.at || a.index - b.index);
         const entryOf = (index: number, end: boolean): number =>
-          moments.findIndex((one) => one.index === index && one.end === end);
+          boundaries.findIndex((one) => one.index === index && one.end === end);
         const operations = calls.map(({ key, kind, type, sees }, index): Operation => ({
           index,
           process: index,

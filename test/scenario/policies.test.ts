@@ -3,14 +3,14 @@ import { formatInputError } from "../../src/base/index.ts";
 import { parseScenario } from "../../src/scenario/index.ts";
 import { open, resultOf } from "./open.ts";
 
-const scenario = (policy: string, beside = ""): string => `lightcone: 2
+const scenario = (policy: string, siblingKeys = ""): string => `lightcone: 2
 title: A database that pauses
 cluster: { nodes: 1, program: single-node, cpuPerEvent: 2ms }
 workload:
   clients: 10
   rate: 300/s
   policy: ${policy}
-${beside}
+${siblingKeys}
 faults: [{ at: 2s, pause: n1, for: 1s }]
 run: { until: 20s, record: metrics }
 `;
@@ -70,8 +70,8 @@ describe("a policy in a scenario", () => {
   });
 
   it("cannot be combined with the client settings that it replaces", () => {
-    const beside = "  backoff: 10ms\n  overrides: { c1: { timeout: 1s } }";
-    const errors = errorsOf(scenario("{ preset: aws-sdk }", beside));
+    const siblingKeys = "  backoff: 10ms\n  overrides: { c1: { timeout: 1s } }";
+    const errors = errorsOf(scenario("{ preset: aws-sdk }", siblingKeys));
     expect(errors).toMatch(
       /8:3: "backoff" cannot be combined with "policy"\n {2}expected: policy.retry.initialBackoff/,
     );

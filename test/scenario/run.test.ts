@@ -133,10 +133,10 @@ describe("a run", () => {
   it("reports its claims as unknown until it ends", () => {
     const run = createRun(open(RAFT));
     run.advance({ untilUs: 1_000_000 });
-    const judgement = evaluateRun(open(RAFT), run.cluster);
-    expect(judgement).toMatchObject({ done: false, verdict: "unknown" });
-    expect(judgement.claims[0]).toMatchObject({ verdict: "unknown", found: "the run is not over" });
-    expect(judgement.checks.every(({ verdict }) => verdict === "valid")).toBe(true);
+    const report = evaluateRun(open(RAFT), run.cluster);
+    expect(report).toMatchObject({ done: false, verdict: "unknown" });
+    expect(report.claims[0]).toMatchObject({ verdict: "unknown", found: "the run is not over" });
+    expect(report.checks.every(({ verdict }) => verdict === "valid")).toBe(true);
   });
 });
 

@@ -14,7 +14,7 @@ params:
   when: { path: "faults[0].at" }
 `;
 
-function told(set: readonly SettingText[]): string[] {
+function errorMessages(set: readonly SettingText[]): string[] {
   const parsed = parseScenario(SOURCE, "f.yaml", { set });
   if (parsed.ok) return [];
   return parsed.error.map(
@@ -142,6 +142,6 @@ run: {until: 1s}
       ['--set cluster.nodes=&a [*a]:0:0 expected a whole number from 1 to 2000, found "&a [*a]"'],
     ],
   ])("%j", (set, errors) => {
-    expect(told(set)).toEqual(errors);
+    expect(errorMessages(set)).toEqual(errors);
   });
 });

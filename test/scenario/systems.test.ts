@@ -47,14 +47,14 @@ faults: [{ at: 1s, crash: store.leader, for: 1s }, { at: 3s, crash: store1 }]
 metrics: [${names.join(", ")}]
 `;
     const alone = resultOf(open(text("", ""))).metrics;
-    const beside = resultOf(
+    const combined = resultOf(
       open(text(", other: { program: raft, nodes: 5 }", ", robots: { calls: other, rate: 5/s }")),
     ).metrics;
     for (const name of names) {
       expect(alone[name]).toBeGreaterThan(0);
-      expect(beside[name]).toBeGreaterThan(0);
+      expect(combined[name]).toBeGreaterThan(0);
     }
-    expect(beside[names[1]!]! - beside[names[0]!]!).toBeLessThan(10);
+    expect(combined[names[1]!]! - combined[names[0]!]!).toBeLessThan(10);
   });
 
   it("can be assigned to a region by system name", () => {
@@ -140,7 +140,7 @@ describe("a multi-system scenario is rejected", () => {
 
   it.each([
     [
-      "that nobody calls",
+      "that has no callers",
       `${store}  spare: { program: raft }\n${people}`,
       '6: the system "spare" is unused; it must be called by a client or by another system',
     ],
@@ -155,7 +155,7 @@ describe("a multi-system scenario is rejected", () => {
       '7: duplicate system or group name "store"',
     ],
     [
-      "with clients that the system cannot answer",
+      "with clients whose workload the system does not support",
       `${store}clients:\n  people: { kind: transactions, calls: store, rate: 1/s }\n`,
       '7: the program "raft" of "store" does not support the workload "transactions"',
     ],
@@ -170,7 +170,7 @@ describe("a multi-system scenario is rejected", () => {
       '8: "primary-backup/log-matching" is an invariant of the program "primary-backup", which this scenario does not use: the closest match is "raft/log-matching"',
     ],
     [
-      "with a leader of nobody knows which",
+      "with an ambiguous leader",
       `${store}  other: { program: raft }\n${people}  robots: { calls: other, rate: 1/s }\nfaults: [{ at: 1s, crash: leader }]\n`,
       "10: several systems have a leader: specify the system",
     ],
@@ -180,7 +180,7 @@ describe("a multi-system scenario is rejected", () => {
       '8: unknown node "store.leder" → store.leader',
     ],
     [
-      "beside a single one",
+      "in addition to a single cluster",
       `${store}cluster: { program: raft }\n`,
       '4: a scenario must have either "cluster" (one system) or "services" (several), but not both',
     ],

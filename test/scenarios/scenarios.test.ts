@@ -21,8 +21,8 @@ const repeated = new Set(sample(files));
 function open(file: string, set: Scenario["set"] = []): Scenario {
   const path = join(folder, file);
   const readLesson = (lesson: string): string | undefined => {
-    const beside = join(dirname(path), lesson);
-    return existsSync(beside) ? readFileSync(beside, "utf8") : undefined;
+    const lessonPath = join(dirname(path), lesson);
+    return existsSync(lessonPath) ? readFileSync(lessonPath, "utf8") : undefined;
   };
   const parsed = parseScenario(readFileSync(path), path, { readLesson, set });
   if (!parsed.ok) throw new Error(parsed.error.map(formatInputError).join("\n"));
@@ -210,8 +210,8 @@ describe("known-bad variants", () => {
 
   it.each(bad)("%s: passes under the same schedule without its bug", (file) => {
     const path = join(folder, file);
-    const [mistake] = scenarios.get(file)!.params;
-    const right: [string, string] = [mistake!.name, mistake!.choices![0]!];
+    const [bug] = scenarios.get(file)!.params;
+    const right: [string, string] = [bug!.name, bug!.choices![0]!];
     const parsed = parseScenario(readFileSync(path), path, { set: [right] });
     if (!parsed.ok) throw new Error(parsed.error.map(formatInputError).join("\n"));
     const run = createRun(parsed.value);

@@ -5,7 +5,7 @@ import { open } from "../scenario/open.ts";
 
 it("responds to clients after the service time and rejects requests beyond maxInFlight", () => {
   const scenario = open(`lightcone: 2
-title: A service with room for two
+title: A service that admits two requests
 cluster: { nodes: 1, program: service, options: { serviceTime: 20ms, maxInFlight: 2 } }
 network: { latency: 5ms }
 workload:

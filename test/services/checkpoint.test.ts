@@ -7,7 +7,7 @@ import { isThorough } from "../thorough.ts";
 
 /** A scenario that combines the overload protections of all service types, under load and faults. */
 const text = `lightcone: 2
-title: All at once
+title: All components
 network: { latency: 1ms, connections: {} }
 services:
   front: { program: load-balancer, calls: s, preset: haproxy, retries: { on: [unreachable, disconnected] }, algorithm: power-of-two-choices, connections: 6, healthCheck: {}, slowStart: 3s, rateLimit: { rate: 300/s, algorithm: sliding-window, per: tenant }, passiveHealthCheck: { maxFailures: 20, window: 1s, ejectionDuration: 500ms } }

@@ -9,8 +9,8 @@ function bursts(client: string, again: string, settings = "retry: false, "): str
   return `${client}s: { calls: s, count: [${client}], ${settings}script: [${ten("1s")}, ${ten(again)}] }`;
 }
 
-const errorsAt = (answers: ReturnType<typeof collectResponses>, ms: number): number =>
-  answers.filter(([, at, error]) => at === ms && error === "throttled").length;
+const errorsAt = (responses: ReturnType<typeof collectResponses>, ms: number): number =>
+  responses.filter(([, at, error]) => at === ms && error === "throttled").length;
 
 describe.each([
   "s: { serviceTime: 0, LIMIT }",
@@ -20,8 +20,8 @@ describe.each([
     collectResponses(services.replace("LIMIT", `rateLimit: ${limit}`), clients);
 
   it("admits a burst and then limits requests to the rate", () => {
-    const answers = limited("{ rate: 4/s, burst: 6 }", bursts("a", "1500ms"));
-    expect([errorsAt(answers, 1000), errorsAt(answers, 1500)]).toEqual([4, 8]);
+    const responses = limited("{ rate: 4/s, burst: 6 }", bursts("a", "1500ms"));
+    expect([errorsAt(responses, 1000), errorsAt(responses, 1500)]).toEqual([4, 8]);
   });
 
   it("rejects requests beyond the quota near a window boundary with fixed-window and sliding-log", () => {
@@ -30,8 +30,8 @@ describe.each([
       "at: 9s, client: b",
     );
     const refused = (by: string): number => {
-      const answers = limited(`{ rate: 10/s, algorithm: ${by} }`, clients);
-      return errorsAt(answers, 1999) + errorsAt(answers, 2000);
+      const responses = limited(`{ rate: 10/s, algorithm: ${by} }`, clients);
+      return errorsAt(responses, 1999) + errorsAt(responses, 2000);
     };
     expect([refused("fixed-window"), refused("sliding-log")]).toEqual([10, 10]);
   });
@@ -45,13 +45,13 @@ describe.each([
 
 it("returns a Retry-After delay that callers honor", () => {
   const policy = "policy: { retry: { maxAttempts: 2, initialBackoff: 1ms, jitter: 100% } }, ";
-  const answers = collectResponses(
+  const responses = collectResponses(
     "s: { serviceTime: 0, rateLimit: { rate: 10/s, burst: 1 } }",
     bursts("a", "20s", policy),
   );
   // The next token is available after 100 ms, and all nine rejected requests retry at that time.
-  expect(answers.filter(([, at]) => at === 1100)).toHaveLength(9);
-  expect(errorsAt(answers, 1100)).toBe(8);
+  expect(responses.filter(([, at]) => at === 1100)).toHaveLength(9);
+  expect(errorsAt(responses, 1100)).toBe(8);
 });
 
 it("counts throttled requests", () => {

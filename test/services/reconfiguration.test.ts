@@ -20,12 +20,12 @@ q: { calls: s, count: [d], priority: 2, policy: {}, script: [{ at: 1030ms, clien
   it.each(Object.keys(ORDERS).flatMap((from) => Object.entries(ORDERS).map((to) => [from, ...to])))(
     "from %s to %s",
     (from, to, order) => {
-      const answers = collectResponses(
+      const responses = collectResponses(
         `s: { serviceTime: 1s, queueDiscipline: ${from} }`,
         clients,
         change("s", `queueDiscipline: ${to}`),
       );
-      expect(answers).toEqual(Array.from(order, (key, index) => [key, 2000 + index * 1000]));
+      expect(responses).toEqual(Array.from(order, (key, index) => [key, 2000 + index * 1000]));
     },
   );
 });
@@ -117,12 +117,12 @@ describe("a new policy", () => {
       [bulkhead(2), [2000, 2500, 3000, 3500]],
       [bulkhead(2, OUTSIDE), [2000, 2500, 3000, 3500]],
     ])("admits queued calls in order: %s", (after, times) => {
-      const answers = collectResponses(
+      const responses = collectResponses(
         "s: { concurrency: 9, serviceTime: 1s }",
         burst("abcd", before),
         change("p", `policy: ${after}`),
       );
-      expect(answers).toEqual(times.map((ms, index) => ["abcd"[index], ms]));
+      expect(responses).toEqual(times.map((ms, index) => ["abcd"[index], ms]));
     });
   });
 

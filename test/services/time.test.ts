@@ -160,8 +160,8 @@ function readsAtMs(...times: number[]): string {
 }
 
 function doneMsOf(services: string, clients: string, faults: string): number[] {
-  const answers = collectResponses(services, clients, `faults: [${faults}]`, "20s");
-  return answers.toSorted(([a], [b]) => a.localeCompare(b)).map(([, ms]) => ms);
+  const responses = collectResponses(services, clients, `faults: [${faults}]`, "20s");
+  return responses.toSorted(([a], [b]) => a.localeCompare(b)).map(([, ms]) => ms);
 }
 
 const PAUSE = "{ at: 1150ms, pause: s, for: 1s }";

@@ -25,7 +25,7 @@ test("lists an operation's attempts with the node behind the load balancer, incl
   const opened = await session.open({ file: "attempts.yaml", text });
   if (!opened.ok) throw new Error(opened.error[0]!.problem);
   const { history } = await collectBranchData(session, opened.value);
-  const told = history
+  const descriptions = history
     .filter(({ type }) => type === "invoke")
     .map(async ({ event, process, node }) => {
       const end = history.find((entry) => entry.process === process && entry.type !== "invoke")!;
@@ -35,7 +35,7 @@ test("lists an operation's attempts with the node behind the load balancer, incl
           `${number} ${to} ${result} after ${Math.round((respondedUs - sentUs) / 1000)} ms`,
       );
     });
-  expect(await Promise.all(told)).toEqual([
+  expect(await Promise.all(descriptions)).toEqual([
     ["1 shop1 ok after 104 ms"],
     ["1 shop1 ok after 203 ms", "2 shop1 ok after 140 ms"],
     ["1 shop1 rejected after 4 ms", "2 shop1 rejected after 4 ms"],

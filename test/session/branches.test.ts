@@ -89,11 +89,11 @@ describe("branches", () => {
     const main = await collectBranchData(session, info);
     const branch = await applyValidEdit(session, pauseAt(2_500_000));
     expect(branch.keepRecords).toBeGreaterThan(500);
-    const told = await collectBranchData(session, branch, main);
+    const branchData = await collectBranchData(session, branch, main);
     const fresh = (await openSmallSession()).session;
     const opened = await fresh.open({ file: "small.yaml", text: branch.text, seed: "7" });
     if (!opened.ok) throw new Error(opened.error[0]!.problem);
-    expect(told).toEqual(await collectBranchData(fresh, opened.value));
+    expect(branchData).toEqual(await collectBranchData(fresh, opened.value));
   });
 
   it("keep consecutive deletions of the same fault index separate", async () => {
@@ -147,14 +147,14 @@ describe("branches", () => {
     const { session } = await openSmallSession(100);
     const { last: main } = await finish(session);
     const frame = await session.frame({ event: 700, hash: true });
-    const judged = await session.evaluate();
+    const report = await session.evaluate();
     for (const seed of ["8", "9", "10"]) {
       await session.show(0);
       await applyValidEdit(session, { do: "seed", seed });
       await finish(session);
     }
     expect(await session.frame({ event: 700, hash: true, branch: 0 })).toEqual(frame);
-    expect(await session.evaluate(0)).toEqual(judged);
+    expect(await session.evaluate(0)).toEqual(report);
     expect((await session.divergence(1, 2))!.event).toBeLessThan(100);
     const info = await session.show(0);
     expect([info.keepRecords, info.branches[0]!.fingerprint]).toEqual([main.events, main.fingerprint]);
@@ -205,14 +205,16 @@ describe("a saved branch tree", () => {
         value: `${loss / 100}`,
       })),
       fc.integer({ min: 1, max: 9 }).map((seed): Change => ({ do: "seed", seed: `${seed}` })),
-      fc.record({ fault: fc.nat(2), muted: fc.boolean() }).map((is): Change => ({ do: "fault-mute", ...is })),
-      fc.record({ fault: fc.nat(2) }).map((is): Change => ({ do: "fault-delete", ...is })),
+      fc
+        .record({ fault: fc.nat(2), muted: fc.boolean() })
+        .map((fields): Change => ({ do: "fault-mute", ...fields })),
+      fc.record({ fault: fc.nat(2) }).map((fields): Change => ({ do: "fault-delete", ...fields })),
       fc
         .record({ fault: fc.nat(2), atUs: fc.integer({ min: 0, max: 3_999_999 }) })
-        .map((is): Change => ({ do: "fault-time", ...is })),
+        .map((fields): Change => ({ do: "fault-time", ...fields })),
       fc
         .record({ fault: fc.nat(2) })
-        .map((is): Change => ({ do: "fault-text", yaml: "{ isolate: n3, for: 100ms }", ...is })),
+        .map((fields): Change => ({ do: "fault-text", yaml: "{ isolate: n3, for: 100ms }", ...fields })),
       fc.constant<Change>({ do: "text", text: smallText.replace("clients: 2", "clients: 3") }),
     );
     const steps = fc.array(fc.tuple(fc.nat(5), change), { minLength: 1, maxLength: 7 });

@@ -7,7 +7,7 @@ import { finish } from "./small-run.ts";
  * Evaluates a run with a permanent reconfiguration, whose recovery analysis requires a lookahead. The clock advances
  * one minute each time it is read.
  */
-async function judgeSlowly(rate: string): Promise<RunReport> {
+async function evaluateSlowly(rate: string): Promise<RunReport> {
   const text = `lightcone: 2
 title: T
 services:
@@ -26,14 +26,14 @@ run: { until: 15s }`;
 }
 
 it("gives the same verdict on a slow machine", async () => {
-  expect((await judgeSlowly("20/s")).recovery?.kind).toBe("recovered");
+  expect((await evaluateSlowly("20/s")).recovery?.kind).toBe("recovered");
 });
 
 it.runIf(isThorough)(
   "stops a lookahead that would block the session for too long",
   { timeout: 600_000 },
   async () => {
-    expect((await judgeSlowly("8000/s")).recovery).toMatchObject({
+    expect((await evaluateSlowly("8000/s")).recovery).toMatchObject({
       kind: "inconclusive",
       reason: expect.stringContaining("Use `lightcone run`") as string,
     });

@@ -27,10 +27,10 @@ it("reproduces the forward run's state when seeking to any event of any branch i
     [0, forwardHashes(info.text)],
     [branch.branch, forwardHashes(branch.text)],
   ]);
-  const moment = fc.tuple(fc.constantFrom(0, branch.branch), fc.double({ min: 0, max: 1, noNaN: true }));
+  const target = fc.tuple(fc.constantFrom(0, branch.branch), fc.double({ min: 0, max: 1, noNaN: true }));
   await fc.assert(
-    fc.asyncProperty(fc.array(moment, { minLength: 1, maxLength: 12 }), async (keyEvents) => {
-      for (const [id, share] of keyEvents) {
+    fc.asyncProperty(fc.array(target, { minLength: 1, maxLength: 12 }), async (targets) => {
+      for (const [id, share] of targets) {
         const hashes = forward.get(id)!;
         const at = Math.round(share * (hashes.length - 1));
         const event = at * STEP;

@@ -54,9 +54,9 @@ export async function finish(
 
 /** Applies an edit, and throws if it is rejected. */
 export async function applyValidEdit(session: SessionApi, change: Change): Promise<RunInfo> {
-  const answer = await session.edit(change);
-  if (!answer.ok) throw new Error(answer.error[0]!.problem);
-  return answer.value;
+  const result = await session.edit(change);
+  if (!result.ok) throw new Error(result.error[0]!.problem);
+  return result.value;
 }
 
 /** Returns the fingerprint of a fresh run of a scenario. */

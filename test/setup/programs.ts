@@ -171,7 +171,7 @@ export function findRedis(): string | undefined {
   return findAll("redis-server").find((path) => versionOf(path) !== undefined);
 }
 
-/** Database servers refuse to run as root, so root starts them as the user `nobody`. */
+/** Database servers refuse to run as root, so root starts them as an unprivileged user. */
 export const databaseUser = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
 
 /** Paths of a database server and of the tool that creates its data directory. */

@@ -24,7 +24,7 @@ const rows: readonly Row[] = [
   windowBoundaryBurst("fixed-window", 20),
   windowBoundaryBurst("sliding-log", 11),
   {
-    what: "CoDel, waits above the target for good",
+    what: "CoDel, delay permanently above the target",
     source: "RFC 8289, interval / √n",
     services: "s: { serviceTime: 200us, loadShedding: codel }",
     // With constant arrivals, the first 5 ms wait ends at 10.1 ms, and the first request is shed one interval later.
@@ -97,7 +97,7 @@ export const protection: readonly Published[] = rows.map(toPublished);
  */
 function cacheRecomputation(what: string, setting: string, perSecond: number): Row {
   return {
-    what: `a value made anew, ${what}`,
+    what: `a recomputed value, ${what}`,
     source: "renewal theory: (1 + λf) / (T + f + 1/λ)",
     services: `s: { program: cache, calls: t, ttl: 10s, policy: { timeout: 2s }, ${setting} }, t: { concurrency: 1000, serviceTime: constant(500ms) }`,
     clients: openLoopClients("100/s", "keys: 1, policy: {}"),

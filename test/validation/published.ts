@@ -167,7 +167,7 @@ function noLeaderElected(): Published {
     },
     figures: [
       {
-        name: "nobody in 5 s",
+        name: "no leader within 5 s",
         unit: "%",
         expected: 100,
         low: 95,

@@ -233,7 +233,7 @@ const rows: readonly Row[] = [
     figures: [{ metric: "latency mean from 60s", expected, within: "3%", scale: 1 / 1000 }],
   })),
   {
-    what: "two copies at once, the other cancelled",
+    what: "two concurrent copies, the slower one canceled",
     source: "Gardner et al. 2017",
     services: "s: { replicas: 10, serviceTime: exponential(1s), cancellable: true }",
     clients: openLoopClients(

@@ -37,7 +37,7 @@ function checkForm(history: readonly RecordedEntry[]): void {
   const nodeOf = new Map<number, number>();
   for (const entry of history) {
     const { process, type, f, key, value, node } = entry;
-    expect(retired.has(process), `process ${process} goes on after info`).toBe(false);
+    expect(retired.has(process), `process ${process} continues after info`).toBe(false);
     expect(nodeOf.get(process) ?? node).toBe(node);
     nodeOf.set(process, node);
     const begun = openBy.get(process);
@@ -50,7 +50,7 @@ function checkForm(history: readonly RecordedEntry[]): void {
     if (f !== "read") expect(value).toEqual(begun!.value);
     openBy.delete(process);
     if (type === "info") retired.add(process);
-    if (type === "info") expect(f, "a read without an answer certainly did not happen").not.toBe("read");
+    if (type === "info") expect(f, "a read without a response is a definite failure").not.toBe("read");
   }
 }
 

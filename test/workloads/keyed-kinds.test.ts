@@ -25,7 +25,7 @@ function invoked(history: readonly RecordedEntry[], f: string): Value[] {
 }
 
 /** Formats the completions in order, such as `read ["a"]`. */
-function told(history: readonly RecordedEntry[]): string[] {
+function completionsOf(history: readonly RecordedEntry[]): string[] {
   return history
     .filter(({ type }) => type !== "invoke")
     .map(({ type, f, value, error }) => `${type === "ok" ? f : type} ${JSON.stringify(error ?? value)}`);
@@ -62,8 +62,8 @@ describe("set", () => {
       { at: "600ms", client: "c1", read: "y" },
     ];
     const history = historyOf("or-set", { kind: "set", script });
-    const answers = ['add "b"', 'add "a"', 'remove "b"', 'add "c"', 'read ["a","c"]', "read []"];
-    expect(told(history)).toEqual(answers);
+    const expected = ['add "b"', 'add "a"', 'remove "b"', 'add "c"', 'read ["a","c"]', "read []"];
+    expect(completionsOf(history)).toEqual(expected);
   });
 });
 
@@ -83,8 +83,12 @@ describe("counter", () => {
       { at: "200ms", client: "c1", add: ["x", -1] },
       { at: "300ms", client: "c1", read: "x" },
     ];
-    expect(told(historyOf("pn-counter", { kind: "counter", script }))).toEqual(["add 3", "add -1", "read 2"]);
-    expect(told(historyOf("g-counter", { kind: "counter", script }))).toEqual([
+    expect(completionsOf(historyOf("pn-counter", { kind: "counter", script }))).toEqual([
+      "add 3",
+      "add -1",
+      "read 2",
+    ]);
+    expect(completionsOf(historyOf("g-counter", { kind: "counter", script }))).toEqual([
       "add 3",
       'fail "unsupported"',
       "read 3",
@@ -109,8 +113,8 @@ describe("text", () => {
       { at: "400ms", client: "c1", insert: ["x", 0, "w"] },
       { at: "500ms", client: "c1", read: "x" },
     ];
-    const answers = ['insert [0,"held"]', 'insert [99,"!"]', 'delete "h"', 'insert [0,"w"]', 'read "weld!"'];
-    expect(told(historyOf("text", { kind: "text", script }))).toEqual(answers);
+    const expected = ['insert [0,"held"]', 'insert [99,"!"]', 'delete "h"', 'insert [0,"w"]', 'read "weld!"'];
+    expect(completionsOf(historyOf("text", { kind: "text", script }))).toEqual(expected);
   });
 });
 
@@ -141,5 +145,5 @@ it.each([
   ["lww-register", { script: [{ at: "1s", client: "c1", cas: ["x", 1, 2] }] }],
   ["text", { kind: "counter", script: [{ at: "1s", client: "c1", add: ["x", 1] }] }],
 ])("%s rejects an unsupported operation", (data, workload) => {
-  expect(told(historyOf(data, workload))).toEqual(['fail "unsupported"']);
+  expect(completionsOf(historyOf(data, workload))).toEqual(['fail "unsupported"']);
 });

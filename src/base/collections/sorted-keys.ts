@@ -72,7 +72,7 @@ export function keyOrder(record: object): Pick<KeyOrder, "sorted" | "words"> {
 
 /**
  * Returns the sorted order of `keys` from a cache, sorting and caching the keys on first use. Returns undefined if the
- * list is too long to cache or the cache has no room for it.
+ * list is too long to cache or the cache is full.
  */
 function findOrder(keys: readonly string[]): KeyOrder | undefined {
   if (keys.length > MAX_KEYS) return undefined;

@@ -11,7 +11,7 @@ interface FaultParts {
 }
 
 /** Formatters for fault kinds whose scenario keywords do not read as English. Other kinds are displayed unchanged. */
-const FORMATTERS: Readonly<Record<string, (told: FaultParts) => string>> = {
+const FORMATTERS: Readonly<Record<string, (parts: FaultParts) => string>> = {
   "clock-step": ({ target, args, suffix }) => `clock of ${target} steps ${args}${suffix}`,
   "clock-drift": ({ target, args, suffix }) =>
     `clock of ${target} ${args === "none" ? "stops drifting" : `runs ${args}`}${suffix}`,

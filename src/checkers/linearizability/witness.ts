@@ -193,7 +193,7 @@ export interface BadPrefix {
  * Every prefix of a linearizable history is linearizable (Herlihy & Wing 1990), so a binary search over the prefix
  * length works.
  *
- * @param failed - The unsuccessful search for a linearization of the full history. The answer is usually the first
+ * @param failed - The unsuccessful search for a linearization of the full history. The result is usually the first
  *   operation that this search could not linearize, so the prefix that ends there is tested first. Shorter prefixes
  *   follow, in exponentially growing steps.
  */

@@ -95,7 +95,7 @@ function findFirstSizes(reads: readonly Read[], count: number): Float64Array | u
 }
 
 /**
- * An operation and its place in the linearization. `block` is a sort key derived from the size of the set: a read of n
+ * An operation and its position in the linearization. `block` is a sort key derived from the size of the set: a read of n
  * elements gets 2n + 1, and the adds that such a read is the first to observe get 2n. Operations with the same `block`
  * can take effect in any order.
  *

@@ -36,7 +36,7 @@ function createMultiRegister(initialOf: (name: string) => string): Model<Registe
   const held = (state: Registers, name: string): string => state.get(name) ?? initialOf(name);
   return {
     name: "multi-register",
-    description: "read and write several registers at once",
+    description: "read and write several registers atomically",
     noun: "the registers",
     operations: [...READS, ...WRITES, TRANSACTION],
     validate: findMismatch,

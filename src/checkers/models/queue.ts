@@ -102,7 +102,7 @@ interface OrderedQueueState {
  * before the dequeue of y began, FIFO order requires x to be enqueued first. The model therefore rejects enqueuing y
  * before x.
  *
- * Without this rule, the search might notice the mistake only when y reaches the head of the queue, after trying every
+ * Without this rule, the search might detect the wrong choice only when y reaches the head of the queue, after trying every
  * order of the operations in between.
  */
 function withOrderPruning(operations: readonly Operation[]): Model<unknown> {

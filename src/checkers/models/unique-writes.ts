@@ -173,7 +173,7 @@ function zonesFit(
 }
 
 /**
- * Detects common mistakes in how a register or key-value operation was recorded:
+ * Detects common errors in how a register or key-value operation was recorded:
  *
  * - A read whose input is set and differs from its result. The input is usually a key in the wrong field. An input that
  *   equals the result is accepted, because some recorders copy the result into the invocation.

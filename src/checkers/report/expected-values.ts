@@ -200,7 +200,7 @@ function filterLinearizableVersions(
       .filter((_, index) => verdicts[index] === "valid")
       .map((version) => (isGiven(version) ? { ...version, isGiven: true } : version));
   // No candidate result made the history linearizable. Fall back to the candidates that fix at least the operations in
-  // the reported violation. Give up for the `kv` model: each candidate comes from a single write, but a correct `kv`
+  // the reported violation. Skip the `kv` model: each candidate comes from a single write, but a correct `kv`
   // result may concatenate several appends.
   if (model.name === "kv") return [];
   const isValidBefore = verdictOf(past.filter(({ index }) => index !== read.index)) === "valid";

@@ -45,7 +45,7 @@ export function isCounterConsistent(
       if (++tried > MAX_ATTEMPTS || !budget.spend(operations.length)) return undefined;
       assignedReads.push({ ...read, output: subset.map(({ index }) => index) });
       const isValid = find(toHistory(adds, assignedReads), budget) === undefined;
-      // Finding no violation proves nothing if the budget ran out during the check, so report the answer as unknown.
+      // Finding no violation proves nothing if the budget ran out during the check, so report the verdict as unknown.
       if (isValid && budget.exceeded !== undefined) return undefined;
       const result = isValid ? isPossible() : false;
       if (result !== false) return result;

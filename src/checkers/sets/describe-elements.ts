@@ -39,7 +39,7 @@ export interface ElementHistory {
    */
   readonly isStale: boolean;
   /**
-   * If the element disappeared and came back, the operation index of the read in which it came back. For example, if
+   * If the element disappeared and reappeared, the operation index of the read in which it reappeared. For example, if
    * successive reads return {a}, {} and {a}, this is the third read.
    */
   readonly reappeared?: number;

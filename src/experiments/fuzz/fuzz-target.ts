@@ -1,3 +1,4 @@
+import { withoutKeys } from "../../base/index.ts";
 import {
   dataOf,
   formatFlowYaml,
@@ -173,7 +174,7 @@ function workloadOf(scenario: Scenario, data: RawScenario): FuzzWorkload | undef
     kind: document.workload.kind ?? "key-value",
     preserved: {
       ...(storeCapabilities(scenario).supportsSessionTokens ? { session: "token" } : {}),
-      ...omitKeys(written, DRAWN_BY_TRIALS),
+      ...withoutKeys(written, DRAWN_BY_TRIALS),
     },
     mix: written["mix"] as FuzzWorkload["mix"],
     keys: ["x", "y", "z"],
@@ -206,15 +207,11 @@ const LESSON_KEYS = [
 ];
 
 export function withoutLesson(data: RawScenario): RawScenario {
-  return omitKeys(data, LESSON_KEYS);
+  return withoutKeys(data, LESSON_KEYS);
 }
 
 function pickKeys(data: RawScenario, keys: readonly string[]): RawScenario {
   return Object.fromEntries(Object.entries(data).filter(([key]) => keys.includes(key)));
-}
-
-export function omitKeys(data: RawScenario, keys: readonly string[]): RawScenario {
-  return Object.fromEntries(Object.entries(data).filter(([key]) => !keys.includes(key)));
 }
 
 /** Maximum line length, in characters. */

@@ -177,7 +177,7 @@ export function parseCost(text: string, varied: readonly string[]): Result<Cost,
       if (token.name !== "metric")
         throw parseError(`unknown function "${token.name}"`, token, ["metric"], token.name);
       const metric = argumentsToClauses(token).trim().replaceAll(/\s+/g, " ");
-      return { kind: "number", target: { metric, offset: token.offset } };
+      return { type: "number", target: { metric, offset: token.offset } };
     },
   });
   if (!parsed.ok) return parsed;
@@ -191,7 +191,7 @@ export function parseCost(text: string, varied: readonly string[]): Result<Cost,
     });
   const measured = terms.find((term) => "metric" in term);
   if (measured !== undefined)
-    return formula.is === "reference"
+    return formula.kind === "reference"
       ? ok({ kind: "metric", metric: measured.metric })
       : err({ problem: METRIC_IN_FORMULA, offset: measured.offset, found: measured.metric });
   return ok({

@@ -217,7 +217,7 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
    */
   #alternative(): string {
     const { expression, nodes } = this.#prepared.plan.watched;
-    const metric = expression.is === "reference" ? `time-until ${expression.target}` : undefined;
+    const metric = expression.kind === "reference" ? `time-until ${expression.target}` : undefined;
     return nodes.length === 1 && metric !== undefined && findMetric(metric) !== undefined
       ? `measure the time until a periodic sample shows the level instead, as in \`lightcone run FILE --precision 10% --metric "${metric} >= ${this.#prepared.plan.threshold} of ${nodes[0]!}"\``
       : "remove its scheduled changes";

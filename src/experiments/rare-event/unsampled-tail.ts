@@ -1,7 +1,7 @@
 /**
  * Detects when a run is too short to sample a distribution's rare, very large values, even though those values would
  * change a result such as the mean latency. Every distribution is first converted to pairs of probability and duration,
- * so the answer does not depend on how the scenario writes it.
+ * so the result does not depend on how the scenario writes it.
  */
 import normalQuantile from "@stdlib/stats-base-dists-normal-quantile";
 import { exp, ln } from "../../base/index.ts";

@@ -95,7 +95,7 @@ function gaugesOf({ program }: Pick<Nodes[number], "program">): string[] {
  * expressions, and multiplying one by a positive integer.
  */
 function isWeightedSum(operation: Operation<string>): boolean {
-  if (operation.is !== "binary") return false;
+  if (operation.kind !== "binary") return false;
   const numbers = [operation.left, operation.right].flatMap((operand) => literalNumber(operand) ?? []);
   if (operation.operator === "+") return numbers.length === 0;
   return (

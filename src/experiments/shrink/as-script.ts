@@ -1,6 +1,6 @@
-import { formatDuration, valuesOf } from "../../base/index.ts";
+import { formatDuration, valuesOf, withoutKeys } from "../../base/index.ts";
 import type { Run } from "../../scenario/index.ts";
-import { omitKeys, type RawScenario } from "../fuzz/fuzz-target.ts";
+import type { RawScenario } from "../fuzz/fuzz-target.ts";
 
 /** Workload settings that generate random operations. */
 const GENERATOR_KEYS = [
@@ -32,7 +32,7 @@ export function asScript(data: RawScenario, cluster: ScriptedRun): RawScenario |
       client: cluster.nameOf(node),
       ...toScriptEntry(f, key ?? "", value),
     }));
-  return { ...data, workload: { ...omitKeys(workload, GENERATOR_KEYS), script } };
+  return { ...data, workload: { ...withoutKeys(workload, GENERATOR_KEYS), script } };
 }
 
 type ScriptedRun = Pick<Run["cluster"], "history" | "nameOf">;

@@ -1,4 +1,5 @@
-import { omitKeys, type RawScenario } from "../fuzz/fuzz-target.ts";
+import { withoutKeys } from "../../base/index.ts";
+import type { RawScenario } from "../fuzz/fuzz-target.ts";
 import { shrink, shrinkList, type Pass, type ShrinkLimits, type ShrinkResult } from "./shrink.ts";
 import { mapNames, numberIn, numbersIn, removeName, stringsIn, swapNames } from "./names.ts";
 import { rankOfFault, simplerFaults } from "./simpler-faults.ts";
@@ -101,8 +102,8 @@ const OPTIONAL: readonly (readonly string[])[] = [
 
 function* withoutSetting(sketch: Sketch): Iterable<Sketch> {
   const { rest } = sketch;
-  if ("network" in rest) yield { ...sketch, rest: omitKeys(rest, ["network"]) };
-  if ("seed" in rest) yield { ...sketch, rest: omitKeys(rest, ["seed"]) };
+  if ("network" in rest) yield { ...sketch, rest: withoutKeys(rest, ["network"]) };
+  if ("seed" in rest) yield { ...sketch, rest: withoutKeys(rest, ["seed"]) };
   for (const path of OPTIONAL) for (const one of withoutKeyAt(rest, path)) yield { ...sketch, rest: one };
 }
 
@@ -110,14 +111,14 @@ function* withoutSetting(sketch: Sketch): Iterable<Sketch> {
 function* withoutKeyAt(data: RawScenario, path: readonly string[]): Iterable<RawScenario> {
   const [key, ...further] = path;
   if (key === undefined) {
-    for (const name of Object.keys(data)) yield omitKeys(data, [name]);
+    for (const name of Object.keys(data)) yield withoutKeys(data, [name]);
     return;
   }
   for (const name of key === "*" ? Object.keys(data) : [key]) {
     const inner = data[name];
     if (typeof inner !== "object" || inner === null || Array.isArray(inner)) continue;
     for (const one of withoutKeyAt(inner as RawScenario, further))
-      yield Object.keys(one).length === 0 ? omitKeys(data, [name]) : { ...data, [name]: one };
+      yield Object.keys(one).length === 0 ? withoutKeys(data, [name]) : { ...data, [name]: one };
   }
 }
 

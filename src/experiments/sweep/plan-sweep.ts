@@ -146,7 +146,7 @@ function checkQuestion({ vary, seeds, baseline, metric }: SweepQuestion): InputE
     errors.push({
       ...optionLocation("--metric"),
       problem:
-        "--metric has no effect, because --vary replaces the scenario's `metrics` list; add the metric to each value of that --vary instead",
+        "--metric has no effect, because --vary replaces the scenario's `metrics` list; add the metric to each varied list instead",
     });
   for (const [path, values, together] of vary) {
     if (together !== undefined) continue;

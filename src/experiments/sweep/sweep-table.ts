@@ -21,7 +21,7 @@ export function rowObject(columns: SweepColumns, { set, ...row }: SweepRow): obj
 
 /**
  * Number of rows per Parquet row group. A caller that streams rows to `parquetTable` in batches of this size gets the
- * same file as a caller that passes all rows at once.
+ * same file as a caller that passes all rows in one call.
  */
 export const ROWS_PER_BATCH = 5_000;
 

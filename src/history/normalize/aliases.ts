@@ -37,7 +37,7 @@ interface Role {
    * lowest rank is used.
    */
   readonly rank: number;
-  readonly appliesTo?: "given" | "answered" | "steps";
+  readonly appliesTo?: "invocation" | "completion" | "steps";
 }
 
 const roles = new Map<string, Role | undefined>();
@@ -137,7 +137,7 @@ function aliasApplies(
   if (appliesTo === undefined) return true;
   if (appliesTo === "steps") return looksLikeTransaction(value);
   const type = fields.type ?? others.find(({ name }) => roleOf(name)?.field === "type")?.value;
-  return (entryTypeOf(type) === "invoke") === (appliesTo === "given");
+  return (entryTypeOf(type) === "invoke") === (appliesTo === "invocation");
 }
 
 function roleOf(name: string): Role | undefined {
@@ -150,9 +150,9 @@ function findRole(name: string): Role | undefined {
     const rank = names.indexOf(name);
     if (rank >= 0) return { field, rank };
   }
-  if (INPUT_ALIASES.includes(name)) return { field: "value", rank: 10, appliesTo: "given" };
+  if (INPUT_ALIASES.includes(name)) return { field: "value", rank: 10, appliesTo: "invocation" };
   if (STEP_LISTS.includes(name)) return { field: "value", rank: 0, appliesTo: "steps" };
-  return OUTPUT_ALIASES.includes(name) ? { field: "value", rank: 10, appliesTo: "answered" } : undefined;
+  return OUTPUT_ALIASES.includes(name) ? { field: "value", rank: 10, appliesTo: "completion" } : undefined;
 }
 
 /**

@@ -310,7 +310,7 @@ export function firstRecoveryTime(
     endOfStalledWork(evidence),
   );
   // Choose the shortest time span after the fault that the loop below examines. It must extend well past the last
-  // retry, so that a lull between two waves of retries is not mistaken for a recovery. For example, if retries go on
+  // retry, so that a lull between two waves of retries is not mistaken for a recovery. For example, if retries continue
   // for 30 s, the span is at least 40 s.
   const retriesUs = endOfRetries(evidence, toUs) - faultEndUs;
   const minSpanUs = Math.max(

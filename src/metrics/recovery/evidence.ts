@@ -408,7 +408,7 @@ export interface Finding {
    * the problem.
    */
   readonly isBetterIn?: (fromUs: number, toUs: number) => boolean;
-  /** What the user can change to get a definite verdict, if this finding is inconclusive and a remedy is known. */
+  /** What the user can change to get a definite verdict, if this finding is inconclusive and such a change is known. */
   readonly advice?: Advice;
 }
 

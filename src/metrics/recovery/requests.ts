@@ -1036,7 +1036,7 @@ function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Fin
   const next = countLeading(timesUs.length, (row) => timesUs[row]! < slowUntilUs);
   const releasedUs = Math.min(untilUs, lastEndUs[next - 1]!);
   if (releasedUs > endUs) return ongoing;
-  // Report the first moment at which the stall is known to be over. That is when the last stalled request completes or
+  // Report the earliest time at which the stall is known to be over. That is when the last stalled request completes or
   // the first request with a normal latency starts, whichever is earlier.
   const normalFromUs = Math.max(slowUntilUs, Math.min(releasedUs, timesUs[next] ?? Infinity));
   return { state: "normal", normalFromUs, signal: `the latency of ${label}` };

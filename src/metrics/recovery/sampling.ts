@@ -8,7 +8,7 @@ import type { Recovery } from "./recovery.ts";
 import { lastCompletionUs } from "./requests.ts";
 
 /**
- * Detects regular samples that always miss the moments at which a gauge is zero (aliasing). Extra "off-grid" samples
+ * Detects regular samples that always miss the times at which a gauge is zero (aliasing). Extra "off-grid" samples
  * are taken between the regular ones. The gauge is aliased once this many off-grid samples have been zero since the
  * last regular sample that was zero.
  */
@@ -57,7 +57,7 @@ type Recovered = Extract<Recovery, { kind: "recovered" }>;
 
 /**
  * Turns a recovery time into a range, from `minRecoveryTimeUs` to `recoveryTimeUs`, if the samples are too far apart to
- * show the exact moment of recovery. This happens late in a long run, when backlogs are sampled less often than every
+ * show the exact time of recovery. This happens late in a long run, when backlogs are sampled less often than every
  * 100 ms.
  *
  * For example, suppose that the first sample comes 1 s after the fault and is normal. The recovery time is then "0 to 1

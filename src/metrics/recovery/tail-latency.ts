@@ -64,7 +64,7 @@ interface Observation {
 /**
  * Checks whether the p95 or p99 latency of `observed` is persistently too high. Both of these must hold:
  * - The percentile is more than 3 times the same percentile of `reference`.
- * - The slow requests are spread over the whole time span, rather than caused by a single busy moment.
+ * - The slow requests are spread over the whole time span, rather than caused by a single burst.
  *
  * @param reference - The latencies of requests that no fault affected.
  * @param compare - Given the normal latency as text, returns the end of the finding's description, such as "against

@@ -59,7 +59,7 @@ function isFromThisIncarnation({ lastHeartbeat }: ServerState, round: number): b
 }
 
 /**
- * Renews this server's lease after the master has answered the heartbeat numbered `beat`.
+ * Renews this server's lease after the master has acknowledged the heartbeat numbered `beat`.
  *
  * Each heartbeat starts its own timer when it is sent, which marks the end of the lease granted for that heartbeat.
  * Only the newest lease matters, so this function cancels the timers of earlier heartbeats.

@@ -31,7 +31,7 @@ export interface ChainIs {
   /**
    * These two fields grant the server a lease, during which the master will not remove it from the chain. Only a reply
    * to a heartbeat grants a lease.
-   * - `round` is the number of the heartbeat being answered, or 0 if this message is not such a reply.
+   * - `round` is the number of the heartbeat being acknowledged, or 0 if this message is not such a reply.
    * - `leaseSince` is the number of the configuration in which the server joined the chain. If the server's own
    *   configuration gives a different number, for example because it has left and rejoined, it ignores the lease.
    */

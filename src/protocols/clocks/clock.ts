@@ -30,11 +30,11 @@ export interface EventContext {
 
 /** A scheme for timestamping events. A node's clock value is the timestamp of its last event. */
 export interface Clock<S extends Stamp = Stamp> {
-  start(place: EventContext): S;
+  start(context: EventContext): S;
   /** Returns the timestamp of a local event or a send. */
-  tick(last: S, place: EventContext): S;
+  tick(last: S, context: EventContext): S;
   /** Returns the timestamp for receiving a message that was sent at `sent`. */
-  receive(last: S, sent: S, place: EventContext): S;
+  receive(last: S, sent: S, context: EventContext): S;
   /** Orders two events by their timestamps. */
   compare(a: S, b: S): Causality;
   format(stamp: S): string;

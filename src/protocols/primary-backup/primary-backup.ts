@@ -322,7 +322,7 @@ function acceptsEarlierEpoch(state: PrimaryBackupState): boolean {
 
 function followPrimary(state: PrimaryBackupState, from: NodeId, { epoch }: Append, ctx: Context): void {
   // When an operator has promoted this node and the old primary is still sending entries, store the entries but remain
-  // a candidate. Other nodes may already have promised to reject the old primary, so the takeover must go on.
+  // a candidate. Other nodes may already have promised to reject the old primary, so the takeover must continue.
   if (state.promotion !== undefined && epoch === state.epoch) return;
   if (epoch > state.epoch) adoptEpoch(state, epoch, ctx);
   if (state.role === "backup" && state.primary === from) armFailover(state, ctx);

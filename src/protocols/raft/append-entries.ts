@@ -171,7 +171,7 @@ function onAccepted(
 }
 
 /**
- * Returns whether a rejection is still relevant. It is stale if it answers an earlier probe or concerns an index that
+ * Returns whether a rejection is still relevant. It is stale if it responds to an earlier probe or concerns an index that
  * is known to match.
  */
 function isFresh(

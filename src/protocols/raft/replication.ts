@@ -105,7 +105,7 @@ export function hasCommittedInTerm(state: RaftState): boolean {
 }
 
 /**
- * Serves each pending read for which a majority has answered heartbeats sent after the read arrived, which proves that
+ * Serves each pending read for which a majority has acknowledged heartbeats sent after the read arrived, which proves that
  * this node was still the leader. Such a majority also extends the lease. Called after a follower replies.
  */
 export function confirmRounds(state: RaftState, ctx: Context): void {
@@ -127,7 +127,7 @@ function isConfirmed(state: RaftState, round: number, ctx: Context): boolean {
 }
 
 /**
- * Extends the leader's lease after a majority has answered a round of heartbeats.
+ * Extends the leader's lease after a majority has acknowledged a round of heartbeats.
  *
  * After a follower receives a heartbeat, it grants no votes until the minimum election timeout has passed (thesis
  * §6.4.1). The lease therefore runs for that long from the start of the round, with two safety margins:

@@ -86,7 +86,7 @@ export interface ReadState {
   /** The number of heartbeat rounds started in this term. */
   round: number;
   /**
-   * The lease renewal in progress. `leaseRound` is the heartbeat round that a majority must answer to extend the lease,
+   * The lease renewal in progress. `leaseRound` is the heartbeat round that a majority must acknowledge to extend the lease,
    * or 0 if no renewal is in progress. `leaseRoundStartUs` is the time at which that round started, on this node's
    * clock, in microseconds.
    */
@@ -108,7 +108,7 @@ export interface PendingRead {
   readonly client: NodeId;
   readonly request: ClientRequest;
   /**
-   * The number of the heartbeat broadcast that a majority must answer before this read is served, or 0 if that
+   * The number of the heartbeat broadcast that a majority must acknowledge before this read is served, or 0 if that
    * broadcast has not been sent yet.
    */
   round: number;

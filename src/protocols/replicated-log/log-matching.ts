@@ -25,7 +25,7 @@ export interface LogMatchingGhost<E> {
   readonly first: AppendList<Seen<E>>;
   /**
    * Further entries for log indexes at which different logs have held entries from different terms. The list `first`
-   * has room for only one entry per index, so the first entry seen from each other term is stored here. The key is
+   * holds only one entry per index, so the first entry seen from each other term is stored here. The key is
    * "index/term", such as "7/3".
    */
   readonly others: Map<string, Seen<E>>;

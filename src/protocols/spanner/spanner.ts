@@ -183,7 +183,7 @@ export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
       "Each shard is one node with one disk: there is no Paxos group behind it, so a crash makes its keys unavailable.",
       "Clock uncertainty is constant; TrueTime's grows between synchronizations.",
       "A transaction's coordinator is the shard of the first key that it writes. The coordinator prepares like any other participant, and other shards forward the request to it.",
-      "A client sends its whole transaction at once, and the coordinator executes its steps sequentially.",
+      "A client sends its whole transaction in one request, and the coordinator executes its steps sequentially.",
       "A read-only transaction reads at TT.now().latest, even if it reads only one shard.",
       "Versions older than 10 s are dropped, the log is never compacted, and client sessions never expire.",
     ],

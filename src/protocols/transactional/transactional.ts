@@ -140,7 +140,7 @@ export const transactional: Program<TransactionalState, AnyMessage, Transactiona
     keyEvents: ["abort"],
     assumptions: [
       "The first replica holds all data; nothing is replicated, and the others only forward requests to it.",
-      "A client sends its whole transaction at once; the node executes its steps sequentially.",
+      "A client sends its whole transaction in one request; the node executes its steps sequentially.",
       "Keys are locked individually: there are no predicate reads, so there are no phantoms.",
       "The log of transaction outcomes is never compacted, and client sessions never expire.",
     ],

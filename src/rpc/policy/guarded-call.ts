@@ -15,12 +15,12 @@ export interface GuardedCall extends Call {
   /** A linked list of unfinished attempts, newest first. */
   open: Attempt | undefined;
   /**
-   * The call's circuit breaker permit and its place in the bulkhead, which it keeps across all of its retries.
+   * The call's circuit breaker permit and its slot in the bulkhead, which it keeps across all of its retries.
    * Undefined if the policy does all of its admission checks per attempt rather than once per call.
    */
   permit: Permit | undefined;
   /**
-   * The time at which the call gives up waiting in the bulkhead's queue, or Infinity if the call is not queued.
+   * The time at which the call times out in the bulkhead's queue, or Infinity if the call is not queued.
    *
    * This field applies only to a bulkhead that admits a whole call, including its retries. For a bulkhead that admits
    * each attempt separately, the queue deadline is part of `Attempt.dueUs`.
@@ -95,7 +95,7 @@ export function unlink(call: GuardedCall, attempt: Attempt): void {
 }
 
 /**
- * Returns the unfinished attempt that a response answers, or undefined if the response should be ignored. The rules, in
+ * Returns the unfinished attempt that a response belongs to, or undefined if the response should be ignored. The rules, in
  * order, are:
  * 1. If the response has an attempt number, as a service's does, match by that number only.
  * 2. A data store's response has no number. Match it to the newest unfinished attempt that was sent to the responding

@@ -161,7 +161,7 @@ function reenter(caller: RpcClient, slot: number, call: GuardedCall, route: Rout
 }
 
 /**
- * Reports a call's final failure to the circuit breaker and frees its place in the bulkhead, if these wrap the retry
+ * Reports a call's final failure to the circuit breaker and frees its slot in the bulkhead, if these wrap the retry
  * loop. Returns the error that ends the call.
  */
 function failCall(
@@ -460,7 +460,7 @@ function succeed(
 }
 
 /**
- * Copies the timing of the answered attempt into the call, for the latency breakdown.
+ * Copies the timing of the attempt that got the response into the call, for the latency breakdown.
  *
  * @param matched - The attempt that the response was matched to. This is only a guess for a data store, whose responses
  *   have no attempt number.

@@ -180,7 +180,7 @@ export function enterLayers(
 }
 
 /**
- * Releases what a finished call or attempt holds (`permit`): its place in the bulkhead or the bulkhead's queue, and its
+ * Releases what a finished call or attempt holds (`permit`): its slot in the bulkhead or the bulkhead's queue, and its
  * admission by the circuit breaker. Also reports `result` to the breaker. The result `unused` means that the caller
  * abandoned the attempt, which counts as neither a success nor a failure.
  */

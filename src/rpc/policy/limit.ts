@@ -92,7 +92,7 @@ function algorithmAllows(
   if (algorithm === "sliding-window") {
     slideTo(limit, perUs, nowUs);
     // Admit the request if the estimated count is below the limit, even by a fraction: with a limit of 10, admit at
-    // 9.5. Requiring room for a whole request would cap sustained traffic at 9 requests per window, because the
+    // 9.5. Requiring capacity for a whole request would cap sustained traffic at 9 requests per window, because the
     // estimate always includes some fraction of the previous window's requests.
     if (scaledWindowCount(limit, perUs, nowUs) >= calls * perUs) return false;
     limit.currentCount++;
@@ -135,7 +135,7 @@ export function borrowedRequests(
  * Returns whether a window-based rate limit may be restricting traffic, judging by its request count:
  * - Fixed window: the count has reached the limit, `calls`.
  * - Sliding window: the counts of the current and previous windows together have reached the limit.
- * - Sliding log: there is room for at most one more request.
+ * - Sliding log: there is capacity for at most one more request.
  *
  * Always returns false for a token bucket, which has no window.
  */

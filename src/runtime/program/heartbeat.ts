@@ -1,4 +1,4 @@
-// Queues and streams send heartbeats to their consumers. The simulator answers these heartbeats on the consumer's
+// Queues and streams send heartbeats to their consumers. The simulator responds to these heartbeats on the consumer's
 // behalf, so any program can be a consumer without implementing them.
 import { isExclusiveLeadingRole } from "../../base/index.ts";
 import type { Operation } from "../faults/fault.ts";

@@ -2,7 +2,7 @@ import { err, ok, parseDuration, type Result } from "../../base/index.ts";
 import type { Verdict } from "../scenario.ts";
 import type { SettingText } from "../settings/settings.ts";
 import type { TextDiagnostic } from "../parse/diagnostic.ts";
-import { referencesIn, type Expression, type Kind } from "../expressions/expression.ts";
+import { referencesIn, type Expression, type ValueType } from "../expressions/expression.ts";
 import { parseError, parseExpression, type NameScope } from "../expressions/parse-expression.ts";
 import {
   acceptedArguments,
@@ -81,7 +81,7 @@ export function parseClaim(
 // a node name.
 
 function claimScope(known: KnownNames): NameScope<Call> {
-  const values: Partial<Record<Kind, readonly string[]>> = {
+  const values: Partial<Record<ValueType, readonly string[]>> = {
     verdict: ["valid", "invalid", "unknown", "inapplicable"],
     outcome: ["ok", "fail", "info", "none"],
     node: [...known.replicas, "none"],
@@ -92,11 +92,11 @@ function claimScope(known: KnownNames): NameScope<Call> {
     result: "boolean",
     examples: ["check(linearizable) == valid", "metric(max-term) <= 3"],
     resolveCall: (token) => parseCall(token, known),
-    valuesOf: (kind) => values[kind],
+    valuesOf: (type) => values[type],
   };
 }
 
-function parseCall(token: CallToken, known: KnownNames): { kind: Kind; target: Call } {
+function parseCall(token: CallToken, known: KnownNames): { type: ValueType; target: Call } {
   const claimFunction = Object.hasOwn(claimFunctions, token.name) ? claimFunctions[token.name] : undefined;
   if (claimFunction === undefined) {
     throw parseError(`unknown function "${token.name}"`, token, Object.keys(claimFunctions), token.name);
@@ -107,7 +107,7 @@ function parseCall(token: CallToken, known: KnownNames): { kind: Kind; target: C
   const call =
     token.name === "metric" ? parseMetricCall(token, known) : parseArguments(token, claimFunction, known);
   return {
-    kind: claimFunction.kindOf(call.args),
+    type: claimFunction.typeOf(call.args),
     target: { name: token.name, text: token.text, ...call },
   };
 }

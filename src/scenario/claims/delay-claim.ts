@@ -35,8 +35,8 @@ export function isOpenEnded({ expression }: Claim): boolean {
  * Returns false for a limit of 0, because "no failures" means the same for a run of any length.
  */
 export function limitsCount(expression: Expression<Call>, isNegated = false): boolean {
-  if (expression.is === "not") return limitsCount(expression.of, !isNegated);
-  if (expression.is !== "binary") return false;
+  if (expression.kind === "not") return limitsCount(expression.of, !isNegated);
+  if (expression.kind !== "binary") return false;
   if (expression.operator === "and" || expression.operator === "or")
     return limitsCount(expression.left, isNegated) || limitsCount(expression.right, isNegated);
   const operator = (isNegated ? NEGATED[expression.operator] : undefined) ?? expression.operator;
@@ -66,7 +66,7 @@ interface Linear {
  * Converts an expression to a weighted sum of counts plus a constant. Returns undefined if it does not have that form.
  */
 function toLinear(expression: Expression<Call>): Linear | undefined {
-  switch (expression.is) {
+  switch (expression.kind) {
     case "literal":
       return typeof expression.value === "number" ? { weights: [], constant: expression.value } : undefined;
     case "reference":
@@ -128,7 +128,7 @@ function isDelayed({ name, toUs }: MetricRequest): boolean {
 }
 
 function delay(expression: Expression<Call>, delayUs: number): Expression<Call> {
-  switch (expression.is) {
+  switch (expression.kind) {
     case "literal":
       return expression;
     case "not":

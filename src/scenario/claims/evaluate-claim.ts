@@ -8,7 +8,7 @@ import {
   literalNumber,
   referencesIn,
   type Expression,
-  type Kind,
+  type ValueType,
   type Operation,
 } from "../expressions/expression.ts";
 import type { Claim, ClaimResult } from "./claim.ts";
@@ -117,20 +117,20 @@ function environmentOf(
 ): Environment<Call> {
   return {
     read(reference) {
-      const { target: call, kind } = reference;
+      const { target: call, type } = reference;
       const limit =
-        parent?.is === "binary"
+        parent?.kind === "binary"
           ? literalNumber(reference === parent.left ? parent.right : parent.left)
           : undefined;
       const callResult = evaluateCall(call, run);
       const note = "note" in callResult ? ` (${callResult.note})` : "";
       found.push(
-        `${call.text} is ${"unknown" in callResult ? `unknown: ${callResult.unknown}` : (callResult.text ?? formatValue(callResult.value, kind, limit))}${note}`,
+        `${call.text} is ${"unknown" in callResult ? `unknown: ${callResult.unknown}` : (callResult.text ?? formatValue(callResult.value, type, limit))}${note}`,
       );
       return "unknown" in callResult ? undefined : (callResult.interval ?? callResult.value);
     },
     enter(operation) {
-      if (operation.is !== "binary") return environmentOf(run, found, []);
+      if (operation.kind !== "binary") return environmentOf(run, found, []);
       const { operator, text } = operation;
       const inner =
         operator === "and" && run.bounded !== undefined
@@ -162,14 +162,14 @@ function evaluateCall(call: Call, run: ClaimContext): ClaimCallResult {
  * `metric(availability) > 0.99 and …`.
  */
 function boundedBelow(expression: Expression<Call>): MetricRequest[] {
-  if (expression.is !== "binary") return [];
+  if (expression.kind !== "binary") return [];
   const { operator, left, right } = expression;
   if (operator === "and") return [...boundedBelow(left), ...boundedBelow(right)];
   const metricsOnLargerSide = (first: Expression<Call>, second: Expression<Call>): MetricRequest[] =>
     [
       ...([">", ">=", "=="].includes(operator) ? [first] : []),
       ...(["<", "<=", "=="].includes(operator) ? [second] : []),
-    ].flatMap((side) => (side.is === "reference" ? (side.target.metric ?? []) : []));
+    ].flatMap((side) => (side.kind === "reference" ? (side.target.metric ?? []) : []));
   // An upper bound on the error rate is also a lower bound on availability: `metric(error-rate) < 0.01` is equivalent
   // to `metric(availability) > 0.99`. Include `availability` in the result in that case too.
   const implied = metricsOnLargerSide(right, left)
@@ -178,12 +178,12 @@ function boundedBelow(expression: Expression<Call>): MetricRequest[] {
   return [...metricsOnLargerSide(left, right), ...implied];
 }
 
-function formatValue(value: boolean | number | string | null, kind: Kind, limit?: number): string {
+function formatValue(value: boolean | number | string | null, type: ValueType, limit?: number): string {
   if (value === null) return "none";
   if (typeof value !== "number") return String(value);
   if (Math.abs(value) === Infinity) return value > 0 ? "unbounded" : "unbounded below";
-  if (kind === "duration") return formatDuration(Math.round(value));
-  return kind === "rate" ? `${round(value * 1e6, limit && limit * 1e6)}/s` : String(round(value, limit));
+  if (type === "duration") return formatDuration(Math.round(value));
+  return type === "rate" ? `${round(value * 1e6, limit && limit * 1e6)}/s` : String(round(value, limit));
 }
 
 /**

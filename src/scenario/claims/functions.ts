@@ -2,7 +2,7 @@ import { isCandidateRole, isLeadingRole } from "../../base/index.ts";
 import type { Unit } from "../metrics/metric.ts";
 import { knownMetric, metricNames } from "../metrics/metric-names.ts";
 import type { MetricNames, MetricRequest } from "../metrics/metric-request.ts";
-import type { Kind } from "../expressions/expression.ts";
+import type { ValueType } from "../expressions/expression.ts";
 
 /** A call to a claim function, which queries the result of the run. */
 export interface Call {
@@ -43,7 +43,7 @@ export interface ClaimFunction {
   readonly description: string;
   readonly args: readonly ArgumentKind[];
   readonly times: readonly TimeName[];
-  kindOf(args: readonly string[]): Kind;
+  typeOf(args: readonly string[]): ValueType;
   /**
    * Returns whether the function works with the node role `role`. For example, `leader()` works with roles such as
    * `leader` and `primary`. A claim can call the function only if the program has at least one such role, because the
@@ -52,7 +52,7 @@ export interface ClaimFunction {
   readonly needsRole?: (role: string) => boolean;
 }
 
-const KIND_OF_UNIT: Readonly<Record<Unit, Kind>> = {
+const TYPE_OF_UNIT: Readonly<Record<Unit, ValueType>> = {
   ms: "duration",
   "per s": "rate",
   "": "number",
@@ -65,14 +65,14 @@ const all = {
     description: "The verdict of a check: valid, invalid or unknown.",
     args: ["check"],
     times: [],
-    kindOf: () => "verdict",
+    typeOf: () => "verdict",
   },
   violated: {
     form: "violated(raft/log-matching)",
     description: "True if the check found a violation.",
     args: ["check"],
     times: [],
-    kindOf: () => "boolean",
+    typeOf: () => "boolean",
   },
   metric: {
     form: "metric(latency p99 of c1 from 2s to 6s)",
@@ -81,7 +81,7 @@ const all = {
       "to=6s)` is equivalent.",
     args: ["metric"],
     times: ["from", "to"],
-    kindOf: ([name]) => KIND_OF_UNIT[knownMetric(name!)!.unit],
+    typeOf: ([name]) => TYPE_OF_UNIT[knownMetric(name!)!.unit],
   },
   leader: {
     form: "leader(at=3s)",
@@ -89,7 +89,7 @@ const all = {
       "The running leader with the highest term, or none. Default time: the end of the run. Unknown if several systems have leaders.",
     args: [],
     times: ["at"],
-    kindOf: () => "node",
+    typeOf: () => "node",
     needsRole: isLeadingRole,
   },
   leaders: {
@@ -97,7 +97,7 @@ const all = {
     description: "The number of running nodes that consider themselves the leader.",
     args: [],
     times: ["at"],
-    kindOf: () => "number",
+    typeOf: () => "number",
     needsRole: isLeadingRole,
   },
   role: {
@@ -105,7 +105,7 @@ const all = {
     description: "A node's role, such as leader, primary or follower; none while it is down.",
     args: ["replica"],
     times: ["at"],
-    kindOf: () => "role",
+    typeOf: () => "role",
     needsRole: () => true,
   },
   term: {
@@ -113,7 +113,7 @@ const all = {
     description: "A node's term, or its program's equivalent, such as an epoch or ballot.",
     args: ["replica"],
     times: ["at"],
-    kindOf: () => "number",
+    typeOf: () => "number",
     needsRole: () => true,
   },
   candidates: {
@@ -121,7 +121,7 @@ const all = {
     description: "The number of candidates in a term.",
     args: ["ordinal"],
     times: [],
-    kindOf: () => "number",
+    typeOf: () => "number",
     needsRole: isCandidateRole,
   },
   outcome: {
@@ -130,7 +130,7 @@ const all = {
       "The outcome of a client's operation, counted from 1 in order of invocation: ok, fail or info; none if it was never invoked.",
     args: ["client", "ordinal"],
     times: [],
-    kindOf: () => "outcome",
+    typeOf: () => "outcome",
   },
   result: {
     form: "result(c1, 2)",
@@ -138,7 +138,7 @@ const all = {
       "The value that a client's operation returned; none if it did not end ok or returned nothing.",
     args: ["client", "ordinal"],
     times: [],
-    kindOf: () => "value",
+    typeOf: () => "value",
   },
   count: {
     form: "count(elected, from=2s, to=6s)",
@@ -146,7 +146,7 @@ const all = {
       "The number of notes of one kind: status, fault, fault-end, or one of the program's kinds listed below.",
     args: ["kind of note"],
     times: ["from", "to"],
-    kindOf: () => "number",
+    typeOf: () => "number",
   },
 } satisfies Readonly<Record<string, ClaimFunction>>;
 

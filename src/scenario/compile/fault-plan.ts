@@ -38,7 +38,7 @@ export function planFaults(
 
 /**
  * The maximum number of scheduled faults in a run, counting each repetition. Each fault takes one event sequence number
- * from a reserved range, which has room for 32,768.
+ * from a reserved range, which holds 32,768.
  */
 export const MAX_PLANNED_FAULTS = 32_000;
 

@@ -219,10 +219,12 @@ function findMultiProcessClients(cluster: Cluster): Set<number> {
  * Returns the default consistency checks that are not run because clients reach a store only indirectly. A service can apply a
  * retried write twice, and a queue responds before the store has the write, so a violation need not be a defect of the store.
  */
-export function findSkippedChecks({ document }: Scenario, stores: readonly Store[]): CheckResult[] {
+export function findSkippedChecks({ document, checks }: Scenario, stores: readonly Store[]): CheckResult[] {
   if (document.checks !== undefined) return [];
   const systems = systemsOf(document);
   const groups = clientGroupsOf(document);
+  // An explicit `checks` list replaces the defaults, so the suggested list must repeat them.
+  const defaults = checks.map((name) => name.replace(/\/.*/, "/*"));
   const skipped = new Map<string, CheckResult>();
   for (const entrySystem of systems) {
     const callers = callersOf(entrySystem, groups);
@@ -231,7 +233,8 @@ export function findSkippedChecks({ document }: Scenario, stores: readonly Store
     if (store === undefined) continue;
     const { defaultChecks } = stores.find(({ entrySystems }) => entrySystems.includes(entrySystem.name))!;
     for (const name of callers.flatMap(({ kind }) => workloadChecksOf(kind).defaultChecks)) {
-      const why = `not run by default, because clients reach "${store.name}" through "${entrySystem.name}", which may repeat or delay writes; add \`checks: [${name}]\` to run it`;
+      const suggested = Array.from(new Set([name, ...defaults])).join(", ");
+      const why = `not run by default, because clients reach "${store.name}" through "${entrySystem.name}", which may repeat or delay writes; to run it in addition to the default checks, set \`checks: [${suggested}]\``;
       if (!defaultChecks.includes(name)) skipped.set(name, { name, verdict: "inapplicable", why });
     }
   }

@@ -57,7 +57,7 @@ export function findStalledDeliveries(cluster: Cluster): StalledDeliveries[] {
 }
 
 /**
- * Returns `discards` with more deliveries counted as `unconfirmed`, which means sent at most once and never answered.
+ * Returns `discards` with more deliveries counted as `unconfirmed`, which means sent at most once and never acknowledged.
  *
  * A queue or stream does not count a delivery while it is still waiting for the response. The simulator can see that
  * some of those responses will never come, because the message is neither in flight nor held by a consumer. This

@@ -524,7 +524,7 @@ function concludeCounts(
   if (counts.length === 0) return undefined;
   const maxCount = counts.reduce((max, [count]) => Math.max(max, count), 0);
   const title = `${isLowerBound || counts.length > 1 ? "At least " : ""}${pluralize(maxCount, noun)} ${outcome}`;
-  // The detail text has room for only `MAX_LISTED` systems. If there are more, list those with the most messages or
+  // The detail text lists at most `MAX_LISTED` systems. If there are more, list those with the most messages or
   // updates first, so that the number in the finding's title also appears in the detail.
   if (counts.length > MAX_LISTED) counts.sort(([a], [b]) => b - a);
   const detail = formatList(

@@ -24,10 +24,10 @@ export interface Environment<Target> {
 
 /** Evaluates an expression from left to right. `and` and `or` always evaluate both operands. */
 export function evaluate<Target>(expression: Expression<Target>, environment: Environment<Target>): Value {
-  if (expression.is === "literal") return expression.value;
-  if (expression.is === "reference") return environment.read(expression);
+  if (expression.kind === "literal") return expression.value;
+  if (expression.kind === "reference") return environment.read(expression);
   const inner = environment.enter?.(expression) ?? environment;
-  if (expression.is !== "binary") return unary(expression.is, evaluate(expression.of, inner));
+  if (expression.kind !== "binary") return unary(expression.kind, evaluate(expression.of, inner));
   const { operator, left, right } = expression;
   const a = evaluate(left, inner);
   const b = evaluate(right, inner);
@@ -38,7 +38,7 @@ export function evaluate<Target>(expression: Expression<Target>, environment: En
 }
 
 function isNone(expression: Expression<unknown>): boolean {
-  return expression.is === "literal" && expression.value === null;
+  return expression.kind === "literal" && expression.value === null;
 }
 
 function unary(operator: "not" | "negate", value: Value): Value {

@@ -1,8 +1,8 @@
 /**
- * The type of an expression's value. Only values of the same kind can be compared. `word` is a literal such as `leader`
- * or `n1`, which takes the kind of the value that it is compared with.
+ * The type of an expression's value. Only values of the same type can be compared. `word` is a literal such as `leader`
+ * or `n1`, which takes the type of the value that it is compared with.
  */
-export type Kind =
+export type ValueType =
   | "boolean"
   | "verdict"
   | "number"
@@ -22,22 +22,22 @@ export type Operator = "or" | "and" | "==" | "!=" | "<" | "<=" | ">" | ">=" | "+
  * @typeParam Target - What a name or function call refers to, as resolved by the expression's `NameScope`.
  */
 export type Expression<Target> =
-  | { readonly is: "literal"; readonly kind: Kind; readonly value: boolean | number | string | null }
+  | { readonly kind: "literal"; readonly type: ValueType; readonly value: boolean | number | string | null }
   | Reference<Target>
   | Operation<Target>;
 
 /** A name or a function call. */
 export interface Reference<Target> {
-  readonly is: "reference";
-  readonly kind: Kind;
+  readonly kind: "reference";
+  readonly type: ValueType;
   readonly target: Target;
 }
 
 export type Operation<Target> =
-  | { readonly is: "not" | "negate"; readonly kind: Kind; readonly of: Expression<Target> }
+  | { readonly kind: "not" | "negate"; readonly type: ValueType; readonly of: Expression<Target> }
   | {
-      readonly is: "binary";
-      readonly kind: Kind;
+      readonly kind: "binary";
+      readonly type: ValueType;
       readonly operator: Operator;
       readonly left: Expression<Target>;
       readonly right: Expression<Target>;
@@ -50,7 +50,7 @@ export type Operation<Target> =
  * left to right.
  */
 export function referencesIn<Target>(expression: Expression<Target>): Target[] {
-  switch (expression.is) {
+  switch (expression.kind) {
     case "literal":
       return [];
     case "reference":
@@ -65,5 +65,5 @@ export function referencesIn<Target>(expression: Expression<Target>): Target[] {
 
 /** Returns the value of a numeric literal, or undefined for any other expression. */
 export function literalNumber(expression: Expression<unknown>): number | undefined {
-  return expression.is === "literal" && typeof expression.value === "number" ? expression.value : undefined;
+  return expression.kind === "literal" && typeof expression.value === "number" ? expression.value : undefined;
 }

@@ -1,6 +1,6 @@
 import { err, nearestName, ok, type Result } from "../../base/index.ts";
 import type { TextDiagnostic } from "../parse/diagnostic.ts";
-import type { Expression, Kind, Operation, Operator } from "./expression.ts";
+import type { Expression, ValueType, Operation, Operator } from "./expression.ts";
 import { tokenize, type CallToken, type Lexicon, type Token } from "./tokens.ts";
 
 /**
@@ -16,12 +16,12 @@ export interface NameScope<Target> extends Lexicon {
    * is not in that list, and must then throw a `parseError`.
    */
   readonly resolveName?: (token: Token) => Target;
-  readonly resolveCall?: (token: CallToken) => { readonly kind: Kind; readonly target: Target };
+  readonly resolveCall?: (token: CallToken) => { readonly type: ValueType; readonly target: Target };
   /**
    * Returns the bare words that are valid for a type of value, such as the node names for the type `node`. Returns
    * undefined if any word is valid.
    */
-  readonly valuesOf?: (kind: Kind) => readonly string[] | undefined;
+  readonly valuesOf?: (type: ValueType) => readonly string[] | undefined;
   /**
    * Returns an error message if an arithmetic operation is not allowed in this kind of expression. Nested operations
    * are validated from the inside out: in `(a + b) * c`, the sum comes first.
@@ -41,7 +41,7 @@ const MAX_DEPTH = 40;
  *     product    = factor { ("*" | "/") factor }
  *     factor     = number | word | "text" | name | name(…) | "(" expression ")" | "-" factor
  *
- * `and` binds more tightly than `or`. The parser also checks kinds, so a duration cannot be compared with a count.
+ * `and` binds more tightly than `or`. The parser also checks types, so a duration cannot be compared with a count.
  */
 export function parseExpression<Target>(
   source: string,
@@ -71,7 +71,7 @@ class ParseError extends Error {
 }
 
 const COMPARISONS: readonly string[] = ["==", "!=", "<", "<=", ">", ">="];
-const NUMERIC: readonly Kind[] = ["number", "duration", "rate"];
+const NUMERIC: readonly ValueType[] = ["number", "duration", "rate"];
 
 class Parser<Target> {
   readonly #source: string;
@@ -90,7 +90,7 @@ class Parser<Target> {
     const start = this.#peek();
     const expression = this.#or();
     const rest = this.#peek();
-    if (rest.is !== "end")
+    if (rest.kind !== "end")
       throw parseError(`"${rest.text}" is not expected here`, rest, [
         "and",
         "or",
@@ -101,11 +101,11 @@ class Parser<Target> {
         "/",
       ]);
     const { noun, result, examples } = this.#scope;
-    if (expression.kind !== result) {
+    if (expression.type !== result) {
       const expected =
         result === "boolean"
           ? "a condition that is true or false"
-          : `a number, but found a ${expression.kind}`;
+          : `a number, but found a ${expression.type}`;
       throw parseError(`a ${noun} must be ${expected}`, start, examples);
     }
     return expression;
@@ -118,24 +118,24 @@ class Parser<Target> {
   #chain(words: readonly string[], next: () => Expression<Target>): Expression<Target> {
     let start = this.#peek();
     let left = next();
-    while (this.#peek().is === "word" && words.includes(this.#peek().text)) {
+    while (this.#peek().kind === "word" && words.includes(this.#peek().text)) {
       const operator = this.#next().text as Operator;
       requireBoolean(left, start);
       start = this.#peek();
       const right = next();
       requireBoolean(right, start);
-      left = { is: "binary", kind: "boolean", operator, left, right };
+      left = { kind: "binary", type: "boolean", operator, left, right };
     }
     return left;
   }
 
   #not(): Expression<Target> {
-    if (this.#peek().is !== "word" || this.#peek().text !== "not") return this.#comparison();
+    if (this.#peek().kind !== "word" || this.#peek().text !== "not") return this.#comparison();
     this.#next();
     const start = this.#peek();
     const of = this.#nested(() => this.#not());
     requireBoolean(of, start);
-    return { is: "not", kind: "boolean", of };
+    return { kind: "not", type: "boolean", of };
   }
 
   #comparison(): Expression<Target> {
@@ -148,7 +148,7 @@ class Parser<Target> {
     const right = this.#sum();
     const sides = this.#matchKinds(left, right, start, rightStart, operator);
     const text = this.#source.slice(start.offset, this.#peek().offset).trim();
-    return { is: "binary", kind: "boolean", operator: operator.text as Operator, ...sides, text };
+    return { kind: "binary", type: "boolean", operator: operator.text as Operator, ...sides, text };
   }
 
   #sum(): Expression<Target> {
@@ -157,33 +157,33 @@ class Parser<Target> {
 
   #arithmetic(operators: readonly string[], next: () => Expression<Target>): Expression<Target> {
     let left = next();
-    while (this.#peek().is === "symbol" && operators.includes(this.#peek().text)) {
+    while (this.#peek().kind === "symbol" && operators.includes(this.#peek().text)) {
       const token = this.#next();
       const right = next();
       const operator = token.text as Operator;
-      const kind = kindOfArithmetic(operator, left.kind, right.kind);
-      if (kind === undefined)
-        throw parseError(`a ${left.kind} and a ${right.kind} cannot be combined with ${operator}`, token, []);
-      left = this.#restrict({ is: "binary", kind, operator, left, right }, token);
+      const type = typeOfArithmetic(operator, left.type, right.type);
+      if (type === undefined)
+        throw parseError(`a ${left.type} and a ${right.type} cannot be combined with ${operator}`, token, []);
+      left = this.#restrict({ kind: "binary", type, operator, left, right }, token);
     }
     return left;
   }
 
   #factor(): Expression<Target> {
     const token = this.#next();
-    if (token.is === "number") return { is: "literal", kind: token.kind, value: token.value };
-    if (token.is === "text") return { is: "literal", kind: "word", value: token.value };
-    if (token.is === "call") return this.#call(token);
-    if (token.is === "name") return this.#name(token);
-    if (token.is === "word") return wordLiteral(token.text);
+    if (token.kind === "number") return { kind: "literal", type: token.type, value: token.value };
+    if (token.kind === "text") return { kind: "literal", type: "word", value: token.value };
+    if (token.kind === "call") return this.#call(token);
+    if (token.kind === "name") return this.#name(token);
+    if (token.kind === "word") return wordLiteral(token.text);
     if (token.text === "-") {
       const of = this.#nested(() => this.#factor());
-      if (!NUMERIC.includes(of.kind)) throw parseError("only numbers can be negated", token, []);
-      return this.#restrict({ is: "negate", kind: of.kind, of }, token);
+      if (!NUMERIC.includes(of.type)) throw parseError("only numbers can be negated", token, []);
+      return this.#restrict({ kind: "negate", type: of.type, of }, token);
     }
     if (token.text !== "(")
       throw parseError(
-        token.is === "end"
+        token.kind === "end"
           ? `unexpected end of the ${this.#scope.noun}`
           : `"${token.text}" is not expected here`,
         token,
@@ -210,14 +210,14 @@ class Parser<Target> {
         token.text,
         parts.join(" - "),
       );
-    return { is: "reference", kind: "number", target: resolveName!(token) };
+    return { kind: "reference", type: "number", target: resolveName!(token) };
   }
 
   #call(token: CallToken): Expression<Target> {
     const { noun, examples, resolveCall } = this.#scope;
     if (resolveCall === undefined)
       throw parseError(`a ${noun} cannot call a function, but found "${token.text}"`, token, examples);
-    return { is: "reference", ...resolveCall(token) };
+    return { kind: "reference", ...resolveCall(token) };
   }
 
   /**
@@ -241,30 +241,30 @@ class Parser<Target> {
     rightStart: Token,
     operator: Token,
   ): { left: Expression<Target>; right: Expression<Target> } {
-    const kind = left.kind === "word" ? right.kind : left.kind;
+    const type = left.type === "word" ? right.type : left.type;
     const isOrdered = !["==", "!="].includes(operator.text);
-    if (isOrdered && !NUMERIC.includes(kind)) {
-      throw parseError(`a ${kind} can only be compared for equality`, operator, ["==", "!="]);
+    if (isOrdered && !NUMERIC.includes(type)) {
+      throw parseError(`a ${type} can only be compared for equality`, operator, ["==", "!="]);
     }
-    if (left.kind === "word") return { left: this.#asKind(left, kind, start), right };
-    if (right.kind === "word") return { left, right: this.#asKind(right, kind, rightStart) };
-    const isValue = [left.kind, right.kind].includes("value") && [left.kind, right.kind].includes("number");
-    if (left.kind !== right.kind && !isValue) {
-      throw parseError(`cannot compare a ${left.kind} with a ${right.kind}`, operator, [
-        exampleOf(left.kind),
+    if (left.type === "word") return { left: this.#asType(left, type, start), right };
+    if (right.type === "word") return { left, right: this.#asType(right, type, rightStart) };
+    const isValue = [left.type, right.type].includes("value") && [left.type, right.type].includes("number");
+    if (left.type !== right.type && !isValue) {
+      throw parseError(`cannot compare a ${left.type} with a ${right.type}`, operator, [
+        exampleOf(left.type),
       ]);
     }
     return { left, right };
   }
 
-  #asKind(word: Expression<Target>, kind: Kind, location: Token): Expression<Target> {
-    if (word.is !== "literal" || word.value === null || kind === "word") return word;
+  #asType(word: Expression<Target>, type: ValueType, location: Token): Expression<Target> {
+    if (word.kind !== "literal" || word.value === null || type === "word") return word;
     const accepted =
-      NUMERIC.includes(kind) || kind === "boolean" ? [exampleOf(kind)] : this.#scope.valuesOf?.(kind);
-    if (accepted === undefined) return { ...word, kind };
+      NUMERIC.includes(type) || type === "boolean" ? [exampleOf(type)] : this.#scope.valuesOf?.(type);
+    if (accepted === undefined) return { ...word, type };
     if (accepted.includes(String(word.value)))
-      return { ...word, kind, value: word.value === "none" ? null : word.value };
-    throw parseError(`"${String(word.value)}" is not a ${kind}`, location, accepted, String(word.value));
+      return { ...word, type, value: word.value === "none" ? null : word.value };
+    throw parseError(`"${String(word.value)}" is not a ${type}`, location, accepted, String(word.value));
   }
 
   #nested<T>(read: () => T): T {
@@ -281,24 +281,25 @@ class Parser<Target> {
 
   #next(): Token {
     const token = this.#tokens[this.#at]!;
-    if (token.is !== "end") this.#at++;
+    if (token.kind !== "end") this.#at++;
     return token;
   }
 }
 
 function wordLiteral(word: string): Expression<never> {
-  if (word === "true" || word === "false") return { is: "literal", kind: "boolean", value: word === "true" };
-  return { is: "literal", kind: "word", value: word === "none" ? null : word };
+  if (word === "true" || word === "false")
+    return { kind: "literal", type: "boolean", value: word === "true" };
+  return { kind: "literal", type: "word", value: word === "none" ? null : word };
 }
 
 function requireBoolean(expression: Expression<unknown>, location: Token): void {
-  if (expression.kind !== "boolean")
-    throw parseError(`expected a condition, but found a ${expression.kind}`, location, [
+  if (expression.type !== "boolean")
+    throw parseError(`expected a condition, but found a ${expression.type}`, location, [
       "a comparison, such as … == valid",
     ]);
 }
 
-function kindOfArithmetic(operator: Operator, left: Kind, right: Kind): Kind | undefined {
+function typeOfArithmetic(operator: Operator, left: ValueType, right: ValueType): ValueType | undefined {
   if (!NUMERIC.includes(left) || !NUMERIC.includes(right)) return undefined;
   if (operator === "+" || operator === "-") return left === right ? left : undefined;
   if (right === "number") return left;
@@ -306,11 +307,11 @@ function kindOfArithmetic(operator: Operator, left: Kind, right: Kind): Kind | u
   return left === right ? "number" : undefined;
 }
 
-function exampleOf(kind: Kind): string {
-  if (kind === "duration") return "a duration, such as 50ms";
-  if (kind === "rate") return "a rate, such as 20/s";
-  if (kind === "boolean") return "true or false";
-  return `a ${kind}`;
+function exampleOf(type: ValueType): string {
+  if (type === "duration") return "a duration, such as 50ms";
+  if (type === "rate") return "a rate, such as 20/s";
+  if (type === "boolean") return "true or false";
+  return `a ${type}`;
 }
 
 /**

@@ -3,23 +3,23 @@ import type { TextDiagnostic } from "../parse/diagnostic.ts";
 
 /** A token of an expression. `offset` is the character offset from the start of the expression. */
 export type Token = { readonly offset: number; readonly text: string } & (
-  | { readonly is: "number"; readonly kind: "number" | "duration" | "rate"; readonly value: number }
-  | { readonly is: "word" }
+  | { readonly kind: "number"; readonly type: "number" | "duration" | "rate"; readonly value: number }
+  | { readonly kind: "word" }
   /** A variable name, which may be misspelled or unknown. The parser validates it. */
-  | { readonly is: "name" }
-  | { readonly is: "text"; readonly value: string }
-  | { readonly is: "symbol" }
+  | { readonly kind: "name" }
+  | { readonly kind: "text"; readonly value: string }
+  | { readonly kind: "symbol" }
   /** A call, `name(…)`. The text between the parentheses is parsed later, according to the function. */
   | {
-      readonly is: "call";
+      readonly kind: "call";
       readonly name: string;
       readonly argumentText: string;
       readonly argumentOffset: number;
     }
-  | { readonly is: "end" }
+  | { readonly kind: "end" }
 );
 
-export type CallToken = Extract<Token, { is: "call" }>;
+export type CallToken = Extract<Token, { kind: "call" }>;
 
 /** The part of a `NameScope` that the tokenizer needs. */
 export interface Lexicon {
@@ -60,7 +60,7 @@ export function tokenize(source: string, lexicon: Lexicon): Result<readonly Toke
     tokens.push(token.value);
     offset += token.value.text.length;
   }
-  return ok([...tokens, { is: "end", offset: source.length, text: "" }]);
+  return ok([...tokens, { kind: "end", offset: source.length, text: "" }]);
 }
 
 function readToken(source: string, offset: number, { noun, names }: Lexicon): Result<Token, TextDiagnostic> {
@@ -68,20 +68,20 @@ function readToken(source: string, offset: number, { noun, names }: Lexicon): Re
   if (call !== undefined && !LOGICAL_OPERATORS.includes(call[1]!))
     return readCall(source, offset, call[1]!, offset + call[0].length);
   const name = matchName(source, offset, names);
-  if (name !== undefined) return ok({ is: "name", offset, text: name });
+  if (name !== undefined) return ok({ kind: "name", offset, text: name });
   const dividend = matchAt(DIVIDEND, source, offset);
   if (dividend !== undefined && matchName(source, offset + dividend[0].length, names) !== undefined)
     return readNumber(dividend[1]!, offset);
   const number = matchAt(NUMBER, source, offset);
   if (number !== undefined) return readNumber(number[0], offset);
   const text = matchAt(TEXT, source, offset);
-  if (text !== undefined) return ok({ is: "text", offset, text: text[0], value: text[1] ?? text[2] ?? "" });
+  if (text !== undefined) return ok({ kind: "text", offset, text: text[0], value: text[1] ?? text[2] ?? "" });
   const word = matchAt(WORD, source, offset);
   if (word !== undefined && names !== undefined && !KEYWORDS.includes(word[0]))
-    return ok({ is: "name", offset, text: matchAt(UNKNOWN_NAME, source, offset)![0] });
-  if (word !== undefined) return ok({ is: "word", offset, text: word[0] });
+    return ok({ kind: "name", offset, text: matchAt(UNKNOWN_NAME, source, offset)![0] });
+  if (word !== undefined) return ok({ kind: "word", offset, text: word[0] });
   const symbol = matchAt(SYMBOL, source, offset);
-  if (symbol !== undefined) return ok({ is: "symbol", offset, text: symbol[0] });
+  if (symbol !== undefined) return ok({ kind: "symbol", offset, text: symbol[0] });
   const found = source[offset]!;
   const accepted = found === "=" ? { accepted: ["=="] } : {};
   return err({ problem: `"${found}" is not allowed in a ${noun}`, offset, ...accepted });
@@ -110,7 +110,7 @@ function readCall(
     else if (character === ")") {
       const text = source.slice(offset, end + 1);
       return ok({
-        is: "call",
+        kind: "call",
         offset,
         text,
         name,
@@ -124,13 +124,13 @@ function readCall(
 
 function readNumber(text: string, offset: number): Result<Token, TextDiagnostic> {
   if (/^[\d.]+(?:e[+-]?\d+)?$/.test(text))
-    return ok({ is: "number", kind: "number", offset, text, value: Number(text) });
+    return ok({ kind: "number", type: "number", offset, text, value: Number(text) });
   if (text.endsWith("%"))
-    return ok({ is: "number", kind: "number", offset, text, value: Number(text.slice(0, -1)) / 100 });
+    return ok({ kind: "number", type: "number", offset, text, value: Number(text.slice(0, -1)) / 100 });
   const isRate = text.includes("/");
   const read = isRate ? parseRate(text) : parseExactDuration(text);
   if (read.ok)
-    return ok({ is: "number", kind: isRate ? "rate" : "duration", offset, text, value: read.value });
+    return ok({ kind: "number", type: isRate ? "rate" : "duration", offset, text, value: read.value });
   return err({ problem: read.error.problem, offset, found: text, accepted: read.error.accepted });
 }
 

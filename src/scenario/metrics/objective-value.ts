@@ -172,7 +172,7 @@ function worstErrorBudget(bounded: readonly MetricRequest[], run: RunView): Obje
       best: errorBudgetAt(best!.bestCase ?? best!.value ?? 1, group, run),
     };
   });
-  // Some client group must have sent the discarded messages, so the best cases above cannot all be true at once. At
+  // Some client group must have sent the discarded messages, so the best cases above cannot all hold together. At
   // least one group is at or below the availability of all clients combined (`overall`). The best case is therefore no
   // better than the smallest budget consumption that any group would have at that availability.
   const overall = all.bestCase ?? all.value;

@@ -16,7 +16,7 @@ const FEATURE_HINTS: ReadonlyMap<string, string> = new Map([
   ["errorRate", 'there is no such setting, but a "packet-loss" fault drops a fraction of the messages'],
 ]);
 
-/** Keys that users often write instead of `to`, each mapped to the kind of fault in which that mistake occurs. */
+/** Keys that users often write instead of `to`, each mapped to the kind of fault in which that error occurs. */
 const GUESSES_FOR_TO: ReadonlyMap<string, string> = new Map([
   ["rate", "load"],
   ["set", "reconfigure"],

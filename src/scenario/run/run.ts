@@ -343,21 +343,35 @@ class ScenarioRun implements Run {
   }
 }
 
+/** Identifies a run and the event in which it was aborted. */
+interface AbortedRun {
+  readonly file: string;
+  readonly set: Scenario["set"];
+  readonly seed: string;
+  readonly event: number;
+  readonly timeUs: number;
+}
+
 /** A bug in the simulator or in a program that aborted a run, with the information needed to reproduce it. */
-export class InternalError extends Error {
+export class InternalError extends Error implements AbortedRun {
   override readonly name = "InternalError";
+  readonly file: string;
+  /** The overrides that were in effect. */
+  readonly set: Scenario["set"];
   readonly seed: string;
   /** Index of the event whose handler threw. */
   readonly event: number;
   readonly timeUs: number;
-  /** Shell command that reproduces the error. */
+  /** How to reproduce the error: a shell command, or a function call if the library started the run. */
   readonly replay: string;
 
-  constructor(cause: unknown, seed: string, event: number, timeUs: number, replay: string) {
+  constructor(cause: unknown, { file, set, seed, event, timeUs }: AbortedRun, replay: string) {
     const causeMessage = cause instanceof Error ? cause.message : String(cause);
     super(`${causeMessage}\n  in event ${event} at ${timeUs} µs, seed ${seed}\n  replay: ${replay}`, {
       cause,
     });
+    this.file = file;
+    this.set = set;
     this.seed = seed;
     this.event = event;
     this.timeUs = timeUs;
@@ -373,7 +387,9 @@ export function toInternalError(
   cluster: Cluster,
 ): InternalError {
   if (error instanceof InternalError) return error;
-  return new InternalError(error, seed, cluster.events - 1, cluster.nowUs, replayCommand(scenario, seed));
+  const set = withoutOverridden(scenario.set, scenario.params, ["seed"]);
+  const run = { file: scenario.file, set, seed, event: cluster.events - 1, timeUs: cluster.nowUs };
+  return new InternalError(error, run, replayCommand(scenario, seed));
 }
 
 /** Returns the command that runs the scenario with the given seed. */

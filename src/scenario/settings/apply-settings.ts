@@ -33,7 +33,7 @@ import { formatFlowYaml } from "../edit/flow-text.ts";
  * Each override must name a parameter, a path that exists in the scenario, or a path that the schema allows. Any other
  * name is an error.
  *
- * A mistake in the scenario file can make a valid override look invalid. So if the file has errors of its own, failed
+ * An error in the scenario file can make a valid override look invalid. So if the file has errors of its own, failed
  * overrides are skipped instead, and validation reports the errors in the file.
  */
 export function applySettings(

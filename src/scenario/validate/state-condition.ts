@@ -33,7 +33,7 @@ export function parseStateCondition(
     // Reject a division unless the divisor is a nonzero constant. Dividing by zero would make the condition neither
     // true nor false.
     validateArithmetic: (operation) =>
-      operation.is === "binary" && operation.operator === "/" && (literalNumber(operation.right) ?? 0) === 0
+      operation.kind === "binary" && operation.operator === "/" && (literalNumber(operation.right) ?? 0) === 0
         ? "the divisor must be a nonzero constant, because the number of nodes in a role can be 0"
         : undefined,
   });
@@ -47,14 +47,14 @@ export function parseStateCondition(
 function countNodesOnce(expression: StateCondition): StateCondition {
   if (isSumOfRoles(expression))
     return Array.from(new Set(referencesIn(expression)))
-      .map((target): StateCondition => ({ is: "reference", kind: "number", target }))
-      .reduce((left, right) => ({ is: "binary", kind: "number", operator: "+", left, right }));
-  if (expression.is === "not") return { ...expression, of: countNodesOnce(expression.of) };
-  if (expression.is !== "binary" || expression.kind !== "boolean") return expression;
+      .map((target): StateCondition => ({ kind: "reference", type: "number", target }))
+      .reduce((left, right) => ({ kind: "binary", type: "number", operator: "+", left, right }));
+  if (expression.kind === "not") return { ...expression, of: countNodesOnce(expression.of) };
+  if (expression.kind !== "binary" || expression.type !== "boolean") return expression;
   return { ...expression, left: countNodesOnce(expression.left), right: countNodesOnce(expression.right) };
 }
 
 function isSumOfRoles(expression: StateCondition): boolean {
-  if (expression.is !== "binary") return expression.is === "reference";
+  if (expression.kind !== "binary") return expression.kind === "reference";
   return expression.operator === "+" && isSumOfRoles(expression.left) && isSumOfRoles(expression.right);
 }

@@ -301,7 +301,7 @@ function createChangeCheck(
 ): (to: Change) => Ineffective {
   const states = [initial, ...all];
   // Avoid a false warning about a queue setting by checking it against the longest queue that the run could have. The
-  // queue is longest when the system serves the fewest requests at once and rejects the fewest:
+  // queue is longest when the system serves the fewest requests concurrently and rejects the fewest:
   //
   // - Use the lowest `concurrency` that the system ever has.
   // - If a fault changes `maxInFlight` or `queueSize`, treat that limit as unlimited, since the fault may raise it.

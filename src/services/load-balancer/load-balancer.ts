@@ -141,7 +141,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       state.throttled,
       state.retried,
       state.failed,
-      state.answered,
+      state.responded,
       state.timely,
       state.late,
       state.ejections,
@@ -204,7 +204,7 @@ function counter(description: string): Measure {
 }
 
 function describe(
-  { servers, arrived, answered, throttled, failed, retried, waiting }: BalancerState,
+  { servers, arrived, responded, throttled, failed, retried, waiting }: BalancerState,
   names: NodeNames,
 ): NodeDescription {
   const { all, alive } = servers;
@@ -212,7 +212,7 @@ function describe(
     brief: `${alive.length} of ${all.length} healthy`,
     rows: [
       ["arrived", String(arrived)],
-      ["responses", String(answered)],
+      ["responses", String(responded)],
       ...(throttled > 0 ? [["over the rate limit", String(throttled)] as const] : []),
       ["failed", String(failed)],
       ["retried", String(retried)],

@@ -207,7 +207,7 @@ export function onResponse(state: BalancerState, reply: ClientReply, ctx: Contex
     if (retry(state, handle, failure, ctx)) return;
   }
   removePending(state, handle, ctx);
-  if (isLoad(pending.request)) state.answered++;
+  if (isLoad(pending.request)) state.responded++;
   // If an earlier attempt may have executed the request, report the outcome as unknown (`info`), even though this
   // attempt definitely failed.
   const isUnknown = pending.isUncertain && reply.outcome === "fail";

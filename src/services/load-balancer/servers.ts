@@ -16,7 +16,7 @@ export interface Servers {
   /** Whether all backends in rotation have the same weight, which allows selection without a scan. */
   hasEqualWeights: boolean;
   /** The consistent hash ring: points in ascending order, each with its backend index. */
-  readonly ring: readonly (readonly [point: number, place: number])[];
+  readonly ring: readonly (readonly [point: number, index: number])[];
 }
 
 export interface Server {

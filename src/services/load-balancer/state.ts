@@ -84,7 +84,7 @@ export interface BalancerState {
   /** Whether any attempt has failed at a backend. */
   hadFailure: boolean;
   failed: number;
-  answered: number;
+  responded: number;
   /**
    * The number of successful responses that arrived before the load balancer abandoned the attempt, for example at its
    * timeout.
@@ -133,7 +133,7 @@ export function createBalancer(config: BalancerConfig, ctx: Context): BalancerSt
     triggered: nodes.some(startsDown) ? { healthCheck: true } : {},
     hadFailure: false,
     failed: 0,
-    answered: 0,
+    responded: 0,
     timely: 0,
     late: 0,
     ejections: 0,

@@ -3,7 +3,7 @@ import type { QueueState } from "./state.ts";
 
 /**
  * The free prefetch slots of all consumers, in the order in which new deliveries will take them. When several slots of
- * a consumer are released at once, they are stored as one entry with a count. The cost of suspending and resuming a
+ * a consumer are released together, they are stored as one entry with a count. The cost of suspending and resuming a
  * consumer therefore does not depend on `prefetch`. Plain data.
  */
 export interface FreeSlots {

@@ -123,7 +123,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
       // The `requeue` option sets where a failed message reenters the queue. It can matter only after one of these
       // events, and is otherwise reported as unused:
       //
-      // - Several messages were ready at once, so their order decided which was delivered first (`triggered.order`).
+      // - Several messages were ready at the same time, so their order decided which was delivered first (`triggered.order`).
       // - A full queue dropped a message (`triggered.overflow`).
       const noChoice = triggered.order !== true && triggered.overflow !== true;
       const noRejected = noChoice || triggered["requeue.rejected"] !== true;

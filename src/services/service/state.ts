@@ -101,7 +101,7 @@ export interface ServiceState {
   hadLifoOvertake: boolean;
   /** Whether any request has had a nonzero service time. */
   hadWork: boolean;
-  /** Whether more requests have ever been running at once than the service has `cores`. */
+  /** Whether more requests have ever been running concurrently than the service has `cores`. */
   hadSharedCore: boolean;
   /**
    * Whether the `warmUp` option, which slows the service after a restart or cold start, has affected a request with a

@@ -7,7 +7,7 @@ import { NO_CAUSE, type Trace } from "../../kernel/index.ts";
  */
 export interface RecordLists {
   readonly count: (group: number) => number;
-  readonly at: (group: number, place: number) => number;
+  readonly at: (group: number, index: number) => number;
 }
 
 /** Returns whether a record kind is a message delivery or drop. */

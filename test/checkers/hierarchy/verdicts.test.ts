@@ -14,19 +14,22 @@ const families = ["objects", "transactions"] as const;
  * Checks levels one at a time against a history that satisfies exactly the levels for which `holds` is true. Returns
  * the results and the levels that were checked.
  */
-function judged(family: (typeof families)[number], holds: (name: string) => boolean): [Results, string[]] {
+function evaluateFamily(
+  family: (typeof families)[number],
+  holds: (name: string) => boolean,
+): [Results, string[]] {
   let results: Results = {};
-  const asked: string[] = [];
+  const queried: string[] = [];
   for (
     let next = nextLevelToCheck(family, results);
     next !== undefined;
     next = nextLevelToCheck(family, results)
   ) {
-    asked.push(next);
+    queried.push(next);
     const result: LevelResult = { verdict: holds(next) ? "valid" : "invalid", why: "so it is" };
     results = withImpliedResults(family, { ...results, [next]: result });
   }
-  return [results, asked];
+  return [results, queried];
 }
 
 test.each(families)(
@@ -35,7 +38,7 @@ test.each(families)(
     const levels = mapLevelsOf(family);
     for (const { name: held } of levels) {
       const holds = (name: string): boolean => name === held || weakerThan(levels, held).includes(name);
-      const [results] = judged(family, holds);
+      const [results] = evaluateFamily(family, holds);
       expect(Object.keys(results).toSorted()).toEqual(levels.map(({ name }) => name).toSorted());
       for (const { name } of levels)
         expect(results[name]!.verdict, name).toBe(holds(name) ? "valid" : "invalid");
@@ -45,17 +48,17 @@ test.each(families)(
 );
 
 test("checks nothing else if the strongest level holds", () => {
-  const [results, asked] = judged("objects", () => true);
-  expect(asked).toEqual(["linearizable"]);
+  const [results, queried] = evaluateFamily("objects", () => true);
+  expect(queried).toEqual(["linearizable"]);
   expect(results["pram"]).toMatchObject({ verdict: "valid", follows: "linearizable" });
 });
 
 test("checks expensive levels last, and skips them if a weaker level is violated", () => {
-  const [results, asked] = judged("objects", (name) => name === "monotonic-reads");
-  expect(asked).not.toContain("sequential");
+  const [results, queried] = evaluateFamily("objects", (name) => name === "monotonic-reads");
+  expect(queried).not.toContain("sequential");
   expect(results["sequential"]).toMatchObject({ verdict: "invalid" });
   expect(results["sequential"]!.follows).toBeDefined();
-  const [, all] = judged("objects", (name) => name !== "linearizable");
+  const [, all] = evaluateFamily("objects", (name) => name !== "linearizable");
   expect(all.slice(0, 2)).toEqual(["linearizable", "read-your-writes"]);
   expect(all.at(-1)).toBe("sequential");
 });
@@ -74,6 +77,6 @@ test("replaces an unknown verdict with one that another result implies", () => {
 });
 
 test("reports several strongest models if they are incomparable", () => {
-  const [results] = judged("objects", (name) => name !== "linearizable" && name !== "sequential");
+  const [results] = evaluateFamily("objects", (name) => name !== "linearizable" && name !== "sequential");
   expect(strongestHeld("objects", results)).toEqual(["causal-memory", "causal-convergence"]);
 });

@@ -149,14 +149,14 @@ function someCausality(
 }
 
 function closure(calls: readonly Call[], edges: readonly (readonly [Call, Call])[]): Before | undefined {
-  const places = new Map(calls.map((call, place) => [call, place]));
+  const positions = new Map(calls.map((call, position) => [call, position]));
   const before = calls.map((a) => calls.map((b) => processOrder(a, b)));
-  for (const [a, b] of edges) before[places.get(a)!]![places.get(b)!] = true;
+  for (const [a, b] of edges) before[positions.get(a)!]![positions.get(b)!] = true;
   for (let k = 0; k < calls.length; k++)
     for (let i = 0; i < calls.length; i++)
       for (let j = 0; j < calls.length; j++) if (before[i]![k]! && before[k]![j]!) before[i]![j] = true;
-  if (calls.some((_, place) => before[place]![place])) return undefined;
-  return (a, b) => before[places.get(a)!]![places.get(b)!]!;
+  if (calls.some((_, position) => before[position]![position])) return undefined;
+  return (a, b) => before[positions.get(a)!]![positions.get(b)!]!;
 }
 
 function explain(calls: readonly Call[], isBefore: Before, isAsked: (call: Call) => boolean): boolean {

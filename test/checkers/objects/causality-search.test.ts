@@ -63,8 +63,8 @@ it.each(cases)("%s of a %s matches its definition", (level, name) => {
   for (let seed = 0; seed < count; seed++) {
     const operations = randomOperations(thing, createDraw(seed));
     const expected = someCausality(operations, thing, level) ? "found" : "exhausted";
-    const answer = new CausalitySearch(operations, models[name]!, level, new Budget({})).run();
-    expect({ seed, answer }).toEqual({ seed, answer: expected });
+    const outcome = new CausalitySearch(operations, models[name]!, level, new Budget({})).run();
+    expect({ seed, outcome }).toEqual({ seed, outcome: expected });
     counts[expected]++;
   }
   expect(Math.min(counts.found, counts.exhausted)).toBeGreaterThan(count / 50);

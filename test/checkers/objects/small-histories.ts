@@ -28,19 +28,19 @@ export function drawRegisters(shape: SmallShape, draw: Draw): HistoryEntry[] {
     return draw(25) === 0 ? 1 + draw(6) : values[draw(values.length)]!;
   };
   for (let count = 0; count < shape.operations; count++) {
-    const place = draw(process.length);
+    const position = draw(process.length);
     const key = "xy"[draw(shape.keys)]!;
     const lot = draw(shape.hasCas ? 5 : 4);
     const f = lot < 2 ? "read" : lot < 4 ? "write" : "cas";
     const input: Value = f === "read" ? null : f === "write" ? value() : [found(key), value()];
     const outcome = f === "read" ? 100 : draw(100);
     const type = outcome < shape.info ? "info" : outcome < shape.info + shape.fail ? "fail" : "ok";
-    const base = { process: process[place]!, f, key };
+    const base = { process: process[position]!, f, key };
     entries.push({ ...base, type: "invoke", value: input });
     if (f !== "read" && (type !== "fail" || draw(4) === 0))
       written.set(key, [...(written.get(key) ?? []), f === "cas" ? (input as Value[])[1]! : input]);
     entries.push({ ...base, type, value: f === "read" ? found(key) : input });
-    if (type === "info") process = process.with(place, Math.max(...process) + 1);
+    if (type === "info") process = process.with(position, Math.max(...process) + 1);
   }
   return entries;
 }

@@ -15,16 +15,16 @@ const stale = [
   "{:index 6, :time 6500, :process :nemesis, :type :info, :f :stop-partition, :value nil}",
 ].join("\n");
 
-function judge(text: string, question: HistoryCheckOptions = {}): CheckReport {
-  const judged = checkHistoryFile(text, "h.edn", question, () => 0);
-  if (!judged.ok) throw new Error(JSON.stringify(judged.error));
-  return judged.value;
+function checkText(text: string, question: HistoryCheckOptions = {}): CheckReport {
+  const checked = checkHistoryFile(text, "h.edn", question, () => 0);
+  if (!checked.ok) throw new Error(JSON.stringify(checked.error));
+  return checked.value;
 }
 
 describe("a check report", () => {
   it("lists the first operations of the history on request", () => {
-    expect(judge(stale).operations).toBeUndefined();
-    const { operations } = judge(stale, { operations: 2 });
+    expect(checkText(stale).operations).toBeUndefined();
+    const { operations } = checkText(stale, { operations: 2 });
     expect(operations).toMatchObject([
       { text: "write 1", invokeLine: 2 },
       { text: "read = null", invokeLine: 4 },
@@ -32,7 +32,7 @@ describe("a check report", () => {
   });
 
   it("includes the verdict and the location of each witness operation", () => {
-    const { verdict, family, model, levels, read } = judge(stale, { model: "register" });
+    const { verdict, family, model, levels, read } = checkText(stale, { model: "register" });
     expect({ verdict, family, model }).toEqual({ verdict: "invalid", family: "objects", model: "register" });
     expect(levels["linearizable"]!.witness!.operations).toMatchObject([
       {
@@ -56,7 +56,7 @@ describe("a check report", () => {
   });
 
   it("includes the operations around the witness, and the faults", () => {
-    const { levels, faults } = judge(stale);
+    const { levels, faults } = checkText(stale);
     expect(levels["linearizable"]!.witness!.around).toMatchObject([
       { text: "write 2: unknown", invokeLine: 6 },
     ]);
@@ -67,20 +67,20 @@ describe("a check report", () => {
 
   it("includes the fault that was active during the witness, even after 10,000 others", () => {
     const pause = ["pause", "resume"].map((f) => `{:time 0, :process :nemesis, :type :info, :f :${f}}\n`);
-    const { faults } = judge(pause.join("").repeat(10_000) + stale);
+    const { faults } = checkText(pause.join("").repeat(10_000) + stale);
     expect(faults).toHaveLength(10_001);
     expect(faults.at(-1)).toMatchObject({ name: "partition", fromLine: 20_001, toLine: 20_007 });
   });
 
   it("is plain data", () => {
-    const judgement = judge(stale, { level: "all" });
-    expect(JSON.parse(JSON.stringify(judgement))).toEqual(judgement);
-    expect(structuredClone(judgement)).toEqual(judgement);
+    const report = checkText(stale, { level: "all" });
+    expect(JSON.parse(JSON.stringify(report))).toEqual(report);
+    expect(structuredClone(report)).toEqual(report);
   });
 
   it("lists surrounding operations only once if several models share a witness", () => {
     const own = stale.replaceAll(":process 1", ":process 0");
-    const { levels } = judge(own, { level: "linearizable,causal,read-your-writes" });
+    const { levels } = checkText(own, { level: "linearizable,causal,read-your-writes" });
     const isFollowed = ({ follows }: { follows?: string }): boolean =>
       follows !== undefined && levels[follows] !== undefined;
     for (const level of Object.values(levels))
@@ -90,16 +90,16 @@ describe("a check report", () => {
 
 describe("check options", () => {
   it("may omit the model, which is then inferred and reported", () => {
-    expect(judge(stale)).toMatchObject({
+    expect(checkText(stale)).toMatchObject({
       model: "register",
       guess: "The model was inferred from the operations (write, read): register.",
     });
-    expect(judge(stale, { model: "register" }).guess).toBeUndefined();
+    expect(checkText(stale, { model: "register" }).guess).toBeUndefined();
   });
 
   it("are validated together, so that every error is reported", () => {
-    const judged = checkHistoryFile("", "h", { model: "registre", level: "casual" }, () => 0);
-    expect(!judged.ok && judged.error).toMatchObject([
+    const checked = checkHistoryFile("", "h", { model: "registre", level: "casual" }, () => 0);
+    expect(!checked.ok && checked.error).toMatchObject([
       { file: "--model", nearest: "register" },
       { file: "--consistency", nearest: "causal" },
     ]);
@@ -118,25 +118,25 @@ describe("check options", () => {
       "{:process 99, :type :ok, :f :read, :value 9}",
     ].join("\n");
     let ms = 0;
-    const judged = checkHistoryFile(text, "h", { level: "sequential", timeUs: 1000 }, () => (ms += 10));
-    expect(judged.ok && judged.value.verdict).not.toBe("valid");
+    const checked = checkHistoryFile(text, "h", { level: "sequential", timeUs: 1000 }, () => (ms += 10));
+    expect(checked.ok && checked.value.verdict).not.toBe("valid");
   });
 });
 
 /** Returns a JSON Lines history of sequential operations. */
 function record(
-  ...operations: readonly (readonly [process: number, f: string, asked: unknown, told: unknown])[]
+  ...operations: readonly (readonly [process: number, f: string, input: unknown, output: unknown])[]
 ): string {
-  const lines = operations.flatMap(([process, f, asked, told], at) => [
-    { process, type: "invoke", f, value: asked, time: at * 2000 },
-    { process, type: "ok", f, value: told, time: at * 2000 + 1000 },
+  const lines = operations.flatMap(([process, f, input, output], at) => [
+    { process, type: "invoke", f, value: input, time: at * 2000 },
+    { process, type: "ok", f, value: output, time: at * 2000 + 1000 },
   ]);
   return lines.map((line) => JSON.stringify(line)).join("\n");
 }
 
 describe("expected results", () => {
   const expectedBy = (text: string, question: HistoryCheckOptions): unknown[] =>
-    Object.values(judge(text, question).levels)[0]!.witness!.operations.flatMap(({ expected = [] }) =>
+    Object.values(checkText(text, question).levels)[0]!.witness!.operations.flatMap(({ expected = [] }) =>
       expected.map(({ key, text: answer, after }) => [key, answer, after?.invokeLine]),
     );
 
@@ -161,7 +161,7 @@ describe("expected results", () => {
       JSON.stringify(cas),
       record([1, "read", null, 1]).replaceAll('"time":', '"time":9000'),
     ].join("\n");
-    const { operations } = judge(text, { model: "cas-register" }).levels["linearizable"]!.witness!;
+    const { operations } = checkText(text, { model: "cas-register" }).levels["linearizable"]!.witness!;
     expect(operations.at(-1)!.expected).toMatchObject([{ text: "2", after: { invokeLine: 3 } }]);
     expect(operations.at(-1)!.expected).toHaveLength(1);
     const reads = operations.filter(({ f }) => f === "read").slice(0, -1);
@@ -212,7 +212,7 @@ describe("expected results", () => {
       { process: 0, type: "ok", f: "read", value },
     ]);
     const text = [...writes, ...reads].map((entry) => JSON.stringify(entry)).join("\n");
-    const { operations } = judge(text, { model: "register" }).levels["linearizable"]!.witness!;
+    const { operations } = checkText(text, { model: "register" }).levels["linearizable"]!.witness!;
     expect(operations.at(-2)!.expected).toContainEqual(expect.objectContaining({ text: "1", isGiven: true }));
     expect(operations.at(-1)!.expected!.map((answer) => answer.text)).toEqual(["1"]);
   });
@@ -236,10 +236,10 @@ describe("occurrences", () => {
       [0, "write", value, value] as const,
       [1, "read", null, value === 1 ? 1 : value - 1] as const,
     ]);
-    expect(judge(record(...behind)).occurrences).toMatchObject([
+    expect(checkText(record(...behind)).occurrences).toMatchObject([
       { name: "stale read", count: 3, of: 4, first: { invokeLine: 7 }, last: { invokeLine: 15 } },
     ]);
-    expect(judge(record(...behind.slice(0, 2))).occurrences).toEqual([]);
+    expect(checkText(record(...behind.slice(0, 2))).occurrences).toEqual([]);
   });
 
   it("are counted per anomaly for transactions", () => {
@@ -254,7 +254,7 @@ describe("occurrences", () => {
       return [...both, ...both.map((entry) => ({ ...entry, type: "ok" }))];
     });
     const text = lost.map((line) => JSON.stringify(line)).join("\n");
-    const { occurrences } = judge(text, { level: "serializable" });
+    const { occurrences } = checkText(text, { level: "serializable" });
     expect(occurrences).toContainEqual(
       expect.objectContaining({
         name: "lost-update",
@@ -267,7 +267,7 @@ describe("occurrences", () => {
 
 it("reports the outcome of each set element, and whether the final reads agree", () => {
   const text = record([0, "add", 1, 1], [0, "read", null, [1]], [1, "read", null, []]);
-  expect(judge(text)).toMatchObject({
+  expect(checkText(text)).toMatchObject({
     elements: { attempted: 1, lost: 1, elements: [{ text: "1", outcome: "lost", add: { invokeLine: 1 } }] },
     convergence: { keys: 1, agreeing: 0, disagreements: [{ results: [{ text: "[1]" }, { text: "[]" }] }] },
   });
@@ -275,7 +275,7 @@ it("reports the outcome of each set element, and whether the final reads agree",
 
 it("reports the expected total for a read of all accounts", () => {
   const text = record([0, "read", null, { a: 1, b: 2 }], [1, "read", null, { a: 2, b: 2 }]);
-  const [read] = judge(text, { model: "bank" }).levels["linearizable"]!.witness!.operations;
+  const [read] = checkText(text, { model: "bank" }).levels["linearizable"]!.witness!.operations;
   expect(read).toMatchObject({
     invokeLine: 3,
     expected: [{ text: "3 in total, no account below 0", isRule: true }],
@@ -299,7 +299,7 @@ it("does not list the empty list as expected for a read that wrongly returned it
     ...both.map((value, process) => txn(process, 1 + process, "invoke", value)),
     ...both.map((value, process) => txn(process, 5 + process, "ok", value)),
   ].join("\n");
-  const { operations } = judge(text, { level: "serializable" }).levels["serializable"]!.witness!;
+  const { operations } = checkText(text, { level: "serializable" }).levels["serializable"]!.witness!;
   expect(operations.map(({ expected = [] }) => expected.map((answer) => answer.text))).toEqual([
     ["[1]"],
     ["[1]"],

@@ -48,7 +48,7 @@ describe("checkHistory", () => {
       /^model: unknown model "registre"\n {2}did you mean "register"/,
     ],
     [
-      "an entry without its answer",
+      "an entry without a result",
       [...write, read(1)[0]!, { process: "bob", type: "ok", f: "read" }],
       "register",
       /^history:4:1: this entry has no `value`/,

@@ -19,7 +19,7 @@ it.each([
   ],
   ["a fault that never ends", ["pause"], [{ name: "pause", fromLine: 1, fromUs: 0 }]],
   [
-    "several that end at once",
+    "several that end at the same time",
     ["bump-clock", "strobe-clock", "reset-clock"],
     [
       { name: "bump-clock", fromLine: 1, fromUs: 0, toLine: 6, toUs: 50 },

@@ -3,8 +3,8 @@ import type { Operation, Value } from "../../../src/history/index.ts";
 import { summarizeOperation } from "../../../src/checkers/report/locate-operation.ts";
 
 function transaction(...steps: readonly Value[]): Operation {
-  const places = { index: 0, process: 0, invokeEntry: 0, completeEntry: 1 };
-  return { ...places, f: "txn", type: "ok", input: steps, output: steps };
+  const indices = { index: 0, process: 0, invokeEntry: 0, completeEntry: 1 };
+  return { ...indices, f: "txn", type: "ok", input: steps, output: steps };
 }
 
 it("summarizes a long transaction by its steps on the relevant keys", () => {
@@ -16,7 +16,7 @@ it("summarizes a long transaction by its steps on the relevant keys", () => {
 });
 
 it("elides the middle of a long summary", () => {
-  const told = summarizeOperation(transaction(["w", "k".repeat(500), 1]), new Set());
-  expect(told.length).toBeLessThanOrEqual(160);
-  expect(told).toMatch(/^w k+ … k+ 1$/);
+  const summary = summarizeOperation(transaction(["w", "k".repeat(500), 1]), new Set());
+  expect(summary.length).toBeLessThanOrEqual(160);
+  expect(summary).toMatch(/^w k+ … k+ 1$/);
 });

@@ -48,9 +48,9 @@ describe.each([
       operations: toOperations(sessions.drawSets({ ...shape, missing: 10 + draw(3) * 15 }, draw)),
     };
   });
-  const asked = Object.entries(levels).filter(([name]) => least < 10 || name in guarantees);
+  const selected = Object.entries(levels).filter(([name]) => least < 10 || name in guarantees);
 
-  it.each(asked)("%s agrees with brute force", (name, level) => {
+  it.each(selected)("%s agrees with brute force", (name, level) => {
     let valid = 0;
     for (const { seed, operations } of histories) {
       const expected = level(operations);
@@ -65,7 +65,7 @@ describe.each([
   it("returns small witnesses that are violations on their own", () => {
     for (const { seed, operations } of histories) {
       const { results } = checkLevels(operations, models["set"]!, "all");
-      for (const [name, level] of asked) {
+      for (const [name, level] of selected) {
         const { witness } = results[name]!;
         if (witness === undefined) continue;
         const isViolated = !level(withoutOthers(witness.operations, operations));
@@ -106,11 +106,11 @@ function withoutOthers(some: readonly Operation[], all: readonly Operation[]): O
 }
 
 describe("a mergeable set", () => {
-  const judge = (text: string): ReturnType<typeof checkLevels>["results"] =>
+  const checkText = (text: string): ReturnType<typeof checkLevels>["results"] =>
     checkLevels(toOperations(entriesOf(text)), models["set"]!, "all").results;
 
   it("is causally but not sequentially consistent across a partition", () => {
-    const results = judge(`0 invoke add 1\n0 ok add 1\n1 invoke add 2\n1 ok add 2
+    const results = checkText(`0 invoke add 1\n0 ok add 1\n1 invoke add 2\n1 ok add 2
       0 invoke read\n0 ok read [1]\n1 invoke read\n1 ok read [2]`);
     expect(results["sequential"]!.verdict).toBe("invalid");
     expect(results["sequential"]!.witness!.operations).toHaveLength(4);
@@ -118,7 +118,7 @@ describe("a mergeable set", () => {
   });
 
   it("reports the causal chain from a missing add to the read", () => {
-    const { causal } = judge(`0 invoke add 1\n0 ok add 1\n1 invoke read\n1 ok read [1]
+    const { causal } = checkText(`0 invoke add 1\n0 ok add 1\n1 invoke read\n1 ok read [1]
       1 invoke add 2\n1 ok add 2\n2 invoke read\n2 ok read [2]`);
     expect(causal!.why).toBe(
       "read = [2] by process 2 lacks add 1 by process 0, which is in its causal past, via read = [1] by process 1 and add 2 by process 1.",

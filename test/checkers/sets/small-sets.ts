@@ -20,10 +20,10 @@ export function drawSets(shape: SetShape, draw: Draw): HistoryEntry[] {
   const process = Array.from({ length: shape.processes }, (_, index) => index);
   let next = 0;
   for (let count = 0; count < shape.operations; count++) {
-    const place = draw(process.length);
+    const position = draw(process.length);
     const key = "xy"[draw(shape.keys)]!;
     const elements = added.get(key) ?? [];
-    const base = { process: process[place]!, key };
+    const base = { process: process[position]!, key };
     if (draw(2) === 0) {
       const input = shape.values === 0 ? ++next : draw(shape.values);
       const lot = draw(12);
@@ -31,7 +31,7 @@ export function drawSets(shape: SetShape, draw: Draw): HistoryEntry[] {
       entries.push({ ...base, f: "add", type: "invoke", value: input });
       entries.push({ ...base, f: "add", type, value: input });
       if (type !== "fail" || draw(4) === 0) added.set(key, [...elements, input]);
-      if (type === "info") process[place] = Math.max(...process) + 1;
+      if (type === "info") process[position] = Math.max(...process) + 1;
     } else {
       const seen = elements.filter(() => draw(100) >= shape.missing);
       const value = draw(25) === 0 ? [...seen, next + 1] : seen;

@@ -13,7 +13,7 @@ const NAMES = TRANSACTION_LEVELS.map(({ name }) => name);
 const STORES = [
   { title: "a strict store", stale: 0, torn: 0, wild: 0, holds: NAMES },
   {
-    title: "a store that answers from old snapshots",
+    title: "a store that reads from stale snapshots",
     stale: 20,
     torn: 0,
     wild: 0,
@@ -84,13 +84,13 @@ describe("large histories", () => {
 
   it("of registers are checked for causal consistency, and a process that misses its own write is detected", () => {
     const entries = elleWorkload("w", isThorough ? 3_000 : 1_000, 1);
-    const judge = (some: typeof entries): string =>
+    const checkEntries = (some: typeof entries): string =>
       checkTransactions(toOperations(some), "rw-register", ["causal"]).results["causal"]!.verdict;
-    expect(judge(entries)).toBe("valid");
+    expect(checkEntries(entries)).toBe("valid");
     const own = [["w", "own", 1] as const, ["r", "own", null] as const].flatMap((step) =>
       (["invoke", "ok"] as const).map((type) => ({ process: 0, type, f: "txn", value: [step] })),
     );
-    expect(judge([...entries, ...own])).toBe("invalid");
+    expect(checkEntries([...entries, ...own])).toBe("invalid");
   });
 
   it("are reported as unknown if the budget is too small", () => {

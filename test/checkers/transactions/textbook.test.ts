@@ -75,7 +75,13 @@ const ROWS: Row[] = [
     ["G1c"],
   ],
   ["G1c of registers", R, concurrently("[:w :x 1] [:r :y 1]\n[:w :y 1] [:r :x 1]"), COMMITTED, ["G1c"]],
-  ["a read of what nobody wrote", R, concurrently("[:w :x 1]\n[:r :x 2]"), COMMITTED, ["garbage-read"]],
+  [
+    "a read of a value that was never written",
+    R,
+    concurrently("[:w :x 1]\n[:r :x 2]"),
+    COMMITTED,
+    ["garbage-read"],
+  ],
   [
     "two reads that no list explains",
     L,
@@ -141,7 +147,7 @@ const ROWS: Row[] = [
     ["G-single", "internal"],
   ],
   [
-    "an update that is lost to somebody who only writes (Berenson et al. 1995, P4C)",
+    "an update that is lost to a blind write (Berenson et al. 1995, P4C)",
     L,
     concurrently("[:append :x 0]\n[:r :x [0]] [:append :x 2]\n[:append :x 1]\n[:r :x [0 1 2]]"),
     LOST,
@@ -192,7 +198,7 @@ const ROWS: Row[] = [
     ["G-single", "lost-update"],
   ],
   [
-    "a lost update that nobody read",
+    "a lost update that is never observed",
     L,
     concurrently("[:r :x nil] [:append :x 1]\n[:r :x nil] [:append :x 2]"),
     LOST,
@@ -284,21 +290,21 @@ const ROWS: Row[] = [
     ["G-nonadjacent-process", "G-single-realtime"],
   ],
   [
-    "a process that goes on after a transaction of which it was not told the end",
+    "a process that continues after an indeterminate transaction",
     R,
     sequentially("p0 info [:w :x 1]\np0 [:r :x nil]\np1 [:r :x 1]"),
     NONE,
     [],
   ],
   [
-    "an unknown transaction of which somebody read",
+    "an indeterminate transaction whose write is read",
     L,
     concurrently("info [:append :x 1]\n[:r :x [1]]"),
     NONE,
     [],
   ],
   [
-    "an unknown transaction of which nobody read",
+    "an indeterminate transaction whose write is never read",
     L,
     sequentially("p0 info [:append :x 1]\np1 [:r :x nil]"),
     NONE,

@@ -50,8 +50,8 @@ describe("a witness", () => {
         expect(`seed ${seed}, ${level}: ${alone.verdict}`).toBe(`seed ${seed}, ${level}: invalid`);
         // For small histories, inference must find a cycle, so that the witness explains why no order exists.
         expect(`seed ${seed}, ${level}: ${witness!.pattern}`).not.toContain("no-order");
-        const places = witness!.relations.flatMap(({ from, to }) => [from, to]);
-        expect(places.every((place) => place < witness!.operations.length)).toBe(true);
+        const endpoints = witness!.relations.flatMap(({ from, to }) => [from, to]);
+        expect(endpoints.every((place) => place < witness!.operations.length)).toBe(true);
       }
     }
   });

@@ -154,8 +154,8 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
   it("fails the sweep and names the runs if a duplicate result differs from the first", async () => {
     const executor = await openExecutor({ file: "small.yaml", text: small, set: [] });
     const jobs = planSweep([["loss", ["0.1"]]], ["1"]);
-    const answer = await executor.run(jobs);
-    const other = JSON.stringify(answer).replace(/"events":\d+/, '"events":7');
+    const batchResult = await executor.run(jobs);
+    const other = JSON.stringify(batchResult).replace(/"events":\d+/, '"events":7');
     await server.withClient(async (redis) => {
       const [stream] = await redis.keys("experiment-*");
       await redis.xadd(stream!, "*", "task", `${stream}-1`, "result", other);

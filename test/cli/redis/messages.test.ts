@@ -3,7 +3,7 @@ import { ResultDigests } from "../../../src/cli/redis/executor.ts";
 import type { BatchResult } from "../../../src/experiments/index.ts";
 import { decode, encode } from "../../../workers/queue-messages.ts";
 
-const answer = (...events: number[]): BatchResult<object> => ({
+const batchResult = (...events: number[]): BatchResult<object> => ({
   ok: true,
   value: events.map((count, index) => ({ index, events: count })),
 });
@@ -17,11 +17,11 @@ it("preserves the numbers that JSON cannot represent", () => {
 });
 
 it("a duplicate result matches if the rows common to both are equal", () => {
-  const answers = new ResultDigests();
-  expect(answers.compare("a", answer(5, 6))).toBe("first");
-  expect(answers.compare("b", answer(7))).toBe("first");
-  expect(answers.compare("a", answer(5))).toBe("equal");
-  expect(answers.compare("a", answer(5, 6, 7))).toBe("equal");
-  expect(answers.compare("a", answer(5, 7))).toBe("different");
-  expect(answers.compare("b", { ok: false, error: [] })).toBe("different");
+  const digests = new ResultDigests();
+  expect(digests.compare("a", batchResult(5, 6))).toBe("first");
+  expect(digests.compare("b", batchResult(7))).toBe("first");
+  expect(digests.compare("a", batchResult(5))).toBe("equal");
+  expect(digests.compare("a", batchResult(5, 6, 7))).toBe("equal");
+  expect(digests.compare("a", batchResult(5, 7))).toBe("different");
+  expect(digests.compare("b", { ok: false, error: [] })).toBe("different");
 });

@@ -21,15 +21,16 @@ const runner = new TrialRunner();
 it("a trial that branches from a rare state matches a run of its scenario from the start", () => {
   const random = new FuzzRandom("1", "branches");
   const campaign = drawCampaign(target, kindsFor(3), random);
-  const moments = new BranchPoints(campaign.faultPeriodUs);
+  const branchPoints = new BranchPoints(campaign.faultPeriodUs);
   const first = drawTrial(target, campaign, 1, random);
-  runner.run(first, { onObserve: (cluster) => moments.observe(cluster, first) });
-  expect(moments.states.length).toBeGreaterThan(3);
+  runner.run(first, { onObserve: (cluster) => branchPoints.observe(cluster, first) });
+  expect(branchPoints.states.length).toBeGreaterThan(3);
   for (let branch = 0; branch < (isThorough ? 10 : 3); branch++) {
-    const { data, atUs, checkpoint } = moments.pick(random)!;
+    const { data, atUs, checkpoint } = branchPoints.pick(random)!;
     const other = branchTrial(data, atUs, target, campaign, random);
     const look = {
-      onObserve: (cluster: Parameters<typeof moments.observe>[0]) => moments.observe(cluster, other),
+      onObserve: (cluster: Parameters<typeof branchPoints.observe>[0]) =>
+        branchPoints.observe(cluster, other),
     };
     const branched = runner.run(other, { from: checkpoint, ...look })!.result;
     expect(branched).toEqual(runner.run(other)!.result);

@@ -4,7 +4,7 @@ import { refute } from "./refute.ts";
 it.each([
   ["a resource manager that aborts by itself after its vote", "options: { bug: unilateral-abort }", ""],
   [
-    "a decision that is told before it is durable",
+    "a decision that is sent before it is durable",
     "options: { bug: send-before-sync }, disk: { fsyncLatency: 1ms }",
     "maxCrashes: 1",
   ],

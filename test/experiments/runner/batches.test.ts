@@ -10,13 +10,13 @@ describe("batches of a round", () => {
     let state = 7;
     const draw = (below: number): number => (state = (state * 48_271) % 2_147_483_647) % below;
     const batches = new Batches<number>(5_000);
-    const underWay: Batch[] = [];
+    const inFlight: Batch[] = [];
     const given: number[] = [];
     while (!batches.isDone) {
-      const next = underWay.length < 6 ? batches.take(3) : undefined;
-      if (next !== undefined) underWay.push(next);
+      const next = inFlight.length < 6 ? batches.take(3) : undefined;
+      if (next !== undefined) inFlight.push(next);
       if (next !== undefined && draw(3) > 0) continue;
-      const [batch] = underWay.splice(draw(underWay.length), 1);
+      const [batch] = inFlight.splice(draw(inFlight.length), 1);
       given.push(...batches.finish(batch!, rowsOf(batch!, 1 + draw(100))));
     }
     expect(given).toEqual(rowsOf({ from: 0, until: 5_000 }));

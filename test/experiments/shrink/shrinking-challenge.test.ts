@@ -9,19 +9,19 @@ import { shrink } from "../../../src/experiments/shrink/shrink.ts";
  */
 interface Challenge {
   readonly fails: (value: Plain) => boolean;
-  readonly draw: (luck: FuzzRandom) => Plain;
+  readonly draw: (random: FuzzRandom) => Plain;
   readonly smallest: Plain;
 }
 
-const listOf = (length: number, most: number, luck: FuzzRandom): number[] =>
-  Array.from({ length }, () => luck.between(0, most));
+const listOf = (length: number, max: number, random: FuzzRandom): number[] =>
+  Array.from({ length }, () => random.between(0, max));
 
 const challenges: Readonly<Record<string, Challenge>> = {
   // Property: each element is an index into the list, and no two elements point at each other.
   coupling: {
-    draw(luck) {
-      const length = luck.between(1, 12);
-      return listOf(length, length - 1, luck);
+    draw(random) {
+      const length = random.between(1, 12);
+      return listOf(length, length - 1, random);
     },
     fails(value) {
       const list = value as readonly number[];
@@ -34,9 +34,9 @@ const challenges: Readonly<Record<string, Challenge>> = {
   },
   // Property: after the first occurrence of a value is removed, the list no longer contains the value.
   deletion: {
-    draw(luck) {
-      const length = luck.between(1, 20);
-      return [listOf(length, 30, luck), luck.below(length)];
+    draw(random) {
+      const length = random.between(1, 20);
+      return [listOf(length, 30, random), random.below(length)];
     },
     fails(value) {
       const [list, place] = value as readonly [readonly number[] | undefined, number | undefined];
@@ -46,7 +46,7 @@ const challenges: Readonly<Record<string, Challenge>> = {
     smallest: [[0, 0], 0],
   },
   "length list": {
-    draw: (luck) => listOf(luck.between(1, 100), 1_000, luck),
+    draw: (random) => listOf(random.between(1, 100), 1_000, random),
     fails: (value) => (value as readonly number[]).some((one) => one >= 900),
     smallest: [900],
   },
@@ -56,10 +56,10 @@ it.each(Object.entries(challenges))(
   "%s shrinks to the same minimum from 100 starting values",
   (name, challenge) => {
     const { draw, fails, smallest } = challenge;
-    const luck = new FuzzRandom("1", name);
+    const random = new FuzzRandom("1", name);
     const ends = new Set<string>();
     for (let starts = 0; starts < 100;) {
-      const start = draw(luck);
+      const start = draw(random);
       if (!fails(start)) continue;
       starts++;
       ends.add(JSON.stringify(shrink(start, fails, plainPasses).value));

@@ -31,8 +31,8 @@ it("reports a difference of exactly 0 between identical variants, regardless of 
 });
 
 it("detects a paired difference that the variance of each variant would hide", () => {
-  const luck = [5, 90, 12, 44, 71, 3, 60, 25];
-  const pairs = luck.map((value, index) => [value, value + 1 + (index % 2) / 10] as const);
+  const noise = [5, 90, 12, 44, 71, 3, 60, 25];
+  const pairs = noise.map((value, index) => [value, value + 1 + (index % 2) / 10] as const);
   const { low, high } = differenceInterval(pairs, 0.95)!;
   expect(low).toBeGreaterThan(1);
   expect(high).toBeLessThan(1.1);

@@ -6,8 +6,8 @@ import { recordingOf } from "../sessions/recordings.ts";
 /** Formats each operation, in invocation order, such as `0 ok: write a 1 = 1`. */
 function tell({ entries }: Recording): string[] {
   return toOperations(entries).map(({ process, type, f, key, input, output }) => {
-    const answer = type === "ok" ? ` = ${toCanonicalJson(output)}` : "";
-    return `${process} ${type}: ${f} ${key ?? ""} ${toCanonicalJson(input)}${answer}`;
+    const suffix = type === "ok" ? ` = ${toCanonicalJson(output)}` : "";
+    return `${process} ${type}: ${f} ${key ?? ""} ${toCanonicalJson(input)}${suffix}`;
   });
 }
 

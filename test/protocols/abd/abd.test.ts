@@ -64,10 +64,10 @@ describe("the ABD atomic register (Attiya, Bar-Noy & Dolev 1995)", () => {
     expect(verdictOf(runOf({ rest: inversion }))).toBe(HELD);
     const broken = runOf({ options: "{ bug: no-write-back }", rest: inversion });
     expect(verdictOf(broken)).toContain("linearizable invalid");
-    const answers = valuesOf(broken.cluster.history)
+    const results = valuesOf(broken.cluster.history)
       .filter(({ f, type }) => f === "read" && type === "ok")
       .map(({ value }) => value);
-    expect(answers).toEqual([1, null]);
+    expect(results).toEqual([1, null]);
   });
 
   it("is available with one of three nodes down, but not with two", () => {

@@ -15,15 +15,15 @@ export function badPatternOf(history: readonly Operation[]): string | undefined 
   const isRead = (index: number): boolean => operations[index]!.f === "read";
   const keyOf = (index: number): string | undefined => operations[index]!.key;
   const sourceOf = (index: number): number | undefined => writerOf.get(operations[index]!.output);
-  const places = operations.map((_, index) => index);
-  const reads = places.filter(isRead);
-  const writes = places.filter((index) => !isRead(index));
+  const indices = operations.map((_, index) => index);
+  const reads = indices.filter(isRead);
+  const writes = indices.filter((index) => !isRead(index));
 
   if (reads.some((read) => operations[read]!.output !== null && sourceOf(read) === undefined))
     return "ThinAirRead";
   const edges: [number, number][] = [];
   const last = new Map<number, number>();
-  places.forEach((index) => {
+  indices.forEach((index) => {
     const { process } = operations[index]!;
     const before = last.get(process);
     if (before !== undefined) edges.push([before, index]);
@@ -33,7 +33,7 @@ export function badPatternOf(history: readonly Operation[]): string | undefined 
     const source = sourceOf(read);
     if (source !== undefined) edges.push([source, read]);
   }
-  const co = closure(places.length, edges);
+  const co = closure(indices.length, edges);
   if (isCyclic(co)) return "CyclicCO";
 
   const conflicts: [number, number][] = [];
@@ -46,7 +46,7 @@ export function badPatternOf(history: readonly Operation[]): string | undefined 
       conflicts.push([write, source]);
     }
   }
-  return isCyclic(closure(places.length, [...edges, ...conflicts])) ? "CyclicCF" : undefined;
+  return isCyclic(closure(indices.length, [...edges, ...conflicts])) ? "CyclicCF" : undefined;
 }
 
 /** A reachability matrix. Bit b of row a is set if there is a path from a to b. */

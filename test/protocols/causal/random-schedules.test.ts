@@ -30,7 +30,7 @@ describe("random schedules", () => {
         sync,
         fc.constantFrom("random", "sticky"),
         seeds,
-        (faults, chosen, link, disk, target, luck) => {
+        (faults, chosen, link, disk, target, seed) => {
           const run = runStore(
             "causal",
             {
@@ -42,7 +42,7 @@ describe("random schedules", () => {
               untilUs: 6 * SECOND,
               workload: { ...workload, target, session: "token", timeout: "150ms" },
             },
-            luck,
+            seed,
           );
           expect(run.violations).toEqual([]);
           expect(findBadPattern(run)).toBeUndefined();
@@ -55,7 +55,7 @@ describe("random schedules", () => {
 
   it("preserve causal convergence without tokens if each client uses one replica", () => {
     fc.assert(
-      fc.property(plans, options, links, sync, seeds, (faults, chosen, link, disk, luck) => {
+      fc.property(plans, options, links, sync, seeds, (faults, chosen, link, disk, seed) => {
         const run = runStore(
           "causal",
           {
@@ -67,7 +67,7 @@ describe("random schedules", () => {
             untilUs: 6 * SECOND,
             workload: { ...workload, overrides: pinnedClients },
           },
-          luck,
+          seed,
         );
         expect(run.violations).toEqual([]);
         expect(findBadPattern(run)).toBeUndefined();

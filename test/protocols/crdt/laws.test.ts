@@ -4,7 +4,7 @@ import { DATA_TYPES, type DataName } from "../../../src/protocols/multi-leader/d
 import { deliverAll, replicasAfter, stepsOf } from "./replicas.ts";
 
 const names = Object.keys(DATA_TYPES) as DataName[];
-const luck = fc.array(fc.nat(100), { minLength: 1, maxLength: 24 });
+const deliveryOrders = fc.array(fc.nat(100), { minLength: 1, maxLength: 24 });
 
 describe.each(names)("%s", (data) => {
   const type = DATA_TYPES[data];
@@ -36,7 +36,7 @@ describe.each(names)("%s", (data) => {
 
   it(`converges for any ${type.isCausal ? "causal order" : "order"} of delivery (§2.3)`, () => {
     fc.assert(
-      fc.property(steps, luck, luck, (taken, one, other) => {
+      fc.property(steps, deliveryOrders, deliveryOrders, (taken, one, other) => {
         const { operations, merged } = replicasAfter(data, taken);
         const content = deliverAll(type, operations, one);
         expect(deliverAll(type, operations, other)).toEqual(content);
@@ -62,7 +62,7 @@ describe.each(names)("%s", (data) => {
 describe.each(["lww-register", "or-set", "text"] as const)("%s", (data) => {
   it("ignores duplicate delivery of an operation", () => {
     fc.assert(
-      fc.property(stepsOf(data), luck, (taken, order) => {
+      fc.property(stepsOf(data), deliveryOrders, (taken, order) => {
         const type = DATA_TYPES[data];
         const { operations } = replicasAfter(data, taken);
         const twice = operations.flatMap((operation) => [operation, operation]);

@@ -96,20 +96,20 @@ export function replicasAfter(data: DataName, steps: readonly Step[]): Replicas 
 }
 
 /**
- * Returns the state after delivering all operations in the order that `luck` selects. The order is causal if the type
+ * Returns the state after delivering all operations in the order that `choices` select. The order is causal if the type
  * requires it.
  */
 export function deliverAll(
   type: DataType,
   operations: readonly Operation[],
-  luck: readonly number[],
+  choices: readonly number[],
 ): unknown {
   const delivered = new Array<number>(NODES).fill(0);
   const left = operations.slice();
   let content = type.empty;
   for (let turn = 0; left.length > 0; turn++) {
     const due = type.isCausal ? left.filter(({ after }) => includes(delivered, after)) : left;
-    const next = due[(luck[turn % luck.length] ?? 0) % due.length]!;
+    const next = due[(choices[turn % choices.length] ?? 0) % due.length]!;
     left.splice(left.indexOf(next), 1);
     delivered[next.node] = Math.max(delivered[next.node]!, next.count);
     content = type.effect(content, next.effect);

@@ -9,7 +9,7 @@ import {
   type LockTable,
 } from "../../../src/protocols/lock-table.ts";
 
-function ask(
+function requestLock(
   table: LockTable,
   owner: number,
   mode: LockMode,
@@ -20,9 +20,9 @@ function ask(
 describe("a lock", () => {
   it("has many shared holders or one exclusive one", () => {
     const table = createLockTable();
-    expect(ask(table, 1, "shared").granted).toBe(true);
-    expect(ask(table, 2, "shared").granted).toBe(true);
-    expect(ask(table, 3, "exclusive").granted).toBe(false);
+    expect(requestLock(table, 1, "shared").granted).toBe(true);
+    expect(requestLock(table, 2, "shared").granted).toBe(true);
+    expect(requestLock(table, 3, "exclusive").granted).toBe(false);
     expect(release(table, 1)).toEqual([]);
     expect(release(table, 2)).toEqual([{ owner: 3, key: "x" }]);
     expect(holds(table, "x", 3, "exclusive")).toBe(true);
@@ -30,32 +30,32 @@ describe("a lock", () => {
 
   it("wounds holders younger than the requester, and makes a younger requester wait", () => {
     const table = createLockTable();
-    ask(table, 5, "shared");
-    ask(table, 7, "shared");
-    expect(ask(table, 6, "exclusive")).toEqual({ granted: false, wounded: [7] });
-    expect(ask(table, 8, "exclusive")).toEqual({ granted: false, wounded: [] });
+    requestLock(table, 5, "shared");
+    requestLock(table, 7, "shared");
+    expect(requestLock(table, 6, "exclusive")).toEqual({ granted: false, wounded: [7] });
+    expect(requestLock(table, 8, "exclusive")).toEqual({ granted: false, wounded: [] });
   });
 
   it("is granted to the oldest waiter, regardless of arrival order", () => {
     const table = createLockTable();
-    ask(table, 1, "exclusive");
-    for (const owner of [9, 4, 6]) ask(table, owner, "exclusive");
+    requestLock(table, 1, "exclusive");
+    for (const owner of [9, 4, 6]) requestLock(table, owner, "exclusive");
     expect(release(table, 1)).toEqual([{ owner: 4, key: "x" }]);
   });
 
   it("can be upgraded by its only holder", () => {
     const table = createLockTable();
-    ask(table, 1, "shared");
-    expect(ask(table, 1, "exclusive").granted).toBe(true);
-    expect(ask(table, 1, "shared").granted).toBe(true);
+    requestLock(table, 1, "shared");
+    expect(requestLock(table, 1, "exclusive").granted).toBe(true);
+    expect(requestLock(table, 1, "shared").granted).toBe(true);
     expect(holds(table, "x", 1, "exclusive")).toBe(true);
   });
 
   it("is not granted ahead of an older waiter", () => {
     const table = createLockTable();
-    ask(table, 1, "shared");
-    ask(table, 2, "exclusive");
-    expect(ask(table, 3, "shared").granted).toBe(false);
+    requestLock(table, 1, "shared");
+    requestLock(table, 2, "exclusive");
+    expect(requestLock(table, 3, "shared").granted).toBe(false);
   });
 });
 

@@ -11,7 +11,7 @@ import type { DataName, DataType } from "../../../src/protocols/multi-leader/dat
 import { deliverAll, Replicas, stepsOf } from "../crdt/replicas.ts";
 import { contentsOf, runStore } from "../store-cluster.ts";
 
-const luck = fc.array(fc.nat(100), { minLength: 1, maxLength: 24 });
+const deliveryOrders = fc.array(fc.nat(100), { minLength: 1, maxLength: 24 });
 
 /** Returns whether a random search finds a merge that is not commutative or not idempotent. */
 function breaksMerge(data: DataName, type: DataType): boolean {
@@ -29,7 +29,7 @@ function breaksMerge(data: DataName, type: DataType): boolean {
 
 /** Returns whether a random search finds two delivery orders that give different states. */
 function breaksDelivery(data: DataName, type: DataType): boolean {
-  const property = fc.property(stepsOf(data), luck, luck, (steps, one, other) => {
+  const property = fc.property(stepsOf(data), deliveryOrders, deliveryOrders, (steps, one, other) => {
     const replicas = new Replicas(type);
     for (const step of steps) replicas.take(step);
     const contents = [one, other].map((order) => deliverAll(type, replicas.operations, order));
@@ -38,7 +38,7 @@ function breaksDelivery(data: DataName, type: DataType): boolean {
   return fc.check(property, { numRuns: 500, seed: 1 }).failed;
 }
 
-const mistakes: readonly (readonly [DataName, Bug, typeof breaksMerge])[] = [
+const knownBugs: readonly (readonly [DataName, Bug, typeof breaksMerge])[] = [
   ["g-counter", "merge-by-sum", breaksMerge],
   ["pn-counter", "merge-by-sum", breaksMerge],
   ["lww-register", "tie-by-arrival", breaksMerge],
@@ -49,7 +49,7 @@ const mistakes: readonly (readonly [DataName, Bug, typeof breaksMerge])[] = [
 ];
 
 describe("known-bad variants", () => {
-  it.each(mistakes)(
+  it.each(knownBugs)(
     "a %s with %s violates a law that the correct implementation satisfies",
     (data, bug, breaks) => {
       expect(breaks(data, dataTypeOf(data, bug))).toBe(true);

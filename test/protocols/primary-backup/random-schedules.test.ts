@@ -17,7 +17,7 @@ import { scaledRuns } from "../../thorough.ts";
 const workload = { clients: 3, thinkTime: "exponential(30ms)", keys: 2, until: "3.5s", timeout: "200ms" };
 const quiet = { nodes: 5, untilUs: 6 * SECOND, workload };
 const sync = fc.constantFrom("0", "1ms..3ms", "exponential(15ms)");
-const seed = fc.nat(1_000_000);
+const seeds = fc.nat(1_000_000);
 /** Fault plans in which Raft's leadership transfers are replaced by promotions. */
 const faults = plans.map((plan) => plan.map(([at, fault]): [number, Fault] => [at, promoting(fault)]));
 
@@ -47,8 +47,8 @@ function expectConverged(cluster: Cluster): void {
 describe("random schedules", () => {
   it("preserve linearizability with fencing and majority acknowledgment", () => {
     fc.assert(
-      fc.property(faults, safe, sync, seed, (plan, options, disk, luck) => {
-        const cluster = runStore("primary-backup", { ...quiet, faults: plan, options, sync: disk }, luck);
+      fc.property(faults, safe, sync, seeds, (plan, options, disk, seed) => {
+        const cluster = runStore("primary-backup", { ...quiet, faults: plan, options, sync: disk }, seed);
         expect(cluster.violations).toEqual([]);
         expect(checkHistory(cluster).verdict).toBe("valid");
         if (options.failover === "manual") return;
@@ -61,8 +61,8 @@ describe("random schedules", () => {
 
   it("violate no invariant in any mode, and replicas converge with automatic failover", () => {
     fc.assert(
-      fc.property(faults, any, seed, (plan, options, luck) => {
-        const cluster = runStore("primary-backup", { ...quiet, faults: plan, options }, luck);
+      fc.property(faults, any, seeds, (plan, options, seed) => {
+        const cluster = runStore("primary-backup", { ...quiet, faults: plan, options }, seed);
         expect(cluster.violations).toEqual([]);
         if (options.failover === "automatic") expectConverged(cluster);
       }),
@@ -73,14 +73,14 @@ describe("random schedules", () => {
   it("give the same fingerprint when resumed from any checkpoint", () => {
     const where = fc.double({ min: 0, max: 1, noNaN: true });
     fc.assert(
-      fc.property(faults, any, seed, where, (plan, options, luck, at) => {
+      fc.property(faults, any, seeds, where, (plan, options, seed, at) => {
         const setup: StoreSetup = { ...quiet, faults: plan, options };
         const spec = storeSpec("primary-backup", setup);
-        const whole = Cluster.create(spec, String(luck), "off");
+        const whole = Cluster.create(spec, String(seed), "off");
         whole.run(Infinity);
-        const first = Cluster.create(spec, String(luck), "off");
+        const first = Cluster.create(spec, String(seed), "off");
         first.run(Infinity, Math.floor(whole.events * at));
-        const again = Cluster.restore(spec, String(luck), first.checkpoint(), new Trace("off"));
+        const again = Cluster.restore(spec, String(seed), first.checkpoint(), new Trace("off"));
         again.run(Infinity);
         expect(again.fingerprint()).toBe(whole.fingerprint());
       }),

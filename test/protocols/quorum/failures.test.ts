@@ -171,7 +171,7 @@ describe("siblings (§4.4)", () => {
       client: "c1",
       write: ["x", at],
     }));
-    const mended = [
+    const resolving = [
       { at: "4s", client: "c2", read: "x" },
       { at: "4.1s", client: "c2", write: ["x", 1_000] },
       { at: "4.2s", client: "c2", read: "x" },
@@ -185,7 +185,7 @@ describe("siblings (§4.4)", () => {
         clients: 2,
         target: "n1",
         overrides: { c2: { session: "token" } },
-        script: [...blind, ...mended],
+        script: [...blind, ...resolving],
       },
     });
     const ends = outcomes(cluster);

@@ -32,9 +32,9 @@ describe("options", () => {
 
   it("limit the size of the ring", () => {
     const { options: schema, problems } = programs["quorum"]!;
-    const crowd = Array.from({ length: 500 }, (_, index) => `n${index + 1}`);
+    const largeCluster = Array.from({ length: 500 }, (_, index) => `n${index + 1}`);
     const found = (options: object): string[] =>
-      problems(schema.parse(options), crowd).map(({ problem }) => problem);
+      problems(schema.parse(options), largeCluster).map(({ problem }) => problem);
     expect(found({})).toEqual(["500 nodes with 16 virtual nodes each exceed the maximum ring size"]);
     expect(found({ virtualNodes: 4 })).toEqual([]);
     expect(found({ placement: "first" })).toEqual([]);

@@ -45,7 +45,7 @@ const options = fc
       timeout: "60ms",
     },
   }));
-const seed = fc.nat(1_000_000);
+const seeds = fc.nat(1_000_000);
 const base: StoreSetup = { nodes: 5, sync: "1ms..3ms", untilUs: 6 * SECOND };
 
 /** Returns, for each key, the distinct values stored and the number of nodes that store the key. */
@@ -65,8 +65,8 @@ function holdings(cluster: Cluster): Map<string, { values: Set<string>; nodes: n
 describe("random schedules", () => {
   it("leave all home replicas of a key identical after faults end", () => {
     fc.assert(
-      fc.property(plans, options, seed, (faults, chosen, luck) => {
-        const cluster = runStore("quorum", { ...base, ...chosen, faults }, luck);
+      fc.property(plans, options, seeds, (faults, chosen, seed) => {
+        const cluster = runStore("quorum", { ...base, ...chosen, faults }, seed);
         expect(cluster.violations).toEqual([]);
         for (const [key, { values, nodes }] of holdings(cluster)) {
           expect(values.size, key).toBe(1);
@@ -79,7 +79,7 @@ describe("random schedules", () => {
 
   it("keep every acknowledged blind write as a sibling", () => {
     fc.assert(
-      fc.property(plans, seed, (faults, luck) => {
+      fc.property(plans, seeds, (faults, seed) => {
         const siblings = {
           versions: "vector",
           conflicts: "siblings",
@@ -87,7 +87,7 @@ describe("random schedules", () => {
           timeout: "60ms",
         };
         const writers = { ...workload, mix: { write: 1 }, keys: 1, until: "1s" };
-        const cluster = runStore("quorum", { ...base, options: siblings, workload: writers, faults }, luck);
+        const cluster = runStore("quorum", { ...base, options: siblings, workload: writers, faults }, seed);
         const [{ values } = { values: new Set<string>() }] = holdings(cluster).values();
         const held = JSON.parse([...values][0] ?? "null") as { siblings?: number[] } | number | null;
         const kept = typeof held === "object" ? (held?.siblings ?? []) : [held];
@@ -112,16 +112,16 @@ describe("random schedules", () => {
      * Returns the session guarantees that hold. Clients do not retry, because a retried write could reappear as a newer
      * version.
      */
-    function kept(faults: StoreSetup["faults"] & object, session: string, luck: number): string[] {
+    function kept(faults: StoreSetup["faults"] & object, session: string, seed: number): string[] {
       const quorum = {
         r: 1,
         w: 1,
         readRepair: false,
         timeout: "60ms",
-        versions: luck % 2 ? "lamport" : "vector",
+        versions: seed % 2 ? "lamport" : "vector",
       };
       const once = { ...workload, session, retry: false, keys: 1 };
-      const cluster = runStore("quorum", { ...base, options: quorum, workload: once, faults }, luck);
+      const cluster = runStore("quorum", { ...base, options: quorum, workload: once, faults }, seed);
       const { results } = checkLevels(operationsOf(cluster), model, guarantees);
       return guarantees.filter((name) => results[name]!.verdict === "valid");
     }
@@ -131,12 +131,12 @@ describe("random schedules", () => {
 
     it("a session observes its earlier writes and reads", () => {
       fc.assert(
-        fc.property(fc.oneof(calm, harm), seed, (faults, luck) => {
-          expect(kept(faults, "token", luck)).toEqual(guarantees);
+        fc.property(fc.oneof(calm, harm), seeds, (faults, seed) => {
+          expect(kept(faults, "token", seed)).toEqual(guarantees);
         }),
         { numRuns: scaledRuns(30) },
       );
-      const without = Array.from({ length: 10 }, (_, luck) => kept([], "none", luck).length);
+      const without = Array.from({ length: 10 }, (_, seed) => kept([], "none", seed).length);
       expect(Math.min(...without)).toBeLessThan(guarantees.length);
     });
   });
@@ -144,13 +144,13 @@ describe("random schedules", () => {
   it("give the same fingerprint when resumed from any checkpoint", () => {
     const where = fc.double({ min: 0, max: 1, noNaN: true });
     fc.assert(
-      fc.property(plans, options, seed, where, (faults, chosen, luck, at) => {
+      fc.property(plans, options, seeds, where, (faults, chosen, seed, at) => {
         const spec = storeSpec("quorum", { ...base, ...chosen, faults });
-        const whole = Cluster.create(spec, String(luck), "off");
+        const whole = Cluster.create(spec, String(seed), "off");
         whole.run(Infinity);
-        const first = Cluster.create(spec, String(luck), "off");
+        const first = Cluster.create(spec, String(seed), "off");
         first.run(Infinity, Math.floor(whole.events * at));
-        const again = Cluster.restore(spec, String(luck), first.checkpoint(), new Trace("off"));
+        const again = Cluster.restore(spec, String(seed), first.checkpoint(), new Trace("off"));
         again.run(Infinity);
         expect(again.fingerprint()).toBe(whole.fingerprint());
       }),

@@ -15,15 +15,15 @@ function watch(
   invariant: string,
   ...looks: readonly (readonly [node: number, state: RaftState])[]
 ): string | undefined {
-  const place = raft.safety!.invariants.findIndex(({ name }) => name === invariant);
-  const { ghost, check } = raft.safety!.invariants[place]!;
+  const position = raft.safety!.invariants.findIndex(({ name }) => name === invariant);
+  const { ghost, check } = raft.safety!.invariants[position]!;
   const watches = raft.safety!.invariants.map((one) => ({ ghost: one.ghost(5, 5) }));
   let memory = ghost(5, 5);
   let message: string | undefined;
   for (const [node, state] of looks) {
     expect(message, "too early").toBeUndefined();
     message = check(memory, state, node, names);
-    expect(raft.safety!.checkAll!(watches, state, node, names)?.[place], "all at once").toBe(message);
+    expect(raft.safety!.checkAll!(watches, state, node, names)?.[position], "checkAll").toBe(message);
     memory = clone(memory);
   }
   return message;

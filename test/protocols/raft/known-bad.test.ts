@@ -67,7 +67,7 @@ const schedules: readonly KnownBad[] = [
   },
   {
     bug: "ack-before-sync",
-    story: "the power fails everywhere while an entry that a client was told of is on its way to the disks",
+    story: "all nodes lose power before an acknowledged entry is synced to disk",
     caughtBy: ["raft/leader-completeness", "raft/state-machine-safety"],
     losesWrites: true,
     setup: {
@@ -87,8 +87,7 @@ const schedules: readonly KnownBad[] = [
   },
   {
     bug: "match-index-too-high",
-    story:
-      "n1 takes the answers to a heartbeat for acknowledgements of a write sent since, which reached only n2",
+    story: "n1 treats heartbeat responses as acknowledgments of a later write, which reached only n2",
     caughtBy: ["raft/leader-completeness", "raft/state-machine-safety"],
     losesWrites: true,
     setup: {

@@ -93,7 +93,7 @@ describe("thesis §6.2 Routing requests to the leader", () => {
   it("with checkQuorum, a leader that loses contact with a majority for an election timeout steps down in the same term", () => {
     const node = leader({ checkQuorum: true });
     node.fire("check-quorum");
-    expect(node.state.role, "two answered").toBe("leader");
+    expect(node.state.role, "two nodes responded").toBe("leader");
     node.acknowledge(1, 1).fire("check-quorum");
     expect(node.state).toMatchObject({ role: "follower", currentTerm: 1, leaderId: -1 });
   });

@@ -16,7 +16,7 @@ const options = fc.record({
   maxBatch: fc.constantFrom(1, 3, 64),
 });
 const sync = fc.constantFrom("0", "1ms..3ms", "exponential(15ms)");
-const seed = fc.nat(1_000_000);
+const seeds = fc.nat(1_000_000);
 
 /**
  * Asserts that all invariants held, that the history is linearizable, and that all nodes end up following a single
@@ -36,9 +36,9 @@ function expectTrusted(cluster: Cluster): void {
 describe("random schedules", () => {
   it("preserve all invariants and linearizability", () => {
     fc.assert(
-      fc.property(plans, options, sync, seed, (faults, chosen, disk, luck) => {
+      fc.property(plans, options, sync, seeds, (faults, chosen, disk, seed) => {
         const setup: Setup = { ...quiet, faults, options: chosen, sync: disk };
-        expectTrusted(runOf(setup, luck));
+        expectTrusted(runOf(setup, seed));
       }),
       { numRuns: scaledRuns(60) },
     );
@@ -46,9 +46,9 @@ describe("random schedules", () => {
 
   it("preserve the linearizability of lease reads if there are no clock faults", () => {
     fc.assert(
-      fc.property(plansWithoutClockFaults, options, seed, (faults, chosen, luck) => {
+      fc.property(plansWithoutClockFaults, options, seeds, (faults, chosen, seed) => {
         const setup: Setup = { ...quiet, faults, options: { ...chosen, reads: "lease" } };
-        expectTrusted(runOf(setup, luck));
+        expectTrusted(runOf(setup, seed));
       }),
       { numRuns: scaledRuns(30) },
     );
@@ -57,13 +57,13 @@ describe("random schedules", () => {
   it("give the same fingerprint when resumed from any checkpoint", () => {
     const where = fc.double({ min: 0, max: 1, noNaN: true });
     fc.assert(
-      fc.property(plans, options, seed, where, (faults, chosen, luck, at) => {
+      fc.property(plans, options, seeds, where, (faults, chosen, seed, at) => {
         const spec = specOf({ ...quiet, faults, options: chosen });
-        const whole = Cluster.create(spec, String(luck), "off");
+        const whole = Cluster.create(spec, String(seed), "off");
         whole.run(Infinity);
-        const first = Cluster.create(spec, String(luck), "off");
+        const first = Cluster.create(spec, String(seed), "off");
         first.run(Infinity, Math.floor(whole.events * at));
-        const again = Cluster.restore(spec, String(luck), first.checkpoint(), new Trace("off"));
+        const again = Cluster.restore(spec, String(seed), first.checkpoint(), new Trace("off"));
         first.run(Infinity);
         again.run(Infinity);
         expect(first.fingerprint()).toBe(whole.fingerprint());

@@ -14,7 +14,7 @@ function writes(count: number): string {
   return `people: { calls: db, count: [c], timeout: 50s, deadline: 50s, script: [${steps.join(", ")}] }`;
 }
 
-function carriedOut(run: Run, system: string): string {
+function appliedWrites(run: Run, system: string): string {
   const node = run.cluster.nodes.find(({ spec }) => spec.group === system)!;
   return node.program.store!.log!(node.state)!
     .map((command) => toCanonicalJson(command!.value))
@@ -26,10 +26,10 @@ const view = (options = ""): string => `view: { nodes: 1, program: single-node, 
 
 describe("change data capture", () => {
   it("publishes each change in order, immediately or at the poll interval", () => {
-    expect(carriedOut(runOf(`${db("cdc: view")}\n${view()}`, writes(5)), "view")).toBe("12345");
+    expect(appliedWrites(runOf(`${db("cdc: view")}\n${view()}`, writes(5)), "view")).toBe("12345");
     const later = `${db("cdc: { to: view, pollInterval: 2s }")}\n${view()}`;
-    expect(carriedOut(runOf(later, writes(5), "", "1900ms"), "view")).toBe("");
-    expect(carriedOut(runOf(later, writes(5)), "view")).toBe("12345");
+    expect(appliedWrites(runOf(later, writes(5), "", "1900ms"), "view")).toBe("");
+    expect(appliedWrites(runOf(later, writes(5)), "view")).toBe("12345");
   });
 
   it("delivers each change at least once if the source or the destination crashes", () => {
@@ -39,8 +39,8 @@ describe("change data capture", () => {
         writes(5),
         `faults: [{ at: 1025ms, crash: ${node}, for: 1s }]`,
       );
-      const told = carriedOut(run, "view");
-      expect(Array.from(new Set(told)).join(""), node).toBe(carriedOut(run, "db"));
+      const published = appliedWrites(run, "view");
+      expect(Array.from(new Set(published)).join(""), node).toBe(appliedWrites(run, "db"));
     }
   });
 });
@@ -57,13 +57,13 @@ describe("idempotency keys", () => {
     ["idempotency: 5s", "11"],
     ["idempotency: 1min", "1"],
   ])("deduplicate the retries of a write until they expire: { %s }", (options, expected) => {
-    expect(carriedOut(runOf(services(options), client, `faults: [${cut}]`), "db")).toBe(expected);
+    expect(appliedWrites(runOf(services(options), client, `faults: [${cut}]`), "db")).toBe(expected);
   });
 
   it("survive a restart, and the duplicate is acknowledged", () => {
     const faults = `faults: [${cut}, { at: 3s, crash: db, for: 1s }]`;
     const run = runOf(services("idempotency: 1min"), client, faults);
-    expect(carriedOut(run, "db")).toBe("1");
+    expect(appliedWrites(run, "db")).toBe("1");
     expect(valuesOf(run.cluster.history).map(({ type }) => type)).toEqual(["invoke", "ok"]);
   });
 });

@@ -147,7 +147,7 @@ describe("two-phase commit with crashes", () => {
   });
 
   it("repeats the commit wait if the coordinator restarts quickly", () => {
-    const told = [];
+    const observed = [];
     for (let at = 100; at <= 160; at += 2) {
       const [first, read] = outcomesOf(
         [
@@ -161,10 +161,10 @@ describe("two-phase commit with crashes", () => {
           workload: { timeout: "20ms", deadline: "120ms" },
         },
       );
-      if (Array.isArray(first)) told.push(read);
+      if (Array.isArray(first)) observed.push(read);
     }
-    expect(told.length).toBeGreaterThan(3);
-    for (const read of told) expect(read).toEqual([[1]]);
+    expect(observed.length).toBeGreaterThan(3);
+    for (const read of observed) expect(read).toEqual([[1]]);
   });
 });
 

@@ -15,23 +15,23 @@ function request(f: string, value: Value = null, id = 1, session = 1): ClientReq
 }
 
 /** Executes the requests in order. Returns the value of each read and the outcome of each other request. */
-function answers(...requests: readonly ClientRequest[]): unknown[] {
+function resultsOf(...requests: readonly ClientRequest[]): unknown[] {
   const store = createKeyValue();
   return requests.map((one) => {
-    const answer: Outcome = { outcome: "ok", value: null };
-    execute(store, one, answer);
-    return one.f === "read" ? answer.value : answer.outcome;
+    const result: Outcome = { outcome: "ok", value: null };
+    execute(store, one, result);
+    return one.f === "read" ? result.value : result.outcome;
   });
 }
 
 describe("key-value", () => {
   it("reads null before the first write, then the last value written", () => {
-    expect(answers(request("read"), request("write", 1), request("read"))).toEqual([null, "ok", 1]);
+    expect(resultsOf(request("read"), request("write", 1), request("read"))).toEqual([null, "ok", 1]);
   });
 
   it("applies a cas only if the expected value is deeply equal", () => {
     expect(
-      answers(
+      resultsOf(
         request("cas", [null, 1]),
         request("cas", [2, 3]),
         request("cas", [1, [4]]),

@@ -28,12 +28,12 @@ interface Timed {
 
 const START_US = 1_000;
 
-function timedExecutions(leastStepUs: number): fc.Arbitrary<Timed> {
+function timedExecutions(minStepUs: number): fc.Arbitrary<Timed> {
   return fc
     .record({
       execution: executions,
       offsets: fc.array(fc.integer({ min: 0, max: 20 }), { minLength: 5, maxLength: 5 }),
-      steps: fc.array(fc.integer({ min: leastStepUs, max: 8 }), { minLength: 40, maxLength: 40 }),
+      steps: fc.array(fc.integer({ min: minStepUs, max: 8 }), { minLength: 40, maxLength: 40 }),
     })
     .map(({ execution, offsets, steps }) => {
       let nowUs = START_US;

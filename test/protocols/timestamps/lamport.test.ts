@@ -32,8 +32,8 @@ describe("Lamport's logical clocks", () => {
       fc.property(executions, (execution) => {
         const stamps = lamportStamps(execution);
         const sorted = stamps.toSorted(compareLamport);
-        for (let place = 1; place < sorted.length; place++)
-          expect(compareLamport(sorted[place - 1]!, sorted[place]!)).toBeLessThan(0);
+        for (let position = 1; position < sorted.length; position++)
+          expect(compareLamport(sorted[position - 1]!, sorted[position]!)).toBeLessThan(0);
       }),
     );
   });

@@ -13,9 +13,9 @@ ${claims}
 
 const claims = `  - { description: "Ten come", expect: "metric(operations) < 30" }
   - { description: "A hundred come", with: { load: 100/s }, expect: "metric(operations) > 30" }
-  - { description: "One node answers them, too", with: { "cluster.nodes": 1, load: 100/s }, expect: "metric(operations-ok) > 30" }`;
+  - { description: "One node also serves them", with: { "cluster.nodes": 1, load: 100/s }, expect: "metric(operations-ok) > 30" }`;
 
-function judge(set: readonly (readonly [string, string])[]): { own: string[]; elsewhere: string[] } {
+function evaluateWith(set: readonly (readonly [string, string])[]): { own: string[]; elsewhere: string[] } {
   const parsed = parseScenario(text(claims), "claims.yaml", { set });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.error));
   const run = createRun(parsed.value);
@@ -28,19 +28,19 @@ function judge(set: readonly (readonly [string, string])[]): { own: string[]; el
 
 describe("a claim with settings", () => {
   it("applies only to the run with those settings", () => {
-    expect(judge([])).toEqual({
+    expect(evaluateWith([])).toEqual({
       own: ["valid: Ten come"],
-      elsewhere: ["A hundred come", "One node answers them, too"],
+      elsewhere: ["A hundred come", "One node also serves them"],
     });
-    expect(judge([["workload.rate", "100/s"]])).toEqual({
+    expect(evaluateWith([["workload.rate", "100/s"]])).toEqual({
       own: ["valid: A hundred come"],
-      elsewhere: ["Ten come", "One node answers them, too"],
+      elsewhere: ["Ten come", "One node also serves them"],
     });
     const both = [
       ["workload.rate", "100/s"],
       ["cluster.nodes", "1"],
     ] as const;
-    expect(judge(both).own).toEqual(["valid: One node answers them, too"]);
+    expect(evaluateWith(both).own).toEqual(["valid: One node also serves them"]);
   });
 
   it("rejects an unknown parameter and suggests the nearest name", () => {

@@ -33,12 +33,12 @@ const view = {
   notes: valuesOf(run.cluster.notes),
   operations: toOperations(valuesOf(run.cluster.history)),
 };
-const judged = { view, checks: run.result().checks };
+const evaluated = { view, checks: run.result().checks };
 
-function judge(expression: string): string {
+function verdictOf(expression: string): string {
   const claim = parseClaim("", expression, known);
   if (!claim.ok) return `${claim.error.offset}: ${claim.error.problem}`;
-  return evaluateClaim(claim.value, judged).verdict;
+  return evaluateClaim(claim.value, evaluated).verdict;
 }
 
 describe("claims about a run", () => {
@@ -67,7 +67,7 @@ describe("claims about a run", () => {
     "not metric(latency p50) > 10s",
     "1.5s == 1500ms",
   ])("%s", (expression) => {
-    expect(judge(expression)).toBe("valid");
+    expect(verdictOf(expression)).toBe("valid");
   });
 
   it.each([
@@ -76,7 +76,7 @@ describe("claims about a run", () => {
     "outcome(c1, 1) == info",
     "violated(raft/election-safety)",
   ])("%s is false", (expression) => {
-    expect(judge(expression)).toBe("invalid");
+    expect(verdictOf(expression)).toBe("invalid");
   });
 
   it.each([
@@ -90,12 +90,12 @@ describe("claims about a run", () => {
     ["1 == 2 or 2 == 2", undefined],
   ])("names the failed comparisons of %s", (expression, failed) => {
     const claim = parseClaim("", expression, known);
-    expect(claim.ok && evaluateClaim(claim.value, judged).failed).toBe(failed);
+    expect(claim.ok && evaluateClaim(claim.value, evaluated).failed).toBe(failed);
   });
 
   it("reports the observed values", () => {
     const claim = parseClaim("", "metric(operations-ok) == 3 and leader(at=501ms) == n1", known);
-    expect(claim.ok && evaluateClaim(claim.value, judged).found).toBe(
+    expect(claim.ok && evaluateClaim(claim.value, evaluated).found).toBe(
       "metric(operations-ok) is 2, leader(at=501ms) is none",
     );
   });
@@ -105,15 +105,15 @@ describe("claims about a run", () => {
       view,
       checks: [{ name: "raft/log-matching", verdict: "unknown" as const, why: "no steps left" }],
     };
-    const verdictOf = (expression: string): string => {
+    const partialVerdictOf = (expression: string): string => {
       const claim = parseClaim("", expression, known);
       return claim.ok ? evaluateClaim(claim.value, unknown).verdict : "error";
     };
-    expect(verdictOf("violated(raft/log-matching)")).toBe("unknown");
-    expect(verdictOf("not violated(raft/log-matching) and true")).toBe("unknown");
-    expect(verdictOf("violated(raft/log-matching) and false")).toBe("invalid");
-    expect(verdictOf("violated(raft/log-matching) or 1 == 1")).toBe("valid");
-    expect(verdictOf("check(raft/log-matching) == unknown")).toBe("valid");
+    expect(partialVerdictOf("violated(raft/log-matching)")).toBe("unknown");
+    expect(partialVerdictOf("not violated(raft/log-matching) and true")).toBe("unknown");
+    expect(partialVerdictOf("violated(raft/log-matching) and false")).toBe("invalid");
+    expect(partialVerdictOf("violated(raft/log-matching) or 1 == 1")).toBe("valid");
+    expect(partialVerdictOf("check(raft/log-matching) == unknown")).toBe("valid");
   });
 });
 
@@ -159,7 +159,7 @@ describe("an invalid expression", () => {
     [`${"(".repeat(100)}1 == 1`, "41: the claim is nested too deeply"],
     ["x".repeat(1001), "0: a claim must have at most 1000 characters"],
   ])("%s", (expression, problem) => {
-    expect(judge(expression)).toBe(problem);
+    expect(verdictOf(expression)).toBe(problem);
   });
 
   it("suggests the nearest name", () => {
@@ -183,9 +183,9 @@ describe("an invalid expression", () => {
   it("is reported with its location in the scenario", () => {
     const text = `lightcone: 2\ntitle: T\ncluster: { program: raft }\nrun: { until: 1s }\nclaims:\n  - { description: a, expect: "leaders() == one" }\n  - description: b\n    expect: leader() == n4\n`;
     const parsed = parseScenario(text, "f.yaml");
-    const places = parsed.ok
+    const locations = parsed.ok
       ? []
       : parsed.error.map(({ line, column, problem }) => `${line}:${column} ${problem}`);
-    expect(places).toEqual(['6:45 "one" is not a number', '8:25 "n4" is not a node']);
+    expect(locations).toEqual(['6:45 "one" is not a number', '8:25 "n4" is not a node']);
   });
 });

@@ -63,8 +63,12 @@ describe("a scenario with CRLF line endings", () => {
   it.each<[string, (text: string) => string, string]>([
     ["a node more", add, lines],
     ["a node less", (text) => remove(text, "n1"), lines],
-    ["a place", (text) => place(text, "n1", 0.5, 0.25), lines],
-    ["a place in a view of lines", (text) => place(text, "n1", 0.5, 0.25), `${lines}view:\n  selected: n1\n`],
+    ["a position", (text) => place(text, "n1", 0.5, 0.25), lines],
+    [
+      "a position in a block-style view",
+      (text) => place(text, "n1", 0.5, 0.25),
+      `${lines}view:\n  selected: n1\n`,
+    ],
   ])("keeps them after an edit: %s", (_what, edit, text) => {
     expect(edit(withReturns(text))).toBe(withReturns(edit(text)));
   });

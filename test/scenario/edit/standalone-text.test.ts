@@ -9,7 +9,7 @@ cluster: { program: raft } # three nodes
 run: { until: 1s }
 seed: 42 # drawn by hand
 # read it first
-lesson: ./t.md # beside this file
+lesson: ./t.md # next to this file
 claims: []
 `;
 
@@ -22,7 +22,7 @@ const fingerprint = (text: string, seed?: string): string => {
 
 describe("a standalone scenario", () => {
   it("omits the lesson and is otherwise unchanged", () => {
-    expect(alone(before, "42")).toBe(before.replace("lesson: ./t.md # beside this file\n", ""));
+    expect(alone(before, "42")).toBe(before.replace("lesson: ./t.md # next to this file\n", ""));
     const without = before.replace(/lesson.*\n/, "");
     expect(alone(without, "42")).toBe(without);
   });

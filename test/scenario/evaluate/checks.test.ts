@@ -78,7 +78,7 @@ checks: [serializable]
 
 it("a run has an unknown verdict if none of its checks is applicable", () => {
   const text = (checks: string): string => `lightcone: 2
-title: Nobody is answered
+title: No request gets a response
 cluster: { program: raft, nodes: 1 }
 workload: { rate: 20/s }
 faults: [{ at: 1ms, crash: n1 }]

@@ -5,7 +5,11 @@ import { open, resultOf } from "../open.ts";
 const CHECKS = ["at-least-once", "at-most-once", "ordered-delivery"];
 
 /** Returns the verdict and explanation of each of the three delivery checks. */
-function judged(services: string, clients: string, faults = ""): readonly (readonly [string, string])[] {
+function checkResults(
+  services: string,
+  clients: string,
+  faults = "",
+): readonly (readonly [string, string])[] {
   const run = createRun(
     open(`lightcone: 2
 title: Delivery
@@ -29,7 +33,7 @@ const people = (...steps: string[]): string =>
 
 describe("delivery of updates through a queue", () => {
   it("is valid without faults", () => {
-    const found = judged(
+    const found = checkResults(
       `s: { program: queue, consumer: bank }, ${BANK}`,
       people(step(1000, 1), step(1100, 2)),
     );
@@ -38,16 +42,20 @@ describe("delivery of updates through a queue", () => {
 
   it("is invalid for a lost, duplicated or reordered update, which the explanation names", () => {
     const before = `s: { program: queue, consumer: w, delivery: at-most-once }, w: { serviceTime: 1s, calls: bank }, ${BANK}`;
-    expect(judged(before, people(step(1000, 1)), "{ at: 1500ms, crash: w, for: 1s }")[0]).toEqual([
+    expect(checkResults(before, people(step(1000, 1)), "{ at: 1500ms, crash: w, for: 1s }")[0]).toEqual([
       "invalid",
       "write k 1 (at 1 s) lost in bank",
     ]);
     const slow = `s: { program: queue, consumer: w, visibilityTimeout: 500ms }, w: { replicas: 2, serviceTime: 1s, calls: bank }, ${BANK}`;
-    expect(judged(slow, people(step(1000, 1)))[1]![1]).toBe(
+    expect(checkResults(slow, people(step(1000, 1)))[1]![1]).toBe(
       "write k 1 (at 1 s) took effect more than once in bank",
     );
     const two = `s: { program: queue, consumer: w }, w: { replicas: 2, serviceTime: 100ms, calls: bank }, ${BANK}`;
-    const found = judged(two, people(step(1000, 1), step(1050, 2)), "{ at: 1010ms, pause: w1, for: 1s }");
+    const found = checkResults(
+      two,
+      people(step(1000, 1), step(1050, 2)),
+      "{ at: 1010ms, pause: w1, for: 1s }",
+    );
     expect(found[2]).toEqual(["invalid", "write k 1 (at 1 s) took effect after a later one in bank"]);
   });
 
@@ -55,7 +63,7 @@ describe("delivery of updates through a queue", () => {
     const cas = (atMs: number, from: number, to: number): string =>
       `{ at: ${atMs}ms, client: c, cas: [k, ${from}, ${to}] }`;
     const verdicts = (queue: string, work: string, ...steps: string[]): string[] =>
-      judged(
+      checkResults(
         `s: { program: queue, consumer: w, ${queue} }, w: { replicas: 2, serviceTime: ${work}, calls: bank }, ${BANK}`,
         people(...steps),
       ).map(([verdict]) => verdict);
@@ -69,14 +77,14 @@ describe("delivery of updates through a queue", () => {
 
   it("is not violated while a message is still pending", () => {
     const dead = `s: { program: queue, consumer: w }, w: { serviceTime: 100ms, calls: bank }, ${BANK}`;
-    expect(judged(dead, people(step(1000, 1)), "{ at: 500ms, crash: w }")[0]![0]).toBe("valid");
+    expect(checkResults(dead, people(step(1000, 1)), "{ at: 500ms, crash: w }")[0]![0]).toBe("valid");
   });
 
   it("follows the newest value if a write-behind cache coalesces writes", () => {
     const cache = `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 1s }, ${BANK}`;
     const steps = people(step(1000, 1), step(1100, 2), step(1200, 3));
-    expect(judged(cache, steps)[0]).toEqual(["valid", "it holds for bank"]);
-    expect(judged(cache, steps, "{ at: 1300ms, crash: s, for: 1s }")[0]).toEqual([
+    expect(checkResults(cache, steps)[0]).toEqual(["valid", "it holds for bank"]);
+    expect(checkResults(cache, steps, "{ at: 1300ms, crash: s, for: 1s }")[0]).toEqual([
       "invalid",
       "write k 1 (at 1 s), write k 2 (at 1.1 s), write k 3 (at 1.2 s) lost in bank",
     ]);
@@ -86,14 +94,14 @@ describe("delivery of updates through a queue", () => {
     const clients =
       "people: { calls: s, count: [c], thinkTime: 20ms, until: 3s, keys: 2, mix: { read: 0, write: 50, delete: 50 } }";
     expect(
-      judged(`s: { program: queue, consumer: bank }, ${BANK}`, clients).map(([verdict]) => verdict),
+      checkResults(`s: { program: queue, consumer: bank }, ${BANK}`, clients).map(([verdict]) => verdict),
     ).toEqual(CHECKS.map(() => "valid"));
   });
 
   it("is checked separately for each entry point, even if both lead to one store", () => {
     const both = `s: { program: queue, consumer: bank }, db: { nodes: 1, program: single-node, options: { cdc: bank } }, ${BANK}`;
     const others = "others: { calls: db, count: [d], script: [{ at: 2s, client: d, write: [k, 9] }] }";
-    expect(judged(both, `${people(step(1000, 1))}, ${others}`).map(([verdict]) => verdict)).toEqual(
+    expect(checkResults(both, `${people(step(1000, 1))}, ${others}`).map(([verdict]) => verdict)).toEqual(
       CHECKS.map(() => "valid"),
     );
   });
@@ -105,7 +113,7 @@ describe.each([
   ["program: single-node, nodes: 1", "disk-stall: bank1"],
 ])("retries that a store with { %s } logs but cannot commit", (store, fault) => {
   const deliveredOnce = (duration: string) =>
-    judged(
+    checkResults(
       `s: { serviceTime: 1ms, concurrency: 9, calls: bank }, bank: { ${store} }`,
       people(step(3000, 1)),
       `{ at: 2s, ${fault}, for: ${duration} }`,
@@ -168,7 +176,7 @@ it.each([
 it.each(["crash", "pause"])(
   "does not forget duplicates after a %s of the replicas that applied them",
   (stop) => {
-    const [delivered, once] = judged(
+    const [delivered, once] = checkResults(
       "s: { program: queue, consumer: w, visibilityTimeout: 400ms }, w: { serviceTime: 1ms, calls: db }, db: { program: raft, nodes: 3, options: { initialLeader: db1 } }",
       people(step(6100, 1)),
       `{ at: 2s, isolate: db1 }, { at: 6s, cut: [w1, s1], for: 2s }, { at: 19s, ${stop}: [db2, db3] }`,
@@ -233,7 +241,7 @@ it("counts the writes of an isolated old primary as lost once the partition has 
 
 describe.each(["db", "{ to: db, probability: 99% }"])("a duplicate from the call %s", (call) => {
   const deliveredOnce = (faults: string) =>
-    judged(
+    checkResults(
       `s: { program: queue, consumer: w, visibilityTimeout: 500ms }, w: { replicas: 2, serviceTime: 700ms, calls: [${call}] }, db: { program: redis, nodes: 1 }`,
       people(step(1000, 1)),
       faults,
@@ -254,7 +262,7 @@ describe.each(["db", "{ to: db, probability: 99% }"])("a duplicate from the call
 it.each(["program: raft, nodes: 3", "program: chain, nodes: 4"])(
   "counts a duplicate that { %s } has committed",
   (store) => {
-    const [, once] = judged(
+    const [, once] = checkResults(
       `s: { program: queue, consumer: w, visibilityTimeout: 500ms }, w: { replicas: 2, serviceTime: 700ms, calls: db }, db: { ${store} }`,
       people(step(1000, 1)),
     );
@@ -267,7 +275,7 @@ it.each([
   ["program: chain, nodes: 4", "disk-stall: db4, for: 1h"],
 ])("does not count a duplicate that is the first unapplied entry of { %s }", (store, fault) => {
   // The two deliveries reach the store at 1.7 s and 2.2 s.
-  const [, once] = judged(
+  const [, once] = checkResults(
     `s: { program: queue, consumer: w, visibilityTimeout: 500ms }, w: { replicas: 2, serviceTime: 700ms, calls: db }, db: { ${store} }`,
     people(step(1000, 1)),
     `{ at: 2s, ${fault} }`,
@@ -276,7 +284,7 @@ it.each([
 });
 
 it("prefers the log of the latest leader to the longer log of an isolated old leader", () => {
-  const [delivered] = judged(
+  const [delivered] = checkResults(
     "s: { program: raft, nodes: 3, options: { initialLeader: s1 } }",
     `fresh: { calls: s, target: s2, rate: 1/s, keys: 5000, mix: { write: 1 } },
   stale: { calls: s, target: s1, rate: 100/s, keys: 5000, mix: { write: 1 }, until: 3s }`,
@@ -286,7 +294,7 @@ it("prefers the log of the latest leader to the longer log of an isolated old le
 });
 
 it("does not rule out duplicates after a failover without a crash has removed updates", () => {
-  const [delivered, once] = judged(
+  const [delivered, once] = checkResults(
     "s: { program: primary-backup, nodes: 3, options: { mode: async } }",
     "p: { calls: s, target: s1, rate: 10/s, keys: 5000, mix: { write: 1 }, until: 4s }",
     "{ at: 2s, isolate: s1, for: 5s }",
@@ -297,7 +305,7 @@ it("does not rule out duplicates after a failover without a crash has removed up
 it.each(["raft", "primary-backup"])(
   "does not require the uncommitted updates of %s in a second store",
   (program) => {
-    const [delivered] = judged(
+    const [delivered] = checkResults(
       `s: { serviceTime: 1ms, concurrency: 9, calls: [db, bank] }, db: { program: ${program}, nodes: 3 }, ${BANK}`,
       people(step(3000, 1)),
       "{ at: 2990ms, crash: db.followers }",
@@ -330,7 +338,7 @@ it("counts the writes lost in a failover even though another replica lags", () =
 });
 
 it.each([9, 7])("finds a stale flush if the coalesced first write is %d and the last is 7", (first) => {
-  const [, , inOrder] = judged(
+  const [, , inOrder] = checkResults(
     `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 100ms, policy: { timeout: 5s } }, ${BANK}`,
     people(step(1000, first), step(1020, 1), step(2000, 2), step(2500, 7), step(15_000, 3, "other")),
     "{ at: 2s, slow-link: [s, bank], add: 8s, for: 200ms }",
@@ -379,7 +387,7 @@ run: { until: 1700ms }`),
 });
 
 it("does not mistake the last of two equal writes for the coalesced first one", () => {
-  const [, , inOrder] = judged(
+  const [, , inOrder] = checkResults(
     `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 150ms }, ${BANK}`,
     people(step(1000, 7), step(1050, 1), step(2000, 7)),
   );
@@ -387,7 +395,7 @@ it("does not mistake the last of two equal writes for the coalesced first one", 
 });
 
 it("does not attribute a loss to a write-behind cache that is not in front of the store", () => {
-  const [delivered] = judged(
+  const [delivered] = checkResults(
     `s: { serviceTime: 1ms, calls: [cache, jobs] }, cache: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 5s }, ${BANK},
   jobs: { program: queue, consumer: w, delivery: at-most-once }, w: { serviceTime: 100ms, calls: audit }, audit: { program: single-node, nodes: 1 }`,
     people(step(1000, 1), step(3000, 2)),
@@ -397,7 +405,7 @@ it("does not attribute a loss to a write-behind cache that is not in front of th
 });
 
 it("does not mistake coalesced writes of the same value for a possible loss", () => {
-  const [delivered] = judged(
+  const [delivered] = checkResults(
     `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 1s }, ${BANK}`,
     people(step(1100, 1), step(1200, 2), step(1300, 1), step(1400, 3)),
   );
@@ -405,7 +413,7 @@ it("does not mistake coalesced writes of the same value for a possible loss", ()
 });
 
 it("does not let a deduplicated redelivery hide the loss of a later write", () => {
-  const [delivered] = judged(
+  const [delivered] = checkResults(
     `s: { program: queue, consumer: w, visibilityTimeout: 500ms, durable: false }, w: { replicas: 2, serviceTime: 700ms, calls: db },
   db: { program: single-node, nodes: 1, options: { idempotency: 2s } }`,
     people(step(1000, 1), step(8000, 1)),
@@ -415,7 +423,7 @@ it("does not let a deduplicated redelivery hide the loss of a later write", () =
 });
 
 it("does not let an indeterminate write hide the loss of an equal one", () => {
-  const [delivered] = judged(
+  const [delivered] = checkResults(
     `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 1s }, ${BANK}`,
     people(step(1000, 1), step(5000, 1)),
     "{ at: 1500ms, crash: s, for: 100ms }, { at: 4s, cut: [s, c] }",
@@ -426,7 +434,7 @@ it("does not let an indeterminate write hide the loss of an equal one", () => {
 it.each(["", ", options: { idempotency: 1h }"])(
   "finds the write that a cache replaces with a redelivered older one%s",
   (options) => {
-    const [delivered] = judged(
+    const [delivered] = checkResults(
       `s: { program: queue, consumer: w, visibilityTimeout: 500ms, prefetch: 5 }, w: { serviceTime: 1ms, concurrency: 5, calls: cache },
   cache: { program: cache, calls: db, writePolicy: write-behind, flushInterval: 400ms }, db: { program: single-node, nodes: 1${options} }`,
       people(step(1000, 1), step(1450, 2)),
@@ -440,7 +448,7 @@ it.each([
   [9, ["invalid", "cas s/k 1 to 2 (at 3 s) lost in view"]],
   [1, ["valid", "it holds for s, view"]],
 ])("compares the effect of a compare-and-set if another client writes %d to one store", (value, expected) => {
-  const [delivered] = judged(
+  const [delivered] = checkResults(
     "s: { program: single-node, nodes: 1, options: { cdc: view } }, view: { program: single-node, nodes: 1 }",
     `${people(step(1000, 1), "{ at: 3s, client: c, cas: [k, 1, 2] }")},
   other: { calls: view, count: [d], script: [{ at: 2s, client: d, write: [k, ${value}] }] }`,
@@ -449,7 +457,7 @@ it.each([
 });
 
 it("treats a message that is blocked at a full queue as pending, even after its sender has timed out", () => {
-  const [delivered] = judged(
+  const [delivered] = checkResults(
     `s: { program: queue, consumer: w, delivery: at-most-once }, w: { serviceTime: 1ms, concurrency: 9, calls: full },
   full: { program: queue, consumer: bank, maxLength: 1, overflow: block, deliveryDelay: 1h }, ${BANK}`,
     people(step(1000, 1), step(2000, 2), step(3000, 3)),
@@ -460,7 +468,7 @@ it("treats a message that is blocked at a full queue as pending, even after its 
 it.each(["[bank, full, slow]", "[bank, [full, slow]]"])(
   "finds a loss behind one of the calls %s while another is in progress",
   (calls) => {
-    const [delivered] = judged(
+    const [delivered] = checkResults(
       `s: { serviceTime: 1ms, concurrency: 9, calls: ${calls}, policy: { timeout: 1h } }, ${BANK},
   full: { program: queue, consumer: u, maxLength: 1, overflow: drop-newest, deliveryDelay: 2s }, u: { program: single-node, nodes: 1 },
   slow: { serviceTime: 1min, concurrency: 9, calls: v }, v: { program: single-node, nodes: 1 }`,
@@ -471,7 +479,7 @@ it.each(["[bank, full, slow]", "[bank, [full, slow]]"])(
 );
 
 it("finds a compare-and-set that fails in its first store and succeeds in the next", () => {
-  const [delivered] = judged(
+  const [delivered] = checkResults(
     "s: { program: single-node, nodes: 1, options: { cdc: view } }, view: { program: single-node, nodes: 1 }",
     `${people("{ at: 3s, client: c, cas: [k, 1, 2] }")},
   other: { calls: view, count: [d], script: [{ at: 2s, client: d, write: [k, 1] }] }`,
@@ -488,7 +496,7 @@ it.each([
 ])(
   "does not require a compare-and-set in a second store if %s stops after it fails in the first",
   (_, front) => {
-    const verdicts = judged(
+    const verdicts = checkResults(
       `${front}, first: { program: single-node, nodes: 1 }, ${BANK}`,
       people(step(1000, 1), "{ at: 3s, client: c, cas: [k, 7, 2] }"),
     );
@@ -498,7 +506,7 @@ it.each([
 
 describe("an update that a service holds behind an at-most-once queue", () => {
   const behindQueue = (services: string, faults = "") =>
-    judged(
+    checkResults(
       `s: { program: queue, consumer: w, delivery: at-most-once }, ${services}, ${BANK}`,
       people(step(1000, 1)),
       faults,
@@ -537,7 +545,7 @@ describe("an update that a service holds behind an at-most-once queue", () => {
 it.each(["100ms", "1s"])(
   "finds the write that a client's retry replaces in a cache with a flush interval of %s",
   (delay) => {
-    const [delivered] = judged(
+    const [delivered] = checkResults(
       `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: ${delay} }, bank: { program: single-node, nodes: 1, options: { idempotency: 1h } }`,
       `people: { calls: s, count: [c, d], script: [${step(1000, 1)}, { at: 1450ms, client: d, write: [k, 2] }] }`,
       "{ at: 990ms, cut: [s, c], for: 100ms }",
@@ -548,7 +556,7 @@ it.each(["100ms", "1s"])(
 
 it("finds an old write that overwrites the replacement of a newer, coalesced write", () => {
   // The cache receives the writes in the order 3, 2, 1. Write 2 is concurrent with the others and replaces write 3.
-  const [delivered, , inOrder] = judged(
+  const [delivered, , inOrder] = checkResults(
     `s: { program: queue, consumer: cache, visibilityTimeout: 5s, prefetch: 9 }, cache: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 2s }, ${BANK}`,
     `people: { calls: s, count: [c, d], timeout: 9s, deadline: 9s, script: [${step(1000, 1)}, { at: 900ms, client: d, write: [k, 2] }, ${step(1200, 3)}] }`,
     "{ at: 990ms, cut: [s, cache], for: 100ms }, { at: 800ms, slow-link: [d, s], add: 1s, for: 200ms }",
@@ -560,7 +568,7 @@ it("finds an old write that overwrites the replacement of a newer, coalesced wri
 });
 
 it("follows replacements through two caches if the second one also has its own clients", () => {
-  const [delivered] = judged(
+  const [delivered] = checkResults(
     `s: { program: cache, calls: second, writePolicy: write-behind, flushInterval: 500ms }, second: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 5s }, ${BANK}`,
     `${people(step(1000, 1), step(1100, 2), step(2000, 3))},
   other: { calls: second, count: [d], script: [{ at: 500ms, client: d, write: [j, 1] }] }`,
@@ -570,7 +578,7 @@ it("follows replacements through two caches if the second one also has its own c
 
 it("finds a write that an older one replaces through a concurrent one", () => {
   // The cache receives the writes in the order 3, 2, 1, and flushes only the last. Write 2 is concurrent with the others.
-  const [delivered] = judged(
+  const [delivered] = checkResults(
     `s: { program: queue, consumer: cache, visibilityTimeout: 5s, prefetch: 9 }, cache: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 9s }, ${BANK}`,
     `people: { calls: s, count: [c, d], timeout: 9s, deadline: 9s, script: [${step(1000, 1)}, { at: 900ms, client: d, write: [k, 2] }, ${step(1200, 3)}] }`,
     "{ at: 990ms, cut: [s, cache], for: 100ms }, { at: 800ms, slow-link: [d, s], add: 1s, for: 200ms }",
@@ -579,7 +587,7 @@ it("finds a write that an older one replaces through a concurrent one", () => {
 });
 
 it("treats a replaced write as pending while the cache still retries its flush", () => {
-  const [delivered] = judged(
+  const [delivered] = checkResults(
     `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 100ms, policy: { timeout: 1s, retry: { maxAttempts: 50, initialBackoff: 1s } } }, ${BANK}`,
     `people: { calls: s, count: [c, d], timeout: 2s, deadline: 9s, script: [${step(1000, 1)}, { at: 2s, client: d, write: [k, 2] }] }`,
     "{ at: 990ms, cut: [s, c], for: 100ms }, { at: 1500ms, cut: [s, bank] }",
@@ -592,7 +600,7 @@ it.each([
   ["single-node", "valid"],
   ["raft", "valid"],
 ])("finds a client's retry in %s only if the store executes it", (program, verdict) => {
-  const [, once] = judged(
+  const [, once] = checkResults(
     `s: { program: ${program}, nodes: 1 }`,
     people(step(1000, 1)),
     "{ at: 990ms, cut: [s, c], for: 100ms }",
@@ -604,7 +612,7 @@ describe("a request that arrives after a later one from the restarted caller", (
   const FAULTS =
     "{ at: 990ms, slow-link: [api, db], add: 2s, for: 30ms }, { at: 1050ms, crash: api, for: 100ms }";
   const verdicts = (queue: string, store: string) =>
-    judged(
+    checkResults(
       `s: { program: queue, consumer: api, visibilityTimeout: 300ms${queue} }, api: { serviceTime: 1ms, calls: db, policy: { timeout: 100ms } }, db: { ${store} }`,
       people(step(1000, 1), step(2500, 2)),
       FAULTS,
@@ -638,7 +646,7 @@ run: { until: 20s }`),
     ["is waiting for the disk", ", { at: 2s, disk-stall: db, for: 1500ms }"],
     ["was applied before a restart of the store", ", { at: 2700ms, crash: db, for: 100ms }"],
   ])("does not consume its idempotency key if the later one %s", (_, fault) => {
-    const [delivered] = judged(
+    const [delivered] = checkResults(
       `s: { program: queue, consumer: api, visibilityTimeout: 5s, prefetch: 9 }, api: { serviceTime: 1ms, calls: db }, db: { program: single-node, nodes: 1, options: { idempotency: 1h } }`,
       people(step(1000, 1), step(2500, 2)),
       FAULTS + fault,
@@ -652,7 +660,7 @@ run: { until: 20s }`),
 });
 
 it("does not count a failed compare-and-set as lost while a queue will redeliver it", () => {
-  const [delivered] = judged(
+  const [delivered] = checkResults(
     `s: { program: single-node, nodes: 1, options: { cdc: q } }, q: { program: queue, consumer: bank, redeliveryDelay: 1h }, ${BANK}`,
     `${people(step(1000, 1), "{ at: 3s, client: c, cas: [k, 1, 2] }")},
   other: { calls: bank, count: [d], script: [{ at: 2s, client: d, write: [k, 9] }] }`,
@@ -675,7 +683,7 @@ run: { until: ${until} }`),
 });
 
 it("finds a compare-and-set that one branch loses while it fails in another", () => {
-  const [delivered] = judged(
+  const [delivered] = checkResults(
     `s: { serviceTime: 1ms, calls: [a, b] }, a: { program: queue, consumer: audit, maxDeliveries: 2 }, audit: { program: single-node, nodes: 1 },
   b: { program: queue, consumer: w, delivery: at-most-once }, w: { serviceTime: 1s, calls: bank }, ${BANK}`,
     people("{ at: 3s, client: c, cas: [k, 1, 2] }"),
@@ -691,7 +699,7 @@ it.each([
 ])(
   "exempts a failed compare-and-set only in the stores that the skipped calls of %s write to",
   (calls, verdict) => {
-    const [delivered] = judged(
+    const [delivered] = checkResults(
       `s: { serviceTime: 1ms, calls: [a, b] }, a: { program: queue, consumer: v, delivery: at-most-once }, v: { serviceTime: 1ms, calls: ${calls} },
   audit: { program: single-node, nodes: 1 }, other: { program: single-node, nodes: 1 }, ${BANK},
   b: { program: queue, consumer: w, delivery: at-most-once }, w: { serviceTime: 1s, calls: bank }`,
@@ -754,7 +762,7 @@ it.each([
   ["the clients only read", "{ at: 1s, client: c, read: k }", ""],
   ["no write arrives", step(1000, 1), "{ at: 0s, cut: [c, s] }"],
 ])("has nothing to check if %s", (_, operation, faults) => {
-  expect(judged(`s: { serviceTime: 1ms, calls: bank }, ${BANK}`, people(operation), faults)).toEqual(
+  expect(checkResults(`s: { serviceTime: 1ms, calls: bank }, ${BANK}`, people(operation), faults)).toEqual(
     CHECKS.map(() => ["inapplicable", "no update was acknowledged or applied"]),
   );
 });

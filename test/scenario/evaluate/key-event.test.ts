@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { createRun, findKeyEvent, parseScenario, type RunPosition } from "../../../src/scenario/index.ts";
 
-function momentOf(more: string, metric: string): RunPosition {
+function positionOf(more: string, metric: string): RunPosition {
   const text = `lightcone: 2
 title: A small cluster
 cluster: { nodes: 3, program: raft }
@@ -17,17 +17,17 @@ ${more}`;
 const crash = "faults: [{ at: 2s, crash: leader }]\n";
 
 it("the key event for time-to-leader is the election of the new leader", () => {
-  const { atUs } = momentOf(crash, "time-to-leader");
+  const { atUs } = positionOf(crash, "time-to-leader");
   expect(atUs).toBeGreaterThan(2_000_000);
   expect(atUs).toBeLessThan(3_000_000);
 });
 
 it("the key event is the slowest operation's end for a latency, and the first fault or the start for a rate", () => {
   const workload = "workload: { clients: 1, rate: 20/s }\n";
-  const { atUs } = momentOf(crash + workload, "latency max");
+  const { atUs } = positionOf(crash + workload, "latency max");
   expect(atUs).toBeGreaterThan(2_000_000);
-  expect(momentOf(crash + workload, "goodput")).toEqual({ atUs: 2_000_000 });
-  expect(momentOf(workload, "goodput")).toEqual({ atUs: 0 });
+  expect(positionOf(crash + workload, "goodput")).toEqual({ atUs: 2_000_000 });
+  expect(positionOf(workload, "goodput")).toEqual({ atUs: 0 });
 });
 
 it("the key event is the first violation if there is one", () => {

@@ -292,7 +292,7 @@ it("explains why requests are marked as degraded in a run that did not recover",
 
 describe("a store behind a service", () => {
   const SPLIT = "faults: [{ at: 1s, partition: [[db1], [db2, db3]], for: 4s }]";
-  const judged = (calls: string, rest: string, record = "full", seconds = 8): RunResult => {
+  const runBehindService = (calls: string, rest: string, record = "full", seconds = 8): RunResult => {
     const text = `lightcone: 2
 title: Test
 services:
@@ -309,28 +309,39 @@ ${rest}`;
   };
 
   it("reports first the acknowledged updates that a split brain loses", () => {
-    const { summary, metrics } = judged("db", `${SPLIT}\nmetrics: [discarded-writes, updates-undelivered]`);
+    const { summary, metrics } = runBehindService(
+      "db",
+      `${SPLIT}\nmetrics: [discarded-writes, updates-undelivered]`,
+    );
     const title = `${metrics["discarded-writes"]} acknowledged updates discarded`;
     expect(summary).toMatchObject({ status: "failed", title });
   });
 
   it("reports lost data first even if the system does not recover", () => {
     const faults = SPLIT.replace(/]\s*$/, ", { at: 2s, reconfigure: app, to: { serviceTime: 100ms } }]");
-    const { summary } = judged("db", faults, "full", 20);
+    const { summary } = runBehindService("db", faults, "full", 20);
     expect(summary.title).toMatch(/^\d+ acknowledged updates discarded$/);
     expect(summary.others[0]!.title).toMatch(/^No recovery/);
   });
 
-  it("lists the skipped check and runs it on request", () => {
-    const { skippedChecks, summary } = judged("db", "");
+  it("suggests a list that adds the skipped check to the default checks", () => {
+    const { checks, skippedChecks, summary } = runBehindService("db", "");
     expect(summary.status).toBe("ok");
-    expect(skippedChecks?.map(({ why }) => why.includes("`checks: [linearizable]`"))).toEqual([true]);
-    const asked = judged("db", `${SPLIT}\nchecks: [linearizable]`);
-    expect([asked.verdict, asked.skippedChecks]).toEqual(["invalid", undefined]);
+    const suggestion = "checks: [linearizable, service/*, primary-backup/*]";
+    expect(skippedChecks?.map(({ why }) => why.split("`")[1])).toEqual([suggestion]);
+    const explicit = runBehindService("db", `${SPLIT}\n${suggestion}`);
+    expect([explicit.verdict, explicit.skippedChecks]).toEqual(["invalid", undefined]);
+    expect(explicit.checks.map(({ name }) => name)).toEqual([
+      "linearizable",
+      ...checks.map(({ name }) => name),
+    ]);
   });
 
   it("is marked as unchecked when lost updates cannot be counted", () => {
-    for (const { summary } of [judged("db", SPLIT, "metrics"), judged("{ to: db, probability: 50% }", "")]) {
+    for (const { summary } of [
+      runBehindService("db", SPLIT, "metrics"),
+      runBehindService("{ to: db, probability: 50% }", ""),
+    ]) {
       expect(summary.title).not.toContain("lost");
       expect(summary.others.at(-1)).toMatchObject({
         status: "unknown",

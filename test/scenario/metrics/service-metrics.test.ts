@@ -44,19 +44,28 @@ it("recovery from a retry storm is evaluated after a load burst as after a fault
 
 it("recovery time is measured from the fault, not from its mitigation", () => {
   const policy = "rate: 50/s, policy: { timeout: 500ms, retry: { maxAttempts: 3 } }";
-  for (const remedy of ["load: p, to: 2/s, for: 12s", "reconfigure: p, to: { policy: { timeout: 500ms } }"]) {
-    const faults = `faults: [{ at: 5s, pause: s, for: 3s }, { at: 14s, ${remedy} }]`;
+  for (const mitigation of [
+    "load: p, to: 2/s, for: 12s",
+    "reconfigure: p, to: { policy: { timeout: 500ms } }",
+  ]) {
+    const faults = `faults: [{ at: 5s, pause: s, for: 3s }, { at: 14s, ${mitigation} }]`;
     const found = metricsOf("serviceTime: 10ms", policy, "recovery-time", faults)["recovery-time"];
-    expect(found, remedy).toBeGreaterThan(5000);
-    expect(found, remedy).toBeLessThan(30_000);
+    expect(found, mitigation).toBeGreaterThan(5000);
+    expect(found, mitigation).toBeLessThan(30_000);
   }
 });
 
 it("a gauge reaches a threshold at the event that changes it", () => {
   const script =
     "policy: {}, script: [{ at: 0s, client: p1, read: x }, { at: 1s, client: p1, read: x }, { at: 1s, client: p1, read: x }]";
-  const asked = ["active", "queue-length", "queue-length >= 2", "queue-length >= 3", "active <= 0 from 1s"];
-  const times = metricsOf("serviceTime: 2s", script, asked.map((one) => `time-until ${one}`).join(", "));
+  const conditions = [
+    "active",
+    "queue-length",
+    "queue-length >= 2",
+    "queue-length >= 3",
+    "active <= 0 from 1s",
+  ];
+  const times = metricsOf("serviceTime: 2s", script, conditions.map((one) => `time-until ${one}`).join(", "));
   expect(Object.values(times)).toEqual([0, 1000, 1000, null, 5000]);
 });
 

@@ -309,8 +309,8 @@ it("does not mistake failures during a cold start for the first outage", () => {
 
 it("detects a surge from a separate client group", () => {
   const steady = "c: { calls: s, rate: 2/s, arrivals: constant, policy: {} }";
-  const crowd = "d: { calls: s, rate: 38/s, arrivals: constant, from: 50s, until: 80s, policy: {} }";
-  const { metrics } = resultOf(open(alertScenario(`${steady}, ${crowd}`, "", "150s")));
+  const surge = "d: { calls: s, rate: 38/s, arrivals: constant, from: 50s, until: 80s, policy: {} }";
+  const { metrics } = resultOf(open(alertScenario(`${steady}, ${surge}`, "", "150s")));
   // As with a `load` fault, 1.44% of 7,200 requests must fail. About 29 of the second group's requests are rejected per
   // second.
   expect(metrics["time-to-detect 1h"]).toBeCloseTo(3800, -2.8);

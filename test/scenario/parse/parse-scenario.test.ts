@@ -11,7 +11,7 @@ function errorsOf(source: string | Uint8Array): readonly InputError[] {
 }
 
 /** Formats each error as `line:column problem`, followed by `~` and the nearest name if there is one. */
-function told(errors: readonly InputError[]): string[] {
+function formatErrors(errors: readonly InputError[]): string[] {
   return errors.map(
     ({ line, column, problem, nearest }) =>
       `${line}:${column} ${problem}${nearest === undefined ? "" : ` ~${nearest}`}`,
@@ -392,7 +392,7 @@ const malformed: readonly (readonly [
     ],
   ],
   [
-    "tokens of one client, where one replica answers out of what it has",
+    "tokens of one client, where one replica responds from its local state",
     `${HEAD}workload: { clients: 2, rate: 9/s, overrides: { c2: { session: token } } }\n`.replace(
       "program: raft",
       "program: raft, nodeOptions: { n2: { reads: local } }",
@@ -445,7 +445,7 @@ const malformed: readonly (readonly [
     ['5:43 the fault is at 500ms, but "until" is 500ms, so the fault never takes effect'],
   ],
   [
-    "waits that are over at once",
+    "zero durations",
     `${HEAD}workload: { thinkTime: 1ms, timeout: 0, overrides: { c1: { deadline: 0s } } }\n`,
     ["5:38 the duration must be greater than 0", "5:70 the duration must be greater than 0"],
   ],
@@ -463,7 +463,7 @@ const malformed: readonly (readonly [
 
 describe("a malformed scenario", () => {
   it.each(malformed)("%s", (_what, source, expected) => {
-    expect(told(errorsOf(source))).toEqual(expected);
+    expect(formatErrors(errorsOf(source))).toEqual(expected);
   });
 
   it("produces at most 20 errors, even for hostile input", () => {
@@ -539,7 +539,7 @@ describe("a valid scenario", () => {
     const [error] = errorsOf(
       `${HEAD}faults: [{ at: &y 10ms, crash: n1 }, &x { at: 2s, crash: n2 }, { at: &y 30ms, pause: n1 }, { at: *y, crash: n9 }]\n`,
     );
-    expect(told([error!])).toEqual(["5:47 the fault is at 2s, but the run ends at 1s"]);
+    expect(formatErrors([error!])).toEqual(["5:47 the fault is at 2s, but the run ends at 1s"]);
   });
 
   test("loads its lesson by path, and fails if the file is missing", () => {
@@ -547,7 +547,7 @@ describe("a valid scenario", () => {
     const found = parseScenario(source, "f.yaml", { readLesson: (path) => `text of ${path}` });
     expect(found.ok && found.value.lesson).toBe("text of ./l.md");
     const missing = parseScenario(source, "f.yaml", { readLesson: () => undefined });
-    expect(missing.ok ? [] : told(missing.error)).toEqual(["5:9 the lesson cannot be read"]);
+    expect(missing.ok ? [] : formatErrors(missing.error)).toEqual(["5:9 the lesson cannot be read"]);
   });
 });
 

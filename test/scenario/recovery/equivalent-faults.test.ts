@@ -344,9 +344,9 @@ it("measures from the restart that restores a majority", () => {
 });
 
 it("names the admin command and targets of the fault that recovery is measured from", () => {
-  const ask = (at: number, request: string) =>
+  const adminFault = (at: number, request: string) =>
     `{ at: ${at}s, admin: lb1, command: ${request}, target: [s1, s2] }`;
-  const faults = `${ask(5, "drain")}, ${ask(10, "ready")}, { at: 30s, pause: s3, for: 200ms }`;
+  const faults = `${adminFault(5, "drain")}, ${adminFault(10, "ready")}, { at: 30s, pause: s3, for: 200ms }`;
   const services =
     "lb: { program: load-balancer, calls: s }, s: { replicas: 3, concurrency: 1, serviceTime: 40ms }";
   expect(

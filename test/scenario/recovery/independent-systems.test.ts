@@ -91,7 +91,7 @@ it.each([
   ["is slightly overloaded", "t: { serviceTime: 115ms }", "rate: 10/s, policy: {}"],
   ["is overloaded by 5%", "t: { serviceTime: 105ms }", "rate: 10/s, policy: {}"],
   [
-    "never answers its few requests",
+    "never responds to its few requests",
     "t: { serviceTime: 5ms, initiallyDown: [t1] }",
     "rate: 0.1/s, policy: {}",
   ],

@@ -60,10 +60,10 @@ it("waits for the backlog of a cold start after the load drops", () => {
 it.each([
   ["a growing backlog", "", 2, 200],
   ["a full queue", ", maxInFlight: 300", 8, 300],
-])("waits for %s to drain after a capacity increase", (_, room, at, backlog) => {
+])("waits for %s to drain after a capacity increase", (_, limit, at, backlog) => {
   const change = `{ at: ${at}s, reconfigure: s, to: { concurrency: 3 } }`;
   expectDrainTime(
-    verdictOf(`s: { concurrency: 1, serviceTime: 10ms${room} }`, group("c", "rate: 200/s"), change, 20),
+    verdictOf(`s: { concurrency: 1, serviceTime: 10ms${limit} }`, group("c", "rate: 200/s"), change, 20),
     backlog,
     100,
   );

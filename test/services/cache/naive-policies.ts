@@ -62,9 +62,9 @@ function createNaiveLfu(entries: number, recordsHistory: boolean): NaiveCache {
   );
   return {
     request(key) {
-      const answer = cache.request(key);
-      requests.set(key, (answer[0] || recordsHistory ? (requests.get(key) ?? 0) : 0) + 1);
-      return answer;
+      const result = cache.request(key);
+      requests.set(key, (result[0] || recordsHistory ? (requests.get(key) ?? 0) : 0) + 1);
+      return result;
     },
     forget: cache.forget,
   };

@@ -22,7 +22,7 @@ type Steps = readonly { key: number; forget: boolean }[];
  * Returns the observable behavior of a cache: the hit and evicted key of each access, and whether each invalidation
  * found its key.
  */
-function answers(cache: ReturnType<typeof createReplacement<number>>, list: Steps): unknown[] {
+function resultsOf(cache: ReturnType<typeof createReplacement<number>>, list: Steps): unknown[] {
   const around = createEvictionEnvironment();
   return list.map(({ key, forget }) =>
     forget ? invalidateKey(cache, key) : [accessKey(cache, key, around), cache.evicted],
@@ -34,7 +34,7 @@ test.each(Object.entries(naiveEvictionPolicies))("%s matches its naive model", (
     fc.property(steps, rooms, (list, entries) => {
       const plain = create(entries);
       const expected = list.map(({ key, forget }) => (forget ? plain.forget(key) : plain.request(key)));
-      expect(answers(createReplacement(name as PolicyName, entries), list)).toEqual(expected);
+      expect(resultsOf(createReplacement(name as PolicyName, entries), list)).toEqual(expected);
     }),
   );
 });
@@ -73,10 +73,10 @@ describe.each(POLICY_NAMES)("%s", (policy) => {
       fc.property(steps, steps, rooms, (before, after, entries) => {
         const asText = (list: Steps): Steps => list.map((one) => ({ ...one, key: `k${one.key}` as never }));
         const cache = createReplacement<number>(policy, entries);
-        answers(cache, asText(before));
+        resultsOf(cache, asText(before));
         const copy = clone(cache);
-        const expected = answers(cache, asText(after));
-        expect(answers(copy, asText(after))).toEqual(expected);
+        const expected = resultsOf(cache, asText(after));
+        expect(resultsOf(copy, asText(after))).toEqual(expected);
       }),
       { numRuns: scaledRuns(30) },
     );

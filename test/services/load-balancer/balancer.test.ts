@@ -122,7 +122,7 @@ s: { replicas: 4, serviceTime: 0, nodeOptions: { s1: { serviceTime: 1h } } }`,
 });
 
 describe("a retry that waits for a connection", () => {
-  function answers(settings: string, nodes: string, atMs: readonly number[], faults: string) {
+  function responsesOf(settings: string, nodes: string, atMs: readonly number[], faults: string) {
     const script = atMs.map((at, index) => `{ at: ${at}ms, client: c, read: ${"abcd"[index]} }`);
     return collectResponses(
       `front: { program: load-balancer, calls: s, connections: 1, ${settings} }\ns: { replicas: 2, nodeOptions: { ${nodes} } }`,
@@ -135,7 +135,7 @@ describe("a retry that waits for a connection", () => {
     // b fails at s2 and waits for s1. d arrives while s2 is serving c, and is served by s2 next.
     const nodes = "s1: { serviceTime: 10s }, s2: { serviceTime: 1s }";
     const crash = "{ at: 1500ms, crash: s2, for: 100ms }";
-    expect(answers("retries: { most: 1, to: another }", nodes, [1000, 1100, 2000, 2100], crash)).toEqual([
+    expect(responsesOf("retries: { most: 1, to: another }", nodes, [1000, 1100, 2000, 2100], crash)).toEqual([
       ["c", 3000],
       ["d", 4000],
       ["a", 11_000],
@@ -147,11 +147,13 @@ describe("a retry that waits for a connection", () => {
     // a fails at s1 and is retried there at 2.5 s. c arrives in between, and has to wait for s2 until 4.1 s.
     const nodes = "s1: { serviceTime: 10s }, s2: { serviceTime: 3s }";
     const crash = "{ at: 1500ms, crash: s1, for: 100ms }";
-    expect(answers("retries: { most: 1, to: same, wait: 1s }", nodes, [1000, 1100, 2000], crash)).toEqual([
-      ["b", 4100],
-      ["c", 7100],
-      ["a", 12_500],
-    ]);
+    expect(responsesOf("retries: { most: 1, to: same, wait: 1s }", nodes, [1000, 1100, 2000], crash)).toEqual(
+      [
+        ["b", 4100],
+        ["c", 7100],
+        ["a", 12_500],
+      ],
+    );
   });
 });
 

@@ -42,12 +42,12 @@ describe("load balancer presets", () => {
  */
 function waits(front: string, servers: string, atMs: readonly number[], faults: string): (number | string)[] {
   const script = atMs.map((at) => `{ at: ${at}ms, client: c, read: k${at} }`).join(", ");
-  const answers = collectResponses(
+  const responses = collectResponses(
     `front: { program: load-balancer, calls: s, ${front} }\ns: { ${servers}, concurrency: 100, serviceTime: 0 }`,
     `people: { calls: front, count: [c], timeout: 50s, deadline: 50s, retry: false, script: [${script}] }`,
     `faults: [${faults}]\n${WITH_CONNECTIONS}`,
   );
-  return answers.map(([key, ms, error]) => {
+  return responses.map(([key, ms, error]) => {
     const wait = ms - Number(key.slice(1));
     return error === undefined ? wait : `${error} after ${wait}`;
   });
@@ -97,11 +97,11 @@ describe("haproxy", () => {
 
   it("queues requests beyond maxconn in FIFO order and rejects them after 5 s", () => {
     const script = Array.from("abcd", (key, index) => `{ at: ${1000 + index}ms, client: c, read: ${key} }`);
-    const answers = collectResponses(
+    const responses = collectResponses(
       "front: { program: load-balancer, calls: s, preset: haproxy, connections: 1 }\ns: { concurrency: 9, serviceTime: 2s }",
       `people: { calls: front, count: [c], timeout: 50s, deadline: 50s, script: [${script.join(", ")}] }`,
     );
-    expect(answers).toEqual([
+    expect(responses).toEqual([
       ["a", 3000],
       ["b", 5000],
       ["d", 6003, "rejected"],
@@ -170,10 +170,10 @@ run: { until: 45s }`),
   });
 
   function expectServed(run: Run, measured: number): void {
-    const [answered] = Object.values(run.result().metrics) as number[];
+    const [availability] = Object.values(run.result().metrics) as number[];
     // Three standard errors of the difference between two samples of this size.
     const tolerance = 3 * Math.sqrt((2 * measured * (100 - measured)) / 1_200);
-    expect(Math.abs(100 * answered! - measured), `${answered}`).toBeLessThanOrEqual(tolerance);
+    expect(Math.abs(100 * availability! - measured), `${availability}`).toBeLessThanOrEqual(tolerance);
   }
 });
 

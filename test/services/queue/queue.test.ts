@@ -29,7 +29,7 @@ const RETRYING_CLIENT =
 const LOST_RESPONSE = "{ at: 500ms, cut: [s, c], for: 1s }";
 
 /** Returns the values that the bank applied, in order, with `x` for each failed compare-and-set. */
-function carriedOut(run: Run): string {
+function appliedWrites(run: Run): string {
   const bank = run.cluster.nodes.find(({ spec }) => spec.group === "bank")!;
   return bank.program.store!.log!(bank.state)!
     .map((command) => (command!.f === "cas" ? "x" : toCanonicalJson(command!.value)))
@@ -42,7 +42,7 @@ const orderWith = (
   more = "",
   workers = "w: { serviceTime: 100ms, calls: bank }",
 ): string =>
-  carriedOut(runOf(`s: { program: queue, consumer: w, ${queue} }\n${workers}\n${BANK}`, clients, more));
+  appliedWrites(runOf(`s: { program: queue, consumer: w, ${queue} }\n${workers}\n${BANK}`, clients, more));
 
 describe("a queue with one worker", () => {
   it("acknowledges a message once it is stored and delivers messages in order", () => {
@@ -168,7 +168,7 @@ it("preserves dead letters, the deduplication window, delays and acknowledgments
     `faults: [${at(10_500)}]`,
     "11500ms",
   );
-  expect(carriedOut(delayed)).toBe("1");
+  expect(appliedWrites(delayed)).toBe("1");
   expect(orderWith("", messages(2), `faults: [${at(9000)}]`)).toBe("12");
 });
 

@@ -98,8 +98,8 @@ describe("a service's downstream calls", () => {
   it("run sequentially or in parallel, after the service time", () => {
     const inLine = `s: { serviceTime: 1s, calls: [fast, slow], ${patient} }\n${called}`;
     expect(collectResponses(inLine, burst("a"))).toEqual([["a", 6000]]);
-    const beside = `s: { serviceTime: 1s, calls: [[fast, slow]], ${patient} }\n${called}`;
-    expect(collectResponses(beside, burst("a"))).toEqual([["a", 5000]]);
+    const parallel = `s: { serviceTime: 1s, calls: [[fast, slow]], ${patient} }\n${called}`;
+    expect(collectResponses(parallel, burst("a"))).toEqual([["a", 5000]]);
   });
 
   it("hold the request's slot unless the service is nonblocking", () => {

@@ -68,13 +68,13 @@ it("warms up after a restart, but not at the start of the run", () => {
   const steps = [1, 11, 16, 41].map((at) => `{ at: ${at}s, client: c, read: x }`).join(", ");
   const clients = `people: { calls: s, count: [c], timeout: 50s, deadline: 50s, script: [${steps}] }`;
   const faults = "faults: [{ at: 10s, crash: s1 }, { at: 11s, restart: s1 }]";
-  const answers = collectResponses(
+  const responses = collectResponses(
     "s: { serviceTime: 1s, concurrency: 9, warmUp: { duration: 10s, initialSpeed: 20% } }",
     clients,
     faults,
   );
   // The speed starts at 0.2 and rises by 0.08 per second: 0.2t + 0.04t² = 1 at 11 s, and 0.6t + 0.04t² = 1 at 16 s.
-  expect(answers.map(([, ms]) => ms)).toEqual([2000, 14_090, 17_514, 42_000]);
+  expect(responses.map(([, ms]) => ms)).toEqual([2000, 14_090, 17_514, 42_000]);
 });
 
 it("propagates the caller's deadline and starts no work after it", () => {

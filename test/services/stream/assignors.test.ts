@@ -149,7 +149,7 @@ describe("assignor properties", () => {
         const all = new Map(sizes.map((size, index) => [`t${index}`, size]));
         const first = assignors.sticky(all, idsOf(old));
         const next = assignors.sticky(all, idsOf(Array.from({ length: count }, () => everything)), first);
-        expect(keptOf(first, next)).toBe(mostKept(first, next));
+        expect(countRetained(first, next)).toBe(maxRetained(first, next));
       }),
     );
   });
@@ -164,7 +164,7 @@ function hasTooMany(next: Assigned, { id }: { readonly id: string }, all: Return
   );
 }
 
-function keptOf(first: Assigned, next: Assigned): number {
+function countRetained(first: Assigned, next: Assigned): number {
   const had = new Set(Array.from(first, ([id, ones]) => ones.map((one) => JSON.stringify([id, one]))).flat());
   return Array.from(
     next,
@@ -176,7 +176,7 @@ function keptOf(first: Assigned, next: Assigned): number {
  * Returns the maximum number of partitions that a balanced assignment can leave in place. The larger quotas go to the
  * members that had the most.
  */
-function mostKept(first: Assigned, next: Assigned): number {
+function maxRetained(first: Assigned, next: Assigned): number {
   const total = [...next.values()].flat().length;
   const had = Array.from(next.keys(), (id) => first.get(id)?.length ?? 0).toSorted(
     (one, other) => other - one,

@@ -54,13 +54,13 @@ describe("a ShiViz log", () => {
 
   it("advances the receiver's clock to at least the sender's entry", () => {
     const { trace, cluster } = facts;
-    const places = Array.from({ length: trace.length }, (_, index) => index).filter(
+    const indices = Array.from({ length: trace.length }, (_, index) => index).filter(
       (index) => !isDrop(trace.kind(index)),
     );
-    places.forEach((index, place) => {
+    indices.forEach((index, place) => {
       if (trace.kind(index) !== EventKind.deliver) return;
       const sender = cluster.nameOf(trace.peer(index));
-      const sending = log[places.indexOf(trace.cause(index))]!;
+      const sending = log[indices.indexOf(trace.cause(index))]!;
       expect(log[place]!.clock[sender]).toBeGreaterThanOrEqual(sending.clock[sender]!);
     });
   });

@@ -29,7 +29,7 @@ describe.each([
   ["inFlight", "", "latency: 1ms, connections: {}", PARTITION],
   ["queued", ", cpuPerEvent: 1s", "latency: 1ms", ""],
   ["queued", "", "latency: 1ms", "{ at: 5ms, pause: n1 }"],
-])("three requests that end as %s%s (%s) %s", (fate, server, network, fault) => {
+])("three requests that end as %s%s (%s) %s", (outcome, server, network, fault) => {
   const facts = createExportInput(
     "1",
     `lightcone: 2
@@ -40,7 +40,7 @@ workload: { clients: 3, timeout: 5s, deadline: 5s, script: [${SCRIPT}] }
 faults: [${fault}]
 run: { until: 150ms }`,
   );
-  const expected = [fate, fate, fate];
+  const expected = [outcome, outcome, outcome];
 
   it("have a CSV row each", () => {
     const rows = exportText("csv", facts)
@@ -59,11 +59,11 @@ run: { until: 150ms }`,
 
   it("have an OTLP span each", () => {
     const messages = spansOf(exportText("otlp", facts)).filter(({ kind }) => kind === PRODUCER);
-    const fates = messages.map(
+    const outcomes = messages.map(
       ({ status, attributes }) =>
         status?.message ?? attributes.find(({ key }) => key === "lightcone.pending")?.value.stringValue,
     );
-    expect(fates).toEqual(expected);
+    expect(outcomes).toEqual(expected);
   });
 });
 

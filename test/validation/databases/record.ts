@@ -40,11 +40,11 @@ export class Recording {
     const note = (type: RecordedEntry["type"], value: unknown): void =>
       void this.entries.push({ type, process, f: "txn", value, timeUs: performance.now() * 1000 });
     note("invoke", steps);
-    const answers: unknown[] = [];
+    const results: unknown[] = [];
     try {
       for (const sql of this.#begin) await session.ask(sql);
       for (const step of steps) {
-        answers.push(await this.#perform(session, step));
+        results.push(await this.#perform(session, step));
         yield;
       }
       await session.ask("commit");
@@ -52,7 +52,7 @@ export class Recording {
       await session.ask("rollback");
       return note("fail", steps);
     }
-    note("ok", answers);
+    note("ok", results);
   }
 
   async #perform(session: Session, [action, row, value]: Step): Promise<unknown> {

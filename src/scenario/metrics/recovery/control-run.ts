@@ -617,7 +617,7 @@ export function harmComparedWithControl(
  * Double-checks an apparent recovery by comparing the later client requests with those of a control run. The control
  * run has the same load as this run, including any `load` faults, but omits all other faults.
  *
- * The recovery was judged against the period before the fault. That period can be a poor reference, because it may have
+ * The recovery was evaluated against the period before the fault. That period can be a poor reference, because it may have
  * few requests, a lower load or slow requests of its own.
  *
  * @param normalUs - The time at which the system appears to have recovered.

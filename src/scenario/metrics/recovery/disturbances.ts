@@ -297,7 +297,7 @@ function isInitialCrash({ fault, timeUs }: Note, { nodes }: Cluster): boolean {
 /**
  * Treats starting a spare node (`initiallyDown`) as a permanent reconfiguration, and returns a `Disturbance` for each
  * `restart` fault that does so. Skips a `restart` that also brings back a crashed node, because the analysis already
- * measures recovery from that moment, as the end of the crash.
+ * measures recovery from that time, as the end of the crash.
  */
 function spareStarts(
   periods: readonly FaultPeriod[],

@@ -254,7 +254,7 @@ function joinOverlapping(
   if (holds.length < 2) return holds;
   const linksIn = cachedLinks(cluster);
   // Checks whether the faults in `others` affect everything that the second argument affects: its node, or all of its
-  // links. Returns undefined if they do not. If they do, returns one of those faults. The answer cannot change until
+  // links. Returns undefined if they do not. If they do, returns one of those faults. The result cannot change until
   // that fault ends.
   const findCover = (others: readonly Hold[], { note, target }: Hold): Hold | undefined => {
     if (target !== undefined) return others[0];
@@ -363,7 +363,7 @@ function findEnds(
     if (note.fault === undefined) return;
     indexes.set(note, index);
     const { fault, commands = [] } = note.fault;
-    if (fault.do === "admin") for (const command of commands) add(`ask ${fault.request} ${command.join()}`);
+    if (fault.do === "admin") for (const command of commands) add(`admin ${fault.request} ${command.join()}`);
   });
   return (note, target) => {
     const nextUs = (event: string): number => {
@@ -379,7 +379,7 @@ function findEnds(
     const undo = nodes[target![0]]!.program.admin?.undoCommands?.[fault.request];
     return undo === undefined
       ? note.timeUs
-      : Math.min(nextUs(`ask ${undo} ${target!.join()}`), nextUs(`down ${target![0]}`));
+      : Math.min(nextUs(`admin ${undo} ${target!.join()}`), nextUs(`down ${target![0]}`));
   };
 }
 

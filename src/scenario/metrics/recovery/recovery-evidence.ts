@@ -1453,7 +1453,7 @@ function deferredFlush(cluster: Cluster, names: ReadonlySet<string>, faultEndUs:
  *
  * - A retry budget has not run out yet.
  * - A client is down, so the system is under less load than normal.
- * - A cache answers for a system that is down.
+ * - A cache serves requests for a system that is down.
  */
 function maskOf(
   cluster: Cluster,

@@ -93,7 +93,7 @@ function findStaleStores({ cluster, notes }: RunView): ReadonlySet<string | unde
   const replicas = calledReplicas(cluster).filter(({ program }) => program.store?.contents !== undefined);
   let restarted: Cluster | undefined;
   // To find out whether a stopped replica holds data, restart it in a copy of the cluster and check its log. A node
-  // without persistence comes back with an empty log, so it holds nothing.
+  // without persistence restarts with an empty log, so it holds nothing.
   const mayHoldData = ({ id, status }: Node): boolean =>
     status !== "up" && logOf((restarted ??= cluster.withAllRestarted()).nodes[id]!)?.length !== 0;
   const stale = Array.from(groupBy(replicas, ({ spec }) => spec.group)).filter(
@@ -293,7 +293,7 @@ function findLostWrites(
   const explained = new Set(["null", ...writers.map((write) => toCanonicalJson(writtenBy(write)))]);
   if (writers.some(({ type }) => type !== "ok") || Array.from(finals).some((final) => !explained.has(final)))
     return [];
-  // A write-behind cache acknowledges writes at once, but later sends only the latest write of each key to the store.
+  // A write-behind cache acknowledges writes immediately, but later sends only the latest write of each key to the store.
   // The writes that it skips are overwritten, not lost. So if a write is still buffered, only writes that started after
   // its acknowledgment (`pendingEntry`) can count as lost.
   const sinceEntry = writers.reduce((last, { completeEntry }) => Math.max(last, completeEntry), pendingEntry);

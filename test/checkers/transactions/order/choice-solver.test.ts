@@ -26,8 +26,8 @@ function solve(nodes: number, known: readonly Edge[], choices: readonly Choice[]
   const solver = new ChoiceSolver(order);
   for (const choice of choices) solver.add(choice);
   for (;;) {
-    const answer = solver.advance();
-    if (answer !== "running") return answer === "decided" ? solver : undefined;
+    const outcome = solver.advance();
+    if (outcome !== "running") return outcome === "decided" ? solver : undefined;
   }
 }
 

@@ -44,9 +44,9 @@ describe("an order of register transactions", () => {
         const inference = inferRegisters(operations);
         const form = (transactions: number) => ({ layout: layout(transactions), isExclusive, time });
         const found = findOrder(inference, form(inference.transactions.length), new Budget({}));
-        const answer = typeof found === "string" ? found : "impossible";
+        const outcome = typeof found === "string" ? found : "impossible";
         const expected = allows(level, operations, "rw-register") ? "found" : "impossible";
-        expect(`seed ${seed}: ${answer}`).toBe(`seed ${seed}: ${expected}`);
+        expect(`seed ${seed}: ${outcome}`).toBe(`seed ${seed}: ${expected}`);
         counts[expected]++;
         if (typeof found === "string") continue;
         const core = findCore(inference, form, found, new Budget({}));

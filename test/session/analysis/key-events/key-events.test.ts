@@ -44,7 +44,7 @@ test("formats each kind of key event", () => {
   keyEvents.addNote(note(3, "commit", "commits 7", 7));
   keyEvents.addNote(note(4, "fault", "crash n1"));
   keyEvents.addNote(note(4, "held", "holds x 7 back"));
-  keyEvents.addNote(note(4, "stamp", "nobody asked for this one"));
+  keyEvents.addNote(note(4, "stamp", "not a key event"));
   keyEvents.addViolation({ event: 5, timeUs: 50, node: 0, invariant: "raft/x", message: "two leaders" });
   expect(KEY_EVENT_KINDS.map((kind) => keyEvents.at(kind, 0)?.text)).toEqual([
     "n2 leads",

@@ -13,7 +13,7 @@ data.append({
   violations: [],
 });
 
-const judged = (...events: number[]): RunReport => ({
+const reportWith = (...events: number[]): RunReport => ({
   summary: { status: "failed", title: "", detail: "", others: [] },
   done: true,
   operations: { invoke: 0, ok: 0, fail: 0, info: 0, inFlight: 0 },
@@ -30,7 +30,7 @@ const judged = (...events: number[]): RunReport => ({
 });
 
 test("opens a finished run at its first violation, or else at the last leader change", () => {
-  expect(mostRelevantEvent(data, judged(40, 30))).toBe(30);
-  expect(mostRelevantEvent(data, judged())).toBe(20);
+  expect(mostRelevantEvent(data, reportWith(40, 30))).toBe(30);
+  expect(mostRelevantEvent(data, reportWith())).toBe(20);
   expect(mostRelevantEvent(new RunData(infoOf(["n1"])), undefined)).toBe(-1);
 });

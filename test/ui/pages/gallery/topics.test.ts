@@ -9,11 +9,11 @@ test("orders every lesson within its topic, with each problem before its mitigat
     .filter((file) => file.endsWith(".md"))
     .map((file) => file.slice(0, -".md".length));
   for (const name of names) expect(compareScenarios(name, UNKNOWN), name).toBeLessThan(0);
-  for (const [problem, remedy] of [
+  for (const [problem, mitigation] of [
     ["consistency/read-your-writes", "consistency/session-token"],
     ["consistency/causality-violation", "consistency/causal-order"],
     ["transactions/without-commit-wait", "transactions/commit-wait"],
     ["consistency/lww-clock-skew", "consistency/or-set"],
   ] as const)
-    expect(compareScenarios(problem, remedy), remedy).toBeLessThan(0);
+    expect(compareScenarios(problem, mitigation), mitigation).toBeLessThan(0);
 });

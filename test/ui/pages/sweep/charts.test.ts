@@ -113,9 +113,9 @@ describe("few runs, or runs without a value", () => {
   });
 
   it("are reported next to the mean of the other runs", () => {
-    const told = (runs: number, all: number): string =>
+    const label = (runs: number, all: number): string =>
       formatCellEstimate(runs === 0 ? { runs } : { runs, value: 940 }, measure, units, all);
-    expect([told(20, 20), told(1, 20), told(0, 20), told(0, 0)]).toEqual([
+    expect([label(20, 20), label(1, 20), label(0, 20), label(0, 0)]).toEqual([
       "940 ms",
       "940 ms; only 1 of 20 runs had a value",
       "none of 20 runs had a value",

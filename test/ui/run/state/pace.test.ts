@@ -32,9 +32,9 @@ test("plays quiet periods at least 16 times faster and changes speed gradually",
 
 test.for([
   ["short flights in a long run", [2e6, 2e6, 3.5e6], 5.9e6, 200, 15],
-  ["one late moment", [50e6], 60e6, 500, 60],
-  ["no moment", [], 600e6, 1_000, 60],
-  ["many moments", Array.from({ length: 200 }, (_, index) => index * 1e6 + 1), 200e6, 1_000, 60],
+  ["one late key event", [50e6], 60e6, 500, 60],
+  ["no key events", [], 600e6, 1_000, 60],
+  ["many key events", Array.from({ length: 200 }, (_, index) => index * 1e6 + 1), 200e6, 1_000, 60],
 ] as const)(
   "plays a run of any length in about the target duration or less: %s",
   ([, keyEvents, toUs, flightUs, seconds]) => {

@@ -6,13 +6,13 @@ import { drawnOperations } from "../../../../src/ui/views/check-report/drawn-ope
 import { zoomRange } from "../../../../src/ui/views/check-report/use-visible-range.ts";
 import { staleReadReport, violatedLevel, withoutTimes } from "./fixtures.ts";
 
-const room = { width: 800, textSize: 12, widthOf: (words: string) => words.length * 6, hasLabels: false };
+const space = { width: 800, textSize: 12, widthOf: (words: string) => words.length * 6, hasLabels: false };
 const witness = violatedLevel.witness!;
 const drawn = drawnOperations(witness, witness.around);
 const axis = createAxis("time", drawn, staleReadReport.read.startUs);
 
 test("puts the witness's clients above the others and orders operations by time", () => {
-  const { lanes, bars } = layoutChart(drawn, [], axis, axis.whole, room);
+  const { lanes, bars } = layoutChart(drawn, [], axis, axis.whole, space);
   expect(lanes.map(({ caller, isWitness }) => [caller, isWitness])).toEqual([
     ["alice", true],
     ["bob", true],
@@ -29,20 +29,20 @@ test("puts the witness's clients above the others and orders operations by time"
 
 test("draws a fault as a band from its start to its end, unless it is out of view", () => {
   const fault = { name: "partition", fromLine: 3, fromUs: 30_000, toLine: 4, toUs: 40_000 };
-  const [band] = layoutChart(drawn, [fault], axis, axis.whole, room).faults;
-  const { bars } = layoutChart(drawn, [], axis, axis.whole, room);
+  const [band] = layoutChart(drawn, [fault], axis, axis.whole, space).faults;
+  const { bars } = layoutChart(drawn, [], axis, axis.whole, space);
   const write = bars.find((bar) => bar.drawn.operation.text === "write 2")!;
   expect([band!.label, band!.x, band!.width]).toEqual(["partition", write.x, write.width]);
   const atEnd = { from: 41_000, to: 60_000 };
-  expect(layoutChart(drawn, [fault], axis, atEnd, room).faults).toEqual([]);
+  expect(layoutChart(drawn, [fault], axis, atEnd, space).faults).toEqual([]);
 });
 
 test("labels ticks in a single unit without overlap", () => {
   const inSight = [7, 7_000, 70_000, 7_000_000, 700_000_000].map((to) => {
-    const { ticks } = layoutChart(drawn, [], axis, { from: 0, to }, room);
+    const { ticks } = layoutChart(drawn, [], axis, { from: 0, to }, space);
     ticks.slice(1).forEach(({ x, text }, index) => {
       const before = ticks[index]!;
-      expect(x - before.x).toBeGreaterThan((room.widthOf(text) + room.widthOf(before.text)) / 2);
+      expect(x - before.x).toBeGreaterThan((space.widthOf(text) + space.widthOf(before.text)) / 2);
     });
     return ticks.at(-1)!.text;
   });
@@ -78,8 +78,8 @@ test("highlights at least one operation as wrong, even if no other result would 
 
 test("keeps the bold label of a wrong result within the chart", () => {
   const long = drawn.map((one) => ({ ...one, operation: { ...one.operation, text: "read account-0 = 0" } }));
-  const { bars } = layoutChart(long, [], axis, axis.whole, { ...room, width: 300 });
+  const { bars } = layoutChart(long, [], axis, axis.whole, { ...space, width: 300 });
   const wrong = bars.find((bar) => bar.drawn.isWrong)!;
   expect(wrong.label).not.toBe("");
-  expect(wrong.labelX + room.widthOf(wrong.label) * 1.06).toBeLessThanOrEqual(300);
+  expect(wrong.labelX + space.widthOf(wrong.label) * 1.06).toBeLessThanOrEqual(300);
 });

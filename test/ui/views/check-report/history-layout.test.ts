@@ -17,7 +17,7 @@ import {
 import { drawnOperations, NO_WITNESS } from "../../../../src/ui/views/check-report/drawn-operations.ts";
 import { violatedAbove } from "../../../../src/ui/views/check-report/check-report-view.tsx";
 
-const room = { width: 800, textSize: 12, widthOf: (words: string) => words.length * 6 };
+const space = { width: 800, textSize: 12, widthOf: (words: string) => words.length * 6 };
 
 /** Returns a history in which the processes take turns writing. Each write takes 1 ms. */
 function historyOf(
@@ -43,7 +43,7 @@ function layoutOf(
   const axis = createAxis("time", drawn, operations[0]!.invokeUs);
   const lanes = placeLanes(laneByCaller(operations), drawn, axis);
   const shown = lengthUs === undefined ? axis.whole : { from: 0, to: lengthUs };
-  return { lanes, layout: layoutHistory(lanes, [], axis, shown, room) };
+  return { lanes, layout: layoutHistory(lanes, [], axis, shown, space) };
 }
 
 const barsOf = ({ rows }: HistoryLayout): number =>

@@ -15,7 +15,7 @@ test("omits a whole number instead of truncating it", () => {
 });
 
 test("clipEnd keeps as many characters as fit, and at least one", () => {
-  const clipped = [0, 2, 3, 4, 5].map((room) => clipEnd("alice", room, widthOf));
+  const clipped = [0, 2, 3, 4, 5].map((maxWidth) => clipEnd("alice", maxWidth, widthOf));
   expect(clipped).toEqual(["a…", "a…", "al…", "ali…", "alice"]);
 });
 

@@ -156,13 +156,13 @@ test("reuses cached counts correctly for any sequence of windows and playhead po
           columns,
           ...(isHidden ? { isHidden: [true, false, false] } : {}),
         };
-        const [now, anew] = [cachedDensity(data, query, seenEvent), densityOf(query)];
+        const [now, recomputed] = [cachedDensity(data, query, seenEvent), densityOf(query)];
         expect([now.events, now.lostFromAbove, now.lostFromBelow]).toEqual([
-          anew.events,
-          anew.lostFromAbove,
-          anew.lostFromBelow,
+          recomputed.events,
+          recomputed.lostFromAbove,
+          recomputed.lostFromBelow,
         ]);
-        for (const { family, bright, faded } of anew.flows.values()) {
+        for (const { family, bright, faded } of recomputed.flows.values()) {
           const none = new Uint32Array(bright.length);
           expect(now.flows.get(family)?.bright ?? none).toEqual(bright);
           expect(now.flows.get(family)?.faded ?? none).toEqual(faded);

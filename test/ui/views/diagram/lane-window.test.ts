@@ -8,18 +8,18 @@ import {
 } from "../../../../src/ui/views/diagram/lanes.ts";
 import { infoOf } from "../../../session/analysis/run-info.ts";
 
-const ROOM = 150;
+const VIEWPORT_HEIGHT = 150;
 const names = (letter: string, count: number): string[] =>
   Array.from({ length: count }, (_, index) => `${letter}${index + 1}`);
 const { nodes } = infoOf([...names("n", 30), ...names("c", 40)]);
 
 const shown = (): ReturnType<typeof applyLaneScroll> => {
-  const height = heightOfLanes(nodes.length, ROOM, 12);
-  return applyLaneScroll(layoutLanes(nodes, undefined, 20, 20 + height), height, ROOM);
+  const height = heightOfLanes(nodes.length, VIEWPORT_HEIGHT, 12);
+  return applyLaneScroll(layoutLanes(nodes, undefined, 20, 20 + height), height, VIEWPORT_HEIGHT);
 };
 const inSight = (): string[] =>
   shown()
-    .lanes.filter(({ y }) => y >= 20 && y <= 20 + ROOM)
+    .lanes.filter(({ y }) => y >= 20 && y <= 20 + VIEWPORT_HEIGHT)
     .map(({ name }) => name);
 
 afterEach(() => useLaneWindow.setState({ isTall: false, fromPx: undefined }));
@@ -45,5 +45,5 @@ test("stops scrolling at the first and last lanes", () => {
 
 test("does not expand a few lanes that already fit", () => {
   useLaneWindow.setState({ isTall: true });
-  expect(heightOfLanes(5, ROOM, 12)).toBe(ROOM);
+  expect(heightOfLanes(5, VIEWPORT_HEIGHT, 12)).toBe(VIEWPORT_HEIGHT);
 });

@@ -27,7 +27,7 @@ test("puts clients on the same side of the divider as their replicas", () => {
 
 test("omits hidden lanes, shrinks thin ones, and divides the remaining height among the others", () => {
   const all = layoutLanes(nodes, undefined, 10, 510);
-  const some = layoutLanes(nodes, undefined, 10, 510, { hiddenNodes: ["n2", "nobody"], thinNodes: ["n3"] });
+  const some = layoutLanes(nodes, undefined, 10, 510, { hiddenNodes: ["n2", "unknown"], thinNodes: ["n3"] });
   expect(names(some)).toBe("c1 n1 n3 c2");
   const heightOf = (name: string): number => some.find((lane) => lane.name === name)!.height;
   expect(heightOf("n3")).toBeLessThan(heightOf("n1") / 2);

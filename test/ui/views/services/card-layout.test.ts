@@ -10,7 +10,7 @@ import type { Box, GraphViewport } from "../../../../src/ui/views/services/graph
 import { loadInfo, type TestGroup } from "../../../session/analysis/load/load-info.ts";
 
 const LESSON = { width: 664, height: 119, textSize: 12 };
-const LABORATORY = { width: 825, height: 167, textSize: 12 };
+const RUN_PAGE = { width: 825, height: 167, textSize: 12 };
 const PHONE = { width: 390, height: 180, textSize: 12 };
 const PROJECTOR = { width: 960, height: 300, textSize: 20 };
 
@@ -58,11 +58,11 @@ const partsOf = ({ points }: CallLine): Box[] =>
 
 test("lays out up to eight services without overlapping cards or lines that cross a card", () => {
   fc.assert(
-    fc.property(graphs, fc.constantFrom(LESSON, LABORATORY, PHONE, PROJECTOR), (groups, room) => {
-      const { cards, lines } = layoutCards(callGraphOf(loadInfo(groups)), room);
+    fc.property(graphs, fc.constantFrom(LESSON, RUN_PAGE, PHONE, PROJECTOR), (groups, space) => {
+      const { cards, lines } = layoutCards(callGraphOf(loadInfo(groups)), space);
       expect(cards.length).toBe(groups.length);
       expect(lines.length).toBe(groups.reduce((sum, { calls = [] }) => sum + calls.length, 0));
-      expect(cards.filter((card) => !isWithin(card, room))).toEqual([]);
+      expect(cards.filter((card) => !isWithin(card, space))).toEqual([]);
       const others = (index: number): Box[] => cards.slice(index + 1).map(({ box }) => box);
       const inTheWay = lines.flatMap(partsOf);
       const covered = cards.filter(({ box }, index) =>
@@ -90,7 +90,7 @@ test("merges lines to different systems only if they have the same callers", () 
     { name: "stock", kind: "service" },
     { name: "people", kind: "clients", calls: ["site"] },
   ];
-  const { lines } = layoutCards(callGraphOf(loadInfo(groups)), LABORATORY);
+  const { lines } = layoutCards(callGraphOf(loadInfo(groups)), RUN_PAGE);
   const turnOf = (to: string): number => lines.find((line) => line.to === to)!.points.at(-2)!.x;
   expect(turnOf("cart")).toBe(turnOf("search"));
   expect(turnOf("prices")).not.toBe(turnOf("stock"));

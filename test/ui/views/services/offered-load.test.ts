@@ -661,9 +661,9 @@ test.each([
     .filter((event) => kind[event] === EventKind.deliver && peer[event] === service && node[event] === store)
     .map((event) => timeUs[cause[event]!]!)
     .filter((atUs) => atUs > 6e6 && atUs <= 9e6).length;
-  const room = { width: 1200, height: 400, textSize: 12 };
-  const layout = layoutCallLoop(load.groups, room)!;
-  const drawing = CallLoop({ load, row: load.rowAt(9e6), timeUs: 9e6, layout, ...room });
+  const space = { width: 1200, height: 400, textSize: 12 };
+  const layout = layoutCallLoop(load.groups, space)!;
+  const drawing = CallLoop({ load, row: load.rowAt(9e6), timeUs: 9e6, layout, ...space });
   const width = (sent / 3) * (layout.maxFlowWidth / scaleTop(load.peak));
   expect(drawing).toHaveProperty("props.children.0.1.props.width", expect.closeTo(width));
   expect(width).toBeLessThanOrEqual(layout.maxFlowWidth);
