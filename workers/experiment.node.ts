@@ -11,7 +11,7 @@ export interface ThreadTask<Output = unknown> extends JobBatch<Output> {
   readonly stopFlag?: Int32Array | undefined;
 }
 
-const runner = new BatchRunner();
+const runner = new BatchRunner(() => performance.now());
 let isPretenuring = true;
 
 /** Runs a batch of an experiment's jobs in a worker thread. */

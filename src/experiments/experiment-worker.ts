@@ -9,14 +9,7 @@ import {
   type HistoryQuery,
 } from "./find-history/find-history.ts";
 import { planLoadSearch, type LoadSearchPlan } from "./load-search.ts";
-import { MATRIX_FAULTS, MATRIX_STORES, runCell, type MatrixCell } from "./matrix.ts";
-import {
-  findMitigations,
-  runMitigation,
-  type MitigationSet,
-  type Mitigation,
-  type MitigationRun,
-} from "./mitigations.ts";
+import { findMitigations, type MitigationSet } from "./mitigations.ts";
 import { BatchRunner, type JobBatch } from "./runner/jobs.ts";
 import type { BatchResult } from "./runner/run-experiment.ts";
 import {
@@ -35,8 +28,6 @@ import { parseCombination, type SweepJob, type SweepSource, type Variations } fr
  *   UI ──▶ comlink ── postMessage ──▶ Web Worker ──▶ `createExperimentWorker`
  */
 export interface ExperimentWorker {
-  /** Runs one cell of the store-by-fault matrix. `store` and `fault` are the IDs of its row and column. */
-  runMatrixCell(store: string, fault: string, seed: string): MatrixCell;
   /**
    * Searches for a history that satisfies one consistency model and violates another, for at most `budgetMs` of
    * wall-clock time.
@@ -77,7 +68,6 @@ export interface ExperimentWorker {
    * If `source` has no such claims, uses those of `next`, the scenario that follows it in the series of lessons.
    */
   findMitigations(source: SweepSource, next: SweepSource | undefined): MitigationSet | undefined;
-  runMitigation(source: SweepSource, mitigation: Mitigation, seed: string): MitigationRun;
 }
 
 export interface FuzzedScenario {
@@ -88,11 +78,10 @@ export interface FuzzedScenario {
 
 /** Creates the worker API. `now` returns wall-clock time in milliseconds. */
 export function createExperimentWorker(now: () => number): ExperimentWorker {
-  const runner = new BatchRunner();
+  const runner = new BatchRunner(now);
   return {
     planLoadSearch,
     findMitigations,
-    runMitigation,
     readSweepFormInfo,
     resolveFactors,
     prepareSweep(source, vary, metrics) {
@@ -111,8 +100,6 @@ export function createExperimentWorker(now: () => number): ExperimentWorker {
         ? ok({ title: read.value.title, engine: ENGINE, target: fuzzTargetOf(read.value) })
         : read;
     },
-    runMatrixCell: (store, fault, seed) =>
-      runCell(byId(MATRIX_STORES, store), byId(MATRIX_FAULTS, fault), seed),
     findHistory(query, budgetMs, onProgress) {
       const endMs = now() + budgetMs;
       let reportedMs = 0;
@@ -130,12 +117,6 @@ export function createExperimentWorker(now: () => number): ExperimentWorker {
 
 /** Minimum interval between progress reports. */
 const PROGRESS_INTERVAL_MS = 100;
-
-function byId<T extends { readonly id: string }>(list: readonly T[], id: string): T {
-  const found = list.find((one) => one.id === id);
-  assert(found !== undefined, `unknown ID "${id}" in the experiment matrix`);
-  return found;
-}
 
 function unwrap<T>(result: Result<T, readonly InputError[]>): T {
   assert(result.ok, result.ok ? "" : result.error.map(formatInputError).join("\n"));

@@ -48,6 +48,7 @@ export * from "./rare-event/rare-job.ts";
 export * from "./rare-event/rare-search.ts";
 export * from "./rare-event/watched-gauge.ts";
 export * from "./mitigations.ts";
+export type { VariantJob } from "./variants.ts";
 export * from "./sweep/replication.ts";
 export * from "./sweep/run-warnings.ts";
 export { ShardRuns, type Shard } from "./sweep/shard.ts";

@@ -36,14 +36,23 @@ export interface MatrixCell {
   readonly keyEventUs: number;
 }
 
+/** One cell of the matrix to run. `store` and `fault` are the IDs of its row and column. */
+export type MatrixJob = Pick<MatrixCell, "store" | "fault" | "seed">;
+
 /** Runs one cell to completion. The scenarios are built in, so a parse error is a bug. */
-export function runCell(store: MatrixStore, fault: MatrixFault, seed = "1"): MatrixCell {
-  const text = cellScenarioText(store, fault);
-  const parsed = parseScenario(text, `${store.id}-${fault.id}.yaml`);
+export function runCell({ store, fault, seed }: MatrixJob): MatrixCell {
+  const text = cellScenarioText(byId(MATRIX_STORES, store), byId(MATRIX_FAULTS, fault));
+  const parsed = parseScenario(text, `${store}-${fault}.yaml`);
   assert(parsed.ok, parsed.ok ? "" : parsed.error.map(formatInputError).join("\n"));
   const run = createRun(parsed.value, { seed });
   run.advance();
-  return { ...describeRun(run), store: store.id, fault: fault.id, text, seed };
+  return { ...describeRun(run), store, fault, text, seed };
+}
+
+function byId<T extends { readonly id: string }>(list: readonly T[], id: string): T {
+  const found = list.find((one) => one.id === id);
+  assert(found !== undefined, `unknown ID "${id}" in the experiment matrix`);
+  return found;
 }
 
 function describeRun(run: Run): Omit<MatrixCell, "store" | "fault" | "text" | "seed"> {

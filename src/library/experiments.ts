@@ -267,14 +267,18 @@ export function runInline<Job, Output>(
 ): Promise<void> {
   let pauseAtMs = performance.now() + TIME_SLICE_MS;
   const shouldYield = (): boolean => performance.now() >= pauseAtMs;
-  const executor = createInlineExecutor(type, async (runBatch) => {
-    if (shouldYield()) {
-      if (signal !== undefined) await new Promise((resolve) => setTimeout(resolve));
-      pauseAtMs = performance.now() + TIME_SLICE_MS;
-    }
-    signal?.throwIfAborted();
-    return withRegistry(programs, () => runBatch({ shouldYield }));
-  });
+  const executor = createInlineExecutor(
+    type,
+    () => performance.now(),
+    async (runBatch) => {
+      if (shouldYield()) {
+        if (signal !== undefined) await new Promise((resolve) => setTimeout(resolve));
+        pauseAtMs = performance.now() + TIME_SLICE_MS;
+      }
+      signal?.throwIfAborted();
+      return withRegistry(programs, () => runBatch({ shouldYield }));
+    },
+  );
   return runExperiment(experiment, executor, {
     signal,
     onResults,

@@ -10,7 +10,7 @@ browserTest("the matrix computes the same result as Node, and a cell opens its r
   if (isThorough) await page.getByText(`${all} of ${all} runs, all computed`).waitFor();
   const raft = MATRIX_STORES.find(({ id }) => id === "raft")!;
   const crash = MATRIX_FAULTS.find(({ id }) => id === "crash")!;
-  const cell = runCell(raft, crash);
+  const cell = runCell({ store: raft.id, fault: crash.id, seed: "1" });
   const share = `${Math.floor(cell.availabilityDuringFault * 100)}% available`;
   const button = page.getByRole("button", { name: /^Raft, Crash of one: / });
   await until("the cell is computed", async () => ((await button.textContent()) ?? "").includes("%"));

@@ -102,3 +102,25 @@ claims: [{ description: Two requests, with: { seed: 7 }, expect: "metric(operati
   const { out } = await run("compare", "seeded.yaml", "--seed", "3", "--json");
   expect(JSON.parse(out)).toMatchObject({ runs: [{ result: { seed: "3" } }, { result: { seed: "7" } }] });
 });
+
+it("applies --until and --time-limit to each run", async () => {
+  write(
+    "long.yaml",
+    `lightcone: 2
+title: Long
+services: { s: { serviceTime: 10us } }
+clients: { p: { calls: s, rate: 5000/s } }
+run: { until: 1000s }
+claims: [{ description: Slower, with: { services.s.serviceTime: 20us }, expect: "metric(operations) > 0" }]`,
+  );
+  const resultsOf = async (...flags: string[]): Promise<unknown> => {
+    const { out } = await run("compare", "long.yaml", "--json", ...flags);
+    return (JSON.parse(out) as { runs: { result: object }[] }).runs.map(({ result }) => result);
+  };
+  expect(await resultsOf("--until", "100ms")).toMatchObject([
+    { virtualTimeUs: 100_000 },
+    { virtualTimeUs: 100_000 },
+  ]);
+  const stopped = { exceededLimit: "wall time", verdict: "unknown" };
+  expect(await resultsOf("--time-limit", "1ms")).toMatchObject([stopped, stopped]);
+});

@@ -11,9 +11,7 @@ import { parseScenario } from "../../src/scenario/index.ts";
 import { cellScenarioText } from "../../src/experiments/matrix.ts";
 
 function cell(store: string, fault: string): MatrixCell {
-  const find = <T extends { id: string }>(list: readonly T[], id: string): T =>
-    list.find((one) => one.id === id)!;
-  return runCell(find(MATRIX_STORES, store), find(MATRIX_FAULTS, fault));
+  return runCell({ store, fault, seed: "1" });
 }
 
 describe("the matrix of stores and faults", () => {

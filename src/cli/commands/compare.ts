@@ -1,9 +1,11 @@
 import type { Command } from "commander";
-import { formatSettingLabel, toPercent } from "../../base/index.ts";
-import { createRun, type RunResult, type Scenario, type SettingText } from "../../scenario/index.ts";
-import { STOP_REASON_TEXT, withCancellation, type Cancellation } from "../cancellation.ts";
+import { formatSettingLabel, ok, toPercent, type InputError, type Result } from "../../base/index.ts";
+import { fixedExperiment, variantJobs, type VariantJob } from "../../experiments/index.ts";
+import type { RunResult, Scenario, SettingText } from "../../scenario/index.ts";
+import { startUp, STOP_REASON_TEXT } from "../cancellation.ts";
+import { executeExperiment } from "../execution/run-experiment.ts";
 import { exitCodeOf, worstExitCode, EXIT, type ExitCode } from "../exit-code.ts";
-import { addRunFlags, openRun, type RunFlags } from "../input/open-run.ts";
+import { addRunFlags, openRun, type OpenedRun, type RunFlags } from "../input/open-run.ts";
 import {
   formatClaim,
   formatSummary,
@@ -12,11 +14,12 @@ import {
   printLine,
   verdictMark,
 } from "../output/print.ts";
-import { complete, evaluate, explainMissingValue, formatRunMetric } from "./run/run.ts";
+import { explainMissingValue, formatRunMetric } from "./run/run.ts";
 import { jsonOption } from "../options/common.ts";
+import { addExecutorOptions, type ExecutorFlags } from "../options/experiment-options.ts";
 import { formatTable } from "../output/format-table.ts";
 
-interface CompareOptions extends RunFlags {
+interface CompareOptions extends RunFlags, ExecutorFlags {
   readonly json?: boolean;
 }
 
@@ -32,60 +35,63 @@ export function defineCompare(command: Command, exit: (code: ExitCode) => void):
   command.description(
     "Run a scenario and each variant that its claims define, all with the same seed. Compare their metrics and check every claim.",
   );
-  addRunFlags(command, "Wall-clock limit for each run")
+  addExecutorOptions(addRunFlags(command, "Wall-clock limit for each run"));
+  command
     .addOption(jsonOption())
-    .action(async (file: string, options: CompareOptions) =>
-      exit(await withCancellation((cancellation) => compareVariants(file, options, cancellation))),
-    );
+    .action(async (file: string, options: CompareOptions) => exit(await compareVariants(file, options)));
 }
 
-async function compareVariants(
-  name: string,
-  options: CompareOptions,
-  cancellation: Cancellation,
-): Promise<ExitCode> {
+async function compareVariants(name: string, options: CompareOptions): Promise<ExitCode> {
   const json = options.json === true;
-  const opened = await cancellation.startUp(() => openRun(name, options));
-  if (!opened.ok) return printInputErrors(opened.error, json);
+  const plan = await startUp(() => planVariants(name, options));
+  if (!plan.ok) return printInputErrors(plan.error, json);
+  const { scenario, source, record, jobs, shadowed } = plan.value;
   const variants: Variant[] = [];
-  const unchecked: VariantClaim[] = [];
-  let code: ExitCode = EXIT.valid;
+  const { errors, ended } = await executeExperiment(fixedExperiment([jobs]), variantJobs(source), options, {
+    onResults(results) {
+      for (const result of results) variants.push({ set: jobs[variants.length]!.set, result });
+    },
+  });
+  if (errors !== undefined) return printInputErrors(errors, json);
+  const unchecked = shadowed.slice(0, variants.length).flat();
+  if (json) printJson({ title: scenario.title, ...record, runs: variants, unchecked, ended });
+  else if (variants.length > 0) printLine(describe(scenario, variants, unchecked), false);
+  if (ended !== undefined)
+    printLine(`Stopped after ${variants.length} of ${jobs.length} runs (${STOP_REASON_TEXT[ended]}).`, true);
+  return variants.reduce(
+    (code, { result }) => worstExitCode(code, exitCodeOf(result.verdict)),
+    unchecked.length > 0 || ended !== undefined ? EXIT.unknown : (EXIT.valid as ExitCode),
+  );
+}
+
+interface VariantPlan extends OpenedRun {
+  readonly jobs: readonly VariantJob[];
+  /** For each job, the claims with its settings that it does not check, because a more specific claim matches. */
+  readonly shadowed: readonly (readonly VariantClaim[])[];
+}
+
+/** Validates every variant with the flags, so that an input error is reported before any run starts. */
+function planVariants(name: string, flags: RunFlags): Result<VariantPlan, readonly InputError[]> {
+  const opened = openRun(name, flags);
+  if (!opened.ok) return opened;
+  const jobs: VariantJob[] = [];
+  const shadowed: VariantClaim[][] = [];
+  const { seed: _, ...withoutSeed } = flags;
   for (const set of variantSettings(opened.value.scenario)) {
     // A claim that sets its own seed takes precedence over `--seed`.
-    const { seed: _, ...withoutSeed } = options;
-    const variant = openRun(name, set.some(([path]) => path === "seed") ? withoutSeed : options, set);
-    if (!variant.ok) return printInputErrors(variant.error, json);
+    const variant =
+      set.length === 0
+        ? opened
+        : openRun(name, set.some(([path]) => path === "seed") ? withoutSeed : flags, set);
+    if (!variant.ok) return variant;
     const { scenario, limits } = variant.value;
-    const run = createRun(scenario, limits);
-    await complete(run, limits.shouldStop, cancellation);
-    // A scenario that expects a violation, as in `linearizable: invalid`, normally fails if the violation does not
-    // occur. But changed settings may fix the bug, so `isVariant` lets such a run pass with or without the violation.
-    // The exception is a run that overrides `checks`, because it states its own expectations.
-    const isVariant = set.length > 0 && !set.some(([path]) => path.startsWith("checks"));
-    // If this run was interrupted, leave it out of the comparison. Its metrics would cover less simulated time than
-    // those of the finished runs.
-    const result =
-      cancellation.why === undefined
-        ? await evaluate(run, { ...limits, isVariant }, cancellation)
-        : undefined;
-    if (result === undefined || cancellation.why !== undefined) break;
-    code = worstExitCode(code, exitCodeOf(result.verdict));
-    variants.push({ set, result });
-    unchecked.push(
-      ...scenario.variantClaims.filter((claim) => JSON.stringify(claim.set) === JSON.stringify(set)),
+    const { shouldStop: _shouldStop, seed = scenario.seed, ...bounds } = limits;
+    jobs.push({ set, seed, ...bounds });
+    shadowed.push(
+      scenario.variantClaims.filter((claim) => JSON.stringify(claim.set) === JSON.stringify(set)),
     );
   }
-  if (unchecked.length > 0) code = worstExitCode(code, EXIT.unknown);
-  const { scenario, record } = opened.value;
-  if (json)
-    printJson({ title: scenario.title, ...record, runs: variants, unchecked, ended: cancellation.why });
-  else if (variants.length > 0) printLine(describe(scenario, variants, unchecked), false);
-  if (cancellation.why === undefined) return code;
-  printLine(
-    `Stopped ${STOP_REASON_TEXT.interrupted} after ${variants.length} of ${variantSettings(scenario).length} runs.`,
-    json,
-  );
-  return worstExitCode(code, EXIT.unknown);
+  return ok({ ...opened.value, jobs, shadowed });
 }
 
 /**

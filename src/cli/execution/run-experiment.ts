@@ -21,6 +21,8 @@ import { connectRedisExecutor } from "../redis/executor.ts";
 import type { RowsReader } from "../results/rows-file.ts";
 import { startThreadExecutor, type ManagedExecutor } from "./threads.ts";
 
+const PROGRESS_REFRESH_MS = 500;
+
 /** How an experiment ended. Its findings are reported separately. */
 export interface ExecutionOutcome {
   /** Input errors that stopped the experiment. */
@@ -52,7 +54,7 @@ export interface ExecutionOptions<Output> {
  * @throws StoppedAtStartup if the command is canceled while it connects to Redis.
  */
 export async function executeExperiment<Job, Output>(
-  experiment: Experiment<Job, Output>,
+  experiment: Experiment<Job, NoInfer<Output>>,
   type: JobType<Job, Output>,
   { workers, redis }: ExecutorFlags,
   options: ExecutionOptions<Output>,
@@ -97,10 +99,18 @@ async function runUntilCanceled<Job, Output>(
   );
   void executor.disconnected?.then(() => cancellation.end("disconnected"));
   const progress = new Progress();
-  const onProgress = ({ runs, expected }: ExperimentProgress): void => {
-    if (cancellation.why !== undefined) abort();
-    else if (expected < Infinity) progress.update(runs, expected, unit, runs);
+  let latest = experiment.progress;
+  const showProgress = (): void => {
+    const { runs, expected } = latest;
+    if (expected < Infinity) progress.update(runs, expected, unit, runs);
     else progress.update(performance.now() - startMs, timeLimitMs, unit, runs);
+  };
+  // A single job can take minutes, so refresh the line between results too.
+  const timer = setInterval(showProgress, PROGRESS_REFRESH_MS);
+  const onProgress = (reported: ExperimentProgress): void => {
+    latest = reported;
+    if (cancellation.why === undefined) showProgress();
+    else abort();
   };
   try {
     await runExperiment(experiment, executor, { signal: controller.signal, onProgress, onResults });
@@ -109,6 +119,7 @@ async function runUntilCanceled<Job, Output>(
     if (!isOutOfMemory(error)) throw error;
     cancellation.end("memory");
   } finally {
+    clearInterval(timer);
     progress.end();
   }
   return undefined;

@@ -7,7 +7,7 @@ import { openScenario } from "./open-scenario.ts";
 import type { SavedFingerprint } from "./saved-fingerprint.ts";
 import { settingsOption, type Settings } from "../options/settings.ts";
 import type { Invoked } from "../results/result-record.ts";
-import { resultRecordOf, type ResultRecord } from "../../experiments/index.ts";
+import { resultRecordOf, type ResultRecord, type SweepSource } from "../../experiments/index.ts";
 
 /** Flags shared by all commands that execute a single run. */
 export interface RunFlags extends LimitOptions, Invoked {
@@ -16,6 +16,8 @@ export interface RunFlags extends LimitOptions, Invoked {
 
 export interface OpenedRun {
   readonly scenario: Scenario;
+  /** The scenario's text and the `--set` values, for running it in a worker. */
+  readonly source: SweepSource;
   readonly limits: Limits;
   readonly record: ResultRecord;
   /**
@@ -59,6 +61,6 @@ export function openRun(
   const isModified =
     flags.set.length + overrides.length > 0 || flags.seed !== undefined || flags.until !== undefined;
   const record = resultRecordOf(source, flags, flags.seed ?? scenario.seed);
-  const value = { scenario, limits: limits.value, record };
+  const value = { scenario, source: { ...source, set: flags.set }, limits: limits.value, record };
   return { ok: true, value: saved === undefined || isModified ? value : { ...value, saved } };
 }

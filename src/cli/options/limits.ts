@@ -17,6 +17,7 @@ export interface LimitOptions {
 export interface Limits {
   readonly seed?: string;
   readonly untilUs?: number;
+  readonly timeLimitMs?: number;
   /** Returns whether `--time-limit` has elapsed since the flags were parsed. Always false without that flag. */
   readonly shouldStop: () => boolean;
 }
@@ -48,6 +49,7 @@ export function parseLimitFlags(
     ...limits,
     ...(seed === undefined ? {} : { seed }),
     ...(untilUs?.ok === true ? { untilUs: untilUs.value } : {}),
+    ...(timeUs?.ok === true ? { timeLimitMs: timeUs.value / 1000 } : {}),
   };
   return { ok: true, value };
 }

@@ -15,16 +15,18 @@ export class Progress {
 
   /**
    * Displays `done` as a percentage of `total` (both ≥ 0), then `count` with its `label` (such as "runs"), then the
-   * estimated remaining time.
+   * estimated remaining time. While `done` is 0, it displays the elapsed time instead.
    */
   update(done: number, total: number, label: string, count: number): void {
     const nowMs = performance.now();
     if (!this.#isDue(nowMs)) return;
     const percent = total > 0 ? Math.min(100, toPercent(done / total, 0, Math.floor)) : 0;
-    const remainingS = done > 0 ? Math.ceil(((nowMs - this.#startMs) * (total / done - 1)) / 1_000) : 0;
-    this.#show(
-      `${String(percent).padStart(3)}%  ${formatThousands(count)} ${label}  about ${remainingS} s left`,
-    );
+    const elapsedS = (nowMs - this.#startMs) / 1_000;
+    const time =
+      done > 0
+        ? `about ${Math.ceil(elapsedS * (total / done - 1))} s left`
+        : `${Math.floor(elapsedS)} s elapsed`;
+    this.#show(`${String(percent).padStart(3)}%  ${formatThousands(count)} ${label}  ${time}`);
   }
 
   /** Displays the elapsed time and the time limit, in seconds, for work of unknown duration. */

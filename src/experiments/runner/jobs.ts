@@ -1,14 +1,21 @@
 /** The types of jobs that experiments consist of, and the code that runs them in every executor's workers. */
 import { ok, type InputError, type Result } from "../../base/index.ts";
+import type { RunResult } from "../../scenario/index.ts";
 import { runFuzzJob, type FuzzJob, type FuzzJobResult } from "../fuzz/fuzz.ts";
 import { TrialRunner } from "../fuzz/run-trial.ts";
+import { runCell, type MatrixCell, type MatrixJob } from "../matrix.ts";
+import { runMitigation, type Mitigation, type MitigationRun } from "../mitigations.ts";
 import { RareRunner, type RareJob, type RareJobResult } from "../rare-event/rare-job.ts";
 import { JobRunner, type SweepJob, type SweepRow, type SweepSource } from "../sweep/sweep.ts";
+import { runVariant, type VariantJob } from "../variants.ts";
 import type { BatchResult, Executor } from "./run-experiment.ts";
 
 /** Tells a worker how to run the jobs of an experiment. It is plain data, so it can be sent to other machines. */
 export type JobType<Job = never, Output = unknown> = (
   | { readonly kind: "run"; readonly source: SweepSource }
+  | { readonly kind: "variant"; readonly source: SweepSource }
+  | { readonly kind: "mitigation"; readonly source: SweepSource; readonly seed: string }
+  | { readonly kind: "matrix" }
   | { readonly kind: "fuzz" }
   | { readonly kind: "rare-event" }
 ) & {
@@ -27,6 +34,18 @@ export function scenarioJobs(source: SweepSource): JobType<SweepJob, SweepRow> {
   return { kind: "run", source };
 }
 
+/** Like `scenarioJobs`, but each job returns the complete result of its run. */
+export function variantJobs(source: SweepSource): JobType<VariantJob, RunResult> {
+  return { kind: "variant", source };
+}
+
+/** Each job runs the scenario with one mitigation. All runs use the same seed, so that they are comparable. */
+export function mitigationJobs(source: SweepSource, seed: string): JobType<Mitigation, MitigationRun> {
+  return { kind: "mitigation", source, seed };
+}
+
+export const MATRIX_JOBS: JobType<MatrixJob, MatrixCell> = { kind: "matrix" };
+
 export const FUZZ_JOBS: JobType<FuzzJob, FuzzJobResult> = { kind: "fuzz" };
 
 export const RARE_EVENT_JOBS: JobType<RareJob, RareJobResult> = { kind: "rare-event" };
@@ -43,6 +62,12 @@ export class BatchRunner {
   readonly #runs = new JobRunner();
   readonly #trials = new TrialRunner();
   readonly #rareEvents = new RareRunner();
+  readonly #now: () => number;
+
+  /** @param now - Returns wall-clock time in milliseconds, for jobs that have a time limit. */
+  constructor(now: () => number) {
+    this.#now = now;
+  }
 
   /**
    * Runs the jobs in order, and returns the results of those that ran. The batch ends early in two cases:
@@ -68,6 +93,12 @@ export class BatchRunner {
     switch (type.kind) {
       case "run":
         return this.#runs.run(type.source, job as SweepJob);
+      case "variant":
+        return runVariant(type.source, job as VariantJob, this.#now);
+      case "mitigation":
+        return ok(runMitigation(type.source, job as Mitigation, type.seed));
+      case "matrix":
+        return ok(runCell(job as MatrixJob));
       case "fuzz":
         return ok(runFuzzJob(job as FuzzJob, this.#trials));
       case "rare-event":
@@ -79,13 +110,15 @@ export class BatchRunner {
 /**
  * Returns an executor that runs jobs on the calling thread.
  *
+ * @param now - Returns wall-clock time in milliseconds.
  * @param schedule - Decides when and how each batch runs. It can first yield to the event loop, and can pass
  *   `BatchLimits` to `runBatch`. Default: runs the whole batch immediately.
  */
 export function createInlineExecutor<Job, Output>(
   type: JobType<Job, Output>,
+  now: () => number,
   schedule: <T>(runBatch: (limits?: BatchLimits) => T) => Promise<T> = async (runBatch) => runBatch(),
 ): Executor<Job, Output> {
-  const runner = new BatchRunner();
+  const runner = new BatchRunner(now);
   return { concurrency: 1, run: (jobs) => schedule((limits) => runner.run({ type, jobs }, limits)) };
 }

@@ -133,6 +133,7 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
 
   it.each([
     "run small.yaml --seeds 20",
+    "compare overload/hedged-requests",
     "threshold small.yaml --vary loss=0..0.9 --condition metric(messages)>20 --max-runs 60",
     "sensitivity small.yaml --vary loss=0..0.5 --vary cluster.nodes=3,5 --trajectories 4 --samples 4",
     // The cost of the overloaded combination is Infinity, which JSON cannot represent.

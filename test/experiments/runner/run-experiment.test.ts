@@ -141,6 +141,6 @@ metrics: [messages]
   let nowMs = 0;
   const pool = createInlineWorkerPool(range(0, 3).map(() => createExperimentWorker(() => (nowMs += 60))));
   const expected = runJobs(source, jobs);
-  expect(ok(await rowsOf(createInlineExecutor(scenarioJobs(source))))).toEqual(expected);
+  expect(ok(await rowsOf(createInlineExecutor(scenarioJobs(source), Date.now)))).toEqual(expected);
   expect(ok(await rowsOf(pool.executor(scenarioJobs(source))))).toEqual(expected);
 });

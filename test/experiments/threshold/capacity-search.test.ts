@@ -39,7 +39,7 @@ run: { until: 40s }
     const question = planLoadSearch(source);
     if (!question.ok) throw new Error(question.error);
     const search = new CapacitySearch(source, question.value, 0.35 * expected);
-    await runExperiment(search, createInlineExecutor(scenarioJobs(search.source)));
+    await runExperiment(search, createInlineExecutor(scenarioJobs(search.source), Date.now));
     const { low, high } = search.result();
     expect(low).toBeLessThanOrEqual(expected);
     expect(low).toBeGreaterThan(0.8 * expected);

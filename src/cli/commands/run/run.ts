@@ -337,7 +337,7 @@ function wallMsSince(startMs: number): number {
  * returns a partial result in which the expensive checks are `unknown`. Returns undefined if even the partial result
  * takes too long to compute.
  */
-export async function evaluate(
+async function evaluate(
   simulation: Run,
   options: EvaluateOptions,
   cancellation: Cancellation,

@@ -1,6 +1,13 @@
 import { useEffect, useRef, useState } from "react";
-import { MATRIX_FAULTS, MATRIX_STORES, type MatrixCell } from "../../../experiments/index.ts";
-import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
+import {
+  fixedExperiment,
+  MATRIX_FAULTS,
+  MATRIX_JOBS,
+  MATRIX_STORES,
+  runExperiment,
+  type MatrixCell,
+} from "../../../experiments/index.ts";
+import { startWorkerPool, withCache } from "../../run/worker-pool/worker-pool.ts";
 
 /** The cells computed so far. */
 export interface Matrix {
@@ -13,7 +20,9 @@ export interface Matrix {
 
 export const cellId = (store: string, fault: string): string => `${store} ${fault}`;
 
-const JOBS = MATRIX_FAULTS.flatMap((fault) => MATRIX_STORES.map((store) => [store.id, fault.id] as const));
+const JOBS = MATRIX_FAULTS.flatMap((fault) =>
+  MATRIX_STORES.map((store) => ({ store: store.id, fault: fault.id })),
+);
 export const CELL_COUNT = JOBS.length;
 
 const empty: Matrix = { cells: new Map(), phase: "running" };
@@ -52,8 +61,7 @@ export function useMatrix(
   return { ...matrix, cancel, restart: () => setRound((one) => one + 1) };
 }
 
-/** Results by seed, cached for when the user navigates back from a run. */
-const cellCache = new Map<string, Map<string, MatrixCell>>();
+const cellCache = new Map<string, MatrixCell>();
 
 /** Starts the workers and returns a function that stops them. */
 function computeAll(
@@ -61,36 +69,19 @@ function computeAll(
   onCell: (cell: MatrixCell) => void,
   onEnd: (error?: string) => void,
 ): () => void {
-  const known = cellCache.get(seed) ?? new Map<string, MatrixCell>();
-  cellCache.set(seed, known);
-  for (const cell of known.values()) onCell(cell);
-  const jobs = JOBS.filter(([store, fault]) => !known.has(cellId(store, fault)));
-  if (jobs.length === 0) {
-    onEnd();
-    return () => undefined;
-  }
-  const pool = startWorkerPool(jobs.length);
-  let isStopped = false;
-  const end = (): void => {
-    isStopped = true;
-    pool.stop();
-  };
-  const work = Promise.all(
-    jobs.map(async ([store, fault]) => {
-      const cell = await pool.call((api) => api.runMatrixCell(store, fault, seed));
-      if (isStopped) return;
-      known.set(cellId(store, fault), cell);
-      onCell(cell);
-    }),
-  );
+  const pool = startWorkerPool();
   const finish = (error?: string): void => {
-    if (isStopped) return;
-    end();
+    if (pool.signal.aborted) return;
+    pool.stop();
     onEnd(error);
   };
-  work.then(
+  runExperiment(
+    fixedExperiment([JOBS.map((job) => ({ ...job, seed }))]),
+    withCache(pool.executor(MATRIX_JOBS), cellCache, (job) => JSON.stringify(job)),
+    { signal: pool.signal, onProgress: (_, cells) => cells.forEach((cell) => onCell(cell)) },
+  ).then(
     () => finish(),
     (error: unknown) => finish(error instanceof Error ? error.message : String(error)),
   );
-  return end;
+  return () => pool.stop();
 }

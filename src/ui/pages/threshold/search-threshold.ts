@@ -1,4 +1,3 @@
-import { ok } from "../../../base/index.ts";
 import {
   CapacitySearch,
   ThresholdSearch,
@@ -18,7 +17,7 @@ import {
   type SweepRow,
   type SweepSource,
 } from "../../../experiments/index.ts";
-import type { WorkerPool } from "../../run/worker-pool/worker-pool.ts";
+import { withCache, type WorkerPool } from "../../run/worker-pool/worker-pool.ts";
 
 /** One run of the search. */
 export interface ThresholdRun {
@@ -128,26 +127,12 @@ function toThresholdRun(row: SweepRow): ThresholdRun {
   };
 }
 
-/** Returns an executor that runs only the jobs whose rows are not in the cache, and adds their rows to it. */
 function cachingExecutor(
   pool: WorkerPool,
   source: SweepSource,
   cache: RowCache,
 ): Executor<SweepJob, SweepRow> {
-  const executor = pool.executor(scenarioJobs(source));
-  const keyOf = ({ set, seed }: SweepJob): string => JSON.stringify([source.set, set, seed]);
-  return {
-    concurrency: executor.concurrency,
-    async run(jobs) {
-      // Handle only a prefix of `jobs`: either consecutive cache hits or consecutive cache misses. The experiment
-      // runner resubmits the remaining jobs.
-      const isCached = cache.has(keyOf(jobs[0]!));
-      const end = jobs.findIndex((job) => cache.has(keyOf(job)) !== isCached);
-      const leading = end < 0 ? jobs : jobs.slice(0, end);
-      if (isCached) return ok(leading.map((job) => cache.get(keyOf(job))!));
-      const rows = await executor.run(leading);
-      if (rows.ok) for (const row of rows.value) cache.set(keyOf(row), row);
-      return rows;
-    },
-  };
+  return withCache(pool.executor(scenarioJobs(source)), cache, ({ set, seed }) =>
+    JSON.stringify([source.set, set, seed]),
+  );
 }

@@ -1,6 +1,14 @@
 import { useEffect, useRef, useState } from "react";
-import type { LoadSearchPlan, Mitigation, MitigationRun, MitigationSet } from "../../../experiments/index.ts";
-import { startWorkerPool, type WorkerPool } from "../../run/worker-pool/worker-pool.ts";
+import {
+  fixedExperiment,
+  mitigationJobs,
+  runExperiment,
+  type LoadSearchPlan,
+  type Mitigation,
+  type MitigationRun,
+  type MitigationSet,
+} from "../../../experiments/index.ts";
+import { startWorkerPool, withCache, type WorkerPool } from "../../run/worker-pool/worker-pool.ts";
 import type { ThresholdUrl } from "../../views/experiments/experiment-urls.ts";
 import { loadRunSource, type RunSource } from "../../run/worker-pool/run-source.ts";
 import { searchThreshold, type RowCache, type ThresholdSearchState } from "./search-threshold.ts";
@@ -134,21 +142,21 @@ async function runMitigations(
   const { list, source, isFromNextLesson } = mitigations;
   const seed = requestedSeed ?? mitigations.seed;
   const from = isFromNextLesson ? nextSource! : current;
-  let runs: MitigationResults["runs"] = new Map();
-  onProgress({ mitigations, seed, from, runs });
   const baseline: Mitigation = {
     description: NO_MITIGATION,
     set: [],
     atUs: Math.min(...list.map(({ atUs }) => atUs)),
   };
-  await Promise.all(
-    [baseline, ...list].map(async (mitigation) => {
-      const key = JSON.stringify([source.set, mitigation.set, seed]);
-      const run =
-        mitigationRuns.get(key) ?? (await pool.call((api) => api.runMitigation(source, mitigation, seed)));
-      mitigationRuns.set(key, run);
-      runs = new Map(runs).set(mitigation.description, run);
-      onProgress({ mitigations, seed, from, runs });
-    }),
+  const jobs = [baseline, ...list];
+  const finished: MitigationRun[] = [];
+  const onResults = (results: readonly MitigationRun[]): void => {
+    finished.push(...results);
+    const runs = new Map(finished.map((run, index) => [jobs[index]!.description, run]));
+    onProgress({ mitigations, seed, from, runs });
+  };
+  onResults([]);
+  const executor = withCache(pool.executor(mitigationJobs(source, seed)), mitigationRuns, ({ set }) =>
+    JSON.stringify([source.set, set, seed]),
   );
+  await runExperiment(fixedExperiment([jobs]), executor, { signal: pool.signal, onResults });
 }

@@ -1,6 +1,7 @@
 // Vite resolves this import to the URL of the built worker.
 // oxlint-disable-next-line import/default
 import workerUrl from "../../../../workers/experiment.worker.ts?worker&url";
+import { ok } from "../../../base/index.ts";
 import type { BatchResult, Executor, ExperimentWorker, JobType } from "../../../experiments/index.ts";
 import { startRemote, type Remote } from "../engine/remote.ts";
 
@@ -65,6 +66,31 @@ export class WorkerPool {
     this.#controller.abort();
     for (const worker of this.#workers) worker.stop();
   }
+}
+
+/**
+ * Wraps an executor so that it runs only the jobs whose results are not in `cache`, and adds their results to it. A page
+ * keeps the cache for when the user navigates back from a run or resumes after canceling.
+ */
+export function withCache<Job, Output>(
+  executor: Executor<Job, Output>,
+  cache: Map<string, Output>,
+  keyOf: (job: Job) => string,
+): Executor<Job, Output> {
+  return {
+    concurrency: executor.concurrency,
+    async run(jobs) {
+      // Handle only a prefix of `jobs`: either consecutive cache hits or consecutive cache misses. The experiment
+      // runner resubmits the remaining jobs.
+      const isCached = cache.has(keyOf(jobs[0]!));
+      const end = jobs.findIndex((job) => cache.has(keyOf(job)) !== isCached);
+      const leading = end < 0 ? jobs : jobs.slice(0, end);
+      if (isCached) return ok(leading.map((job) => cache.get(keyOf(job))!));
+      const results = await executor.run(leading);
+      if (results.ok) results.value.forEach((result, index) => cache.set(keyOf(leading[index]!), result));
+      return results;
+    },
+  };
 }
 
 /** Returns the number of workers to start, leaving one CPU for the UI. */
