@@ -33,7 +33,7 @@ export {
   nearestMetric,
   unitOfMetric,
 } from "./metrics/metric-request.ts";
-export { callPolicy, hasTimeout, policyPresets, retryBackoffUs, type CallPolicy } from "../rpc/index.ts";
+export { callPolicy, policyPresets, retryBackoffUs, type CallPolicy } from "../rpc/index.ts";
 export { RandomStreams, type RandomStream } from "../kernel/index.ts";
 export { RAISE_LIMITS_ADVICE } from "./metrics/recovery/extra-run.ts";
 export { laterRequests } from "./metrics/recovery/follow-up.ts";

@@ -325,11 +325,6 @@ export interface NodeInfo {
   /** For a client, its configured load. */
   readonly load?: ClientLoadPlan;
   /**
-   * Set if the client has neither a timeout nor a deadline in at least one of its configurations: the initial one, or
-   * one that a `reconfigure` fault applies.
-   */
-  readonly hasNoTimeout?: true;
-  /**
    * Whether the node's system can make progress only while a majority of its replicas can reach each other, as in Raft.
    */
   readonly needsMajority?: true;

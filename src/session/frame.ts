@@ -96,9 +96,9 @@ function withHeldRequests(
     ...description,
     brief: `${waiting} queued`,
     rows: [
-      ["waiting", `${waiting}, ${held}`],
+      ["queued", `${waiting}, ${held}`],
       ...description.rows
-        .filter(([label]) => label !== "waiting")
+        .filter(([label]) => label !== "queued")
         .map((row) =>
           row[0] === "in flight" && names.includes("in-flight")
             ? (["in flight", `${measured[names.indexOf("in-flight")]! + released}, ${held}`] as const)

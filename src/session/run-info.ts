@@ -10,7 +10,6 @@ import {
   calledReplicas,
   callsBetween,
   clientGroupsOf,
-  hasTimeout,
   historyModelOf,
   loadPlansOf,
   plannedFaults,
@@ -191,11 +190,6 @@ function nodeInfo(
       ),
     );
   const { slo } = (kind === "client" ? options : {}) as { slo?: number };
-  const hasNoTimeout =
-    kind === "client" &&
-    ([options, ...changes] as { policy?: CallPolicy }[]).some(
-      ({ policy }) => policy !== undefined && !hasTimeout(policy),
-    );
   return {
     name,
     kind,
@@ -208,7 +202,6 @@ function nodeInfo(
     ...(clients !== undefined && "rate" in clients.workload ? { hasRate: true } : {}),
     ...(slo === undefined ? {} : { slo }),
     ...(kind === "client" ? { load } : {}),
-    ...(hasNoTimeout ? { hasNoTimeout: true } : {}),
     ...(program.replication?.needsMajority?.(options) === true ? { needsMajority: true } : {}),
     ...(hasOtherBottleneck ? { hasOtherBottleneck: true } : {}),
     ...(termLabel === undefined ? {} : { termLabel }),

@@ -197,5 +197,5 @@ function formatResponse({ f }: RecordedEntry, { type, value, error = "" }: Recor
   if (type === "fail" && f === "cas" && error === "") return "found a different value";
   if (type === "fail") return error === "" ? "failed" : `failed, ${error}`;
   if (f === TRANSACTION) return formatTransactionSteps(value, true);
-  return f === "read" ? formatShortValue(value) || "null" : "done";
+  return f === "read" ? formatShortValue(value) || "null" : "ok";
 }

@@ -663,7 +663,7 @@ function describe(state: ClientState, names: NodeNames, nowUs: number): NodeDesc
     rows: [
       ["target", formatTarget(state, names)],
       ...calls.slice(0, 8),
-      ["completed", `${ok} ok, ${fail} fail, ${info} info`],
+      ["completed", `${ok} ok, ${fail} fail, ${info} unknown`],
       ...(state.layers === undefined ? [] : describeLayers(state, nowUs)),
     ],
   };

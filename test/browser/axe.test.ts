@@ -130,7 +130,7 @@ async function walkViews(walk: Walk, panel: (page: Page) => Locator): Promise<vo
   await page.getByRole("table", { name: "History" }).getByRole("button").first().click();
   // On a phone the inspector is a tab.
   if (panel === view) await walk.tab("Nodes");
-  await panel(page).getByRole("button", { name: "To its invocation" }).waitFor();
+  await panel(page).getByRole("button", { name: "Go to invocation" }).waitFor();
   await walk.stop("operation", panel(page));
   await walk.tab("History");
   await walk.stop("history", view(page));

@@ -235,7 +235,7 @@ browserTest("drops and delays a message in flight", async ({ visit }) => {
   await page.getByRole("menuitem", { name: "Messages in flight" }).press("ArrowRight");
   await page.getByRole("menuitem", { name: /sent / }).first().press("Enter");
   await page.getByRole("menuitem", { name: "Delay this message…" }).press("Enter");
-  await page.getByLabel("later by").fill("80ms");
+  await page.getByRole("textbox", { name: "delay" }).fill("80ms");
   await page.getByRole("button", { name: "Inject", exact: true }).click();
   await page.getByRole("button", { name: /^Fault delay [A-Z]/ }).waitFor();
   expect(await waitForFingerprint(page, first)).not.toBe(second);

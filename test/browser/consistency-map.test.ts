@@ -20,7 +20,7 @@ test("the verdict panel links to the consistency map, which shows the same verdi
   await until("the history is checked", async () =>
     ((await line.textContent()) ?? "").includes("Strongest model"),
   );
-  expect(await line.textContent()).toContain("Strongest model that held: PRAM");
+  expect(await line.textContent()).toContain("Strongest model satisfied: PRAM");
   await line.getByRole("button", { name: "see the map" }).click();
   await heading(page).waitFor();
   await waitForVerdicts(page);

@@ -43,7 +43,7 @@ browserTest("links in the inspector select their target and move the playhead to
   await waitForClock(page, 2.133);
   await inspector(page).getByText("State before and after").waitFor();
   await changed(page, /role.*candidate, term 2.*leader, term 2/);
-  await button(page, "To its commit").click();
+  await button(page, "Go to commit").click();
   await page.getByText("n4 learns of the commit of entry 3").waitFor();
   await changed(page, /commitIndex.*2.*3/);
   const committed = await clock(page);
@@ -73,7 +73,7 @@ browserTest("links in the inspector select their target and move the playhead to
     .getByRole("button", { name: /^AppendEntries to n5/ })
     .click();
   await until("a message is shown", async () => /in flight/.test((await head.textContent()) ?? ""));
-  await button(page, "To where it arrives").click();
+  await button(page, "Go to delivery").click();
   await until("it arrives", async () => (await textOf(page)).startsWith("n5 receives AppendEntries from n4"));
 
   // Inspect a link that crosses the partition.
@@ -82,7 +82,7 @@ browserTest("links in the inspector select their target and move the playhead to
     .getByRole("group", { name: "Links of n1" })
     .getByRole("button", { name: "n4" })
     .click();
-  const partitioned = inspector(page).getByText("partitioned: nothing passes");
+  const partitioned = inspector(page).getByText("partitioned: drops all messages");
   await until("both directions are cut", async () => (await partitioned.count()) === 2);
   await inspector(page)
     .getByRole("button", { name: /^last: / })
@@ -127,7 +127,7 @@ browserTest(
       /p99 [1-9][\d.]* s/.test((await latency.getAttribute("aria-valuetext")) ?? "");
     for (let press = 0; press < 100 && !(await slow()); press++) await page.keyboard.press("ArrowRight");
     await page.keyboard.press("Enter");
-    await inspector(page).getByRole("button", { name: "To its completion" }).waitFor();
+    await inspector(page).getByRole("button", { name: "Go to completion" }).waitFor();
     const said = await inspector(page).locator(".facts").first().textContent();
     expect(said).toMatch(/after [1-9][\d.]* s/);
 
@@ -139,7 +139,7 @@ browserTest(
       .click({ position: { x: 120, y: 40 } });
     await until("it goes there", async () => (await clock(page)) !== at);
     await button(page, "As a table").click();
-    await page.getByRole("table", { name: "Quantities over time" }).getByRole("button").first().click();
+    await page.getByRole("table", { name: "Metrics over time" }).getByRole("button").first().click();
     await until("and back", async () => (await clock(page)) < 0.5);
     expect(problems).toEqual([]);
   },
@@ -157,6 +157,6 @@ browserTest(
     // A witness links to its operation.
     const witness = inspector(page).locator(".evidence .textual");
     await witness.last().click();
-    await inspector(page).getByRole("button", { name: "To its invocation" }).waitFor();
+    await inspector(page).getByRole("button", { name: "Go to invocation" }).waitFor();
   },
 );

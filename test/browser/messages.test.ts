@@ -26,7 +26,7 @@ browserTest("traces a message from its client to every node that processed it", 
   expect(await clock(page)).toBeGreaterThan(7);
   // The list stays open so that another hop can be selected.
   expect(await hops.nth(3).getAttribute("aria-current")).toBe("true");
-  await inspector(page).getByText("Requests for k2 until then").click();
+  await inspector(page).getByText("Request history of k2").click();
   await inspector(page).getByRole("list", { name: "Requests for k2" }).getByRole("button").first().waitFor();
   expect(await axeFindings(inspector(page))).toEqual([]);
   await screenshot(page, "messages");

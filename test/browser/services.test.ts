@@ -72,7 +72,7 @@ run: { until: 61s }
   await waitForFingerprint(page);
   await page.locator(".call-drawing").getByText("no current counts").waitFor();
   expect(await page.locator(".replica-down").count()).toBe(0);
-  expect(await page.locator("body").innerText()).not.toMatch(/0 of 0|0 waiting|0 queued/);
+  expect(await page.locator("body").innerText()).not.toMatch(/0 of 0|0 queued/);
   expect(await inspector(page).locator("p.look-fault").count()).toBe(0);
   expect(await inspector(page).locator(".story li").first().innerText()).toContain("crash api1: ended");
   const bar = (await page.locator(".fault-bar").last().boundingBox())!;
@@ -108,7 +108,7 @@ browserTest("reports that a run with services does not recover, and why", async 
   expect(await page.locator(".outcome").getByText("No recovery within").count()).toBe(0);
   await scrubTo(page, 0.8);
   await page.locator(".outcome").getByText("No recovery within").waitFor();
-  await page.getByRole("button", { name: /^orders, .*queued, 4 of 4 slots busy/ }).waitFor();
+  await page.getByRole("button", { name: /^orders, .*queued, 4 of 4 active/ }).waitFor();
   expect(await axeFindings(page)).toEqual([]);
   await screenshot(page, "services");
   await page.emulateMedia({ colorScheme: "dark" });
@@ -128,7 +128,7 @@ browserTest("navigates the charts by keyboard and expands a store", async ({ vis
   await charts.focus();
   for (let count = 0; count < 3; count++) await page.keyboard.press("PageUp");
   expect(await charts.getAttribute("aria-valuetext")).toMatch(
-    /^\d+\.\d s: offered \d+, \d+ of them new; completed /,
+    /^\d+\.\d s: offered load \d+\/s, retries \d+\/s; served /,
   );
   const before = await timeline(page).getAttribute("aria-valuenow");
   await page.keyboard.press("Enter");
@@ -145,7 +145,7 @@ browserTest("navigates the charts by keyboard and expands a store", async ({ vis
   await inspector(page).getByRole("list", { name: "Attempts" }).getByRole("button").first().waitFor();
   expect(await axeFindings(inspector(page))).toEqual([]);
   expect(await axeFindings(page.locator(".load-charts"))).toEqual([]);
-  await page.getByRole("button", { name: "open store" }).click();
+  await page.getByRole("button", { name: "Show nodes of store" }).click();
   await page.getByRole("button", { name: "All systems" }).waitFor();
   expect(await page.locator(".topology .node").count()).toBe(3);
   await page.getByRole("button", { name: "All systems" }).click();
@@ -182,10 +182,10 @@ browserTest("opens a scenario that sets policy options", async ({ visit }) => {
 
 browserTest("shows the queue of each service in a call chain in the topology view", async ({ visit }) => {
   const { page, problems } = await visit("#/run/overload/deadline-propagation?at=12s");
-  await page.getByRole("button", { name: /^stock, \d+ queued, 5 of 5 busy/ }).waitFor();
+  await page.getByRole("button", { name: /^stock, \d+ queued, 5 of 5 active/ }).waitFor();
   await mark(page, "orders").waitFor();
   expect(await axeFindings(page.locator(".call-drawing"))).toEqual([]);
-  await page.getByRole("button", { name: "open stock" }).click();
+  await page.getByRole("button", { name: "Show nodes of stock" }).click();
   await page.getByRole("button", { name: "All systems" }).waitFor();
   expect(problems).toEqual([]);
 });

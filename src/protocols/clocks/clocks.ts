@@ -23,8 +23,8 @@ import {
 import { clockCondition, hybridBound } from "./invariants.ts";
 
 /** The program's only message, which carries the sender's timestamp. */
-interface Tell extends Message {
-  readonly kind: "Tell";
+interface Timestamp extends Message {
+  readonly kind: "Timestamp";
   readonly stamp: Stamp;
   readonly past: VectorClock;
   /** The formatted timestamp and its size, for display. */
@@ -53,14 +53,14 @@ export const clocksOptions: z.ZodType<ClocksOptions> = z.strictObject({
  * An observer tracks the true happens-before relation, and counts the cases in which timestamps contradict it or order
  * concurrent events.
  */
-export const clocks: Program<ClocksState, Tell, ClocksOptions> = {
+export const clocks: Program<ClocksState, Timestamp, ClocksOptions> = {
   name: "clocks",
-  messages: { Tell: { family: "other" } },
-  timers: ["act"],
+  messages: { Timestamp: { family: "other" } },
+  timers: ["local-event"],
   init: start,
   onRestart: (_durable, ctx, options) => start(options, ctx),
-  onMessage: onTell,
-  onTimer: (state, _name, ctx) => onAct(state, ctx),
+  onMessage: onTimestamp,
+  onTimer: (state, _name, ctx) => onLocalEvent(state, ctx),
   network: { sizeBytes: ({ sizeBytes }) => 100 + sizeBytes },
   timing: { usesTimeOfDay: () => true },
   config: {
@@ -87,7 +87,7 @@ export const entry = createProgramEntry({ program: clocks, options: clocksOption
 function start(options: ClocksOptions, ctx: Context): ClocksState {
   const physicalUs = ctx.localTime();
   const stamp = CLOCKS[options.clock].start({ node: ctx.index, physicalUs });
-  ctx.setTimer("act", ctx.sampleUs(options.interval));
+  ctx.setTimer("local-event", ctx.sampleUs(options.interval));
   return {
     options,
     replicas: ctx.replicas,
@@ -106,7 +106,7 @@ function start(options: ClocksOptions, ctx: Context): ClocksState {
 }
 
 /** Generates an event, which is either local or a send. */
-function onAct(state: ClocksState, ctx: Context): void {
+function onLocalEvent(state: ClocksState, ctx: Context): void {
   const { options } = state;
   const clock = CLOCKS[options.clock];
   const physicalUs = ctx.localTime();
@@ -116,12 +116,12 @@ function onAct(state: ClocksState, ctx: Context): void {
   if (isSend && peer !== undefined) {
     const { stamp, past } = state;
     const sizeBytes = clock.sizeBytes(stamp);
-    ctx.send<Tell>(peer, { kind: "Tell", stamp, past, text: clock.format(stamp), sizeBytes });
+    ctx.send<Timestamp>(peer, { kind: "Timestamp", stamp, past, text: clock.format(stamp), sizeBytes });
   }
-  ctx.setTimer("act", ctx.sampleUs(options.interval));
+  ctx.setTimer("local-event", ctx.sampleUs(options.interval));
 }
 
-function onTell(state: ClocksState, from: NodeId, message: Tell, ctx: Context): void {
+function onTimestamp(state: ClocksState, from: NodeId, message: Timestamp, ctx: Context): void {
   const clock = CLOCKS[state.options.clock];
   const physicalUs = ctx.localTime();
   if (state.events > 0) compareWithLast(state, clock, from, message, ctx);
@@ -161,7 +161,13 @@ function recordEvent(
  * Compares the send event of a received message with this node's last event. If the two are concurrent, records whether
  * their timestamps order them anyway.
  */
-function compareWithLast(state: ClocksState, clock: Clock, from: NodeId, sent: Tell, ctx: Context): void {
+function compareWithLast(
+  state: ClocksState,
+  clock: Clock,
+  from: NodeId,
+  sent: Timestamp,
+  ctx: Context,
+): void {
   if (compareVector(state.past, sent.past) !== "concurrent") return;
   const order = clock.compare(state.stamp, sent.stamp);
   const isOrdered = order === "before" || order === "after";
@@ -188,7 +194,7 @@ function describe(state: ClocksState, names: NodeNames): NodeDescription {
   return {
     rows: [
       ["clock", state.options.clock],
-      ["stamp", clock.format(stamp)],
+      ["timestamp", clock.format(stamp)],
       ["timestamp size in bytes", String(clock.sizeBytes(stamp))],
       ["physical clock", formatClockTime(state.physicalUs)],
       ["events", String(state.events)],

@@ -1,4 +1,4 @@
-import { valueAt } from "../../base/index.ts";
+import { valueAt, pluralize } from "../../base/index.ts";
 import type { LogCell, NodeDescription, NodeNames, Role } from "../../runtime/index.ts";
 import { describeRequest } from "../state-machine.ts";
 import type { AnyMessage, Ballot, Command } from "./messages.ts";
@@ -21,7 +21,7 @@ export function describe(state: PaxosState, names: NodeNames): NodeDescription {
       ["promised", formatBallot(promised, names)],
       ["phase", phaseRows[phase]],
       ["learned", `slots 1 to ${log.length}`],
-      ...(pending.length > 0 ? [["pending", `${pending.length} requests`] as const] : []),
+      ...(pending.length > 0 ? [["pending", pluralize(pending.length, "request")] as const] : []),
       ["highest round", String(round)],
     ],
     log: cells(state),
@@ -66,7 +66,7 @@ export function describeMessage(message: AnyMessage, names: NodeNames): string {
     case "Prepare":
       return `${formatBallot(message.ballot, names)}, slots from ${message.from}`;
     case "Promise":
-      return `${formatBallot(message.ballot, names)}, ${message.accepted.length} earlier votes`;
+      return `${formatBallot(message.ballot, names)}, ${pluralize(message.accepted.length, "earlier vote")}`;
     case "Accept":
       return `${formatBallot(message.ballot, names)}, slot ${message.slot}: ${formatCommand(message.command)}`;
     case "AcceptReply":

@@ -15,9 +15,9 @@ export function describe(state: QuorumState, names: NodeNames): NodeDescription 
   const rows: Row[] = [["quorum", `n ${options.n}, r ${options.r}, w ${options.w}`]];
   if (options.versions === "lamport") rows.push(["Lamport clock", String(state.clock)]);
   if (suspects.size > 0) rows.push(["unreachable", Array.from(suspects, names).join(" ")]);
-  if (pending.size > 0) rows.push(["coordinates", formatOperationCount(pending.size)]);
+  if (pending.size > 0) rows.push(["coordinating", formatOperationCount(pending.size)]);
   if (storage.outbox.length > 0)
-    rows.push(["waiting for the disk", pluralize(storage.outbox.length, "message")]);
+    rows.push(["waiting for fsync", pluralize(storage.outbox.length, "message")]);
   return { rows: [...rows, ...hintRows(state, names), ...keyRows(state, names)] };
 }
 

@@ -177,7 +177,7 @@ function describe(state: RedisState, names: NodeNames): NodeDescription {
     rows: [
       ["replica of", isPrimary(state) ? "none: it is the primary" : names(primary)],
       ["writes applied", String(log.length)],
-      ...connectedReplicas.map(({ node, offset }): [string, string] => [names(node), `has ${offset}`]),
+      ...connectedReplicas.map(({ node, offset }): [string, string] => [names(node), `offset ${offset}`]),
       ...keyRows(data),
     ],
   };
@@ -186,11 +186,11 @@ function describe(state: RedisState, names: NodeNames): NodeDescription {
 export function describeMessage(message: RedisMessage, names: NodeNames): string {
   switch (message.kind) {
     case "Sync":
-      return `has ${message.offset}`;
+      return `offset ${message.offset}`;
     case "Commands":
       return `${message.commands.length} after ${message.from}`;
     case "InfoReply":
-      return `primary is ${names(message.primary)}, ${message.offset} writes`;
+      return `primary is ${names(message.primary)}, offset ${message.offset}`;
     case "ReplicaOf":
       return `replicate ${names(message.primary)}, configuration ${message.epoch}`;
     case "Close":

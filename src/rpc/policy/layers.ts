@@ -305,8 +305,7 @@ export function describeLayers(
     rows.push(["circuit breaker", describeBreaker(breaker, policy.circuitBreaker!, nowUs)]);
   if (policy.retryBudget !== undefined)
     rows.push(["retry budget", `${budget.tokens} of ${policy.retryBudget.maxTokens}`]);
-  if (policy.bulkhead !== undefined)
-    rows.push(["in the bulkhead", `${inFlight} in flight, ${waiting} queued`]);
+  if (policy.bulkhead !== undefined) rows.push(["bulkhead", `${inFlight} in flight, ${waiting} queued`]);
   if (rejectingLayers.length > 0)
     rows.push(["rejected by", rejectingLayers.map((layer) => `${layer} ${counts[layer]}`).join(", ")]);
   return rows;

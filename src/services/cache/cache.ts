@@ -219,7 +219,7 @@ function describe(state: CacheState): NodeDescription {
   const ratio = reads === 0 ? "no reads yet" : `${toPercent((hits + stale) / reads, 1).toFixed(1)}% hits`;
   const extraRows = (
     [
-      ["served stale", stale],
+      ["stale hits", stale],
       ["coalesced reads", joined],
       ["fetches invalidated by a write", discardedFetches],
       ["unflushed keys", unwritten.size],
@@ -230,8 +230,8 @@ function describe(state: CacheState): NodeDescription {
     rows: [
       ["entries", `${entries.size} of ${options.capacity}`],
       ["reads", `${reads}: ${ratio}`],
-      ["fetched", String(callerOf(state).readsSent)],
-      ["evicted", String(evicted)],
+      ["origin fetches", String(callerOf(state).readsSent)],
+      ["evictions", String(evicted)],
       ...extraRows.map(([label, count]) => [label, String(count)] as const),
     ],
   };

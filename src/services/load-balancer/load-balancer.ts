@@ -213,10 +213,10 @@ function describe(
     rows: [
       ["arrived", String(arrived)],
       ["responses", String(responded)],
-      ...(throttled > 0 ? [["over the rate limit", String(throttled)] as const] : []),
+      ...(throttled > 0 ? [["rate-limited", String(throttled)] as const] : []),
       ["failed", String(failed)],
       ["retried", String(retried)],
-      ...(waiting > 0 ? [["waiting", String(waiting)] as const] : []),
+      ...(waiting > 0 ? [["queued", String(waiting)] as const] : []),
       ...all
         .slice(0, 16)
         .map((server): [string, string] => [names(server.node), formatBackendStatus(server)]),

@@ -277,7 +277,7 @@ function describe(state: QueueState, names: NodeNames): NodeDescription {
   return {
     brief: waiting > 0 ? `${waiting} queued, ${inFlight} in flight` : `${inFlight} in flight`,
     rows: [
-      ["waiting", String(waiting)],
+      ["queued", String(waiting)],
       [
         "next",
         next

@@ -331,17 +331,17 @@ function describeService(state: ServiceState): NodeDescription {
   const busy = state.inUse.count;
   const waiting = queue.length - queue.checks;
   return {
-    brief: waiting > 0 ? `${busy} busy, ${waiting} queued` : `${busy} of ${options.concurrency} busy`,
+    brief: waiting > 0 ? `${busy} active, ${waiting} queued` : `${busy} of ${options.concurrency} active`,
     rows: [
-      ["slots in use", `${busy} of ${options.concurrency}`],
-      ["waiting", String(waiting)],
+      ["active", `${busy} of ${options.concurrency}`],
+      ["queued", String(waiting)],
       ["in flight", formatInFlight(state)],
       ...(state.checks.inSystem > 0
         ? [["health checks in flight", String(state.checks.inSystem)] as const]
         : []),
       ["arrived", repeated > 0 ? `${arrived}, ${repeated} of them retries` : String(arrived)],
       ["rejected", String(refused)],
-      ...(throttled > 0 ? [["over the rate limit", String(throttled)] as const] : []),
+      ...(throttled > 0 ? [["rate-limited", String(throttled)] as const] : []),
       ...(shed > 0 ? [["shed", String(shed)] as const] : []),
       ...(expired > 0 ? [["expired or canceled", String(expired)] as const] : []),
       ...(failed > 0 ? [["failed downstream", String(failed)] as const] : []),

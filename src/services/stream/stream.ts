@@ -31,7 +31,7 @@ import {
   sendHeartbeats,
 } from "./members.ts";
 import { streamCalls, streamOptions, streamProblems, type StreamOptions } from "./options.ts";
-import { hashText, valuesOf } from "../../base/index.ts";
+import { hashText, valuesOf, pluralize } from "../../base/index.ts";
 import {
   countFrom,
   countLost,
@@ -98,7 +98,7 @@ function describeStream(state: StreamState, names: NodeNames): NodeDescription {
   const firstOffsets = logs.map(({ first }) => first);
   return {
     brief: groups
-      .map((group) => `${group.name} ${countFrom(state, group.processedUpTo, firstOffsets)} behind`)
+      .map((group) => `${group.name} lag ${countFrom(state, group.processedUpTo, firstOffsets)}`)
       .join(", "),
     rows: [
       ["messages", String(appended)],
@@ -108,7 +108,7 @@ function describeStream(state: StreamState, names: NodeNames): NodeDescription {
         .map(({ messages }, partition): [string, string] => [
           `partition ${partition}`,
           [
-            `${messages.length} messages`,
+            pluralize(messages.length, "message"),
             ...groups.map((group) => formatOffset(group, partition, names)),
           ].join(", "),
         ]),

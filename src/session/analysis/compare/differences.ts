@@ -77,7 +77,12 @@ export function differingOperation(a: Operations, b: Operations): DifferingOpera
   return undefined;
 }
 
-const OUTCOME_SUFFIXES = { ok: "", fail: " fails", info: " gets no response", open: " waits" } as const;
+const OUTCOME_SUFFIXES = {
+  ok: "",
+  fail: " fails",
+  info: " has an unknown outcome",
+  open: " is pending",
+} as const;
 
 /** Formats an outcome, such as `read x = 2` or `write x 7 succeeds`. */
 function formatOutcome(operation: Operation): string {

@@ -262,14 +262,6 @@ export class RunLoad {
   }
 
   /**
-   * Returns whether all clients in a group have a timeout. The UI labels successful requests as "in time" only if they
-   * do. Without a timeout, a response counts as a success however late it is.
-   */
-  hasTimeout({ nodes }: CallGroup): boolean {
-    return nodes.every((node) => this.#info.nodes[node]!.hasNoTimeout !== true);
-  }
-
-  /**
    * Returns a counter's per-second rate, averaged over a window of `meanUs` microseconds that ends at a row. Returns
    * undefined if the group has no such counter.
    */

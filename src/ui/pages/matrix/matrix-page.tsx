@@ -5,7 +5,7 @@ import { PageHead } from "../../shared/components/page-head.tsx";
 import { CELL_COUNT, cellId, useMatrix, type Matrix } from "./use-matrix.ts";
 import { DEFAULT_SAVED_VIEW } from "../../run/link/link-state.ts";
 import { linkHash } from "../../run/link/write-link.ts";
-import { formatMetricWithUnit } from "../../shared/format/metric.ts";
+import { formatMetric } from "../../../session/index.ts";
 import { OBJECT_LEVELS } from "../../../checkers/index.ts";
 import "./matrix.css";
 
@@ -274,7 +274,7 @@ function formatCellLabels(cell: MatrixCell): CellLabels {
   const p99 =
     cell.latencyP99Ms === null
       ? "no response"
-      : `p99 ${formatMetricWithUnit(Math.round(cell.latencyP99Ms), "ms")} for ${formatPercent(cell.latencyCoverage, 0, Math.floor)}`;
+      : `p99 ${formatMetric("latency p99", Math.round(cell.latencyP99Ms))} (covers ${formatPercent(cell.latencyCoverage, 0, Math.floor)})`;
   const lost = cell.lost === null ? "losses unknown" : `${cell.lost} lost`;
   const models = titles.length === 0 ? first : titles.join(", ");
   return {
@@ -284,7 +284,7 @@ function formatCellLabels(cell: MatrixCell): CellLabels {
     p99,
     lost,
     sentence: [
-      `strongest model that held: ${models}`,
+      `strongest model satisfied: ${models}`,
       availability,
       p99,
       ...(lost === "" ? [] : [lost]),

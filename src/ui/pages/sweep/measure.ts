@@ -127,7 +127,7 @@ export function measureTitle(measure: Measure, units: Units): string {
   if (kind === "claim") return `“${name.replace(/\.$/, "")}”: runs that meet its condition, %`;
   if (isProportionMeasure(measure, units)) return `${name}: fraction of runs, %`;
   const unit = units[name] ?? "";
-  return `${name}: average of runs${unit === "" ? "" : `, ${unit}`}`;
+  return `${name}: mean of runs${unit === "" ? "" : `, ${unit}`}`;
 }
 
 /** Formats a value compactly and without its unit: `189`, `1.25`, `12,400`. */

@@ -196,7 +196,7 @@ function MeasureChoice({
       </select>
       {hasSeveral && others.length > 0 && (
         <>
-          <label htmlFor={`${id}-against`}>weighed against</label>
+          <label htmlFor={`${id}-against`}>plotted against</label>
           <select
             id={`${id}-against`}
             value={against?.name ?? ""}

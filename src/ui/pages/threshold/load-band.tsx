@@ -23,8 +23,8 @@ const ZONE_LABELS = {
   safe: ["recovers on its own", "recovers"],
   unconfirmed: ["most runs recover, no safe load confirmed", "most runs recover"],
   risky: ["may not recover", "at risk"],
-  fragile: ["works until a fault, then stays down", "stays down after a fault", "stays down"],
-  nearCapacity: ["stays down, may be over capacity", "may be over capacity"],
+  fragile: ["metastable: no recovery after a fault", "no recovery after a fault", "no recovery"],
+  nearCapacity: ["no recovery, may be over capacity", "may be over capacity"],
   overCapacity: ["over capacity even without faults", "over capacity"],
 } as const satisfies Record<string, readonly string[]>;
 

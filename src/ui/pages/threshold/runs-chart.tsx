@@ -81,7 +81,7 @@ export function RunsChart({ plan, searchState, onOpen }: Props): ReactNode {
             ? `Showing ${drawn} of ${pluralize(searchState.runs.length, "run")}; the rest, at other loads, are in the list below.`
             : `Showing ${pluralize(drawn, "run")}.`}{" "}
           Under each load: how many of its runs recovered (■).
-          {hasInconclusive && " The others stayed down (×) or were inconclusive (○)."}
+          {hasInconclusive && " The others did not recover (×) or were inconclusive (○)."}
         </p>
       )}
     </div>
@@ -139,7 +139,7 @@ const MARKS = {
 } as const;
 
 function formatRunTitle({ at, seed, didHold }: ThresholdRun): string {
-  const end = didHold === undefined ? "inconclusive" : didHold ? "recovers" : "stays down";
+  const end = didHold === undefined ? "inconclusive" : didHold ? "recovers" : "does not recover";
   return `${formatTestedLoad(at)} per second, seed ${seed}: ${end}`;
 }
 

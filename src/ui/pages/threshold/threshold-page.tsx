@@ -6,6 +6,7 @@ import {
   RECOVERED_CONDITION,
   type LoadSearchPlan,
 } from "../../../experiments/index.ts";
+import { pluralize } from "../../../base/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { PageHead } from "../../shared/components/page-head.tsx";
 import { goTo } from "../../shared/navigation/url.ts";
@@ -164,9 +165,7 @@ function Progress({ search }: Pick<ThresholdResultsProps, "search">): ReactNode 
     );
   return (
     <p className="threshold-progress" role={phase === "failed" ? "alert" : undefined}>
-      {phase === "failed"
-        ? `The computation failed: ${error}.`
-        : `Canceled after ${formatInteger(runs)} runs.`}
+      {phase === "failed" ? `The computation failed: ${error}.` : `Canceled after ${pluralize(runs, "run")}.`}
       <button type="button" className="textual" onClick={resume}>
         Resume
       </button>
@@ -191,7 +190,7 @@ function RunList({ runs, onOpen }: Props): ReactNode {
             <tr>
               <th scope="col">requests/s</th>
               <th scope="col">recovered: seeds</th>
-              <th scope="col">stayed down: seeds</th>
+              <th scope="col">not recovered: seeds</th>
               <th scope="col">inconclusive: seeds</th>
             </tr>
           </thead>

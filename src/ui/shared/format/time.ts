@@ -37,3 +37,8 @@ export function axisDigits(stepUs: number): number {
   for (let digits = 0; digits < 6; digits++) if (stepUs >= 10 ** (6 - digits)) return digits;
   return 6;
 }
+
+/** Formats a rate per second, such as `2.5/s`. */
+export function formatRate(perSecond: number): string {
+  return `${formatMean(perSecond)}/s`;
+}

@@ -14,7 +14,7 @@ import {
 } from "./policy.ts";
 import { componentsOf, mapAt, type Component, type Data } from "./systems.ts";
 import { ValueField } from "./value-field.tsx";
-import { formatTime } from "../../../base/index.ts";
+import { formatTime, pluralize } from "../../../base/index.ts";
 
 /** Edits a caller's call policy as a library preset with optional overrides. */
 export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNode {
@@ -76,7 +76,9 @@ export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNo
         />
       ))}
       {retries !== undefined && (
-        <p className="xs second">A client whose calls all fail sends {retries} retries, then none.</p>
+        <p className="xs second">
+          A client whose calls all fail sends {pluralize(retries, "retry", "retries")}, then none.
+        </p>
       )}
       <EditError at="policy" />
     </fieldset>
@@ -116,7 +118,7 @@ function AttemptsBar({ policy }: { readonly policy: Data }): ReactNode {
           ? `No response: fails within ${formatTime(endUs)}`
           : maxAttempts === Infinity
             ? "No response: retries indefinitely"
-            : `No response: fails after ${maxAttempts} attempts`}
+            : `No response: fails after ${pluralize(maxAttempts, "attempt")}`}
       </figcaption>
     </figure>
   );

@@ -48,7 +48,7 @@ export const POLICY_FIELDS: readonly PolicyField[] = [
     choices: ["10", "100", "500"],
   },
   {
-    label: "breaker opens",
+    label: "breaker threshold",
     path: ["circuitBreaker", "failureRateThreshold"],
     defaultWithoutLayer: "never",
     defaultWithLayer: "50%",

@@ -114,8 +114,8 @@ function messages(bins: RunBins): Chart {
 function messagesInFlight(bins: RunBins): Chart {
   const values = bins.peakInFlight();
   return {
-    id: "on-their-way",
-    title: "Messages in flight or waiting",
+    id: "in-flight",
+    title: "Messages in flight or queued",
     series: values.some((value) => value > 0) ? [{ label: "peak", color: "--ink-2", values }] : [],
     formatValue: formatInteger,
     goTo: (bin) => goToTime((bin + 1) * bins.bins.widthUs),

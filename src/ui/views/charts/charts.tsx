@@ -23,7 +23,7 @@ export function Charts(): ReactNode {
   ) : (
     <RunCharts>
       <button type="button" className="small" onClick={() => setLoad(true)}>
-        Back to the load
+        Back to load charts
       </button>
     </RunCharts>
   );
@@ -119,7 +119,7 @@ function ChartTable({ charts, bins, shown }: Props): ReactNode {
     // A scrollable region must be keyboard focusable.
     // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex
     <section className="table-scroll" aria-label="Charts as a table" tabIndex={0}>
-      <table aria-label="Quantities over time">
+      <table aria-label="Metrics over time">
         <thead>
           <tr>
             <th className="number">from s</th>
@@ -152,7 +152,7 @@ const HEADER_PREFIXES: Readonly<Record<string, string>> = {
   latency: "latency of all completed:",
   completions: "completed",
   messages: "sent",
-  "on-their-way": "in flight or waiting:",
+  "on-their-way": "in flight or queued:",
   losses: "",
   terms: "highest",
 };

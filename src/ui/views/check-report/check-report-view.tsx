@@ -132,7 +132,7 @@ function WholeHistory({ report }: { readonly report: CheckReport }): ReactNode {
 const OUTCOMES = [
   ["ok", "ok: it took effect between the two ends of its bar"],
   ["fail", "failed: it did not take effect"],
-  ["info", "unknown: it may take effect at any time after its invocation"],
+  ["info", "unknown (:info): it may take effect at any time after its invocation"],
 ] as const;
 
 function HistoryLegend(): ReactNode {

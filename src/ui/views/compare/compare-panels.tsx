@@ -1,7 +1,6 @@
 import type { ReactNode } from "react";
 import { formatCoverage } from "../../../metrics/index.ts";
-import { differingRows, type CheckView, type RunReport } from "../../../session/index.ts";
-import { formatMetricWithUnit } from "../../shared/format/metric.ts";
+import { differingRows, formatMetric, type CheckView, type RunReport } from "../../../session/index.ts";
 import { commitPrediction, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
@@ -154,11 +153,11 @@ function numbersOf(report: RunReport | undefined): Map<string, string> {
     "in flight": inFlight,
   };
   return new Map([
-    ...report.metrics.map(([name, value, unit]) => {
+    ...report.metrics.map(([name, value]) => {
       const coverage = formatCoverage(report.coverage[name]);
       return [
         name,
-        `${formatMetricWithUnit(value, unit)}${coverage === "" ? "" : ` (${coverage})`}`,
+        `${value === null ? "none" : formatMetric(name, value)}${coverage === "" ? "" : ` (${coverage})`}`,
       ] as const;
     }),
     ...Object.entries(counts).map(([name, value]) => [name, String(value)] as const),

@@ -1,6 +1,6 @@
 import { useEffect, useMemo, type ReactNode } from "react";
+import { pluralize } from "../../../base/index.ts";
 import { commitPrediction, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
-import { formatInteger } from "../../shared/format/time.ts";
 import { dismiss, notify } from "../../shared/notice/notice-store.ts";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { callsMultipleSystems } from "../../run/data/groups.ts";
@@ -151,7 +151,8 @@ function Progress({ levels }: { readonly levels: RunLevels | undefined }): React
       return (
         <p className="map-progress">
           Checking {lowercaseTitle(all.find(({ name }) => name === checking)?.title ?? "…")}: {checkedCount}{" "}
-          of {all.length} models checked, {formatInteger(operations)} operations{partialNote}
+          of {all.length} models checked, {pluralize(operations, "operation")}
+          {partialNote}
           <button type="button" className="textual" onClick={cancelConsistencyCheck}>
             Cancel
           </button>

@@ -39,7 +39,7 @@ export function StrongestLine(): ReactNode {
   return (
     <p className="strongest">
       {levels === undefined || levels.phase === "checking"
-        ? "Which consistency models held: "
+        ? "Consistency models satisfied: "
         : isUnchecked
           ? "The map checks the clients’ history separately, and does not count toward this verdict: "
           : formatStrongest(levels)}
@@ -54,8 +54,9 @@ function formatStrongest({ family, results }: RunLevels): string {
   const levels = mapLevelsOf(family);
   const held = strongestHeld(family, results).map((name) => titleOf(levels, name));
   const hasUnknown = Object.values(results).some(({ verdict }) => verdict === "unknown");
-  if (held.length === 0) return hasUnknown ? "No model is known to have held: " : "None of the models held: ";
-  const models = held.length === 1 ? "Strongest model that held" : "Strongest models that held";
+  if (held.length === 0)
+    return hasUnknown ? "No model is known to be satisfied: " : "No model is satisfied: ";
+  const models = held.length === 1 ? "Strongest model satisfied" : "Strongest models satisfied";
   return `${models}${hasUnknown ? ", as far as is known" : ""}: ${joinWithAnd(held)}. `;
 }
 

@@ -52,8 +52,8 @@ export function nodeFaults(
             yaml: `isolate: ${name}`,
           },
           {
-            label: "For a while…",
-            fullLabel: `Pause, crash or isolate ${name} for a while…`,
+            label: "Temporary fault…",
+            fullLabel: `Pause, crash or isolate ${name} temporarily…`,
             form: outageForm(name, atUs),
           },
         ];
@@ -94,11 +94,11 @@ export function systemFaults(
     },
   ];
   const whole: FaultChoice[] = [
-    { label: "Crash all of it", fullLabel: `Crash all of ${name}`, yaml: `crash: ${name}` },
-    { label: "Restart all of it", fullLabel: `Restart all of ${name}`, yaml: `restart: ${name}` },
+    { label: "Crash all nodes", fullLabel: `Crash all of ${name}`, yaml: `crash: ${name}` },
+    { label: "Restart all nodes", fullLabel: `Restart all of ${name}`, yaml: `restart: ${name}` },
     {
-      label: "All of it, for a while…",
-      fullLabel: `Pause, crash or isolate all of ${name} for a while…`,
+      label: "Temporary fault on all nodes…",
+      fullLabel: `Pause, crash or isolate all of ${name} temporarily…`,
       form: outageForm(name, atUs),
     },
   ];
@@ -184,8 +184,8 @@ export function linkFaults(
     [
       ...both((a, b) => ({ label: `Cut ${a} to ${b}`, yaml: `cut: [${a}, ${b}]` })),
       {
-        label: "Cut for a while…",
-        fullLabel: `Cut ${from} – ${to} for a while…`,
+        label: "Cut temporarily…",
+        fullLabel: `Cut ${from} – ${to} temporarily…`,
         form: cutForm(from, to, atUs),
       },
     ],

@@ -56,13 +56,13 @@ export function outageForm(node: string, atUs: number): FaultForm {
     ],
   } as const;
   const fields = [kindField, { ...DURATION_FIELD, value: "500ms" }];
-  return createInjectionForm(`${node}, for a while`, atUs, fields, (values) =>
+  return createInjectionForm(`Temporary fault on ${node}`, atUs, fields, (values) =>
     entry([values["what"]!, node], ["for", values["for"]]),
   );
 }
 
 export function slowNodeForm(node: string, atUs: number): FaultForm {
-  const add = { name: "add", label: "each event takes longer by", value: "20ms" };
+  const add = { name: "add", label: "added CPU time per event", value: "20ms" };
   return createInjectionForm(
     `Slow CPU of ${node}`,
     atUs,
@@ -165,7 +165,7 @@ export function lossyLinkForm(from: string, to: string, atUs: number): FaultForm
     value: "packet-loss",
     choices: [
       ["packet-loss", "are lost"],
-      ["duplicate", "arrive twice"],
+      ["duplicate", "are duplicated"],
       ["reorder", "are reordered"],
     ],
   } as const;
@@ -199,7 +199,7 @@ export function messageYaml(kind: "drop-message" | "delay-message", message: Mes
 }
 
 export function delayForm(message: MessageNames, atUs: number): FaultForm {
-  const by = { name: "by", label: "later by", value: "50ms" };
+  const by = { name: "by", label: "delay", value: "50ms" };
   const title = `Delay this ${message.type}`;
   return createInjectionForm(title, atUs, [by], (values) =>
     messageYaml("delay-message", message, values["by"]),
@@ -251,7 +251,7 @@ const kinds: Readonly<Record<string, WorkloadOperations>> = {
     defaultOperation: "write",
     choices: [READ, ["write", "write"], ["cas", "compare and set"], ["delete", "delete"]],
     fields: [
-      argumentField("expected", "if it is", "1", ["cas"]),
+      argumentField("expected", "expected value", "1", ["cas"]),
       argumentField("value", "value", "100", ["write", "cas"]),
     ],
   },

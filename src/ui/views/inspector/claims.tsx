@@ -22,7 +22,7 @@ export function Claims({ claims }: Pick<RunReport, "claims">): ReactNode {
   return (
     <>
       <h3>
-        <span>The lesson says</span>
+        <span>Claims</span>
       </h3>
       <ul className="verdicts claims">
         {claims.map(({ description, verdict, found, expect, failed, isForOtherSettings }) => (

@@ -214,7 +214,7 @@ function EntryTrailNote({ event }: { readonly event: number }): ReactNode {
       {name} {state === "held" ? "appends" : "learns of the commit of"} entry {entry.index} of{" "}
       {termLabel ?? "term"} {entry.term} here.{" "}
       <button type="button" className="textual" onClick={() => void goToEntry(entry, other, seenAt)}>
-        {other === "committed" ? "To its commit" : "To its append"}
+        {other === "committed" ? "Go to commit" : "Go to append"}
       </button>
     </p>
   );
@@ -254,7 +254,7 @@ function EventChange({ event }: { readonly event: number }): ReactNode {
           ))}
         </dl>
       ))}
-      <MessageList title="Sent here" messages={effect.sent} endpoint="to" />
+      <MessageList title="Messages sent" messages={effect.sent} endpoint="to" />
     </>
   );
 }
@@ -319,11 +319,11 @@ function FlightPanel({ record }: { readonly record: number }): ReactNode {
       <p className="panel-actions">
         {cause !== NO_CAUSE && (
           <button type="button" className="textual" onClick={() => goToEvent(cause)}>
-            To where it is sent
+            Go to send
           </button>
         )}
         <button type="button" className="textual" onClick={() => goToEvent(record)}>
-          To where it {isLost ? "ends" : arrivalUs < endUs ? "is handled" : "arrives"}
+          Go to {isLost ? "drop" : arrivalUs < endUs ? "processing" : "delivery"}
         </button>
         <button
           type="button"

@@ -53,8 +53,8 @@ function Settings(): ReactNode {
 }
 
 const CONDITION_LABELS: Readonly<Record<LinkFrame["kind"], string>> = {
-  partition: "partitioned: nothing passes",
-  cut: "cut: nothing passes",
+  partition: "partitioned: drops all messages",
+  cut: "cut: drops all messages",
   "slow-link": "slow",
   "packet-loss": "loses messages",
   duplicate: "duplicates messages",
@@ -84,7 +84,7 @@ function Direction({ from, to }: Endpoints): ReactNode {
         </span>
         <span className={conditions.length > 0 ? "look-fault" : ""}>
           {conditions.length === 0
-            ? "open"
+            ? "healthy"
             : [...new Set(conditions)].map((kind) => CONDITION_LABELS[kind]).join("; ")}
         </span>
       </h3>
@@ -116,7 +116,7 @@ function Traffic({ from, to, inFlight }: Endpoints & { readonly inFlight: number
   if (queued > 0) facts.push({ label: "queued at the receiver", value: formatInteger(queued) });
   if (delays.length > 0)
     facts.push({
-      label: `delay of the last ${pluralize(delays.length, "arrival")}, of ${formatInteger(sent)} sent`,
+      label: `latency of the last ${pluralize(delays.length, "delivery", "deliveries")}, of ${formatInteger(sent)} sent`,
       value: formatDelays(delays),
       isLong: true,
     });

@@ -62,7 +62,7 @@ function Line({
       <span className={message.willDrop || message.blocked ? "look-fault" : "quiet"}>
         {message.willDrop
           ? "will be dropped"
-          : `${remainingUs > 0 ? `${formatTime(remainingUs)} to go` : "arrived"}${message.blocked ? ", link cut" : ""}`}
+          : `${remainingUs > 0 ? `arrives in ${formatTime(remainingUs)}` : "arrived"}${message.blocked ? ", link cut" : ""}`}
       </span>
     </button>
   );

@@ -72,8 +72,8 @@ function InFlightMessages({ node }: { readonly node: number }): ReactNode {
   );
   return (
     <>
-      <MessageList title="In flight to it" messages={inbound} endpoint="from" />
-      <MessageList title="In flight from it" messages={outbound} endpoint="to" />
+      <MessageList title="Inbound messages" messages={inbound} endpoint="from" />
+      <MessageList title="Outbound messages" messages={outbound} endpoint="to" />
     </>
   );
 }
@@ -93,7 +93,7 @@ function Links({ node }: { readonly node: number }): ReactNode {
   return (
     <>
       <h3>
-        <span>Its link to</span>
+        <span>Network links</span>
       </h3>
       <fieldset className="cluster-list" aria-label={`Links of ${name}`}>
         {others.map(({ name: other, id }) => (
@@ -222,7 +222,9 @@ function NodeClock({ node, frame }: { readonly node: number; readonly frame: Nod
           </li>
         ))}
       </ul>
-      {timers.length > MAX_TIMERS && <p className="quiet">and {timers.length - MAX_TIMERS} more timers</p>}
+      {timers.length > MAX_TIMERS && (
+        <p className="quiet">and {pluralize(timers.length - MAX_TIMERS, "more timer")}</p>
+      )}
       <LocalTime clock={frame.clock} />
     </>
   );
@@ -283,7 +285,7 @@ function LocalTime({ clock }: { readonly clock: NodeFrame["clock"] }): ReactNode
   return (
     <dl className="facts">
       <div className="long">
-        <dt>its clock</dt>
+        <dt>local clock</dt>
         <dd>
           {formatClock(localUs)} s
           {Math.abs(offsetUs) < 1

@@ -6,6 +6,7 @@ import { formatClientOperation, outcomeAt } from "../../../session/index.ts";
 import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
+import { OUTCOME_LABELS } from "../common/outcome-labels.ts";
 
 const Journey = onDemandWithoutSuspense(async () => (await import("../services/data/journey.tsx")).Journey);
 const Waterfall = onDemandWithoutSuspense(async () => (await import("../services/waterfall.tsx")).Waterfall);
@@ -25,7 +26,7 @@ export function OperationPanel({ index }: { readonly index: number }): ReactNode
   return (
     <>
       <h2>
-        {formatClientOperation(operation, outcome)} <small>{isDone ? outcome : "waits"}</small>
+        {formatClientOperation(operation, outcome)} <small>{OUTCOME_LABELS[outcome]}</small>
       </h2>
       <dl className="facts">
         <div className="long">
@@ -41,7 +42,7 @@ export function OperationPanel({ index }: { readonly index: number }): ReactNode
         </div>
         {isDone && (
           <div className="long">
-            <dt>{outcome}</dt>
+            <dt>{OUTCOME_LABELS[outcome]}</dt>
             <dd>
               {formatSeconds(operation.completeUs, 6)} s, after{" "}
               {formatTime(operation.completeUs - operation.invokeUs)}
@@ -50,7 +51,7 @@ export function OperationPanel({ index }: { readonly index: number }): ReactNode
         )}
         {isDone && operation.error !== undefined && (
           <div className="long">
-            <dt>because</dt>
+            <dt>error</dt>
             <dd>{operation.error}</dd>
           </div>
         )}
@@ -59,11 +60,11 @@ export function OperationPanel({ index }: { readonly index: number }): ReactNode
       {hasServices && operation.key !== "" && <Journey key={index} operation={operation} />}
       <p className="panel-actions">
         <button type="button" className="textual" onClick={() => goToEvent(operation.invokeEvent)}>
-          To its invocation
+          Go to invocation
         </button>
         {isDone && (
           <button type="button" className="textual" onClick={() => goToEvent(operation.completeEvent)}>
-            To its completion
+            Go to completion
           </button>
         )}
       </p>

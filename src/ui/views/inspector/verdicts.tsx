@@ -147,7 +147,7 @@ function SearchButton(): ReactNode {
   if (isEmbedded || isRestricted) return null;
   return (
     <button type="button" className="textual" onClick={openFuzzer}>
-      Search for what breaks it
+      Fuzz for failures
     </button>
   );
 }

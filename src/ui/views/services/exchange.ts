@@ -1,4 +1,4 @@
-import { formatInteger, formatMean } from "../../shared/format/time.ts";
+import { formatInteger, formatRate } from "../../shared/format/time.ts";
 import { RATE_WINDOW_US, type CallGroup, type RunLoad } from "../../../session/index.ts";
 
 /** Traffic between a client group and the system that it calls, per second. */
@@ -17,7 +17,6 @@ export interface Exchange {
   /** Successful responses that arrived after their request had ended. Only clients with a call policy count them. */
   readonly late: number;
   readonly inTime: number;
-  readonly hasTimeout: boolean;
   /** Operations that end without a successful response. */
   readonly errors: number;
 }
@@ -26,8 +25,8 @@ export interface Exchange {
 type Attempts = Pick<Exchange, "sent" | "retries">;
 
 /** Formats the rate of successful requests. */
-export function formatGoodput({ inTime, hasTimeout }: Exchange, isWide = true): string {
-  return `${formatMean(inTime)} succeeded${isWide && hasTimeout ? " in time" : ""}`;
+export function formatGoodput({ inTime }: Exchange): string {
+  return `goodput ${formatRate(inTime)}`;
 }
 
 /** Describes why a service rejects requests. */
@@ -37,10 +36,10 @@ export function rejectionCause({ rejected, overflowed }: Exchange): string {
 }
 
 /**
- * Rounds the clients' request rates for display so that they add up: new requests (`first`) + `retries` - `heldBack` =
+ * Rounds the clients' request rates for display so that they add up: new requests (`first`) + `retries` - `unsent` =
  * `sent`.
  *
- * `heldBack` is the difference that balances the sum:
+ * `unsent` is the difference that balances the sum:
  *
  * - It is positive if the clients queued or rejected new requests instead of sending them.
  * - It is negative if they sent extra requests, such as ones queued earlier or several for one operation.
@@ -49,11 +48,11 @@ export function roundAttempts({
   first,
   retries,
   sent,
-}: Exchange): Record<"retries" | "heldBack" | "sent", number> {
+}: Exchange): Record<"retries" | "unsent" | "sent", number> {
   const firstSent = Math.round(Math.abs(first + retries - sent) < 0.5 ? first : sent - retries);
   return {
     retries: Math.round(sent) - firstSent,
-    heldBack: Math.round(first) - firstSent,
+    unsent: Math.round(first) - firstSent,
     sent: Math.round(sent),
   };
 }
@@ -62,31 +61,29 @@ export function roundAttempts({
  * Formats a label for the rate of requests that are actually sent. Retries, client-side limits, and load balancers can
  * make it differ from the rate at which operations start. Returns undefined if none of these has an effect.
  *
- * Examples, all per second:
+ * Examples:
  *
- * - `120 sent`: first attempts and retries add up to 120.
- * - `120 sent, 30 held back`: the clients also queued or rejected 30 requests locally.
- * - `120 sent (30 other attempts)`: new operations and retries explain only 90. The other 30 may have been queued
+ * - `120/s sent`: first attempts and retries add up to 120.
+ * - `120/s sent, 30/s client-limited`: the clients also queued or rejected 30 requests locally.
+ * - `120/s sent (30/s other attempts)`: new operations and retries explain only 90. The other 30 may have been queued
  *   earlier.
- * - `90 forwarded`: a load balancer passed on 90, although the clients sent a different number.
+ * - `90/s forwarded`: a load balancer passed on 90, although the clients sent a different number.
  */
 export function formatSent(exchange: Exchange, isWide: boolean): string | undefined {
   const forwarded = exchange.forwarded?.sent ?? exchange.sent;
   // Show the load balancer's forwarding rate only if it differs from the clients' sending rate by more than 5% and more
   // than 1 per second. A smaller difference can be caused by requests that are still in flight to the load balancer.
   if (Math.abs(forwarded - exchange.sent) > Math.max(1, 0.05 * exchange.sent))
-    return `${formatMean(forwarded)} forwarded`;
-  const { retries, heldBack, sent } = roundAttempts(exchange);
-  if (retries <= 0 && heldBack <= 0) return undefined;
+    return `${formatRate(forwarded)} forwarded`;
+  const { retries, unsent, sent } = roundAttempts(exchange);
+  if (retries <= 0 && unsent <= 0) return undefined;
   const shown = formatInteger(sent);
-  if (heldBack === 0) return `${shown} sent`;
-  if (heldBack < 0) {
-    const noun = heldBack === -1 ? "other attempt" : "other attempts";
-    return `${shown} sent (${formatInteger(-heldBack)} ${isWide ? noun : "other"})`;
-  }
+  if (unsent === 0) return `${shown}/s sent`;
+  if (unsent < 0)
+    return `${shown}/s sent (${formatInteger(-unsent)}/s ${isWide ? "other attempts" : "other"})`;
   return isWide
-    ? `${shown} sent, ${formatInteger(heldBack)} held back`
-    : `${shown} of ${formatInteger(sent + heldBack)} sent`;
+    ? `${shown}/s sent, ${formatInteger(unsent)}/s client-limited`
+    : `${shown} of ${formatInteger(sent + unsent)}/s sent`;
 }
 
 /**
@@ -107,7 +104,6 @@ export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exch
     inTime: own.ok,
     errors: own.failed,
     late: own.late,
-    hasTimeout: load.hasTimeout(clients),
   };
   const callers = load.callersOf(target);
   const isService = load.group(target)?.kind === "service";

@@ -1,5 +1,5 @@
-import { pluralize, formatTime } from "../../../base/index.ts";
-import { formatInteger, formatMean } from "../../shared/format/time.ts";
+import { formatTime } from "../../../base/index.ts";
+import { formatInteger, formatMean, formatRate } from "../../shared/format/time.ts";
 import type { Fact } from "../../shared/components/facts.tsx";
 import { cacheFacts, queueFacts, streamFacts } from "./data/system-labels.ts";
 import { cacheLoad, queueLoad, streamLoad, type CallGroup, type RunLoad } from "../../../session/index.ts";
@@ -25,11 +25,11 @@ function waitFacts(load: RunLoad, { name, kind }: CallGroup, row: number): reado
   const gauge = (measure: string): number | undefined => load.series(name).at(measure, row);
   const [queued = 0, waiting] = [gauge("queued"), gauge("queue-length")];
   const counts = {
-    "waiting for CPU or resume": waiting === undefined ? queued : 0,
+    "waiting for CPU, or paused": waiting === undefined ? queued : 0,
     "waiting for CPU": waiting === undefined ? 0 : queued - waiting,
-    "waiting for a connection or resume": kind === "load-balancer" ? waiting : 0,
-    "running in excess of cores": gauge("run-queue-length"),
-    "calls waiting in bulkheads": gauge("bulkhead-queue-length"),
+    "waiting for a connection, or paused": kind === "load-balancer" ? waiting : 0,
+    "CPU run queue length": gauge("run-queue-length"),
+    "bulkhead queue length": gauge("bulkhead-queue-length"),
   };
   return Object.entries(counts).flatMap(([label, count = 0]) =>
     count > 0 ? [{ label, value: formatInteger(count), isLong: true }] : [],
@@ -46,28 +46,31 @@ function ownFacts(load: RunLoad, group: CallGroup, row: number): readonly Sample
   return facts(load, name, row);
 }
 
-const rate = (value: number): string => `${formatMean(value)}/s`;
-
 function clientFacts(load: RunLoad, name: string, row: number): readonly SampledFact[] {
   const { started, ok, failed, repeated } = load.clients(name, row);
   return [
-    { label: "requests", value: rate(started) },
-    { label: "retries", value: rate(repeated) },
-    { label: "goodput", value: rate(ok) },
-    { label: "errors", value: rate(failed) },
+    { label: "request rate", value: formatRate(started) },
+    { label: "retries", value: formatRate(repeated) },
+    { label: "goodput", value: formatRate(ok) },
+    { label: "errors", value: formatRate(failed) },
   ];
 }
 
 function balancerFacts(load: RunLoad, name: string, row: number): readonly SampledFact[] {
-  const counterRate = (measure: string): string => rate(load.rate(name, measure, row) ?? 0);
+  const counterRate = (measure: string): string => formatRate(load.rate(name, measure, row) ?? 0);
   const gauge = (measure: string): string => formatInteger(load.series(name).at(measure, row) ?? 0);
   return [
-    { label: "offered", value: counterRate("offered") },
+    { label: "offered load", value: counterRate("offered") },
     { label: "responses", value: counterRate("responses") },
     { label: "no response", value: counterRate("failed") },
-    { label: "retried", value: counterRate("retried") },
+    { label: "retries", value: counterRate("retried") },
     { label: "in flight", isGauge: true, value: gauge("in-flight") },
-    { label: "servers in use", isGauge: true, value: formatInteger(load.serversInUse(name, row)) },
+    {
+      label: "healthy backends",
+      isLong: true,
+      isGauge: true,
+      value: formatInteger(load.serversInUse(name, row)),
+    },
   ];
 }
 
@@ -88,7 +91,7 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Sample
   const littlesLaw =
     residenceUs === undefined || !isSteady
       ? ""
-      : ` = ${rate((inFlight / residenceUs) * 1e6)} × ${formatTime(residenceUs)}`;
+      : ` = ${formatRate((inFlight / residenceUs) * 1e6)} × ${formatTime(residenceUs)}`;
   // The queue holds up to `maxInFlight - slots` requests, shown as in "12 of 50". Omit that limit if `waiting` is above
   // it. That can happen because `waiting` includes requests that wait for the CPU or for a paused node, which
   // `maxInFlight` does not limit.
@@ -96,13 +99,13 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Sample
     maxInFlight > 0 && waiting <= maxInFlight - slots ? ` of ${formatInteger(maxInFlight - slots)}` : "";
   return [
     {
-      label: "busy now",
+      label: "active requests",
       isGauge: true,
-      value: `${formatInteger(busy)} of ${pluralize(slots, "slot")}`,
+      value: `${formatInteger(busy)} of ${formatInteger(slots)}`,
       isLong: true,
     },
     {
-      label: "waiting now",
+      label: "queue length",
       isGauge: true,
       value: `${formatInteger(waiting)}${capacitySuffix}`,
       isLong: true,
@@ -112,9 +115,13 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Sample
       value: `${formatMean(inFlight)}${littlesLaw}`,
       isLong: true,
     },
-    { label: "offered", value: rate(offered) },
-    { label: "estimated capacity", isGauge: true, value: capacity === undefined ? "–" : rate(capacity) },
-    { label: "retries", value: rate(repeated) },
-    { label: "rejected", value: rate(rejected) },
+    { label: "offered load", value: formatRate(offered) },
+    {
+      label: "estimated capacity",
+      isGauge: true,
+      value: capacity === undefined ? "–" : formatRate(capacity),
+    },
+    { label: "retries", value: formatRate(repeated) },
+    { label: "rejected", value: formatRate(rejected) },
   ];
 }

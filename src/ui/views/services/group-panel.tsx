@@ -133,7 +133,7 @@ function StoreFacts({
   return (
     <Facts
       facts={[
-        ...(status === "" ? [] : [{ label: "now", value: status }]),
+        ...(status === "" ? [] : [{ label: "status", value: status }]),
         { label: "up", value: up },
         ...measured,
       ]}
@@ -158,8 +158,8 @@ function Replicas({ load, group: { nodes, name }, row, timeUs }: GroupProps): Re
       <thead>
         <tr>
           <th scope="col">node</th>
-          <th scope="col">busy</th>
-          <th scope="col">waiting</th>
+          <th scope="col">active</th>
+          <th scope="col">queued</th>
         </tr>
       </thead>
       <tbody>
@@ -225,7 +225,7 @@ export function Partitions({ group: { nodes } }: { readonly group: CallGroup }):
   const partitions = useRun((state) => state.frame?.nodes[nodes[0]!]?.partitions) ?? [];
   const readers = partitions[0]?.readers ?? [];
   const tables = readers.map(({ name }, groupIndex) => (
-    <table key={name} className="replicas" aria-label={`Partitions, as ${name} reads them`}>
+    <table key={name} className="replicas" aria-label={`Partitions of consumer group ${name}`}>
       <thead>
         <tr>
           <th scope="col">{name}</th>

@@ -59,7 +59,7 @@ function formatHopOutcome(
   seenUs: number,
   isShort: boolean,
 ): string {
-  if (isLost) return "is lost";
+  if (isLost) return "lost";
   if (respondedUs > seenUs) return isShort ? "no response yet" : "no response";
   return isShort ? result : `${result}, ${formatTime(respondedUs - sentUs)}`;
 }

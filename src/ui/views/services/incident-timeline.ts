@@ -80,14 +80,11 @@ function overloadEvents(load: RunLoad, service: string, from: number, to: number
   const eventAt = (at: number | undefined, text: (row: number) => string): readonly IncidentEvent[] =>
     at === undefined ? [] : [{ kind: "load", timeUs: load.timeAt(at), text: text(at) }];
   return [
-    ...eventAt(saturation, (at) => {
-      const slots = gauge("concurrency", at);
-      return slots === 1 ? "the only slot is busy" : `all ${formatInteger(slots)} slots are busy`;
-    }),
-    ...eventAt(retries, () => "callers retry"),
+    ...eventAt(saturation, (at) => `concurrency limit of ${formatInteger(gauge("concurrency", at))} reached`),
+    ...eventAt(retries, () => "retries begin"),
     ...eventAt(
       rejections,
-      (at) => `${formatInteger(gauge("queue-length", at))} queued: a full queue rejects requests`,
+      (at) => `${formatInteger(gauge("queue-length", at))} queued: queue full, rejecting requests`,
     ),
   ];
 }

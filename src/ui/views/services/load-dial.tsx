@@ -8,7 +8,7 @@ import {
   type RunLoad,
 } from "../../../session/index.ts";
 import { edit } from "../../run/engine/run-controller.ts";
-import { formatInteger, formatMean, formatSeconds } from "../../shared/format/time.ts";
+import { formatInteger, formatMean, formatRate, formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
@@ -105,7 +105,7 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
           <>
             <i style={{ left: markAt }} />
             <span className="load-mark" style={{ left: `clamp(60px, ${markAt}, 100% - 60px)` }}>
-              {mark.service} full at ≈ {formatMean(mark.perSecond)}
+              {mark.service} capacity ≈ {formatRate(mark.perSecond)}
             </span>
           </>
         )}

@@ -8,8 +8,8 @@ export const useOpened = create<{ readonly name: string }>(() => ({ name: "" }))
 
 export const openGroup = (name: string): void => useOpened.setState({ name });
 
-/** Width of the "open" button and the space before it, in characters. */
-export const OPEN_BUTTON_CHARS = 5;
+/** Width of the "nodes" button and the space before it, in characters. */
+export const OPEN_BUTTON_CHARS = 6;
 
 interface Props {
   readonly group: CallGroup;
@@ -22,7 +22,7 @@ interface Props {
 /** Button that switches the topology view to a system's nodes. */
 export function OpenButton({ group: { name }, x, y, textSize, anchor }: Props): ReactNode {
   const { isMain } = useSide();
-  const width = textSize * 3;
+  const width = textSize * 3.6;
   return (
     <g
       className="call-open"
@@ -30,7 +30,7 @@ export function OpenButton({ group: { name }, x, y, textSize, anchor }: Props): 
       // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
       role="button"
       tabIndex={0}
-      aria-label={`open ${name}${isMain ? "" : ", in run B"}`}
+      aria-label={`Show nodes of ${name}${isMain ? "" : ", in run B"}`}
       onClick={() => openGroup(name)}
       onKeyDown={(event) => {
         if (event.key !== "Enter" && event.key !== " ") return;
@@ -47,7 +47,7 @@ export function OpenButton({ group: { name }, x, y, textSize, anchor }: Props): 
         rx="4"
       />
       <text x={x} y={y} className={`${anchor} t2`} style={{ fontSize: textSize }}>
-        open
+        nodes
       </text>
     </g>
   );

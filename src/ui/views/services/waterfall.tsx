@@ -71,9 +71,10 @@ function formatAttemptOutcome(
   isOver: boolean,
 ): string {
   if (isLost) return "is lost";
-  if (respondedUs === undefined) return isOver ? "never responds" : "is processing or queueing it";
+  if (respondedUs === undefined) return isOver ? "never responds" : "has not responded yet";
   const verb = result === "ok" ? "responds" : result === "fail" || result === "info" ? "fails" : result;
-  const late = respondedUs > abandonedUs ? `, ${formatTime(respondedUs - abandonedUs)} too late` : "";
+  const late =
+    respondedUs > abandonedUs ? `, ${formatTime(respondedUs - abandonedUs)} after it was abandoned` : "";
   return `${verb} after ${formatTime(respondedUs - sentUs)}${late}`;
 }
 

@@ -1,4 +1,4 @@
-import { countLeading } from "../../../base/index.ts";
+import { countLeading, pluralize } from "../../../base/index.ts";
 import { useEffect, useMemo, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
 import type { RunInfo, RunData } from "../../../session/index.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
@@ -38,7 +38,7 @@ export function EventsTable(): ReactNode {
           onChange={(event) => setSearch(event.currentTarget.value)}
         />
         <output className="quiet">
-          {formatInteger(found.count)} events played{found.isComplete ? "" : ", searching…"}
+          {pluralize(found.count, "event")} played{found.isComplete ? "" : ", searching…"}
         </output>
       </div>
       {info !== undefined && data !== undefined && (

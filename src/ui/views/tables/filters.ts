@@ -59,7 +59,7 @@ const OUTCOMES: ReadonlyMap<string, ReturnType<typeof outcomeAt>> = new Map([
   ["fail", "fail"],
   ["info", "info"],
   ["unknown", "info"],
-  ["waits", "open"],
+  ["pending", "open"],
 ]);
 
 export interface OperationFilter {

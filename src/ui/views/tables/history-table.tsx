@@ -21,6 +21,7 @@ import { useIsHidden } from "../../run/state/view-store.ts";
 import { operationFilter } from "./filters.ts";
 import { useMatches, type MatchResults } from "./use-matches.ts";
 import { revealRow, useVirtualRows } from "./use-virtual-rows.ts";
+import { OUTCOME_LABELS } from "../common/outcome-labels.ts";
 import "./tables.css";
 
 const ROW_HEIGHT = 28;
@@ -114,10 +115,10 @@ function Rows({ list, found, isFiltered }: RowsProps): ReactNode {
         <thead>
           <tr>
             <th>client</th>
-            <th className="number">s</th>
+            <th className="number">time (s)</th>
             <th>operation</th>
             <th>outcome</th>
-            <th className="number wide">took</th>
+            <th className="number wide">latency</th>
           </tr>
         </thead>
         <tbody>
@@ -177,10 +178,10 @@ function HistoryRow({ operation, row, event, isSelected, isWitness }: RowProps):
       <td className={`outcome-${outcome}`}>
         <span className="outcome-sign">{OUTCOME_ICONS[outcome]}</span>{" "}
         {outcome === "open" ? (
-          "waits"
+          OUTCOME_LABELS.open
         ) : (
-          <button type="button" className="row-button" title="To its completion" onClick={goToCompletion}>
-            {outcome}
+          <button type="button" className="row-button" title="Go to completion" onClick={goToCompletion}>
+            {OUTCOME_LABELS[outcome]}
             {operation.error !== undefined && <span className="quiet"> {operation.error}</span>}
           </button>
         )}

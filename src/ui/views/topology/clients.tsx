@@ -275,9 +275,9 @@ function formatResult(operation: Operation, event: number, timeMs: number, isSho
   const outcome = outcomeAt(operation, event);
   if (outcome === "open") {
     const waitedMs = timeMs - Math.floor(operation.invokeUs / 1_000);
-    return waitedMs > 0 ? `waits ${formatNonbreakingTime(waitedMs * 1_000)}` : "waits";
+    return waitedMs > 0 ? `pending ${formatNonbreakingTime(waitedMs * 1_000)}` : "pending";
   }
   if (outcome === "ok") return `ok, ${formatNonbreakingTime(operation.completeUs - operation.invokeUs)}`;
-  if (outcome === "info") return isShort ? "unknown" : "no result: unknown";
+  if (outcome === "info") return isShort ? "unknown" : "outcome unknown";
   return operation.error === undefined ? "fail" : `fail: ${operation.error}`;
 }

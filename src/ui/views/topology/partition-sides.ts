@@ -115,7 +115,7 @@ const MAX_NAMED_BRIDGES = 2;
 
 export function formatSideCaption({ own, ownUp, bridges, total, needsMajority }: SideCount): SideCaption {
   const reached = ownUp + bridges.length;
-  const named = bridges.length > MAX_NAMED_BRIDGES ? `${bridges.length} in between` : bridges.join(" ");
+  const named = bridges.length > MAX_NAMED_BRIDGES ? `${bridges.length} bridge nodes` : bridges.join(" ");
   return {
     count: `${reached} of ${total}${ownUp < own ? " up" : ""}${named === "" ? "" : ` with ${named}`}`,
     verdict: !needsMajority ? "" : reached * 2 > total ? "a majority" : NO_MAJORITY,

@@ -36,7 +36,7 @@ export function QueuedMessages({ frames, layout, points, textSize }: Props): Rea
         y={point.y + offset}
         style={{ fontSize: textSize - 1 }}
       >
-        {formatInteger(count)} waiting
+        {formatInteger(count)} queued
       </text>
     );
   });

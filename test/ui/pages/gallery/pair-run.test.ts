@@ -15,8 +15,8 @@ const source = (name: string): { file: string; text: string } => {
  * so it has no entry.
  */
 const outcomes: Readonly<Record<string, { a: string; b: string }>> = {
-  CAP: { a: "write x 2 gets no response", b: "write x 2 succeeds" },
-  Fencing: { a: "write x 3 succeeds", b: "write x 3 gets no response" },
+  CAP: { a: "write x 2 has an unknown outcome", b: "write x 2 succeeds" },
+  Fencing: { a: "write x 3 succeeds", b: "write x 3 has an unknown outcome" },
   "Last write wins, or a merge": { a: "read cart = milk", b: "read cart = bread, milk" },
   "Leases and clock drift": { a: "read x = 1", b: "read x fails" },
   PreVote: { a: "read x = 25", b: "read x = 17" },

@@ -124,9 +124,9 @@ describe("few runs, or runs without a value", () => {
   });
 });
 
-it("titles the average of a metric that is itself a mean", () => {
+it("titles the mean of a metric that is itself a mean", () => {
   const title = measureTitle({ kind: "metric", name: "latency mean" }, { "latency mean": "ms" });
-  expect(title).toBe("latency mean: average of runs, ms");
+  expect(title).toBe("latency mean: mean of runs, ms");
 });
 
 it("uses a log scale only for a wide range of positive numbers", () => {

@@ -7,7 +7,6 @@ import {
   formatSpeed,
   speedToSlider,
 } from "../../../../src/ui/shared/format/speed.ts";
-import { formatMetricWithUnit } from "../../../../src/ui/shared/format/metric.ts";
 import {
   axisDigits,
   formatClock,
@@ -54,15 +53,6 @@ test("formats speeds below 1 as fractions", () => {
 test("maps speeds to a bounded logarithmic slider with round values", () => {
   expect([MIN_SPEED, 1, MAX_SPEED].map(speedToSlider)).toEqual([-3, 0, 3]);
   expect([-3, -1.7, 0, 0.69, 3].map(sliderToSpeed)).toEqual([0.001, 1 / 50, 1, 5, 1000]);
-});
-
-test("formats a metric with its unit", () => {
-  expect([formatMetricWithUnit(4, "ms"), formatMetricWithUnit(19.98765432, "per s")]).toEqual([
-    "4 ms",
-    "19.9877 per s",
-  ]);
-  expect([formatMetricWithUnit(3, ""), formatMetricWithUnit(null, "ms")]).toEqual(["3", "none"]);
-  expect(formatMetricWithUnit(1_500, "ms")).toBe("1.5 s");
 });
 
 test("formats a timestamp without trailing zeros", () => {

@@ -53,7 +53,7 @@ test("shows 3 s means at the playhead and counts the attempts of completed reque
     (_, name, row) => (perSample[name] ?? 0) * (row + 1) + (name === "offered" && row === 99 ? 60 : 0),
     false,
   );
-  expect(chart.rows()[0]!.format(99)[0]).toBe("900");
-  expect(chart.valuesAt(99).get("offered")![0]).toBe("320");
-  expect(chart.valuesAt(99).get("attempts")![0]).toBe("3.0 if completed");
+  expect(chart.rows()[0]!.format(99)[0]).toBe("900/s");
+  expect(chart.valuesAt(99).get("offered")![0]).toBe("320/s");
+  expect(chart.valuesAt(99).get("attempts")![0]).toBe("3.0 per request");
 });

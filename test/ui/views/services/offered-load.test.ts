@@ -83,9 +83,9 @@ test.each([PAUSE, "{ at: 4s, crash: s1, for: 4s }", "{ at: 4s, partition: [[s1],
     const { load, data } = outage;
     // From 4 s to 7 s, there are 300 first attempts, 200 second attempts and 100 third attempts.
     const values = valuesAt(outage, 7e6);
-    expect(values.get("offered")).toEqual(["200", "100 of them new"]);
-    expect(values.get("attempts")![1]).toBe("2.0 sent per new");
-    const retry = incidentTimeline(load, data, "s", 9e6).find(({ text }) => text === "callers retry");
+    expect(values.get("offered")).toEqual(["200/s", "retries 100/s"]);
+    expect(values.get("attempts")![1]).toBe("2.0× amplification");
+    const retry = incidentTimeline(load, data, "s", 9e6).find(({ text }) => text === "retries begin");
     // The first retry follows the fault by one timeout, and appears in the next sample.
     expect([5e6, 5.1e6]).toContain(retry?.timeUs);
   },
@@ -95,7 +95,7 @@ test("shows the requests that wait for a paused node, and no spike when it resum
   const { load, data, session } = await run(PAUSE);
   expect(load.service("s", load.rowAt(8.1e6), 100_000).offered).toBeLessThanOrEqual(300);
   const { nodes } = await session.frame({ event: data.columns.lastAt(7.002e6) });
-  const waiting = nodes[0]!.rows.find(([label]) => label === "waiting")![1];
+  const waiting = nodes[0]!.rows.find(([label]) => label === "queued")![1];
   // Each of the three streams of attempts may have one extra request at the boundary.
   expect(Math.abs(Number.parseInt(waiting) - 600)).toBeLessThanOrEqual(3);
 });
@@ -139,7 +139,7 @@ test("counts requests waiting at a paused node as in flight, and their wait as t
     return Number.parseFloat(nodes[0]!.rows.find(([label]) => label === name)![1]);
   };
   expect(await valueAt(7.002e6, "in flight")).toBe(
-    (await valueAt(7.002e6, "waiting")) + (await valueAt(7.002e6, "slots in use")),
+    (await valueAt(7.002e6, "queued")) + (await valueAt(7.002e6, "active")),
   );
   // Of about 1,700 requests, the slowest 17 arrived in the first 170 ms of the 4 s pause. Histogram buckets add an error.
   expect(Math.abs((await valueAt(9.9e6, "p99 time in system")) - 3_830)).toBeLessThan(100);
@@ -246,7 +246,7 @@ test("keeps released requests in the queue at the event that ends a pause", asyn
 });
 
 test.each([
-  ["retry: { maxAttempts: 3, initialBackoff: 0s }", "200 sent"],
+  ["retry: { maxAttempts: 3, initialBackoff: 0s }", "200/s sent"],
   // Requests time out from 5 s on, and their retries are not due before 15 s.
   ["retry: { maxAttempts: 3, initialBackoff: 10s, jitter: 100%..100% }", undefined],
 ])("accounts for every new request and retry with %s", async (retry, expected) => {
@@ -279,28 +279,29 @@ test("shows the requests that an open circuit breaker rejects", async () => {
   const policy =
     "policy: { timeout: 100ms, circuitBreaker: { failureRateThreshold: 50%, window: 1s, openDuration: 1min } }";
   const outage = await run(PAUSE, undefined, steady("p", `rate: 100/s, ${policy}`));
-  expect(formatSent(exchangeAt(outage, 9e6), true)).toBe("0 sent, 100 held back");
+  expect(formatSent(exchangeAt(outage, 9e6), true)).toBe("0/s sent, 100/s client-limited");
 });
 
-test("uses the singular for one other attempt", () => {
+test("shows attempts that are neither new requests nor retries", () => {
   const rest = {
     rejected: 0,
     overflowed: 0,
     forwarded: undefined,
     late: 0,
     inTime: 0,
-    hasTimeout: true,
     errors: 0,
   };
-  expect(formatSent({ first: 10, retries: 5, sent: 16, ...rest }, true)).toBe("16 sent (1 other attempt)");
+  expect(formatSent({ first: 10, retries: 5, sent: 16, ...rest }, true)).toBe(
+    "16/s sent (1/s other attempts)",
+  );
 });
 
 test.each([
-  ["serviceTime: 0", ["waiting now", "waiting for CPU"]],
+  ["serviceTime: 0", ["queue length", "waiting for CPU"]],
   ["program: queue, consumer: db", ["waiting for CPU"]],
   ["program: load-balancer, calls: db", ["waiting for CPU"]],
-  ["program: cache, calls: db", ["waiting for CPU or resume"]],
-  ["program: single-node, nodes: 1", ["waiting for CPU or resume"]],
+  ["program: cache, calls: db", ["waiting for CPU, or paused"]],
+  ["program: single-node, nodes: 1", ["waiting for CPU, or paused"]],
 ])("shows the requests that wait for the CPU of a node with %s", async (settings, labels) => {
   const script = Array.from({ length: 5 }, (_, index) => `{ at: 1s, client: p${index + 1}, write: [x, 1] }`);
   const { load } = await run(
@@ -323,9 +324,12 @@ test("reports the status at the playhead, and no counts from a sample with anoth
   const { load } = crashing;
   const stateAt = (playheadUs: number): unknown[] => {
     const timeUs = load.lastChangeUs(playheadUs);
-    return [describeStopped(load, load.groups[0]!.nodes, timeUs), factsAt(crashing, timeUs)["busy now"]];
+    return [
+      describeStopped(load, load.groups[0]!.nodes, timeUs),
+      factsAt(crashing, timeUs)["active requests"],
+    ];
   };
-  expect(stateAt(3_405_000)).toEqual([["down"], "0 of 0 slots"]);
+  expect(stateAt(3_405_000)).toEqual([["down"], "0 of 0"]);
   expect(stateAt(3_430_000)).toEqual([[], "–"]);
   expect(stateAt(7_040_000)).toEqual([[], expect.stringMatching(/ of 4 slots$/)]);
   expect(stateAt(7_060_000)).toEqual([["down"], "–"]);
@@ -452,7 +456,7 @@ test("charts a final partial bin at its own rate", async () => {
   chart.extend(info.untilUs);
   // 75 bins of 200 ms, and one that ends with the last sample, at 15.1 s.
   expect(chart.length).toBe(76);
-  expect(chart.rows()[0]!.format(75)[0]).toBe("20");
+  expect(chart.rows()[0]!.format(75)[0]).toBe("20/s");
 });
 
 test("shows the capacity of shared cores once the slots are saturated", async () => {
@@ -508,7 +512,7 @@ test("does not attribute another service's calls to the clients", async () => {
     `${steady("p", "rate: 20/s")}, q: { calls: a, count: 1, rate: 50/s, arrivals: constant, policy: {} }`,
   );
   expect(exchangeAt(shared, 9e6)).toMatchObject({ retries: 0, sent: 20, late: 0 });
-  expect(valuesAt(shared, 9e6).get("answered")).toEqual(["170", ""]);
+  expect(valuesAt(shared, 9e6).get("served")).toEqual(["170/s", ""]);
   expect(limitAt(shared.load, 9e6)).toBeUndefined();
 });
 
@@ -529,7 +533,7 @@ test("does not count responses that are still in the network as late", async () 
 
 test("shows rates below one per second", async () => {
   const slow = await run("", "s: { serviceTime: 1500ms }", steady("p", "rate: 20/min, policy: {}"));
-  expect(factsAt(slow, 8e6)).toMatchObject({ offered: "0.33/s", "estimated capacity": "0.67/s" });
+  expect(factsAt(slow, 8e6)).toMatchObject({ "offered load": "0.33/s", "estimated capacity": "0.67/s" });
 });
 
 test("counts each server once behind a replicated load balancer", async () => {
@@ -537,7 +541,7 @@ test("counts each server once behind a replicated load balancer", async () => {
     "",
     "s: { program: load-balancer, replicas: 2, calls: w }, w: { replicas: 3, serviceTime: 1ms }",
   );
-  expect(factsAt(balanced, 9e6)).toMatchObject({ "servers in use": "3" });
+  expect(factsAt(balanced, 9e6)).toMatchObject({ "healthy backends": "3" });
 });
 
 test("shows that a circuit breaker is no longer open after its open duration", async () => {
@@ -555,30 +559,15 @@ test("shows that a circuit breaker is no longer open after its open duration", a
   expect(await stateAt(9e6)).toMatch(/^half-open/);
 });
 
-test.each([
-  ["policy: {}", "100 succeeded", "100 succeeded"],
-  ["policy: { timeout: 1s }", "100 succeeded in time", "100 in time"],
-  ["policy: { deadline: 1s }", "100 succeeded in time", "100 in time"],
-  ["", "100 succeeded in time", "100 in time"],
-])("labels responses as in time only if the clients have a timeout (%s)", async (policy, stage, chart) => {
-  const healthy = await run("", undefined, `p: { calls: s, rate: 100/s, arrivals: constant, ${policy} }`);
-  const { load } = healthy;
-  expect(formatGoodput(exchangeOf(load, load.groups.at(-1)!, load.rowAt(9e6)))).toBe(stage);
-  expect(valuesAt(healthy, 9e6).get("answered")![0]).toBe(chart);
-});
-
-test.each([
-  ["{}", false],
-  ["{ timeout: 2s }", true],
-])("considers the timeout of a changed policy (%s)", async (policy, hasTimeout) => {
-  const { load } = await run(
-    `{ at: 1s, reconfigure: p, to: { policy: ${policy} } }`,
-    undefined,
-    undefined,
-    "2s",
-  );
-  expect(load.hasTimeout(load.groups.at(-1)!)).toBe(hasTimeout);
-});
+test.each(["policy: {}", "policy: { timeout: 1s }", "policy: { deadline: 1s }", ""])(
+  "labels the rate of successes as goodput (%s)",
+  async (policy) => {
+    const healthy = await run("", undefined, `p: { calls: s, rate: 100/s, arrivals: constant, ${policy} }`);
+    const { load } = healthy;
+    expect(formatGoodput(exchangeOf(load, load.groups.at(-1)!, load.rowAt(9e6)))).toBe("goodput 100/s");
+    expect(valuesAt(healthy, 9e6).get("served")![0]).toBe("goodput 100/s");
+  },
+);
 
 test("takes the baseline latency from before the first of two outages", async () => {
   const { load, data } = await run(
@@ -621,7 +610,7 @@ test.each(["concurrency: 4, serviceTime: 1ms", "program: single-node, nodes: 1"]
     expect(forwardedAt(down, 3.9e6)).toBeCloseTo(100, -1);
     expect(formatSent(exchangeAt(down, 3.9e6), true)).toBeUndefined();
     expect(exchangeAt(down, 9e6).sent).toBeCloseTo(100);
-    expect(formatSent(exchangeAt(down, 9e6), true)).toBe("0 forwarded");
+    expect(formatSent(exchangeAt(down, 9e6), true)).toBe("0/s forwarded");
     expect(forwardedAt(await behind("rateLimit: { rate: 40/s }", ""), 9e6)).toBeCloseTo(40, -1);
     expect(forwardedAt(await behind("", "{ at: 4s, crash: s, for: 6s }"), 9e6)).toBe(0);
   },
@@ -687,15 +676,15 @@ const BURST =
 const BURST_PAUSE = "{ at: 1s, pause: s, for: 50ms }";
 
 test.each([
-  ["concurrency: 1, serviceTime: 1ms, calls: w", "waiting"],
-  ["program: queue, consumer: w", "waiting"],
-  ["program: stream, consumerGroups: { g: { consumer: w } }", "behind"],
-])("charts the peak of a burst that ends between two samples: %s", async (options, row) => {
+  ["concurrency: 1, serviceTime: 1ms, calls: w", "queued", "0 queued"],
+  ["program: queue, consumer: w", "queued", "0 queued"],
+  ["program: stream, consumerGroups: { g: { consumer: w } }", "consumer-lag", "lag 0"],
+])("charts the peak of a burst that ends between two samples: %s", async (options, row, current) => {
   // The node is paused while all ten arrive, and has finished them by the next sample.
   const burst = await run(BURST_PAUSE, `s: { ${options} }, w: { serviceTime: 1ms }`, BURST);
   expect(burst.load.series("s").at("queued", burst.load.rowAt(1.1e6))).toBe(0);
   expect(drawn(burst, row)).toEqual(Array.from({ length: 100 }, (_, bin) => (bin === 10 ? 10 : 0)));
-  expect(valuesAt(burst, 2e6).get(row)).toEqual([`0 ${row}`, expect.stringMatching(/^peak 10\b/)]);
+  expect(valuesAt(burst, 2e6).get(row)).toEqual([current, "peak 10"]);
   expect(valuesAt(burst, 5e6).get(row)![1]).toMatch(/^peak 0\b/);
 });
 
@@ -711,7 +700,7 @@ test("labels the peak of a replicated service as that of one replica", async () 
   const services =
     "b: { program: load-balancer, calls: s, algorithm: round-robin }, s: { replicas: 2, serviceTime: 1ms }";
   const burst = await run("{ at: 1s, pause: [s1, s2], for: 50ms }", services, clients);
-  expect(valuesAt(burst, 2e6).get("waiting")).toEqual(["0 waiting", "replica peak 5"]);
+  expect(valuesAt(burst, 2e6).get("queued")).toEqual(["0 queued", "replica peak 5"]);
 });
 
 test("fires an alert late in a run between two samples, at the same time as the metric", async () => {

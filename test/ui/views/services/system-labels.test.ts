@@ -39,7 +39,7 @@ const wordsOf = (load: RunLoad): string =>
 
 test("shows a cache's hit ratio, including stale hits", () => {
   const load = loadWith("cache", { hits: 80, stale: 10, misses: 10 }, { entries: 5, limit: 10 });
-  expect(wordsOf(load)).toBe("90% hit ratio, 10 misses/s, 10 stale");
+  expect(wordsOf(load)).toBe("90% hit ratio, 10 misses/s, 10 stale hits/s");
   const [ratio] = createLoadChart(load, load.groups[0]!, 10_000_000, false).rows();
   expect(ratio!.format(0)[0]).toBe("–");
 });
@@ -65,7 +65,7 @@ test("shows a queue's length, oldest message age and dead letters", () => {
     limit: 50,
   };
   const load = loadWith("queue", { offered: 20, redelivered: 4 }, levels);
-  expect(wordsOf(load)).toBe("12 queued, oldest: 2.5 s, 3 with consumers, 1 dead letter, 4 redelivered");
+  expect(wordsOf(load)).toBe("12 queued, oldest: 2.5 s, 3 in flight, 1 dead-lettered, 4/s redelivered");
   const now = queueLoad(load, load.groups[0]!, ROWS - 1);
   expect(queueFullScale(now, 12)).toEqual({ full: 50, isBound: true });
   // A maximum length of one million is not a useful scale for twelve messages.
@@ -75,16 +75,16 @@ test("shows a queue's length, oldest message age and dead letters", () => {
 
 test("shows the lag of a stream's slowest consumer group and charts each bin once", () => {
   const load = loadWith("stream", { offered: 100, rebalances: 1 }, { "consumer-lag": 700, age: 7_000_000 });
-  expect(wordsOf(load)).toBe("700 behind, oldest: 7 s");
+  expect(wordsOf(load)).toBe("consumer lag 700, oldest: 7 s");
   const chart = createLoadChart(load, load.groups[0]!, 10_000_000, false);
   chart.extend(5_000_000);
   chart.extend(10_000_000);
   expect(chart.length).toBe(chart.bins.count);
   expect(chart.rows().map(({ title, format }) => [title, format(chart.length - 1)[0]])).toEqual([
-    ["arrivals", "100"],
-    ["behind", "700 behind"],
-    ["age", "age 7 s"],
-    ["redelivered", "0"],
+    ["arrivals", "100/s"],
+    ["consumer lag", "lag 700"],
+    ["message age", "oldest 7 s"],
+    ["redelivered", "0/s"],
     ["rebalances", "10"],
   ]);
 });

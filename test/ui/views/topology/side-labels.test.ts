@@ -17,7 +17,7 @@ test("includes the reachable bridges in a side's count", () => {
   expect(formatSideCaption(side(2, [], 5))).toEqual({ count: "2 of 5", verdict: "no majority" });
   expect(formatSideCaption(side(2, ["n6"], 6))).toEqual({ count: "3 of 6 with n6", verdict: "no majority" });
   expect(formatSideCaption(side(3, ["n6"], 6))).toEqual({ count: "4 of 6 with n6", verdict: "a majority" });
-  expect(formatSideCaption(side(2, ["n6", "n7", "n8"], 8)).count).toBe("5 of 8 with 3 in between");
+  expect(formatSideCaption(side(2, ["n6", "n7", "n8"], 8)).count).toBe("5 of 8 with 3 bridge nodes");
 });
 
 test("does not count a down node toward a majority", () => {

@@ -30,6 +30,7 @@ import {
 import { fullFaultLabel, type FaultChoice } from "../../../views/inject/fault-entries.ts";
 import { centerFaultMenu, type FaultTarget } from "../../../views/inject/fault-menu-store.ts";
 import { groupsOf, isSystem } from "../../../run/data/groups.ts";
+import { OUTCOME_LABELS } from "../../../views/common/outcome-labels.ts";
 
 /**
  * Limits on how many events of each kind the command palette lists, so that its search can run on every keystroke. The
@@ -125,7 +126,7 @@ function operationItems(all: readonly Operation[], seenEvent: number): PaletteIt
     .reverse()
     .map((operation) => {
       const outcome = outcomeAt(operation, seenEvent);
-      const detail = `${outcome === "open" ? "waits" : outcome}, ${formatSeconds(operation.invokeUs)}`;
+      const detail = `${OUTCOME_LABELS[outcome]}, ${formatSeconds(operation.invokeUs)}`;
       const { index, invokeEvent } = operation;
       return createItem(
         "operation",

@@ -195,10 +195,10 @@ function Effects({ factors, result, metric, units }: EffectsProps): ReactNode {
             {hasSobolIndices && (
               <>
                 <th scope="col" className="number wide-only">
-                  explains alone
+                  first-order index
                 </th>
                 <th scope="col" className="number wide-only">
-                  with others
+                  total-order index
                 </th>
               </>
             )}

@@ -214,5 +214,5 @@ function clientLabel(scene: Scene, node: number, event: number): [string, string
   const last = list[Operations.countUntil(list, event) - 1];
   const isWaiting = last !== undefined && outcomeAt(last, event) === "open";
   const isShort = scene.isPhone || scene.textSize > 14;
-  return [isWaiting ? (isShort ? "waits" : "awaits a response") : "", scene.palette.ink3, false];
+  return [isWaiting ? (isShort ? "pending" : "request pending") : "", scene.palette.ink3, false];
 }

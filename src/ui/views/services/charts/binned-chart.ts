@@ -18,7 +18,7 @@ import {
 import { formatWholePercent, queueFullScale } from "../data/system-labels.ts";
 import { binSpan, loadBins } from "../data/load-bins.ts";
 import { gaugeRow, loadRowsOf, type LoadRow, type Peaks } from "./load-rows.ts";
-import { formatInteger, formatMean } from "../../../shared/format/time.ts";
+import { formatInteger, formatRate } from "../../../shared/format/time.ts";
 
 export type RowValues = ReadonlyMap<string, ReturnType<LoadRow["format"]>>;
 
@@ -55,13 +55,12 @@ export function createLoadChart(load: RunLoad, group: CallGroup, untilUs: number
       streamRowsOf,
     );
   const clients = clientsOf(load, group.name);
-  const hasTimeout = clients.every((one) => load.hasTimeout(one));
   return createBinnedChart(
     load,
     group,
     untilUs,
     (row, us) => servicePoint(load, group.name, row, us),
-    (points, peaks) => loadRowsOf(points, peaks, { hasClients: clients.length > 0, hasTimeout, isCounted }),
+    (points, peaks) => loadRowsOf(points, peaks, { hasClients: clients.length > 0, isCounted }),
   );
 }
 
@@ -120,7 +119,7 @@ function createBinnedChart<T>(
 /** Returns the chart rows for a stream. */
 function streamRowsOf(all: readonly StreamLoad[], peaks: Peaks): readonly LoadRow[] {
   const valuesOf = (field: keyof StreamLoad): readonly number[] => all.map((now) => now[field]);
-  const text = (field: keyof StreamLoad, bin: number): string => formatMean(all[bin]?.[field] ?? 0);
+  const text = (field: keyof StreamLoad, bin: number): string => formatRate(all[bin]?.[field] ?? 0);
   return [
     {
       id: "arrived",
@@ -130,10 +129,10 @@ function streamRowsOf(all: readonly StreamLoad[], peaks: Peaks): readonly LoadRo
         { variant: "flow", values: valuesOf("arrived") },
         { variant: "outline", values: valuesOf("processed") },
       ],
-      format: (bin) => [text("arrived", bin), `${text("processed", bin)} processed`],
+      format: (bin) => [text("arrived", bin), `processed ${text("processed", bin)}`],
     },
-    gaugeRow("behind", "consumer-lag", valuesOf("lag"), peaks),
-    gaugeRow("age", "age", valuesOf("ageUs"), peaks),
+    gaugeRow("consumer-lag", valuesOf("lag"), peaks),
+    gaugeRow("age", valuesOf("ageUs"), peaks),
     {
       id: "retries",
       title: "redelivered",
@@ -144,9 +143,9 @@ function streamRowsOf(all: readonly StreamLoad[], peaks: Peaks): readonly LoadRo
     {
       id: "rebalances",
       title: "rebalances",
-      detail: "so far",
+      detail: "total",
       shapes: [{ variant: "line", values: valuesOf("rebalances") }],
-      format: (bin) => [text("rebalances", bin), ""],
+      format: (bin) => [formatInteger(all[bin]?.rebalances ?? 0), ""],
     },
   ];
 }
@@ -155,13 +154,13 @@ function streamRowsOf(all: readonly StreamLoad[], peaks: Peaks): readonly LoadRo
 function cacheRowsOf(all: readonly CacheLoad[], peaks: Peaks): readonly LoadRow[] {
   const reads = all.map(readsOf);
   const ratio = all.map(hitRatio);
-  const text = (values: readonly number[], bin: number): string => formatMean(values[bin] ?? 0);
+  const text = (values: readonly number[], bin: number): string => formatRate(values[bin] ?? 0);
   const misses = all.map((now) => now.misses);
-  const row = (id: "stale" | "evicted"): LoadRow => {
+  const row = (id: "stale" | "evicted", title: string): LoadRow => {
     const values = all.map((now) => now[id]);
     return {
       id,
-      title: id,
+      title,
       detail: "per second",
       shapes: [{ variant: "flow", values }],
       format: (bin) => [text(values, bin), ""],
@@ -184,12 +183,11 @@ function cacheRowsOf(all: readonly CacheLoad[], peaks: Peaks): readonly LoadRow[
         { variant: "flow", values: misses },
         { variant: "outline", values: reads },
       ],
-      format: (bin) => [text(misses, bin), `of ${text(reads, bin)} reads`],
+      format: (bin) => [text(misses, bin), `reads ${text(reads, bin)}`],
     },
-    row("stale"),
-    row("evicted"),
+    row("stale", "stale hits"),
+    row("evicted", "evictions"),
     gaugeRow(
-      "entries",
       "entries",
       all.map((now) => now.entries),
       peaks,
@@ -201,17 +199,18 @@ function cacheRowsOf(all: readonly CacheLoad[], peaks: Peaks): readonly LoadRow[
 function queueRowsOf(all: readonly QueueLoad[], peaks: Peaks): readonly LoadRow[] {
   const valuesOf = (field: (now: QueueLoad) => number): readonly number[] => all.map(field);
   const arrived = valuesOf((now) => now.arrived);
-  const done = valuesOf((now) => now.acknowledged);
+  const acknowledged = valuesOf((now) => now.acknowledged);
   const waiting = valuesOf((now) => now.waiting);
+  const inFlight = valuesOf((now) => now.out);
   const ages = valuesOf((now) => now.ageUs);
   const redeliveries = valuesOf((now) => now.redelivered);
   const rejectedOrDropped = valuesOf((now) => now.rejected + now.dropped);
-  const length = gaugeRow("waiting", "queued", waiting, peaks);
+  const length = gaugeRow("queued", waiting, peaks);
   const longest = Math.max(0, ...peaks.byBin.map(({ queued }) => queued));
   const bound = all.map(({ replicaCapacity: capacity }) =>
     queueFullScale({ capacity }, longest).isBound ? capacity : undefined,
   );
-  const text = (values: readonly number[], bin: number): string => formatMean(values[bin] ?? 0);
+  const text = (values: readonly number[], bin: number): string => formatRate(values[bin] ?? 0);
   return [
     {
       id: "arrived",
@@ -219,21 +218,23 @@ function queueRowsOf(all: readonly QueueLoad[], peaks: Peaks): readonly LoadRow[
       detail: "per second",
       shapes: [
         { variant: "flow", values: arrived },
-        { variant: "outline", values: done },
+        { variant: "outline", values: acknowledged },
       ],
-      format: (bin) => [text(arrived, bin), `${text(done, bin)} done`],
+      format: (bin) => [text(arrived, bin), `acked ${text(acknowledged, bin)}`],
     },
     {
       ...length,
       shapes: [...length.shapes, { variant: "limit", values: bound, label: "limit" }],
-      format(bin) {
-        const [current, peak] = length.format(bin);
-        // Append the number of messages that have been delivered but not yet acknowledged, as in "peak 40, 5 out". For
-        // a replicated queue, the text is already longer ("replica peak 40"), so there is no space for this number.
-        return [current, peaks.isReplicated ? peak : `${peak}, ${formatInteger(all[bin]?.out ?? 0)} out`];
-      },
     },
-    gaugeRow("age", "age", ages, peaks),
+    {
+      id: "in-flight",
+      title: "in flight",
+      detail: "unacked",
+      shapes: [{ variant: "line", values: inFlight }],
+      isGauge: true,
+      format: (bin) => [formatInteger(inFlight[bin] ?? 0), ""],
+    },
+    gaugeRow("age", ages, peaks),
     {
       id: "retries",
       title: "redelivered",
@@ -242,9 +243,9 @@ function queueRowsOf(all: readonly QueueLoad[], peaks: Peaks): readonly LoadRow[
       format: (bin) => [text(redeliveries, bin), `${formatInteger(all[bin]?.dead ?? 0)} dead-lettered`],
     },
     {
-      id: "away",
+      id: "rejected",
       title: "rejected",
-      detail: "per second",
+      detail: "or dropped",
       shapes: [{ variant: "flow", values: rejectedOrDropped }],
       format: (bin) => [text(rejectedOrDropped, bin), ""],
     },

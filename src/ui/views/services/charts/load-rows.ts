@@ -1,5 +1,5 @@
-import { formatTime } from "../../../../base/index.ts";
-import { formatInteger, formatMean } from "../../../shared/format/time.ts";
+import { formatTime, pluralize } from "../../../../base/index.ts";
+import { formatInteger, formatRate } from "../../../shared/format/time.ts";
 import { formatCovered } from "../data/load-labels.ts";
 import type { ChartedGauge, ServicePoint } from "../../../../session/index.ts";
 
@@ -50,29 +50,37 @@ export interface Peaks {
   readonly isReplicated: boolean;
 }
 
+/** The title of each gauge's row, and the text for its current value. */
+const GAUGE_LABELS: Readonly<Record<ChartedGauge, readonly [string, (value: number) => string]>> = {
+  queued: ["queue length", (count) => `${formatInteger(count)} queued`],
+  "consumer-lag": ["consumer lag", (count) => `lag ${formatInteger(count)}`],
+  age: ["message age", (us) => `oldest ${us > 0 ? formatTime(us) : "–"}`],
+  entries: ["cache size", (count) => pluralize(Math.round(count), "entry", "entries")],
+};
+
 /**
  * Returns a row that draws a gauge's peak in each bin, so that a burst between two samples is visible.
  *
  * @param current - The gauge's value for the whole system at the end of each bin.
  */
 export function gaugeRow(
-  title: string,
   gauge: ChartedGauge,
   current: readonly number[],
   { byBin, isReplicated }: Peaks,
 ): LoadRow {
   const values = byBin.map((peaks) => peaks[gauge]);
+  const [title, formatCurrent] = GAUGE_LABELS[gauge];
   const isAge = gauge === "age";
   const format = (value = 0): string => (isAge && value > 0 ? formatTime(value) : formatInteger(value));
   return {
-    id: title,
+    id: gauge,
     title,
     detail: isReplicated ? "peak per replica" : "peak",
     shapes: [{ variant: isAge ? "line" : "flow", values }],
     needsSecondaryText: true,
     isGauge: true,
     format: (bin) => [
-      isAge ? `age ${current[bin] ? format(current[bin]) : "–"}` : `${format(current[bin])} ${title}`,
+      formatCurrent(current[bin] ?? 0),
       `${isReplicated ? "replica peak" : "peak"} ${format(values[bin])}`,
     ],
   };
@@ -85,7 +93,7 @@ export function gaugeRow(
 export function loadRowsOf(
   points: readonly ServicePoint[],
   peaks: Peaks,
-  { hasClients, hasTimeout, isCounted }: Record<"hasClients" | "hasTimeout" | "isCounted", boolean>,
+  { hasClients, isCounted }: Record<"hasClients" | "isCounted", boolean>,
 ): readonly LoadRow[] {
   const of = <Name extends keyof ServicePoint>(name: Name): ServicePoint[Name][] =>
     points.map((point) => point[name]);
@@ -99,25 +107,26 @@ export function loadRowsOf(
   const [capacity, p50, p99, residenceUs] = [of("capacity"), of("p50"), of("p99"), of("residenceUs")];
   const [attempts, burn, coverage] = [of("attempts"), of("burn"), of("coverage")];
   const first = offered.map((all, bin) => all - retries[bin]!);
-  const rate = (values: Values, bin: number): string => formatMean(values[bin] ?? 0);
+  const rate = (values: Values, bin: number): string => formatRate(values[bin] ?? 0);
   const time = (us: number | undefined): string => (us === undefined ? "–" : formatTime(us));
   const decades = burn.map(decadesOf);
   const allowed = burn.map(() => ALLOWED);
   const rows: LoadRow[] = [
     {
       id: "offered",
-      title: "offered",
+      title: "offered load",
       detail: "per second",
       shapes: [
         { variant: "flow", values: first },
         { variant: "retries", values: offered, from: first },
         { variant: "limit", values: capacity, label: "capacity" },
       ],
-      format: (bin) => [rate(offered, bin), `${rate(first, bin)} of them new`],
+      format: (bin) => [rate(offered, bin), `retries ${rate(retries, bin)}`],
     },
     {
-      id: "answered",
-      title: "completed",
+      id: "served",
+      title: "served",
+      needsSecondaryText: true,
       detail: "per second",
       shapes: [
         ...(hasClients && inTime.some((value) => value !== undefined)
@@ -127,10 +136,10 @@ export function loadRowsOf(
       ],
       format: (bin) =>
         hasClients && inTime[bin] !== undefined
-          ? [`${rate(inTime, bin)} ${hasTimeout ? "in time" : "succeeded"}`, `${rate(done, bin)} done`]
+          ? [`goodput ${rate(inTime, bin)}`, `served ${rate(done, bin)}`]
           : [rate(done, bin), ""],
     },
-    gaugeRow("waiting", "queued", waiting, peaks),
+    gaugeRow("queued", waiting, peaks),
   ];
   if (!hasClients) return rows;
   return [
@@ -159,7 +168,7 @@ export function loadRowsOf(
                   `${time(p50[bin])}, ${time(p99[bin])}`,
                   coverage[bin] === undefined ? "" : formatCovered(coverage[bin]),
                 ]
-              : [`${time(residenceUs[bin])} in system`, inTime[bin] === 0 ? "none succeeded" : ""],
+              : [`${time(residenceUs[bin])} in system`, inTime[bin] === 0 ? "no goodput" : ""],
         },
     {
       id: "attempts",
@@ -172,8 +181,8 @@ export function loadRowsOf(
       //   stalled requests have not completed yet.
       // - The ratio of all attempts to first attempts. It reacts immediately.
       format: (bin) => [
-        attempts[bin] === undefined ? "none completed" : `${attempts[bin].toFixed(1)} if completed`,
-        first[bin]! > 0 ? `${(offered[bin]! / first[bin]!).toFixed(1)} sent per new` : "",
+        attempts[bin] === undefined ? "none completed" : `${attempts[bin].toFixed(1)} per request`,
+        first[bin]! > 0 ? `${(offered[bin]! / first[bin]!).toFixed(1)}× amplification` : "",
       ],
     },
     {

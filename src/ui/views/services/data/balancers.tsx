@@ -76,7 +76,7 @@ function Bar({ group, load, row, servers, x, y0, y1, textSize: size, isSpacious 
   return (
     <GroupButton
       group={group}
-      status={`spreads over ${degradedLabel === "" ? formatInteger(healthy) : degradedLabel}`}
+      status={`${formatInteger(healthy)} of ${formatInteger(servers)} backends healthy`}
       box={{ x0: x - half, x1: x + half, y0: y0 - size * 1.7, y1: Math.max(y1, y0 + 8) + 4 }}
     >
       <path className="balancer" d={`M${x} ${y0 - 4}V${Math.max(y1, y0 + 8)}`} />

@@ -16,7 +16,7 @@ export function Journey({ operation }: Props): ReactNode {
     <>
       {operation.f !== "read" && <UpdateHops operation={operation} />}
       <details className="all-settings" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
-        <summary>Requests for {operation.key} until then</summary>
+        <summary>Request history of {operation.key}</summary>
         {isOpen && <KeyRequests operation={operation} />}
       </details>
     </>

@@ -10,8 +10,8 @@ import {
   type StreamLoad,
 } from "../../../../session/index.ts";
 import type { LabelVariants } from "../graph/pack-labels.ts";
-import { formatTime, toPercent } from "../../../../base/index.ts";
-import { formatInteger, formatMean } from "../../../shared/format/time.ts";
+import { formatTime, pluralize, toPercent } from "../../../../base/index.ts";
+import { formatInteger, formatMean, formatRate } from "../../../shared/format/time.ts";
 import type { SampledFact } from "./load-labels.ts";
 import { scaleTop } from "../charts/scale-top.ts";
 
@@ -46,28 +46,27 @@ function formatCacheLabels(now: CacheLoad): readonly LabelVariants[] {
   ];
   return [
     ratio === undefined ? ["no reads"] : [`${percent} hit ratio`, `${percent} hits`, percent],
-    misses === 0 ? [] : [`${missesText} misses/s`, `${missesText} misses`],
-    stale === 0 ? [] : [`${staleText} stale`],
+    misses === 0 ? [] : [`${missesText} misses/s`, `${missesText} miss/s`],
+    stale === 0 ? [] : [`${staleText} stale hits/s`, `${staleText}/s stale`],
     unwritten < 0.5
       ? []
-      : [`${formatInteger(unwritten)} not written yet`, `${formatInteger(unwritten)} unwritten`],
-    evicted === 0 ? [] : [`${evictedText} evicted`],
+      : [pluralize(Math.round(unwritten), "unflushed write"), `${formatInteger(unwritten)} dirty`],
+    evicted === 0 ? [] : [`${evictedText} evictions/s`, `${evictedText}/s evicted`],
   ];
 }
 
 export function cacheFacts(now: CacheLoad): readonly SampledFact[] {
   // A cache that is down reports zero capacity.
   const entries = now.capacity > 0 ? `${formatInteger(now.entries)} of ${formatInteger(now.capacity)}` : "–";
-  const rate = (value: number): string => `${formatMean(value)}/s`;
   return [
     { label: "entries", isGauge: true, value: entries, isLong: true },
-    { label: "hits", value: rate(now.hits + now.stale) },
-    { label: "misses", value: rate(now.misses) },
-    { label: "stale", value: rate(now.stale) },
-    { label: "evicted", value: rate(now.evicted) },
-    { label: "writes", value: rate(now.writes) },
+    { label: "hits", value: formatRate(now.hits + now.stale) },
+    { label: "misses", value: formatRate(now.misses) },
+    { label: "stale hits", value: formatRate(now.stale) },
+    { label: "evictions", value: formatRate(now.evicted) },
+    { label: "writes", value: formatRate(now.writes) },
     ...(now.unwritten > 0
-      ? [{ label: "not written yet", isGauge: true, value: formatInteger(now.unwritten) }]
+      ? [{ label: "unflushed writes", isGauge: true, value: formatInteger(now.unwritten) }]
       : []),
   ];
 }
@@ -99,27 +98,28 @@ function formatQueueLabels(now: QueueLoad): readonly LabelVariants[] {
   const [waitingText, inFlight, deadLetters, redeliveredText] = [waiting, out, dead, redelivered].map(
     formatMean,
   );
-  const rejectedOrDropped = now.rejected + now.dropped;
   const age = formatTime(ageUs);
   return [
     waiting < 0.5 ? ["empty"] : [`${waitingText} queued`],
     ageUs <= 0 || waiting < 0.5 ? [] : [`oldest: ${age}`, `age ${age}`],
-    out < 0.5 ? [] : [`${inFlight} with consumers`, `${inFlight} out`],
-    blocked < 0.5 ? [] : [`${formatInteger(blocked)} senders blocked`, `${formatInteger(blocked)} blocked`],
-    rejectedOrDropped === 0 ? [] : [`${formatMean(rejectedOrDropped)} rejected`],
+    out < 0.5 ? [] : [`${inFlight} in flight`],
+    blocked < 0.5
+      ? []
+      : [pluralize(Math.round(blocked), "blocked producer"), `${formatInteger(blocked)} blocked`],
+    now.rejected === 0 ? [] : [`${formatRate(now.rejected)} rejected`],
+    now.dropped === 0 ? [] : [`${formatRate(now.dropped)} dropped`],
     now.lost === 0 ? [] : [`${formatInteger(now.lost)} lost`],
-    dead < 0.5 ? [] : [dead === 1 ? "1 dead letter" : `${deadLetters} dead letters`, `${deadLetters} dead`],
-    redelivered === 0 ? [] : [`${redeliveredText} redelivered`, `${redeliveredText} again`],
+    dead < 0.5 ? [] : [`${deadLetters} dead-lettered`, `${deadLetters} in DLQ`],
+    redelivered === 0 ? [] : [`${redeliveredText}/s redelivered`, `${redeliveredText}/s resent`],
   ];
 }
 
 export function queueFacts(now: QueueLoad): readonly SampledFact[] {
-  const rate = (value: number): string => `${formatMean(value)}/s`;
   const capacitySuffix =
     now.capacity > 0 && now.waiting <= now.capacity ? ` of ${formatInteger(now.capacity)}` : "";
   return [
     {
-      label: "waiting",
+      label: "queue length",
       isGauge: true,
       value: `${formatInteger(now.waiting)}${capacitySuffix}`,
       isLong: true,
@@ -130,15 +130,17 @@ export function queueFacts(now: QueueLoad): readonly SampledFact[] {
       value: now.ageUs > 0 ? formatTime(now.ageUs) : "–",
       isLong: true,
     },
-    { label: "with consumers", isGauge: true, value: formatInteger(now.out), isLong: true },
-    { label: "arrivals", value: rate(now.arrived) },
-    { label: "done", value: rate(now.acknowledged) },
-    { label: "redelivered", value: rate(now.redelivered) },
-    { label: "rejected", value: rate(now.rejected) },
-    { label: "dropped", value: rate(now.dropped) },
-    { label: "dead letters", value: formatInteger(now.dead) },
+    { label: "in flight", isGauge: true, value: formatInteger(now.out), isLong: true },
+    { label: "arrivals", value: formatRate(now.arrived) },
+    { label: "acked", value: formatRate(now.acknowledged) },
+    { label: "redelivered", value: formatRate(now.redelivered) },
+    { label: "rejected", value: formatRate(now.rejected) },
+    { label: "dropped", value: formatRate(now.dropped) },
+    { label: "dead-lettered", value: formatInteger(now.dead) },
     ...(now.lost > 0 ? [{ label: "lost", value: formatInteger(now.lost) }] : []),
-    ...(now.blocked > 0 ? [{ label: "blocked", isGauge: true, value: formatInteger(now.blocked) }] : []),
+    ...(now.blocked > 0
+      ? [{ label: "blocked producers", isLong: true, isGauge: true, value: formatInteger(now.blocked) }]
+      : []),
   ];
 }
 
@@ -146,27 +148,26 @@ function formatStreamLabels({ lag, ageUs, redelivered, lost }: StreamLoad): read
   const [lagText, redeliveredText, lostText] = [lag, redelivered, lost].map(formatMean);
   const age = formatTime(ageUs);
   return [
-    lag < 0.5 ? ["no lag"] : [`${lagText} behind`],
+    lag < 0.5 ? ["no lag"] : [`consumer lag ${lagText}`, `lag ${lagText}`],
     lag < 0.5 ? [] : [`oldest: ${age}`, `age ${age}`],
-    redelivered === 0 ? [] : [`${redeliveredText} redelivered`, `${redeliveredText} again`],
+    redelivered === 0 ? [] : [`${redeliveredText}/s redelivered`, `${redeliveredText}/s resent`],
     lost < 0.5 ? [] : [`${lostText} lost`],
   ];
 }
 
 export function streamFacts(now: StreamLoad): readonly SampledFact[] {
-  const rate = (value: number): string => `${formatMean(value)}/s`;
   return [
-    { label: "lag", isGauge: true, value: formatInteger(now.lag), isLong: true },
+    { label: "consumer lag", isGauge: true, value: formatInteger(now.lag), isLong: true },
     {
       label: "oldest message age",
       isGauge: true,
       value: now.lag > 0 ? formatTime(now.ageUs) : "–",
       isLong: true,
     },
-    { label: "arrivals", value: rate(now.arrived) },
-    { label: "processed", value: rate(now.processed) },
-    { label: "redelivered", value: rate(now.redelivered) },
+    { label: "arrivals", value: formatRate(now.arrived) },
+    { label: "processed", value: formatRate(now.processed) },
+    { label: "redelivered", value: formatRate(now.redelivered) },
     { label: "lost", value: formatInteger(now.lost) },
-    { label: "rebalances so far", value: formatInteger(now.rebalances), isLong: true },
+    { label: "rebalances", value: formatInteger(now.rebalances), isLong: true },
   ];
 }

@@ -5,8 +5,7 @@ import { exchangeOf } from "../exchange.ts";
 import { scaleTop } from "../charts/scale-top.ts";
 import type { Box, CallLoopLayout, GraphViewport } from "./graph-layout.ts";
 import type { LoadNow } from "../data/use-load.ts";
-import { pluralize } from "../../../../base/index.ts";
-import { formatInteger, formatMean } from "../../../shared/format/time.ts";
+import { formatInteger, formatRate } from "../../../shared/format/time.ts";
 import { CHAR_WIDTH_EM, shortName } from "../../../shared/components/fit-text.ts";
 import { isActiveLeader, type CallGroup, type NodePhase } from "../../../../session/index.ts";
 import { GroupButton } from "../group-button.tsx";
@@ -111,9 +110,9 @@ function ServiceMark({ group, load, row, timeUs, box, scale, textSize: size }: S
   const isStale = load.isStale(group.nodes, timeUs);
   const capacity = isStale ? undefined : now.capacity;
   const queueLabel = isStale ? NO_COUNTS[0] : `${formatInteger(waiting)} queued`;
-  const busyLabel = isStale ? "" : `${formatInteger(busy)} of ${pluralize(slots, "slot")} busy`;
+  const busyLabel = isStale ? "" : `${formatInteger(busy)} of ${formatInteger(slots)} active`;
   const maxChars = (box.x1 - box.x0) / (size * CHAR_WIDTH_EM);
-  const capacityLabel = capacity === undefined ? "" : `capacity ≈ ${formatMean(capacity)}/s`;
+  const capacityLabel = capacity === undefined ? "" : `capacity ≈ ${formatRate(capacity)}`;
   const stopped = describeStopped(load, group.nodes, timeUs).join(", ");
   const isShort = maxChars < 26;
   const name = shortName(group.name, isShort ? maxChars * 0.5 : 16);
@@ -153,9 +152,7 @@ function ServiceMark({ group, load, row, timeUs, box, scale, textSize: size }: S
               ? waiting > 0 || isStale
                 ? ""
                 : `${formatInteger(busy)} of ${formatInteger(slots)}`
-              : maxChars > 32 || isStale
-                ? busyLabel
-                : `${formatInteger(busy)} of ${formatInteger(slots)} busy`}
+              : busyLabel}
           </text>
         </g>
       </GroupButton>

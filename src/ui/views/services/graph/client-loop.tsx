@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { formatInteger, formatMean } from "../../../shared/format/time.ts";
+import { formatInteger, formatMean, formatRate } from "../../../shared/format/time.ts";
 import { CHAR_WIDTH_EM, shortName } from "../../../shared/components/fit-text.ts";
 import { balancerX } from "../data/balancers.tsx";
 import { GroupButton } from "../group-button.tsx";
@@ -93,7 +93,7 @@ interface FlowLabelsProps extends Omit<Props, "scale"> {
 
 function FlowLabels({ layout: { box }, target, flows, paths, textSize: size }: FlowLabelsProps): ReactNode {
   const { first, rejected, late, inTime, errors } = flows;
-  const isWide = box.x1 - box.x0 > size * CHAR_WIDTH_EM * 44;
+  const isWide = box.x1 - box.x0 > size * CHAR_WIDTH_EM * 48;
   const sent = formatSent(flows, isWide);
   const line = size * 1.25;
   const over = box.y0 - size * 0.6;
@@ -103,7 +103,7 @@ function FlowLabels({ layout: { box }, target, flows, paths, textSize: size }: F
     <g style={{ fontSize: size }} className="flow-labels">
       <text x={box.x0} y={over} className="tb">
         {sent === undefined || first < 0.5 ? formatMean(first) : formatInteger(first)}{" "}
-        {isWide ? "new per second" : "new"}
+        {isWide ? "requests/s" : "req/s"}
       </text>
       {sent !== undefined && (
         <text x={box.x1 - 10} y={over} className="tb end">
@@ -111,16 +111,12 @@ function FlowLabels({ layout: { box }, target, flows, paths, textSize: size }: F
         </text>
       )}
       <text x={box.x0} y={under}>
-        {inTime > 0 && <tspan className="goodput-label">{formatGoodput(flows, isWide)}</tspan>}
-        {errors > 0 && (
-          <tspan dx={inTime > 0 ? size : 0}>
-            {formatMean(errors)} {isWide ? "unsuccessful" : "errors"}
-          </tspan>
-        )}
+        {inTime > 0 && <tspan className="goodput-label">{formatGoodput(flows)}</tspan>}
+        {errors > 0 && <tspan dx={inTime > 0 ? size : 0}>{formatMean(errors)} errors/s</tspan>}
       </text>
       {rejected > 0 && (
         <text x={paths.turnsAt.x + 12} y={gap + line} className="halo">
-          {formatMean(rejected)} rejected
+          {formatRate(rejected)} rejected
           {isWide && (
             <tspan className="t2" x={paths.turnsAt.x + 12} dy={line}>
               {rejectionCause(flows)}
@@ -130,7 +126,7 @@ function FlowLabels({ layout: { box }, target, flows, paths, textSize: size }: F
       )}
       {late > 0 && (
         <text x={paths.fallsAt.x - 8} y={paths.interior.y1 - size * 1.5} className="end halo">
-          {formatMean(late)} responses
+          {formatMean(late)} responses/s
           <tspan className="t2" x={paths.fallsAt.x - 8} dy={line}>
             late or duplicate
           </tspan>
@@ -156,7 +152,7 @@ function Clients({ layout, flows, paths, textSize: size }: Omit<FlowLabelsProps,
   const isLong = name.length > MAX_CENTERED_CHARS;
   const maxChars = Math.max(MAX_CENTERED_CHARS, (paths.interior.x1 - left) / (size * CHAR_WIDTH_EM));
   const { retries } = roundAttempts(flows);
-  const hasRetryLabel = retries > 0 && freeWidth > size * CHAR_WIDTH_EM * 14;
+  const hasRetryLabel = retries > 0 && freeWidth > size * CHAR_WIDTH_EM * 16;
   const status = `${formatMean(flows.first)} requests per second, ${formatGoodput(flows)}`;
   return (
     <GroupButton
@@ -186,7 +182,7 @@ function Clients({ layout, flows, paths, textSize: size }: Omit<FlowLabelsProps,
       )}
       {hasRetryLabel && (
         <text className="halo" x={left + side + size} y={top + side / 2} style={{ fontSize: size }}>
-          <tspan className="tb">{formatInteger(retries)} retries</tspan>
+          <tspan className="tb">{formatInteger(retries)} retries/s</tspan>
         </text>
       )}
     </GroupButton>

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { formatInteger, formatMean } from "../../../shared/format/time.ts";
+import { formatInteger, formatMean, formatRate } from "../../../shared/format/time.ts";
 import { CHAR_WIDTH_EM, shortName } from "../../../shared/components/fit-text.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { isActiveLeader, type CallGroup, type RunLoad } from "../../../../session/index.ts";
@@ -114,12 +114,7 @@ function useContent({ group, bar }: Card, { load, row, timeUs }: LoadNow): Conte
     const all = formatInteger(marks.length);
     return {
       drawing: <NodeRow marks={marks} box={bar} isCalling />,
-      labels: isDown
-        ? status
-        : [
-            ...status,
-            [`spreads over ${healthy} of ${all}`, `to ${healthy} of ${all}`, `${healthy} of ${all}`],
-          ],
+      labels: isDown ? status : [...status, [`${healthy} of ${all} healthy`, `${healthy} of ${all}`]],
     };
   }
   if (data === undefined) return { drawing: null, labels: [] };
@@ -145,10 +140,10 @@ function formatClientLabels(flows: ReturnType<typeof exchangeOf>): readonly Labe
   const { first, retries, inTime, errors } = flows;
   const [newRequests, ok, retriesText, failed] = [first, inTime, retries, errors].map(formatMean);
   return [
-    [`${newRequests} new per second`, `${newRequests} new`],
-    [formatGoodput(flows), formatGoodput(flows, false), `${ok} ok`],
-    retries === 0 ? [] : [`${retriesText} retries`, `${retriesText} retries`],
-    errors === 0 ? [] : [`${failed} unsuccessful`, `${failed} errors`],
+    [`${newRequests} requests/s`, `${newRequests} req/s`],
+    [formatGoodput(flows), `${ok} ok/s`],
+    retries === 0 ? [] : [`${retriesText} retries/s`],
+    errors === 0 ? [] : [`${failed} errors/s`, `${failed} err/s`],
   ];
 }
 
@@ -162,9 +157,9 @@ function formatServiceLabels({
   const full = `${formatInteger(busy)} of ${formatInteger(slots)}`;
   return [
     waiting < 0.5 ? [] : [`${formatInteger(waiting)} queued`],
-    [`${full} busy`, full, `${formatInteger(busy)} busy`],
-    rejected === 0 ? [] : [`${formatMean(rejected)} rejected`],
-    capacity === undefined ? [] : [`capacity ≈ ${formatMean(capacity)}/s`, `≈ ${formatMean(capacity)}/s`],
+    [`${full} active`, full, `${formatInteger(busy)} active`],
+    rejected === 0 ? [] : [`${formatRate(rejected)} rejected`],
+    capacity === undefined ? [] : [`capacity ≈ ${formatRate(capacity)}`, `≈ ${formatRate(capacity)}`],
   ];
 }
 

@@ -32,7 +32,7 @@ export function SystemDrawing({ load, group, row, box }: SystemDrawingProps): Re
 /** Draws one lane per partition, showing the lag of its slowest consumer group. */
 function Lanes({ load, group: { name, nodes }, row, box }: SystemDrawingProps): ReactNode {
   const partitions = useRun((state) => state.frame?.nodes[nodes[0]!]?.partitions) ?? NONE;
-  const staleNote = useStaleNote("The lanes");
+  const staleNote = useStaleNote("The partition lags");
   const lanes = mergeReplicaRows(
     partitions.map(({ end, readers }) => end - Math.min(...readers.map(({ done }) => done))),
   );

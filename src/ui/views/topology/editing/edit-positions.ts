@@ -1,3 +1,4 @@
+import { mean } from "../../../../base/index.ts";
 import type { RunInfo } from "../../../../session/index.ts";
 import type { RelativePosition } from "./edit-store.ts";
 import { CHAR_WIDTH_EM } from "../../../shared/components/fit-text.ts";
@@ -86,20 +87,11 @@ function sideOf(
 ): LabelSide {
   const point = points[node]!;
   const others = input.replicas.filter((other) => other !== node).map((other) => points[other]!);
-  const away = {
-    x:
-      point.x -
-      mean(
-        others.map(({ x }) => x),
-        input.width / 2,
-      ),
-    y:
-      point.y -
-      mean(
-        others.map(({ y }) => y),
-        input.height / 2,
-      ),
-  };
+  const centroid =
+    others.length === 0
+      ? { x: input.width / 2, y: input.height / 2 }
+      : { x: mean(others.map(({ x }) => x)), y: mean(others.map(({ y }) => y)) };
+  const away = { x: point.x - centroid.x, y: point.y - centroid.y };
   const cost = (side: LabelSide): number => {
     const box = labelBox(side, point, input, layout);
     const covered = others.filter((other) => isCovered(other, layout.radius + CLEARANCE, box)).length;
@@ -156,8 +148,4 @@ function isCovered({ x, y }: Point, radius: number, { x0, x1, y0, y1 }: Box): bo
 function outwardScore(side: LabelSide, away: Point): number {
   if (side === "left" || side === "right") return (side === "left" ? -1 : 1) * away.x * 1.5;
   return (side === "above" ? -1 : 1) * away.y;
-}
-
-function mean(values: readonly number[], fallback: number): number {
-  return values.length === 0 ? fallback : values.reduce((sum, value) => sum + value, 0) / values.length;
 }
