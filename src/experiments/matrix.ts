@@ -263,27 +263,27 @@ export const MATRIX_FAULTS: readonly MatrixFault[] = [
   { id: "none", title: "No fault", description: "No fault is injected.", faults: () => [] },
   {
     id: "crash",
-    title: "Crash of one",
+    title: "Node crash",
     description: "The initial leader (or the first replica, if there is no leader) is down from 3 s to 7 s.",
     faults: (leader) => [`{ at: 3s, crash: ${leader}, for: 4s }`],
   },
   {
     id: "minority",
-    title: "Minority cut off",
+    title: "Minority partition",
     description:
       "Two non-leader replicas and one of the four clients are partitioned from the rest from 3 s to 7 s.",
     faults: () => ["{ at: 3s, partition: [[n1, n2, n3, c1, c2, c3], [n4, n5, c4]], for: 4s }"],
   },
   {
     id: "majority",
-    title: "Majority cut off",
+    title: "Majority partition",
     description:
       "Three of the four clients can reach only the first two of the five replicas from 3 s to 7 s.",
     faults: () => ["{ at: 3s, partition: [[n1, n2, c1, c2, c3], [n3, n4, n5, c4]], for: 4s }"],
   },
   {
     id: "one-way",
-    title: "One-way cut",
+    title: "One-way partition",
     description:
       "From 3 s to 7 s, messages from the leader (or the first replica) to the other replicas are dropped; it still receives theirs.",
     faults: (leader) => {

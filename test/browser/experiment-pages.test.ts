@@ -12,7 +12,7 @@ browserTest("the matrix computes the same result as Node, and a cell opens its r
   const crash = MATRIX_FAULTS.find(({ id }) => id === "crash")!;
   const cell = runCell({ store: raft.id, fault: crash.id, seed: "1" });
   const share = `${Math.floor(cell.availabilityDuringFault * 100)}% available`;
-  const button = page.getByRole("button", { name: /^Raft, Crash of one: / });
+  const button = page.getByRole("button", { name: /^Raft, Node crash: / });
   await until("the cell is computed", async () => ((await button.textContent()) ?? "").includes("%"));
   expect(await button.textContent()).toContain(share);
   expect(await button.textContent()).toContain("Linearizable");

@@ -274,7 +274,7 @@ function formatCellLabels(cell: MatrixCell): CellLabels {
   const p99 =
     cell.latencyP99Ms === null
       ? "no response"
-      : `p99 ${formatMetric("latency p99", Math.round(cell.latencyP99Ms))} (covers ${formatPercent(cell.latencyCoverage, 0, Math.floor)})`;
+      : `p99 ${formatMetric("latency p99", Math.round(cell.latencyP99Ms))} (covers\u00A0${formatPercent(cell.latencyCoverage, 0, Math.floor)})`;
   const lost = cell.lost === null ? "losses unknown" : `${cell.lost} lost`;
   const models = titles.length === 0 ? first : titles.join(", ");
   return {

@@ -115,7 +115,7 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Sample
       value: `${formatMean(inFlight)}${littlesLaw}`,
       isLong: true,
     },
-    { label: "offered load", value: formatRate(offered) },
+    { label: "offered load", value: formatRate(offered), isLong: true },
     {
       label: "estimated capacity",
       isGauge: true,

@@ -104,7 +104,7 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
         {mark !== undefined && limitApplies(load, clients.calls[0]!, row) && (
           <>
             <i style={{ left: markAt }} />
-            <span className="load-mark" style={{ left: `clamp(60px, ${markAt}, 100% - 60px)` }}>
+            <span className="load-mark" style={{ left: `clamp(80px, ${markAt}, 100% - 80px)` }}>
               {mark.service} capacity ≈ {formatRate(mark.perSecond)}
             </span>
           </>

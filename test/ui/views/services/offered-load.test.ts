@@ -270,7 +270,7 @@ test("matches the trace's request count in each window, even if backoffs cross i
   for (let toUs = 3e6; toUs < 10e6; toUs += 100_000) {
     const sent = Math.round(sentUs.filter((atUs) => atUs > toUs - 3e6 && atUs <= toUs).length / 3);
     const exchange = exchangeAt(storm, toUs);
-    expect(formatSent(exchange, true)).toBe(`${sent} sent`);
+    expect(formatSent(exchange, true)).toBe(`${sent}/s sent`);
     expect(Math.round(exchange.first) + roundAttempts(exchange).retries).toBe(sent);
   }
 });
@@ -331,7 +331,7 @@ test("reports the status at the playhead, and no counts from a sample with anoth
   };
   expect(stateAt(3_405_000)).toEqual([["down"], "0 of 0"]);
   expect(stateAt(3_430_000)).toEqual([[], "–"]);
-  expect(stateAt(7_040_000)).toEqual([[], expect.stringMatching(/ of 4 slots$/)]);
+  expect(stateAt(7_040_000)).toEqual([[], expect.stringMatching(/ of 4$/)]);
   expect(stateAt(7_060_000)).toEqual([["down"], "–"]);
 });
 
