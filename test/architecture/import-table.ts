@@ -17,7 +17,7 @@ const belowFrontEnds = [...belowScenario, "checkers/report", "scenario", "experi
 
 /** The layers, from the bottom up. `library` includes src/index.ts. */
 const table: Record<string, Layer> = {
-  base: { layers: [], packages: ["@stdlib/math-base-special-"] },
+  base: { layers: [], packages: ["@stdlib/math-base-special-", "damerau-levenshtein"] },
   history: { layers: ["base"], packages: [] },
   kernel: { layers: ["base"], packages: ["seedrandom"] },
   runtime: { layers: ["base", "kernel", "history"], packages: ["zod"] },

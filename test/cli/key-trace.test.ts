@@ -79,6 +79,16 @@ it("round-trips quoted fields", () => {
 it("reports a malformed quote with its line number", () => {
   expect(read('1,a\n2,"b\n3,c\n', 2)).toMatch(/^2 .*has no closing quote/);
   expect(read('1,a\n2,"b" c\n3,c\n', 2)).toMatch(/^2 .*must end at its closing quote/);
+  expect(read('1,"a\r\nb"\r\n\r\n2,b"c\r\n', 2)).toMatch(/^4 .*must be quoted/);
+});
+
+it("keeps an empty quoted field between spaces", () => {
+  expect(read('1 "" a\n2  x  b\n3 "" a \n', 3)).toEqual(["010", 0]);
+});
+
+it("rejects a key in a table that is not UTF-8", () => {
+  const trace = parseKeyTrace(Buffer.from("1,a\n2,\xe4\n", "latin1"), "table", 2);
+  expect(trace).toMatchObject({ error: [{ line: 2, problem: expect.stringContaining("UTF-8") as string }] });
 });
 
 it("selects a column by name and treats the first line as a header", () => {

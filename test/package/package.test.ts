@@ -177,7 +177,19 @@ test.each([
     "SIL OPEN FONT LICENSE",
   ],
   // React is in the HTML report that the CLI writes.
-  ["node", ["commander", "sirv", "seedrandom", "stdlib/math-base-special-exp", "react"], "Apache License"],
+  [
+    "node",
+    [
+      "commander",
+      "csv-parse",
+      "damerau-levenshtein",
+      "sirv",
+      "seedrandom",
+      "stdlib/math-base-special-exp",
+      "react",
+    ],
+    "Apache License",
+  ],
 ])("dist/%s has the license notices of its bundled packages", (folder, packages, license) => {
   const notices = readFileSync(join(installed, "dist", folder, "THIRD-PARTY-NOTICES.txt"), "utf8");
   const listed = [...notices.matchAll(/^@?(\S+) \d\S* \(.+\)$/gm)].map(([, name]) => name);

@@ -1,3 +1,5 @@
+import damerauLevenshtein from "damerau-levenshtein";
+
 /**
  * Returns the known name that a misspelled name most likely refers to, or undefined if none is close. Matching is
  * case-insensitive and tries these rules in order:
@@ -49,7 +51,7 @@ function nearestBy(known: readonly string[], distanceTo: (name: string) => numbe
 
 /** Returns the edit distance, or Infinity if it exceeds a third of the longer word's length. */
 function distanceWithin(a: string, b: string): number {
-  const distance = editDistance(a, b);
+  const distance = damerauLevenshtein(a, b).steps;
   return distance <= Math.max(1, Math.floor(Math.max(a.length, b.length) / 3)) ? distance : Infinity;
 }
 
@@ -79,23 +81,4 @@ function hasCommonStem(a: string, b: string): boolean {
   let same = 0;
   while (same < a.length && a[same] === b[same]) same++;
   return same >= 5 && same > Math.max(a.length, b.length) - same;
-}
-
-function editDistance(a: string, b: string): number {
-  let beforePrevious: number[] = [];
-  let previous = Array.from({ length: b.length + 1 }, (_, j) => j);
-  for (let i = 1; i <= a.length; i++) {
-    const current = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const cost = a[i - 1] === b[j - 1] ? 0 : 1;
-      let distance = Math.min(current[j - 1]! + 1, previous[j]! + 1, previous[j - 1]! + cost);
-      if (i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1]) {
-        distance = Math.min(distance, beforePrevious[j - 2]! + 1);
-      }
-      current.push(distance);
-    }
-    beforePrevious = previous;
-    previous = current;
-  }
-  return previous[b.length]!;
 }

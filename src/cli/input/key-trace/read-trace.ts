@@ -1,5 +1,6 @@
-import { decodeUtf8, err, ok, unknownName, type InputError, type Result } from "../../../base/index.ts";
-import { FieldReader, SEPARATORS, type Span } from "./field-reader.ts";
+import { isUtf8 } from "node:buffer";
+import { err, ok, unknownName, type InputError, type Result } from "../../../base/index.ts";
+import { detectSeparator, readRows, SEPARATORS } from "./table-rows.ts";
 
 /** A sequence of key accesses. */
 export interface KeyTrace {
@@ -20,6 +21,9 @@ const TAB = 9;
 const LINE_END = 10;
 const RETURN = 13;
 const SPACE = 32;
+const STAR = 42;
+const NOT_TEXT = "this is a binary file, or text that is not in UTF-8";
+const EXPECTED = "text with one short key per line";
 /** The magic bytes of compressed files, and the command that decompresses each. */
 const COMPRESSED_FORMATS = [
   { bytes: [0x1f, 0x8b], command: "gunzip" },
@@ -51,11 +55,13 @@ export function parseKeyTrace(
       "the file is compressed; decompress it first",
       `${compressed.command} ${file}`,
     );
-  const begin = startsWith(bytes, BYTE_ORDER_MARK) ? 3 : 0;
+  const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).subarray(
+    startsWith(bytes, BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.length : 0,
+  );
   // If the user gave no `--column` but the file looks like a table, suggest that flag. Skip this for a binary file (one
   // with NUL bytes), so that the line parser below gives the more useful error that the file is binary.
   if (column === undefined && !bytes.subarray(0, MAX_KEY_BYTES).includes(0)) {
-    const separator = detectSeparator(bytes, begin, TABLE_DETECTION_LINES);
+    const separator = detectSeparator(text, TABLE_DETECTION_LINES);
     if (separator !== undefined)
       return traceError(
         file,
@@ -65,98 +71,107 @@ export function parseKeyTrace(
         "--column 0 for whole lines",
       );
   }
-  if (column === undefined || column === 0)
-    return internKeys(bytes, file, new FieldReader(bytes, undefined, begin), 1);
-  // The user named a column, so the file is known to be a table. Only its separator is unknown, and the first line is
-  // enough to detect that.
-  const { code } = detectSeparator(bytes, begin, 1) ?? SEPARATORS[0]!;
-  const fields = new FieldReader(bytes, code, begin);
-  const columnIndex = typeof column === "number" ? ok(column) : findColumn(column, bytes, file, fields);
-  return columnIndex.ok ? internKeys(bytes, file, fields, columnIndex.value) : columnIndex;
+  return column === undefined || column === 0 ? parseLines(text, file) : parseColumn(text, file, column);
 }
 
-/** Consumes the header line and returns the 1-based index of the named column. */
-function findColumn(name: string, bytes: Uint8Array, file: string, fields: FieldReader): ParseResult<number> {
-  let names: readonly string[] = [];
-  while (names.join("") === "" && !fields.isAtEnd) names = readNames(fields, bytes);
-  if (fields.problem !== undefined) return traceError(file, fields.line, fields.problem);
-  const index = names.indexOf(name);
-  if (index >= 0) return ok(index + 1);
-  return err([unknownName({ file, line: fields.line, column: 1 }, "column", name, names)]);
-}
-
-function readNames(fields: FieldReader, bytes: Uint8Array): readonly string[] {
-  const names: string[] = [];
-  for (let hasMore = true; hasMore;) {
-    hasMore = fields.next();
-    names.push(textOf(fields, bytes));
+/** Uses each line as a key, without the blanks around it. */
+function parseLines(text: Buffer, file: string): ParseResult<KeyTrace> {
+  const trace = new TraceBuilder(text, countLines(text));
+  for (let next = 0, line = 1; next < text.length; line++) {
+    let start = next;
+    while (next < text.length && text[next] !== LINE_END) next++;
+    let end = next++;
+    while (start < end && isBlank(text[start]!)) start++;
+    while (start < end && isBlank(text[end - 1]!)) end--;
+    if (start === end || (end - start === 1 && text[start] === STAR)) continue;
+    const problem = trace.add(start, end);
+    if (problem !== undefined) return traceError(file, line, problem, EXPECTED);
   }
-  return names;
+  return trace.finish(file, 0);
 }
 
-function internKeys(
-  bytes: Uint8Array,
-  file: string,
-  fields: FieldReader,
-  column: number,
-): ParseResult<KeyTrace> {
-  const interner = new ByteInterner(bytes);
-  const keys = new Int32Array(bytes.reduce((count, byte) => count + (byte === LINE_END ? 1 : 0), 1));
-  const key = { start: 0, end: 0 };
-  let first = "";
-  let requests = 0;
+function parseColumn(text: Buffer, file: string, column: number | string): ParseResult<KeyTrace> {
+  // The user named a column, so the file is known to be a table. The first line is enough to detect its separator.
+  const { delimiter } = detectSeparator(text, 1) ?? SEPARATORS[0]!;
+  const isValidUtf8 = isUtf8(text);
+  const keyBytes = Buffer.allocUnsafe(text.length);
+  const trace = new TraceBuilder(keyBytes, countLines(text));
+  let index = typeof column === "number" ? column - 1 : undefined;
+  let header: readonly string[] = [];
+  let end = 0;
   let skippedRows = 0;
-  while (!fields.isAtEnd) {
-    const count = fields.nextRecord(column, key);
-    const problem = fields.problem ?? validateKey(key, bytes);
-    if (problem !== undefined)
-      return traceError(file, fields.line, problem, "text with one short key per line");
-    if (count === 0) continue;
-    if (key.start === key.end) {
-      skippedRows++;
-      continue;
+  const error = readRows(text, delimiter, (fields) => {
+    if (index === undefined) {
+      header = fields;
+      index = fields.indexOf(String(column));
+      return index < 0 ? "unknown column" : undefined;
     }
-    if (requests === 0) first = textOf(key, bytes);
-    keys[requests++] = interner.intern(key.start, key.end);
-  }
-  if (requests === 0) return traceError(file, 0, "the file contains no keys", "text with one key per line");
-  return ok({ keys: keys.subarray(0, requests), distinct: interner.count, first, skippedRows });
+    const key = fields[index] ?? "";
+    if (key === "") return void skippedRows++;
+    // Decoding replaces every invalid byte with U+FFFD, which would merge distinct keys.
+    if (!isValidUtf8 && key.includes("\uFFFD")) return NOT_TEXT;
+    const start = end;
+    end += keyBytes.write(key, start);
+    return trace.add(start, end);
+  });
+  if (error === undefined) return trace.finish(file, skippedRows);
+  const line = countLines(text.subarray(0, error.offset));
+  return index === -1
+    ? err([unknownName({ file, line, column: 1 }, "column", String(column), header)])
+    : traceError(file, line, error.problem, EXPECTED);
 }
 
-function validateKey({ start, end }: Span, bytes: Uint8Array): string | undefined {
+/** Collects requests whose keys are byte ranges of one buffer. */
+class TraceBuilder {
+  readonly #bytes: Buffer;
+  readonly #interner: ByteInterner;
+  readonly #keys: Int32Array;
+  #requests = 0;
+  #first = "";
+
+  constructor(bytes: Buffer, maxRequests: number) {
+    this.#bytes = bytes;
+    this.#interner = new ByteInterner(bytes);
+    this.#keys = new Int32Array(maxRequests);
+  }
+
+  /** Appends a request, or returns the problem with its key. */
+  add(start: number, end: number): string | undefined {
+    const problem = validateKey(this.#bytes, start, end);
+    if (problem !== undefined) return problem;
+    if (this.#requests === 0) this.#first = this.#bytes.toString("utf8", start, end);
+    this.#keys[this.#requests++] = this.#interner.intern(start, end);
+    return undefined;
+  }
+
+  finish(file: string, skippedRows: number): ParseResult<KeyTrace> {
+    if (this.#requests === 0)
+      return traceError(file, 0, "the file contains no keys", "text with one key per line");
+    const keys = this.#keys.subarray(0, this.#requests);
+    return ok({ keys, distinct: this.#interner.count, first: this.#first, skippedRows });
+  }
+}
+
+function countLines(text: Buffer): number {
+  let lines = 1;
+  for (let at = text.indexOf(LINE_END); at >= 0; at = text.indexOf(LINE_END, at + 1)) lines++;
+  return lines;
+}
+
+function isBlank(byte: number): boolean {
+  return byte === SPACE || byte === TAB || byte === RETURN;
+}
+
+function validateKey(bytes: Uint8Array, start: number, end: number): string | undefined {
   if (end - start > MAX_KEY_BYTES) return `the key has ${end - start} bytes; the maximum is ${MAX_KEY_BYTES}`;
   for (let at = start; at < end; at++)
-    if (bytes[at]! < SPACE && bytes[at] !== TAB && !isLineEnd(bytes, at))
-      return "this is a binary file, or text that is not in UTF-8";
+    if (bytes[at]! < SPACE && bytes[at] !== TAB && !isLineEnd(bytes, at)) return NOT_TEXT;
   return undefined;
 }
 
 /** Returns whether a line break starts at `at`. A quoted field can contain line breaks. */
 function isLineEnd(bytes: Uint8Array, at: number): boolean {
   return bytes[bytes[at] === RETURN ? at + 1 : at] === LINE_END;
-}
-
-/** Detects the separator that splits each of the first lines into the same number of columns, at least two. */
-function detectSeparator(
-  bytes: Uint8Array,
-  begin: number,
-  maxLines: number,
-): (typeof SEPARATORS)[number] | undefined {
-  return SEPARATORS.find(({ code }) => {
-    const fields = new FieldReader(bytes, code, begin);
-    const counts = new Set<number>();
-    for (let lines = 0; lines < maxLines && !fields.isAtEnd;) {
-      const count = fields.nextRecord(1, { start: 0, end: 0 });
-      if (count > 0) lines++;
-      if (count > 0) counts.add(count);
-    }
-    return fields.problem === undefined && counts.size === 1 && !counts.has(1);
-  });
-}
-
-function textOf({ start, end }: Span, bytes: Uint8Array): string {
-  const text = decodeUtf8(bytes.subarray(start, end));
-  return text.ok ? text.value.replaceAll('""', '"') : "";
 }
 
 function startsWith(bytes: Uint8Array, beginning: readonly number[]): boolean {
