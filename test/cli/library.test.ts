@@ -35,7 +35,8 @@ test.each([
 ])("simulate returns what run prints for %s with %o", async (name, set) => {
   const flags = Object.entries(set).flatMap(([path, value]) => ["--set", `${path}=${value}`]);
   const printed = await json("run", name, "--seed", "5", ...flags);
-  for (const field of ["wallMs", "file", "scenario", "set", "seeds", "rerun"]) delete printed[field];
+  for (const field of ["wallMs", "file", "scenario", "set", "seeds", "rerun", "digest"])
+    delete printed[field];
   expect(asJson(await simulate(name, { seed: 5, set }))).toEqual(printed);
 });
 

@@ -20,7 +20,7 @@ test("run, sweep and rerun agree on a custom program's fingerprint", () => {
   write("result.json", single.out);
   expect(runAlone("rerun", "result.json", ...PLUGIN)).toMatchObject({
     out: expect.stringContaining(fingerprint),
-    err: "",
+    err: "Reproduced: the new result matches the one in result.json.\n",
   });
   // A result file never loads code.
   expect(runAlone("rerun", "result.json")).toMatchObject({

@@ -9,6 +9,7 @@ import type { Comparison } from "../input/saved-fingerprint.ts";
 import { withTaskThread } from "../tasks/thread.ts";
 import type { Verified } from "../tasks/verify.ts";
 import { jsonOption } from "../options/common.ts";
+import { digestResult } from "../results/result-digest.ts";
 
 interface CheckDeterminismOptions extends RunFlags {
   readonly json?: boolean;
@@ -26,8 +27,8 @@ async function verifyFile(file: string, options: CheckDeterminismOptions): Promi
   let progress: RunProgress | undefined;
   let partial: Verified | undefined;
   const finished = await withTaskThread((runTask) =>
-    runTask("verify", { file, flags: options }, ({ result, maxEvents, position }) => {
-      partial = { result };
+    runTask("verify", { file, flags: options }, ({ result, record, maxEvents, position }) => {
+      partial = { result, record };
       progress ??= new RunProgress(maxEvents);
       if (position !== undefined) progress.update(position);
     }),
@@ -36,8 +37,9 @@ async function verifyFile(file: string, options: CheckDeterminismOptions): Promi
   if (finished?.ok === false) return printInputErrors(finished.error, json);
   const verified = finished?.value ?? partial;
   if (verified === undefined) throw new StoppedAtStartup("interrupted");
-  const { result, comparison } = verified;
-  if (json) printJson({ ...result, ...comparisonToJson(comparison) });
+  const { result, record, comparison } = verified;
+  const digest = digestResult(result, result.same !== null);
+  if (json) printJson({ ...result, ...record, digest, ...comparisonToJson(comparison) });
   else printLine([describeVerification(result), ...describeComparison(comparison)].join("\n"), false);
   if (result.same === null) return EXIT.unknown;
   if (!result.same) return EXIT.bug;

@@ -18,6 +18,7 @@ import { explainMissingValue, formatRunMetric } from "./run/run.ts";
 import { jsonOption } from "../options/common.ts";
 import { addExecutorOptions, type ExecutorFlags } from "../options/experiment-options.ts";
 import { formatTable } from "../output/format-table.ts";
+import { digestResult } from "../results/result-digest.ts";
 
 interface CompareOptions extends RunFlags, ExecutorFlags {
   readonly json?: boolean;
@@ -54,7 +55,12 @@ async function compareVariants(name: string, options: CompareOptions): Promise<E
   });
   if (errors !== undefined) return printInputErrors(errors, json);
   const unchecked = shadowed.slice(0, variants.length).flat();
-  if (json) printJson({ title: scenario.title, ...record, runs: variants, unchecked, ended });
+  // `--time-limit` applies to each run, so it can stop a run or its evaluation without ending the experiment.
+  const mayHaveTimedOut =
+    options.timeLimit !== undefined &&
+    variants.some(({ result }) => result.exceededLimit !== undefined || result.verdict === "unknown");
+  const digest = digestResult([variants, unchecked], ended === undefined && !mayHaveTimedOut);
+  if (json) printJson({ title: scenario.title, ...record, digest, runs: variants, unchecked, ended });
   else if (variants.length > 0) printLine(describe(scenario, variants, unchecked), false);
   if (ended !== undefined)
     printLine(`Stopped after ${variants.length} of ${jobs.length} runs (${STOP_REASON_TEXT[ended]}).`, true);

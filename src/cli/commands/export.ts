@@ -10,6 +10,7 @@ import { printInputErrors, printLine } from "../output/print.ts";
 import { complete, formatStopCause } from "./run/run.ts";
 import { warnOnFingerprintMismatch } from "../input/saved-fingerprint.ts";
 import { AtomicFile } from "../output/atomic-file.ts";
+import { digestResult } from "../results/result-digest.ts";
 
 interface ExportOptions extends RunFlags {
   readonly format: string;
@@ -42,10 +43,11 @@ async function exportFile(
     const run = createRun(scenario, { ...limits, record: "full", trace: "full" });
     const { outcome } = await complete(run, limits.shouldStop, cancellation);
     const facts = exportFactsOf(run, outcome);
+    const digest = digestResult(run.cluster.fingerprint(), outcome === "done");
     await writeExport(
       target?.value,
       (exportInput) => exportParts(format, exportInput),
-      { run, outcome, record },
+      { run, outcome, record: { ...record, digest } },
       cancellation,
     );
     if (saved !== undefined && facts.fingerprint !== undefined)

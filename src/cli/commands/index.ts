@@ -165,7 +165,7 @@ export const COMMAND_GROUPS: readonly {
         name: "rerun",
         summary: "Recompute a result file from its recorded inputs",
         examples: ["rerun runs.csv --out again.csv"],
-        load: async () => (await import("./rerun.ts")).defineRerun,
+        load: async () => (await import("./rerun/rerun.ts")).defineRerun,
       },
       {
         name: "migrate",

@@ -30,6 +30,7 @@ import { jsonOption, scenarioArgument, timeLimitOption } from "../options/common
 import type { Invoked } from "../results/result-record.ts";
 import { formatTable, formatField } from "../output/format-table.ts";
 import { formatWallTime } from "../../session/index.ts";
+import { digestResult } from "../results/result-digest.ts";
 
 interface OptimizeFlags extends OptimizationQuestion, Invoked, ExecutorFlags {
   readonly timeLimit?: string;
@@ -99,10 +100,12 @@ async function runOptimize(name: string, options: OptimizeFlags): Promise<ExitCo
   if (outcome.errors !== undefined) return printInputErrors(outcome.errors, json);
   const result = search.result();
   const { ended, wallMs, skippedFaultRuns } = outcome;
+  const digest = digestResult(toJson(options, result), ended === undefined);
   if (json)
     printJson({
       title,
       ...resultRecordOf(loaded.value, options, "1 to the number of runs of each combination"),
+      digest,
       ...toJson(options, result),
       skippedFaultRuns,
       ...(ended === undefined ? {} : { ended }),

@@ -24,6 +24,7 @@ import { jsonOption, scenarioArgument, timeLimitOption } from "../options/common
 import { withEngineComment, type Invoked } from "../results/result-record.ts";
 import { formatField } from "../output/format-table.ts";
 import { formatWallTime } from "../../session/index.ts";
+import { digestResult } from "../results/result-digest.ts";
 
 interface RareEventFlags extends RareEventQuery, Invoked, ExecutorFlags {
   readonly set: Settings;
@@ -118,10 +119,12 @@ async function runRareEvent(name: string, options: RareEventFlags): Promise<Exit
   if (out !== undefined && path !== undefined)
     AtomicFile.save("--out", out, withEngineComment(rareScenarioText(prepared.value, path)));
   const { title } = prepared.value.scenario;
+  const digest = digestResult(result, ended === undefined);
   if (json)
     printJson({
       title,
       ...resultRecordOf(source.value, options, `derived from ${prepared.value.seed}`),
+      digest,
       ...query,
       seed: prepared.value.seed,
       ...result,

@@ -99,7 +99,8 @@ function* decode(parts: Iterable<Uint8Array>): Generator<string> {
   yield decoder.decode();
 }
 
-function* readParts(file: string, size: number): Generator<Uint8Array> {
+/** Reads a file in chunks. Each chunk is overwritten by the next. */
+export function* readParts(file: string, size: number): Generator<Uint8Array> {
   const descriptor = openSync(file, "r");
   try {
     const buffer = new Uint8Array(size);

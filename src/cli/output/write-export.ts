@@ -78,7 +78,7 @@ export async function writeExport(
   target?.finish();
   if (file === undefined) return;
   (isPartial ? markPartial : unmarkPartial)(file);
-  writeSidecar(file, record);
+  writeSidecar(file, isPartial ? { ...record, digest: null } : record);
 }
 
 /**

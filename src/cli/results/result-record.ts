@@ -5,8 +5,9 @@ import type { Invocation, ResultRecord } from "../../experiments/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
 import { AtomicFile } from "../output/atomic-file.ts";
 
-/** The commands whose result files record how the result was computed, so that it can be computed again. */
-export const RECORDED_COMMANDS = [
+/** The commands whose records contain their input, which is a scenario. */
+export const SCENARIO_COMMANDS = [
+  "check-determinism",
   "compare",
   "export",
   "fuzz",
@@ -20,26 +21,52 @@ export const RECORDED_COMMANDS = [
   "threshold",
 ] as const;
 
+/** The commands whose inputs can be huge, so that their records contain only each input's path and hash. */
+export const DATA_COMMANDS = ["cache-replay", "check"] as const;
+
+/** A history or key trace that a result was computed from. */
+export interface RecordedInput {
+  /** The path as the user wrote it, or `-` for standard input. */
+  readonly file: string;
+  readonly sha256: string;
+}
+
+/** The recorded flags that take no value. */
+export const RECORDED_SWITCHES: readonly string[] = [
+  "--compare",
+  "--count-interleavings",
+  "--explain",
+  "--independent",
+  "--keep-going",
+  "--steady-state",
+];
+
 /**
  * The flags that determine a result. Result files are untrusted, so `rerun` accepts no other flags from them. Never
  * list a flag that names a file, loads code or connects to a server.
  */
 export const RECORDED_FLAGS: readonly string[] = [
+  ...RECORDED_SWITCHES,
   "--baseline",
+  "--capacity",
+  "--column",
   "--condition",
   "--confidence",
+  "--consistency",
   "--constraint",
-  "--count-interleavings",
-  "--explain",
   "--format",
   "--gauge",
-  "--keep-going",
+  "--initial",
   "--max-runs",
+  "--max-staleness",
   "--max-states",
   "--metric",
   "--minimize",
+  "--model",
+  "--policy",
   "--precision",
   "--probability",
+  "--rate",
   "--record",
   "--sample",
   "--samples",
@@ -47,7 +74,6 @@ export const RECORDED_FLAGS: readonly string[] = [
   "--seeds",
   "--set",
   "--splits",
-  "--steady-state",
   "--threshold",
   "--trajectories",
   "--until",

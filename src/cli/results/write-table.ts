@@ -14,6 +14,7 @@ import {
 import { pollSignals } from "../cancellation.ts";
 import { IoError } from "../io-error.ts";
 import { AtomicFile } from "../output/atomic-file.ts";
+import type { ResultDigest } from "./result-digest.ts";
 import { writeSidecar } from "./result-record.ts";
 
 const EXTENSIONS = [".csv", ".json", ".parquet"];
@@ -85,10 +86,10 @@ export class RowSink {
     if (text !== "") this.#emit(text);
   }
 
-  /** Completes the output after the last row. */
-  close(): void {
+  /** Completes the output after the last row. JSON ends with the digest, which is unknown while rows are streamed. */
+  close(digest?: ResultDigest): void {
     if (this.#isFirst) this.#emit(this.#prefix());
-    if (this.#json) this.#emit("]}\n");
+    if (this.#json) this.#emit(digest === undefined ? "]}\n" : `],"digest":${JSON.stringify(digest)}}\n`);
     this.#target?.finish();
   }
 

@@ -1,6 +1,7 @@
 import { ok, type InputError, type Result } from "../../base/index.ts";
 import { checkHistoryFile, type CheckReport, type HistoryCheckOptions } from "../../checkers/report/index.ts";
 import { isStopped } from "../cancellation.ts";
+import { hashChunks, hashInput } from "../input/hash-input.ts";
 import { joinChunks, readHistoryFiles } from "../input/history-input.ts";
 
 interface CheckJob {
@@ -12,11 +13,32 @@ interface CheckJob {
   readonly stopFlag: Int32Array;
 }
 
-export type CheckResult = Result<CheckReport, readonly InputError[]>;
+export interface CheckedHistory {
+  readonly report: CheckReport;
+  /** The hash of the input. Undefined if it has none, such as a file that is still being written. */
+  readonly sha256: string | undefined;
+  /** False if the time limit or a signal may have cut the check short. */
+  readonly isComplete: boolean;
+}
+
+export type CheckResult = Result<CheckedHistory, readonly InputError[]>;
 
 /** Reads and checks one history. */
 export default function runCheck({ file, question, chunks, stopFlag }: CheckJob): CheckResult {
+  const hash = chunks === undefined ? hashInput(file) : ok(hashChunks(chunks));
   const source = chunks === undefined ? readHistoryFiles(file) : ok(joinChunks(chunks));
-  const clock = (): number => (isStopped(stopFlag) ? Infinity : performance.now());
-  return source.ok ? checkHistoryFile(source.value, file, question, clock) : source;
+  if (!source.ok) return source;
+  // The time limit starts at the first clock reading, after the history has been parsed.
+  let startMs: number | undefined;
+  let isComplete = true;
+  const clock = (): number => {
+    const nowMs = isStopped(stopFlag) ? Infinity : performance.now();
+    startMs ??= nowMs;
+    isComplete &&= nowMs - startMs < question.timeUs! / 1000;
+    return nowMs;
+  };
+  const report = checkHistoryFile(source.value, file, question, clock);
+  return report.ok
+    ? ok({ report: report.value, sha256: hash.ok ? hash.value : undefined, isComplete })
+    : report;
 }

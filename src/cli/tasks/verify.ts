@@ -1,4 +1,5 @@
 import { ok, type InputError, type Result } from "../../base/index.ts";
+import type { ResultRecord } from "../../experiments/index.ts";
 import { checkDeterminism, type DeterminismReport } from "../../scenario/index.ts";
 import { openRun, type RunFlags } from "../input/open-run.ts";
 import type { RunPosition } from "../output/progress.ts";
@@ -8,6 +9,7 @@ import { loadThreadPrograms } from "../../../workers/plugins.node.ts";
 await loadThreadPrograms();
 
 export interface Verified {
+  readonly record: ResultRecord;
   readonly result: DeterminismReport;
   /**
    * The comparison with the fingerprint stored in the file. Present only if the file is a saved run and the determinism
@@ -19,6 +21,7 @@ export interface Verified {
 interface VerifyUpdate {
   /** The result to report if the command is interrupted now. */
   readonly result: DeterminismReport;
+  readonly record: ResultRecord;
   readonly maxEvents: number;
   readonly position?: RunPosition;
 }
@@ -30,7 +33,7 @@ export default function verifyFile(
 ): Result<Verified, readonly InputError[]> {
   const opened = openRun(file, flags);
   if (!opened.ok) return opened;
-  const { scenario, limits, saved } = opened.value;
+  const { scenario, limits, record, saved } = opened.value;
   const seed = limits.seed ?? scenario.seed;
   const maxEvents = scenario.limits.events;
   const start: DeterminismReport = {
@@ -40,15 +43,20 @@ export default function verifyFile(
     fingerprint: "",
     exceededLimit: "interrupted",
   };
-  publish({ result: start, maxEvents });
+  publish({ result: start, record, maxEvents });
   const result = checkDeterminism(scenario, {
     ...limits,
     onProgress(cluster) {
       const { nowUs, events, spec } = cluster;
       const position = { nowUs, events, spec: { untilUs: spec.untilUs } };
-      publish({ result: { ...start, events, fingerprint: cluster.fingerprint() }, maxEvents, position });
+      publish({
+        result: { ...start, events, fingerprint: cluster.fingerprint() },
+        record,
+        maxEvents,
+        position,
+      });
     },
   });
-  if (saved === undefined || result.same !== true) return ok({ result });
-  return ok({ result, comparison: compareWithSaved(saved, result.fingerprint) });
+  if (saved === undefined || result.same !== true) return ok({ result, record });
+  return ok({ result, record, comparison: compareWithSaved(saved, result.fingerprint) });
 }

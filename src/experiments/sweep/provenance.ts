@@ -41,6 +41,8 @@ export interface ResultRecord extends Provenance {
    * without the changes that flags such as `--set` make.
    */
   readonly rerun: Invocation & Pick<SweepSource, "file" | "text">;
+  /** A hash of the result, which `lightcone rerun` compares with that of the new result. Null if it stopped early. */
+  readonly digest?: string | null;
 }
 
 export function resultRecordOf(

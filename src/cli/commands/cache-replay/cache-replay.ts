@@ -5,12 +5,15 @@ import {
   escapeText,
   formatPercent,
   nearestName,
+  ok,
   parseRate,
   pluralize,
   shorten,
   svgDocument,
   toPercent,
   validateSeed,
+  type InputError,
+  type Result,
 } from "../../../base/index.ts";
 import { ENGINE } from "../../../scenario/index.ts";
 import { POLICY_NAMES, type PolicyName } from "../../../services/index.ts";
@@ -24,9 +27,12 @@ import { Progress } from "../../output/progress.ts";
 import { AtomicFile } from "../../output/atomic-file.ts";
 import { withTaskThread } from "../../tasks/thread.ts";
 import { jsonOption } from "../../options/common.ts";
+import { hashChunks } from "../../input/hash-input.ts";
+import type { Invoked } from "../../results/result-record.ts";
 import { formatTable } from "../../output/format-table.ts";
+import { digestResult } from "../../results/result-digest.ts";
 
-interface CacheOptions {
+interface CacheOptions extends Invoked {
   readonly capacity?: readonly number[];
   readonly policy: readonly PolicyName[];
   readonly column?: number | string;
@@ -84,10 +90,7 @@ export function defineCacheReplay(command: Command, exit: (code: ExitCode) => vo
 
 async function replay(file: string, options: CacheOptions): Promise<ExitCode> {
   const { column, svg, json = false } = options;
-  const trace = await startUp(() => {
-    const bytes = readInput(file);
-    return bytes.ok ? parseKeyTrace(bytes.value, file, column) : bytes;
-  });
+  const trace = await startUp(() => readTrace(file, column));
   if (!trace.ok) return printInputErrors(trace.error, json);
   const unwritable = svg === undefined ? undefined : AtomicFile.check("--svg", svg);
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
@@ -98,20 +101,32 @@ async function replay(file: string, options: CacheOptions): Promise<ExitCode> {
     AtomicFile.save("--svg", svg, renderChart(file, trace.value, capacity, finished));
   for (const warning of traceWarnings(trace.value, column)) printLine(warning, json);
   const requests = trace.value.keys.length;
+  const isComplete = finished.length === rows.length;
+  const result = { requests, keys: trace.value.distinct, capacity, policies: rows };
+  const digest = digestResult(result, isComplete);
   if (json)
     printJson({
       engine: ENGINE,
       file,
       seed: options.seed,
-      requests,
-      keys: trace.value.distinct,
-      capacity,
-      policies: rows,
+      ...result,
+      rerun: { ...options.invocation, inputs: [{ file, sha256: trace.value.sha256 }] },
+      digest,
     });
   else printLine(formatReport(file, trace.value, capacity, rows), false);
-  if (finished.length === rows.length) return EXIT.valid;
+  if (isComplete) return EXIT.valid;
   printLine(`Stopped ${STOP_REASON_TEXT.interrupted}: only the finished replays are shown.`, true);
   return EXIT.unknown;
+}
+
+function readTrace(
+  file: string,
+  column: CacheOptions["column"],
+): Result<KeyTrace & { readonly sha256: string }, readonly InputError[]> {
+  const bytes = readInput(file);
+  if (!bytes.ok) return bytes;
+  const trace = parseKeyTrace(bytes.value, file, column);
+  return trace.ok ? ok({ ...trace.value, sha256: hashChunks([bytes.value]) }) : trace;
 }
 
 /** Returns warnings about a possible header row and about skipped lines in a tabular trace. */

@@ -20,9 +20,11 @@ import { parseDurationFlag } from "../../options/limits.ts";
 import { openPipe } from "../../files.ts";
 import { printInputErrors, printJson, printLine, verdictMark } from "../../output/print.ts";
 import { Progress } from "../../output/progress.ts";
-import type { CheckResult } from "../../tasks/check.ts";
+import type { Invoked } from "../../results/result-record.ts";
+import type { CheckedHistory, CheckResult } from "../../tasks/check.ts";
 import { withTaskThread } from "../../tasks/thread.ts";
 import { fileProblem } from "../../io-error.ts";
+import { digestResult } from "../../results/result-digest.ts";
 
 const VERDICTS: Readonly<Record<Comparison["verdict"], string>> = {
   same: "✓ the same",
@@ -51,7 +53,7 @@ function describeComparison(
   ].join("\n");
 }
 
-interface CheckOptions {
+interface CheckOptions extends Invoked {
   readonly model?: string;
   readonly consistency?: string;
   readonly maxStaleness?: string;
@@ -121,7 +123,7 @@ function withChecker(work: (check: Checker) => Promise<ExitCode>): Promise<ExitC
       try {
         const result = await runTask("check", { file, question, chunks, stopFlag }, undefined, GRACE_MS);
         if (!isStopped(stopFlag)) return result;
-        if (result?.ok !== true || result.value.verdict !== "invalid") return undefined;
+        if (result?.ok !== true || result.value.report.verdict !== "invalid") return undefined;
         printLine(`Stopped ${STOP_REASON_TEXT.interrupted}: the result for ${file} may be incomplete.`, true);
         return result;
       } finally {
@@ -147,8 +149,8 @@ async function checkAll(files: readonly string[], options: CheckOptions, check: 
     options.report === undefined ? checkOptions.value : withDrawingLimit(checkOptions.value, files.length);
   const code =
     options.compare === true
-      ? await compare(files, { level: "all", ...effectiveOptions }, json, checked, check)
-      : await checkFiles(files, effectiveOptions, json, checked, check);
+      ? await compare(files, { level: "all", ...effectiveOptions }, options, checked, check)
+      : await checkFiles(files, effectiveOptions, options, checked, check);
   if (options.report === undefined || checked.length === 0) return code;
   return worstExitCode(code, await writeReportFile(options.report, checked, json));
 }
@@ -160,13 +162,13 @@ async function checkAll(files: readonly string[], options: CheckOptions, check: 
 async function checkFiles(
   files: readonly string[],
   checkOptions: HistoryCheckOptions,
-  json: boolean,
+  { json = false, invocation }: CheckOptions,
   reports: CheckReport[],
   check: Checker,
 ): Promise<ExitCode> {
   const codes: ExitCode[] = files.map(() => EXIT.unknown);
   for (const [index, file] of files.entries()) {
-    const code = await checkFile(file, checkOptions, json, reports, check);
+    const code = await checkFile(file, checkOptions, { json, invocation }, reports, check);
     if (code === undefined) {
       reportSkipped(files.slice(index + 1), json);
       break;
@@ -224,17 +226,40 @@ function parseCheckOptions({
 async function checkFile(
   file: string,
   checkOptions: HistoryCheckOptions,
-  json: boolean,
+  { json = false, invocation }: Pick<CheckOptions, "json" | "invocation">,
   reports: CheckReport[],
   check: Checker,
 ): Promise<ExitCode | undefined> {
   const checked = await runChecker(file, checkOptions, json, check);
   if (checked === undefined) return undefined;
   if (!checked.ok) return reportFileErrors(file, checked.error, json);
-  reports.push(checked.value);
-  if (json) printJson(toJson(checked.value));
-  else printWrapped(describeCheck(checked.value));
-  return exitCodeOf(checked.value.verdict);
+  const { report } = checked.value;
+  reports.push(report);
+  const record = recordOf(invocation, [checked.value]);
+  if (json) printJson({ ...toJson(report), ...record });
+  else printWrapped(describeCheck(report));
+  return exitCodeOf(report.verdict);
+}
+
+/**
+ * Returns the fields with which `lightcone rerun` repeats a check, or none if an input has no hash. The digest omits
+ * explanations and witnesses, because they can name files, and the input may be moved.
+ */
+function recordOf(invocation: Invoked["invocation"], histories: readonly CheckedHistory[]): object {
+  const inputs = histories.map(({ report, sha256 }) => ({ file: report.file, sha256 }));
+  if (inputs.some(({ sha256 }) => sha256 === undefined)) return {};
+  const findings = histories.map(({ report: { model, verdict, verdicts, anomalies, occurrences } }) => ({
+    model,
+    verdict,
+    verdicts,
+    anomalies,
+    occurrences: occurrences.map(({ name, count }) => [name, count]),
+  }));
+  const digest = digestResult(
+    findings,
+    histories.every(({ isComplete }) => isComplete),
+  );
+  return { rerun: { ...invocation, inputs }, digest };
 }
 
 /** Runs the checker on one file. After Ctrl+C, reports the verdict as unknown and returns undefined. */
@@ -264,7 +289,7 @@ function toJson({ linearization, ...report }: CheckReport): object {
 async function compare(
   files: readonly string[],
   checkOptions: HistoryCheckOptions,
-  json: boolean,
+  { json = false, invocation }: CheckOptions,
   reports: CheckReport[],
   check: Checker,
 ): Promise<ExitCode> {
@@ -280,10 +305,12 @@ async function compare(
   const other = await runChecker(b, checkOptions, json, check);
   if (other === undefined) return EXIT.unknown;
   if (!other.ok) return reportFileErrors(b, other.error, json);
-  reports.push(one.value, other.value);
-  const comparison = compareCheckReports(one.value, other.value);
-  if (json) printJson({ engine: ENGINE, files: [a, b], ...comparison });
-  else printWrapped(describeComparison([one.value, other.value], comparison));
+  const pair = [one.value.report, other.value.report] as const;
+  reports.push(...pair);
+  const comparison = compareCheckReports(...pair);
+  const record = recordOf(invocation, [one.value, other.value]);
+  if (json) printJson({ engine: ENGINE, files: [a, b], ...comparison, ...record });
+  else printWrapped(describeComparison(pair, comparison));
   return { same: EXIT.valid, different: EXIT.invalid, unknown: EXIT.unknown }[comparison.verdict];
 }
 

@@ -24,6 +24,7 @@ import { settingsOption, type Settings } from "../../options/settings.ts";
 import { AtomicFile } from "../../output/atomic-file.ts";
 import { jsonOption, scenarioArgument } from "../../options/common.ts";
 import { withEngineComment, type Invoked } from "../../results/result-record.ts";
+import { digestResult } from "../../results/result-digest.ts";
 
 interface FuzzOptions extends Invoked, ExecutorFlags {
   readonly timeLimit?: string;
@@ -96,7 +97,10 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
   });
   const result = search.result();
   if (target !== undefined) saveFirst(target.value, result);
-  const record = resultRecordOf(source, options, `derived from ${seed}`);
+  const record = {
+    ...resultRecordOf(source, options, `derived from ${seed}`),
+    digest: digestResult(result, ended === undefined),
+  };
   if (json)
     printJson({ title: scenario.title, ...record, seed, ...result, checked, skippedChecks, ended, wallMs });
   else

@@ -11,6 +11,7 @@ import type { Shrunk } from "../../tasks/shrink.ts";
 import { withTaskThread } from "../../tasks/thread.ts";
 import { jsonOption, scenarioArgument } from "../../options/common.ts";
 import { withEngineComment, type Invoked } from "../../results/result-record.ts";
+import { digestResult } from "../../results/result-digest.ts";
 
 interface ShrinkOptions extends Invoked {
   readonly maxRuns: number;
@@ -56,7 +57,8 @@ async function shrinkFile(file: string, options: ShrinkOptions): Promise<ExitCod
   }
   const { title, source, seed, failure } = shrunk;
   if (out !== undefined) AtomicFile.save("--out", out, withEngineComment(formatScenarioYaml(failure.data)));
-  if (json) printJson({ ...resultRecordOf(source, options, seed), ...failure, ended });
+  const digest = digestResult(failure, ended === undefined);
+  if (json) printJson({ ...resultRecordOf(source, options, seed), digest, ...failure, ended });
   else printLine([title, ...describeFailure(failure)].join("\n"), false);
   if (ended !== undefined)
     printLine(`Stopped ${STOP_REASON_TEXT.interrupted}: this is the smallest failing scenario so far.`, true);

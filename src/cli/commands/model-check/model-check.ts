@@ -23,6 +23,7 @@ import { jsonOption, scenarioArgument, timeLimitOption } from "../../options/com
 import { withEngineComment, type Invoked } from "../../results/result-record.ts";
 import { pluralize } from "../../../base/index.ts";
 import { formatField } from "../../output/format-table.ts";
+import { digestResult } from "../../results/result-digest.ts";
 
 interface ModelCheckFlags extends Invoked {
   readonly set: Settings;
@@ -82,10 +83,13 @@ async function runModelCheck(name: string, options: ModelCheckFlags): Promise<Ex
   const { counterexample } = checker;
   if (out !== undefined && counterexample !== undefined)
     AtomicFile.save("--out", out, withEngineComment(counterexample));
+  const isComplete = result.ended !== "time" && result.ended !== "interrupted";
+  const digest = digestResult([result, counterexample], isComplete);
   if (json)
     printJson({
       title: scenario.title,
       ...record,
+      digest,
       ...result,
       wallMs,
       ...(counterexample === undefined ? {} : { counterexample }),
@@ -115,7 +119,8 @@ async function printInterleavingCount(
       }
     );
   });
-  if (json) printJson({ title: scenario.title, ...record, interleavings, why });
+  const digest = digestResult(interleavings, interleavings !== null);
+  if (json) printJson({ title: scenario.title, ...record, digest, interleavings, why });
   else if (interleavings === null) printLine(`The number of interleavings is unknown: ${why!}`, false);
   else
     printLine(

@@ -37,6 +37,7 @@ import { explainExitCode } from "../sweep/format-sweep.ts";
 import type { Invoked } from "../../results/result-record.ts";
 import { formatTable, formatField } from "../../output/format-table.ts";
 import { formatWallTime } from "../../../session/index.ts";
+import { digestResult } from "../../results/result-digest.ts";
 
 export interface RepeatOptions extends Invoked, ExecutorFlags {
   readonly seeds?: number;
@@ -71,11 +72,13 @@ export async function repeatRun(name: string, options: RepeatOptions): Promise<E
   const outcome = await executeRuns(replication, loaded.value, options, { timeLimitMs: timeLimitMs.value });
   if (outcome.errors !== undefined) return printInputErrors(outcome.errors, json);
   const result = replication.result();
+  const digest = digestResult(result, outcome.ended === undefined);
   if (json) {
     const { ended, wallMs, skippedFaultRuns } = outcome;
     printJson({
       title: scenario.value.title,
       ...resultRecordOf(loaded.value, options, seedsOf(result)),
+      digest,
       units: unitsOf(columns),
       ...result,
       skippedFaultRuns,

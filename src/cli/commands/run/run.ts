@@ -57,6 +57,7 @@ import { checkTraceFile, writeTrace } from "./trace-file.ts";
 import { addExecutorOptions, type ExecutorFlags } from "../../options/experiment-options.ts";
 import { formatTable, formatField } from "../../output/format-table.ts";
 import { formatMetric, formatWallTime } from "../../../session/index.ts";
+import { digestResult } from "../../results/result-digest.ts";
 
 interface RunOptions extends RunFlags, ExecutorFlags {
   readonly metric: readonly string[];
@@ -177,11 +178,6 @@ async function run(name: string, options: RunOptions, cancellation: Cancellation
   const evaluationMs = wallMsSince(evaluationStartMs);
   const result = evaluated ?? interruptedResult(simulation, outcome === "done");
   const coversWholeRun = outcome === "done" && evaluated !== undefined;
-  const writeError =
-    options.trace === undefined
-      ? undefined
-      : await writeTrace(options.trace, { run: simulation, outcome, record }, cancellation);
-  if (writeError !== undefined) return printInputErrors([writeError], json);
   for (const line of formatWarnings(warnings)) printLine(line, true);
   const untriggered = coversWholeRun ? untriggeredSettings(scenario, simulation.cluster, warnings) : [];
   const confidence = options.confidence ?? CONFIDENCE;
@@ -191,10 +187,26 @@ async function run(name: string, options: RunOptions, cancellation: Cancellation
           complete(pilot, limits.shouldStop, cancellation),
         )
       : undefined;
+  const isComplete = coversWholeRun && !isStoppedEarly && cancellation.why === undefined;
+  const digest = traceChangesResult(scenario, options)
+    ? {}
+    : {
+        digest: digestResult([result, steady], isComplete && !(steady !== undefined && limits.shouldStop())),
+      };
+  const writeError =
+    options.trace === undefined
+      ? undefined
+      : await writeTrace(
+          options.trace,
+          { run: simulation, outcome, record: { ...record, ...digest } },
+          cancellation,
+        );
+  if (writeError !== undefined) return printInputErrors([writeError], json);
   if (json)
     printJson({
       ...result,
       ...record,
+      ...digest,
       warnings,
       untriggered,
       ...(steady === undefined ? {} : { steadyState: steady }),
@@ -279,6 +291,11 @@ function recordingFor(
   // Trace files and steady-state estimates need individual operations.
   if (trace !== undefined || steadyState === true) return { record: "full" };
   return singleRunRecording(scenario);
+}
+
+/** Returns whether `--trace`, which is not a recorded flag, makes the run record more than it otherwise would. */
+function traceChangesResult(scenario: Scenario, { trace, steadyState }: RunOptions): boolean {
+  return trace !== undefined && steadyState !== true && scenario.document.run.record === "metrics";
 }
 
 /** Opens a run with the `--record` level applied and the `--metric` metrics added. */

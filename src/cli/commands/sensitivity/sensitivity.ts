@@ -36,6 +36,7 @@ import type { Invoked } from "../../results/result-record.ts";
 import { durationLines, formatEstimateCells } from "../../output/format-interval.ts";
 import { formatField, formatTable } from "../../output/format-table.ts";
 import { formatMetric, formatWallTime } from "../../../session/index.ts";
+import { digestResult } from "../../results/result-digest.ts";
 
 interface SensitivityOptions extends Invoked, ExecutorFlags {
   readonly vary: readonly Factor[];
@@ -100,10 +101,12 @@ async function sensitivity(name: string, options: SensitivityOptions): Promise<E
   if (errors !== undefined) return printInputErrors(errors, json);
   const result = search.result();
   const { title } = scenario.value;
+  const digest = digestResult(result, ended === undefined);
   if (json)
     printJson({
       title,
       ...resultRecordOf(source.value, options, `${seeds} for each trajectory and sample, numbered from 1`),
+      digest,
       factors: plan.factors,
       confidence,
       units: { metrics: Object.fromEntries(metrics.map((one) => [one, unitOfMetric(one) || "number"])) },

@@ -14,6 +14,7 @@ import {
 } from "../../results/rows-file.ts";
 import { writeTable } from "../../results/write-table.ts";
 import { IoError, toWriteError } from "../../io-error.ts";
+import type { ResultDigest } from "../../results/result-digest.ts";
 
 /**
  * Stores the rows of a running sweep in `NAME.resume`, next to its output file. The rows survive any interruption, and
@@ -95,13 +96,14 @@ export class SweepCheckpoint {
    * @returns A message if the table was abandoned; undefined if it was written.
    * @throws DamagedRowsError if the checkpoint has lost rows. An existing table is then left unchanged.
    */
-  async tabulate(sweep: ReadySweep): Promise<string | undefined> {
+  async tabulate(sweep: ReadySweep, digest: ResultDigest): Promise<string | undefined> {
     const file = checkpointPath(this.#out);
     const rows = this.runs === 0 ? undefined : RowsReader.open(file, this.runs);
     if (rows?.ok === false) throw new IoError(rows.error);
     const shouldStop = (batchSize: number): boolean =>
       batchSize === ROWS_PER_BATCH && Cancellation.abandonIfOverdue();
-    if (await writeTable(this.#out, sweep, recordOf(this.#header), rows?.value, shouldStop)) return undefined;
+    const record = { ...recordOf(this.#header), digest };
+    if (await writeTable(this.#out, sweep, record, rows?.value, shouldStop)) return undefined;
     return `Stopped ${STOP_REASON_TEXT.interrupted}: ${this.#out} was not written, because the table is too large to finish in time.`;
   }
 
@@ -114,7 +116,7 @@ export class SweepCheckpoint {
   async tabulatePartial(sweep: ReadySweep): Promise<string> {
     const out = this.#out;
     if (this.runs === 0) return `No run finished; ${out} was not written.`;
-    const refusal = checkPartialOverwrite(out) ?? (await this.tabulate(sweep));
+    const refusal = checkPartialOverwrite(out) ?? (await this.tabulate(sweep, null));
     if (refusal !== undefined) return refusal;
     markPartial(out);
     return `${out} has the rows of the ${pluralize(this.runs, "run")} that finished.`;

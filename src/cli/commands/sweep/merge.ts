@@ -9,6 +9,7 @@ import { reportSweep } from "./format-sweep.ts";
 import { ShardFiles } from "../../results/shard-files.ts";
 import { jsonOption } from "../../options/common.ts";
 import { recordOf } from "../../results/rows-file.ts";
+import { digestResult } from "../../results/result-digest.ts";
 
 interface MergeOptions {
   readonly out?: string;
@@ -47,7 +48,7 @@ async function merge(
   const sink = rows ? new RowSink(columns, record, json) : undefined;
   const shardRows = shards.value.rows();
   const stop = (): ExitCode => {
-    sink?.close();
+    sink?.close(null);
     printLine(
       `Stopped ${STOP_REASON_TEXT.interrupted}: the merge is incomplete, and no file was changed.`,
       true,
@@ -70,13 +71,14 @@ async function merge(
     runWarnings.take(computed);
     for (const { verdict } of computed) code = worstExitCode(code, exitCodeOf(verdict));
   }
-  sink?.close();
+  const digest = digestResult(cells.result(), true);
+  sink?.close(digest);
   if (
     out !== undefined &&
     !(await writeTable(
       out,
       prepared.value,
-      record,
+      { ...record, digest },
       shards.value.rows(),
       () => cancellation.why !== undefined,
     ))
@@ -86,7 +88,7 @@ async function merge(
   return reportSweep(
     prepared.value,
     question,
-    record,
+    { ...record, digest },
     { code, skippedFaultRuns: runWarnings.skippedFaultRuns },
     { rows, json },
   );

@@ -38,6 +38,7 @@ import {
 import { readSource } from "../../input/open-scenario.ts";
 import { addExecutorOptions, type ExecutorFlags } from "../../options/experiment-options.ts";
 import type { Invoked } from "../../results/result-record.ts";
+import { digestResult } from "../../results/result-digest.ts";
 
 export function defineSweep(command: Command, exit: (code: ExitCode) => void): void {
   command
@@ -166,10 +167,11 @@ async function executeSweep(
     const isReported = sink?.fail(errors) ?? false;
     return printInputErrors(errors, json && !isReported);
   }
-  sink?.close();
   if (shard !== undefined) return endShard(options, outcome, checkpoint!);
+  const digest = digestResult(cells.result(), outcome.ended === undefined);
+  sink?.close(digest);
   const notice = await (outcome.ended === undefined
-    ? checkpoint?.tabulate(prepared)
+    ? checkpoint?.tabulate(prepared, digest)
     : checkpoint?.tabulatePartial(prepared));
   if (notice !== undefined) printLine(notice, true);
   const ended = outcome.ended ?? (notice === undefined ? undefined : "interrupted");
@@ -179,7 +181,7 @@ async function executeSweep(
   return reportSweep(
     prepared,
     options,
-    record,
+    { ...record, digest },
     ended === undefined ? outcome : { ...outcome, ended },
     options,
   );

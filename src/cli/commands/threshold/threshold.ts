@@ -50,6 +50,7 @@ import { writeSidecar, type Invoked } from "../../results/result-record.ts";
 import type { Scenario } from "../../../scenario/index.ts";
 import { formatField, formatTable } from "../../output/format-table.ts";
 import { formatWallTime } from "../../../session/index.ts";
+import { digestResult } from "../../results/result-digest.ts";
 
 interface ThresholdFlags extends ThresholdArguments, Invoked, ExecutorFlags {
   readonly timeLimit?: string;
@@ -123,7 +124,10 @@ async function runThreshold(name: string, options: ThresholdFlags): Promise<Exit
   });
   if (errors !== undefined) return printInputErrors(asThresholdErrors(errors, options, condition), json);
   const result = search.result();
-  const record = resultRecordOf(loaded.value, options, `1 to ${result.runs}, each used once`);
+  const record = {
+    ...resultRecordOf(loaded.value, options, `1 to ${result.runs}, each used once`),
+    digest: digestResult(result, ended === undefined),
+  };
   const command = formatThresholdCommand(name, options);
   if (out !== undefined && result.runs === 0) printLine(`No run finished; ${out} was not written.`, true);
   else if (out !== undefined)
