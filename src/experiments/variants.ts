@@ -3,7 +3,7 @@ import { ok, type InputError, type Result } from "../base/index.ts";
 import { createRun, type RunResult } from "../scenario/index.ts";
 import { parseCombination, type SweepSet, type SweepSource } from "./sweep/sweep.ts";
 
-/** One run of a scenario with the settings of a claim. */
+/** A request to run one variant: the scenario with the overrides (`set`) from the `with` key of a claim. */
 export interface VariantJob {
   readonly set: SweepSet;
   readonly seed: string;

@@ -51,6 +51,7 @@ export function checkHistory(
 ): CheckReport {
   const { model, consistency, maxStaleness, initial, independent, timeLimit } = parseOptions(shape, options);
   return checkEntries(history, model, consistency, {
+    formatInitial: (value) => `\`initial: ${JSON.stringify(value)}\``,
     ...(maxStaleness === undefined ? {} : { staleBy: toStalenessBound(maxStaleness) }),
     ...(initial === undefined ? {} : { initial }),
     ...(independent === undefined ? {} : { independent }),

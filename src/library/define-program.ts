@@ -24,6 +24,7 @@ import {
   type StoreCapability,
 } from "../runtime/index.ts";
 import { isClauseKeyword, toCustomProgram, type CustomProgram } from "../scenario/index.ts";
+import { attributeErrors } from "./errors.ts";
 import { invalid, parseOptions } from "./options.ts";
 
 /** An option that scenarios can set under `options`. Without a `default`, it is required. */
@@ -69,7 +70,8 @@ export interface MetricDefinition<S> {
   readonly name: string;
   readonly description: string;
   /**
-   * - `counter`: the increase of `value`, summed over the nodes. `value` starts at 0, also after a crash, and never decreases.
+   * - `counter`: the increase of `value`, summed over the nodes. The run fails unless `value` starts at 0, also
+   *   after a crash, and never decreases.
    * - `max`: the greatest `value` at any one node. It is read after every event.
    */
   readonly kind: "counter" | "max";
@@ -201,8 +203,10 @@ export function defineProgram<
       "a program that serves clients requires this function, which returns its keys and values",
     );
   const { name, roles, notes = [] } = handlers;
-  const { init, onMessage, onTimer, onRestart, onDisk, onDisconnect, roleOf, contents } =
-    synchronous(handlers);
+  const { init, onMessage, onTimer, onRestart, onDisk, onDisconnect, roleOf, contents } = synchronous(
+    name,
+    handlers,
+  );
   const program: Program<S, M, OptionValues<O>> = {
     name,
     messages: Object.fromEntries(
@@ -214,7 +218,7 @@ export function defineProgram<
     onTimer: onTimer ?? (() => undefined),
     onRestart: onRestart ?? ((_durable, ctx, values) => init(values, ctx)),
     display: { describe: (state) => ({ ...roleOf?.(state), rows: [] }), notes },
-    safety: { invariants: invariants.map(toInvariant) },
+    safety: { invariants: invariants.map((invariant) => toInvariant(name, invariant)) },
     ...(onDisk && { disk: { onDisk } }),
     ...(onDisconnect && { network: { onDisconnect } }),
     ...(metrics.length > 0 && { metrics: toMeasures(name, metrics) }),
@@ -227,7 +231,11 @@ export function defineProgram<
   const schema = z.strictObject(Object.fromEntries(shape)) as z.ZodType as z.ZodType<OptionValues<O>>;
   const declared = metrics.map((metric) => ({ ...metric, measure: measureOf(name, metric) }));
   return toCustomProgram(
-    createProgramEntry({ program: withRoleNotes(program), options: schema, metrics: declared }),
+    createProgramEntry({
+      program: withRoleNotes(withMetricChecks(program, metrics)),
+      options: schema,
+      metrics: declared,
+    }),
   );
 }
 
@@ -249,32 +257,72 @@ function toMeasures<S>(program: string, metrics: readonly MetricDefinition<S>[])
         },
       ]),
     ),
-    measure: (state) =>
-      metrics.map((metric) => {
-        const value = metric.value(state);
-        if (Number.isFinite(value) && value >= 0) return value;
-        throw new TypeError(
-          `the metric "${metric.name}" must return a finite number that is not negative, not ${String(value)}`,
-        );
-      }),
+    measure: (state) => metrics.map((metric) => metric.value(state)),
   };
+}
+
+/**
+ * Wraps a program so that its metrics are validated after every handler. The engine adds up a counter's values from
+ * successive processes, so a counter that starts above 0 or decreases would silently give a wrong total.
+ */
+function withMetricChecks<S, M extends Message, O>(
+  program: Program<S, M, O>,
+  metrics: readonly MetricDefinition<S>[],
+): Program<S, M, O> {
+  if (metrics.length === 0) return program;
+  const read = attributeErrors(
+    program.name,
+    (state: S, ctx: Context, previous?: readonly number[] | "start") =>
+      metrics.map((metric, index) => {
+        const fail = (problem: string, options?: ErrorOptions): Error =>
+          new Error(
+            `the metric "${metric.name}" of the program "${program.name}" on ${ctx.nameOf(ctx.self)} ${problem}`,
+            options,
+          );
+        let value: number;
+        try {
+          value = metric.value(state);
+        } catch (cause) {
+          throw fail(`threw ${String(cause)}`, { cause });
+        }
+        if (!Number.isFinite(value) || value < 0)
+          throw fail(`must return a finite number that is not negative, not ${String(value)}`);
+        if (metric.kind !== "counter" || previous === undefined) return value;
+        if (previous === "start" && value !== 0)
+          throw fail(
+            `starts at ${value}, but a counter must start at 0, also after a restart; Lightcone adds the counts from before a crash`,
+          );
+        if (previous !== "start" && value < previous[index]!)
+          throw fail(
+            `decreased from ${previous[index]} to ${value}, but a counter must never decrease; for a gauge, use the kind "max"`,
+          );
+        return value;
+      }),
+  );
+  return interceptHandlers(program, {
+    onStart: (state, ctx) => void read(state, ctx, "start"),
+    around(state, ctx, handle) {
+      const previous = read(state, ctx);
+      handle();
+      read(state, ctx, previous);
+    },
+  });
 }
 
 /**
  * Wraps each handler so that it throws if it returns a promise. The rest of an `async` handler would run after the
  * simulation, which would then pass its checks without having executed that code.
  */
-function synchronous<T extends object>(handlers: T): T {
-  const wrap =
-    (name: string, handle: (...args: unknown[]) => unknown) =>
-    (...args: unknown[]): unknown => {
+function synchronous<T extends object>(program: string, handlers: T): T {
+  const wrap = (name: string, handle: (...args: unknown[]) => unknown) =>
+    attributeErrors(program, (...args: unknown[]): unknown => {
       const result = handle.apply(handlers, args);
       if (!(result instanceof Promise)) return result;
       result.catch(() => undefined);
       throw new TypeError(
         `${name} returned a promise, but handlers must be synchronous; to wait, use ctx.setTimer`,
       );
-    };
+    });
   return Object.fromEntries(
     Object.entries(handlers).map(([name, value]: [string, unknown]) => [
       name,
@@ -288,60 +336,80 @@ function synchronous<T extends object>(handlers: T): T {
  * claims such as `leaders()` are computed from these annotations.
  */
 function withRoleNotes<S, M extends Message, O>(program: Program<S, M, O>): Program<S, M, O> {
-  const {
-    replication: { roleOf } = {},
-    disk: { onDisk } = {},
-    network: { onDisconnect } = {},
-    display,
-  } = program;
+  const { replication: { roleOf } = {}, display } = program;
   if (roleOf === undefined) return program;
-  const record = (state: S, ctx: Context, previous?: Role): S => {
+  const record = (state: S, ctx: Context, previous?: Role): void => {
     const { role, term } = roleOf(state);
-    if (role === previous?.role && term === previous.term) return state;
+    if (role === previous?.role && term === previous.term) return;
     ctx.annotate("role", role, term);
     if (isLeadingRole(role)) ctx.annotate("elected", `elected in term ${term}`, term);
-    return state;
   };
-  const watch = (state: S, ctx: Context, handle: () => void): void => {
-    // Copy `role` and `term` before running the handler. `roleOf` may return an object that is part of the state, which
-    // the handler modifies in place.
-    const { role, term } = roleOf(state);
-    handle();
-    record(state, ctx, { role, term });
+  return interceptHandlers(
+    { ...program, display: { ...display, notes: [...(display.notes ?? []), "role", "elected"] } },
+    {
+      onStart: record,
+      around(state, ctx, handle) {
+        // Copy `role` and `term` before running the handler. `roleOf` may return an object that is part of the state,
+        // which the handler modifies in place.
+        const { role, term } = roleOf(state);
+        handle();
+        record(state, ctx, { role, term });
+      },
+    },
+  );
+}
+
+interface Interceptor<S> {
+  /** Receives the state that `init` or `onRestart` returned. */
+  readonly onStart: (state: S, ctx: Context) => void;
+  /** Replaces each of the other handlers, and must call `handle` to run it. */
+  readonly around: (state: S, ctx: Context, handle: () => void) => void;
+}
+
+function interceptHandlers<S, M extends Message, O>(
+  program: Program<S, M, O>,
+  { onStart, around }: Interceptor<S>,
+): Program<S, M, O> {
+  const { disk: { onDisk } = {}, network: { onDisconnect } = {} } = program;
+  const started = (state: S, ctx: Context): S => {
+    onStart(state, ctx);
+    return state;
   };
   return {
     ...program,
-    display: { ...display, notes: [...(display.notes ?? []), "role", "elected"] },
-    init: (options, ctx) => record(program.init(options, ctx), ctx),
-    onRestart: (durable, ctx, options) => record(program.onRestart(durable, ctx, options), ctx),
+    init: (options, ctx) => started(program.init(options, ctx), ctx),
+    onRestart: (durable, ctx, options) => started(program.onRestart(durable, ctx, options), ctx),
     onMessage: (state, from, message, ctx) =>
-      watch(state, ctx, () => program.onMessage(state, from, message, ctx)),
-    onTimer: (state, name, ctx, key) => watch(state, ctx, () => program.onTimer(state, name, ctx, key)),
+      around(state, ctx, () => program.onMessage(state, from, message, ctx)),
+    onTimer: (state, name, ctx, key) => around(state, ctx, () => program.onTimer(state, name, ctx, key)),
     ...(onDisk && {
-      disk: { onDisk: (state, token, ctx) => watch(state, ctx, () => onDisk(state, token, ctx)) },
+      disk: { onDisk: (state, token, ctx) => around(state, ctx, () => onDisk(state, token, ctx)) },
     }),
     ...(onDisconnect && {
       network: {
         onDisconnect: (state, peer, reason, ctx) =>
-          watch(state, ctx, () => onDisconnect(state, peer, reason, ctx)),
+          around(state, ctx, () => onDisconnect(state, peer, reason, ctx)),
       },
     }),
   };
 }
 
-function toInvariant<S>(invariant: InvariantDefinition<S>): Invariant<S, Record<string, unknown>> {
+function toInvariant<S>(
+  program: string,
+  invariant: InvariantDefinition<S>,
+): Invariant<S, Record<string, unknown>> {
   return {
     name: invariant.name,
     description: invariant.description,
     source: "",
     ghost: () => ({}),
-    check(ghost, state, node, nameOf) {
+    check: attributeErrors(program, (ghost, state, node, nameOf) => {
       const violation: unknown = invariant.check(state, ghost, nameOf(node));
       if (violation === undefined || typeof violation === "string") return violation;
       throw new TypeError(
         `the invariant "${invariant.name}" must return a string or undefined, not a value of type ${typeof violation}`,
       );
-    },
+    }),
   };
 }
 

@@ -10,20 +10,57 @@ import { InternalError } from "../scenario/index.ts";
  */
 export function toLibraryError(error: unknown, file: string): unknown {
   if (error instanceof InvalidInputError) return new InvalidInputError(error.errors.map(withOptionNames));
-  if (error instanceof InternalError) return new InternalError(error.cause, error, replayCall(error, file));
-  return error;
+  if (!(error instanceof InternalError)) return error;
+  const replay = replayCall(error, file);
+  const program = error.cause instanceof Error ? throwingPrograms.get(error.cause) : undefined;
+  return program === undefined
+    ? new InternalError(error.cause, error, replay)
+    : new ProgramError(program, error, replay);
+}
+
+/** An exception in a program from `defineProgram`. Its `cause` is what the program threw. */
+class ProgramError extends InternalError {
+  override readonly name = "ProgramError";
+
+  constructor(program: string, error: InternalError, replay: string) {
+    super(error.cause, error, replay);
+    this.message = `The program "${program}" failed: ${this.message}`;
+  }
+}
+
+/** The program that threw each error. Errors are not wrapped, because the engine handles some of them by class. */
+const throwingPrograms = new WeakMap<Error, string>();
+
+/** Wraps a function of a custom program, so that `toLibraryError` reports its exceptions as that program's. */
+export function attributeErrors<A extends unknown[], T>(
+  program: string,
+  call: (...args: A) => T,
+): (...args: A) => T {
+  return (...args) => {
+    try {
+      return call(...args);
+    } catch (thrown) {
+      const error = thrown instanceof Error ? thrown : new Error(String(thrown), { cause: thrown });
+      throwingPrograms.set(error, program);
+      throw error;
+    }
+  };
 }
 
 /** The flags that a problem description can mention. Quoted text is the caller's input, which must not be changed. */
 const QUOTED_TEXT_OR_FLAG = /"[^"]*"|--(?:set|vary|metric)\b/g;
 
 function withOptionNames(error: InputError): InputError {
+  const advice = error.problem.startsWith("unknown program ")
+    ? " (pass a custom program in the `programs` option)"
+    : "";
   return {
     ...error,
     file: error.file.replace(/^--[\w-]+/, optionName),
-    problem: error.problem.replace(QUOTED_TEXT_OR_FLAG, (text) =>
-      text.startsWith("--") ? `\`${optionName(text)}\`` : text,
-    ),
+    problem:
+      error.problem.replace(QUOTED_TEXT_OR_FLAG, (text) =>
+        text.startsWith("--") ? `\`${optionName(text)}\`` : text,
+      ) + advice,
   };
 }
 

@@ -1,6 +1,13 @@
 /** Validates the arguments of library functions, which may be called from untyped JavaScript. */
 import * as z from "zod";
-import { InvalidInputError, validateSeed, unknownName, type InputError, type Result } from "../base/index.ts";
+import {
+  InvalidInputError,
+  shorten,
+  validateSeed,
+  unknownName,
+  type InputError,
+  type Result,
+} from "../base/index.ts";
 
 /** A value as it would appear in a scenario, such as `3`, `"50ms"` or `{ timeout: "1s" }`. */
 export type SettingValue = string | number | boolean | null | object;
@@ -28,16 +35,51 @@ export function parseOptions<Shape extends z.ZodRawShape>(
   options: unknown,
   { argument, member } = { argument: "options", member: "option" },
 ): z.output<z.ZodObject<Shape>> {
-  const parsed = z.strictObject(shape).safeParse(options);
+  const parsed = z.strictObject(shape).safeParse(options, { error: describeIssue });
   if (parsed.success) return parsed.data;
   throw new InvalidInputError(
     parsed.error.issues.flatMap((issue) => {
       const name = issue.path.join(".") || argument;
       return issue.code === "unrecognized_keys" && issue.path.length === 0
         ? issue.keys.map((key) => unknownName(at(name), member, key, Object.keys(shape)))
-        : { ...at(name), problem: issue.message.replace(/^(?:Invalid \w+|Too \w+): /, "") };
+        : { ...at(name), problem: issue.message.replace(/^Invalid \w+: /, "") };
     }),
   );
+}
+
+const TYPE_NAMES: Readonly<Record<string, string>> = {
+  array: "an array",
+  boolean: "true or false",
+  int: "a whole number",
+  number: "a finite number",
+  object: "an object",
+  record: "a plain object",
+  string: "a string",
+};
+
+/** Words the issues for which a schema has no message of its own. */
+function describeIssue(issue: z.core.$ZodRawIssue): string | undefined {
+  if (issue.code === "invalid_type")
+    return `expected ${TYPE_NAMES[issue.expected] ?? issue.expected}, found ${describeValue(issue.input)}`;
+  if (issue.code === "invalid_value")
+    return `expected one of ${issue.values.join(", ")}; found ${describeValue(issue.input)}`;
+  if (issue.code === "invalid_union") return `this option does not accept ${describeValue(issue.input)}`;
+  if (issue.code === "unrecognized_keys") return `unknown name: ${issue.keys.join(", ")}`;
+  if (issue.code === "too_big")
+    return `must be at most ${issue.maximum}, found ${describeValue(issue.input)}`;
+  if (issue.code !== "too_small") return undefined;
+  return typeof issue.input === "number"
+    ? `must be at least ${issue.minimum}, found ${issue.input}`
+    : "must not be empty";
+}
+
+function describeValue(value: unknown): string {
+  if (typeof value === "string") return JSON.stringify(shorten(value));
+  if (typeof value === "function") return "a function";
+  if (typeof value !== "object" || value === null) return String(value);
+  if (Array.isArray(value)) return "an array";
+  const type = Object.prototype.toString.call(value).slice("[object ".length, -1);
+  return type === "Object" ? "an object" : `an instance of ${type}`;
 }
 
 /** Returns the error for an argument or option. */

@@ -116,9 +116,11 @@ export function extendRegistry(added: readonly CustomProgram[]): Result<ProgramR
 }
 
 function hasMetric(registry: ProgramRegistry, name: string): boolean {
+  // The first word of a built-in name, such as `latency` in `latency p99`, is taken too.
+  const isTaken = (builtIn: string): boolean => builtIn.split(" ", 1)[0] === name;
   return (
-    PROGRAM_METRIC_UNITS.has(name) ||
-    KNOWN_METRICS.some(([, , , , , names]) => names.includes(name)) ||
+    Array.from(PROGRAM_METRIC_UNITS.keys()).some(isTaken) ||
+    KNOWN_METRICS.some(([, , , , , names]) => names.some(isTaken)) ||
     Object.values(registry).some(
       (entry) => typeof entry !== "function" && entry.metrics?.some((metric) => metric.name === name),
     )

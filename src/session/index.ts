@@ -16,6 +16,7 @@ export {
   readRunFile,
   isTraceTruncated,
   readTraceFile,
+  traceFormatOf,
   savedRunSchema,
   type ExportedFile,
   type ExportInput,

@@ -67,6 +67,12 @@ describe("lightcone cache-replay", () => {
     expect(byName.err).toBe("");
   });
 
+  it("selects a numeric header by name, and prints the separator", async () => {
+    write("years.txt", "2023;2024\n1;a\n2;a\n");
+    const { out } = await run("cache-replay", "years.txt", "--column", "name:2024", "--policy", "lru");
+    expect(out).toContain("2 requests for 1 key (separator: semicolon)");
+  });
+
   it.each<[string, readonly string[], string[]]>([
     ["an unknown policy", ["trace.txt", "--capacity", "2", "--policy", "lur"], ["lur", "did you mean lru"]],
     ["a capacity of 0", ["trace.txt", "--capacity", "0"], ["whole number"]],
@@ -82,6 +88,7 @@ describe("lightcone cache-replay", () => {
       ["trace.txt", "--svg", "none/hits.svg"],
       ["--svg", "output directory does not exist"],
     ],
+    ["a separator without a column", ["trace.txt", "--separator", "tab"], ["requires --column"]],
     ["a rate without a unit", ["trace.txt", "--rate", "24000"], ["24000/s"]],
   ])("reports an error for %s", async (_, words, parts) => {
     write("trace.txt", "a");

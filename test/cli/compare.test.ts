@@ -124,3 +124,21 @@ claims: [{ description: Slower, with: { services.s.serviceTime: 20us }, expect: 
   const stopped = { exceededLimit: "wall time", verdict: "unknown" };
   expect(await resultsOf("--time-limit", "1ms")).toMatchObject([stopped, stopped]);
 });
+
+it("reports a false claim as unknown if --until cut off the time that it covers", async () => {
+  write(
+    "cut.yaml",
+    `lightcone: 2
+title: Cut
+services: { s: { serviceTime: 1ms } }
+clients: { a: { calls: s, script: [{ at: 0s, client: a1, read: x }, { at: 1.5s, client: a1, read: x }] } }
+run: { until: 2s }
+claims:
+  - { description: Longer, with: { run.until: 3s }, expect: "metric(operations) == 2" }
+  - { description: Early, with: { run.until: 3s }, expect: "metric(operations to 500ms) == 2" }`,
+  );
+  const { out, err } = await run("compare", "cut.yaml", "--until", "1s");
+  expect(err).toBe("");
+  expect(out).toMatch(/\? unknown +Longer.*stopped at 1 ?s, before its end at 3 ?s/);
+  expect(out).toMatch(/✗ invalid +Early/);
+});

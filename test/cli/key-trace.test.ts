@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { parseKeyTrace } from "../../src/cli/input/key-trace/read-trace.ts";
+import type { Separator } from "../../src/cli/input/key-trace/table-rows.ts";
 import { scaledRuns } from "../thorough.ts";
 
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -34,8 +35,8 @@ it("reads any column of a table and skips lines that lack it", () => {
 });
 
 /** Returns the key number of each request and the number of skipped lines, or the error and its line. */
-function read(text: string, column?: number | string): unknown {
-  const trace = parseKeyTrace(encode(text), "trace", column);
+function read(text: string, column?: number | string, separator?: Separator): unknown {
+  const trace = parseKeyTrace(encode(text), "trace", column, separator);
   return trace.ok
     ? [Array.from(trace.value.keys).join(""), trace.value.skippedRows]
     : trace.error.map(({ line, problem }) => `${line} ${problem}`).join();
@@ -105,4 +106,31 @@ it("rejects a file with NUL bytes as binary even if it looks like a table", () =
   expect(trace.ok ? [] : trace.error.map(({ problem }) => problem)).toEqual([
     "this is a binary file, or text that is not in UTF-8",
   ]);
+});
+
+it.each([
+  ["# trace v1\na,1\nb,2\na,3\na,4\n", "0100", 1],
+  ["/a?x=1,2 200\n/b 200\n/b 404\n/b 500\n", "0111", 0],
+  ["a\t1,2\nb\t3\na\t4,5\n", "010", 0],
+  ["k|v\na|1\na|2\n", "011", 0],
+  ["a,1\rb,2\ra,3\r", "010", 0],
+])("detects the separator of %j", (text, keys, skipped) => {
+  expect(read(text, 1)).toEqual([keys, skipped]);
+});
+
+it("detects a table with a ragged row, and lines that end in a carriage return", () => {
+  expect(read("a,1\nb,2\na,3,x\na,4\n")).toMatch(/found a table .* commas/);
+  expect(read("a\rb\ra\r")).toEqual(["010", 0]);
+});
+
+it("asks for --separator instead of guessing", () => {
+  const text = "a,1\tx\na,2\ty\n";
+  expect(read(text, 1)).toMatch(/commas or tabs.*--separator/);
+  expect([read(text, 1, "comma"), read(text, 1, "tab")]).toEqual([
+    ["00", 0],
+    ["01", 0],
+  ]);
+  expect(read("a:1\na:2\n", 1)).toMatch(/^1 .*only one field.*--separator/);
+  expect(read("a,1\na,2\nb;3\n", 1)).toMatch(/^3 .*only one field/);
+  expect(read("a,1\na,2\n", 1, "tab")).toMatch(/only one field/);
 });

@@ -20,7 +20,7 @@ test("run, sweep and rerun agree on a custom program's fingerprint", () => {
   write("result.json", single.out);
   expect(runAlone("rerun", "result.json", ...PLUGIN)).toMatchObject({
     out: expect.stringContaining(fingerprint),
-    err: "Reproduced: the new result matches the one in result.json.\n",
+    err: "Reproduced: the new result matches the digest recorded for result.json. The rest of the file was not checked.\n",
   });
   // A result file never loads code.
   expect(runAlone("rerun", "result.json")).toMatchObject({
@@ -91,7 +91,7 @@ test.each([
     '\nimport { absent } from "node:fs";',
   ],
   [
-    /^plugin.js:2:16: cannot load the plugin: messages: expected array/,
+    /^plugin.js:2:16: cannot load the plugin: messages: expected an array/,
     `${IMPORT}\nexport default defineProgram({ name: "a" });`,
   ],
   [

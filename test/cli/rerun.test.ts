@@ -203,6 +203,48 @@ it("fails if the new result differs from the recorded one", async () => {
   });
 });
 
+it("fails if a table was truncated or deleted", async () => {
+  await lightcone(`${SWEEP} --workers 1 --out runs.csv`);
+  const failed = { code: 1, err: expect.stringContaining("runs.csv was changed or deleted") as string };
+  write("runs.csv", read("runs.csv").subarray(0, -10));
+  expect(await lightcone("rerun runs.csv --workers 1")).toMatchObject(failed);
+  rmSync(join(path(), "runs.csv"));
+  expect(await lightcone("rerun runs.csv --workers 1")).toMatchObject(failed);
+});
+
+it.each([SWEEP, "run small.yaml --seeds 2"])(
+  "includes the fingerprints in the digest of `%s`",
+  async (command) => {
+    const digests = new Set<string>();
+    for (const latency of ["1ms", "2ms"]) {
+      const text = `lightcone: 2\ntitle: T\ncluster: { program: raft }\nnetwork: { latency: ${latency} }\nrun: { until: 1s }\nmetrics: [operations]`;
+      write("small.yaml", text);
+      digests.add(
+        (JSON.parse((await lightcone(`${command} --workers 1 --json`)).out) as { digest: string }).digest,
+      );
+    }
+    expect(digests.size).toBe(2);
+  },
+);
+
+it.each(["perfetto", "otlp", "jepsen", "shiviz", "run"])(
+  "recomputes and compares an export to %s",
+  async (format) => {
+    await lightcone(`export small.yaml --format ${format} --out first.out`);
+    expect(await lightcone("rerun first.out --out second.out")).toMatchObject({
+      code: 0,
+      err: expect.stringContaining("Reproduced: the new run matches the fingerprint") as string,
+    });
+    const text = read("first.out").toString();
+    expect(read("second.out").toString()).toBe(text);
+    write("first.out", text.replace(/(fingerprint\W+)[\da-f]{16}/g, "$1ffffffffffffffff"));
+    expect(await lightcone("rerun first.out")).toMatchObject({
+      code: 1,
+      err: expect.stringContaining("Not reproduced") as string,
+    });
+  },
+);
+
 it("reproduces a merged table, a trace and the result of another engine version", async () => {
   for (const shard of [1, 2]) await lightcone(`${SWEEP} --shard ${shard}/2 --out part-${shard}.json`);
   await lightcone("merge part-1.json part-2.json --out whole.csv");

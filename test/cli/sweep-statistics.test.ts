@@ -52,7 +52,9 @@ describe("runs that stopped early", () => {
 
 it("counts runs without a value", async () => {
   const { out } = await lightcone("sweep", "--vary", "work=10ms,1h", "--seeds", "3");
-  expect(out).toMatch(/work=10ms +12 ms +covers .*; the same in 3 runs; up to 70.8% of runs may differ/);
+  expect(out).toMatch(
+    /work=10ms +12 ms +covers .*; the same in 3 runs; up to 70.8% of further runs may differ/,
+  );
   expect(out).toMatch(
     /work=1h +– +covers 0% of (\d+) requests; \1 in flight; no run gave a value: 3 of 3 runs gave no value/,
   );

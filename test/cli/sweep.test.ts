@@ -72,7 +72,7 @@ describe("means of a sweep", () => {
     write("small.yaml", small);
     const args = ["--vary", "loss=0,0.01", "--seeds", "2", "--set", "faults=[]", "--metric", "elections"];
     expect((await run("sweep", "small.yaml", ...args)).out).toContain(
-      "\nelections: 1 in every run; up to 84.2% of a combination's runs may differ\n",
+      "\nelections: 1 in every run; with 95% confidence, at most 84.2% of further runs of a combination would differ\n",
     );
   });
 

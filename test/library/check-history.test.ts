@@ -11,6 +11,12 @@ function operation(process: number, f: string, value: number): HistoryEntry[] {
 /** A history whose read is two versions stale. */
 const stale = [...[1, 2, 3].flatMap((value) => operation(0, "write", value)), ...operation(1, "read", 1)];
 
+test("names the option instead of the flag in a hint", () => {
+  expect(checkHistory(operation(0, "read", 7)).hints).toEqual([
+    expect.stringContaining("With `initial: 7` the history is valid"),
+  ]);
+});
+
 test("applies each option", () => {
   expect(checkHistory(stale, { timeLimit: "1min" }).verdict).toBe("invalid");
   expect(checkHistory(stale, { model: "register", consistency: "sequential" }).verdict).toBe("valid");
@@ -29,8 +35,8 @@ test.each<[string, unknown, unknown?]>([
   ["history:2:1: expected an entry", [stale[0], null]],
   ["history:1:1: expected an entry", ["read"]],
   ["history:1:1: an entry must be plain data", [circular]],
-  ["options: expected object, received string", stale, "register"],
-  ["model: expected string, received number", stale, { model: 1 }],
+  ['options: expected an object, found "register"', stale, "register"],
+  ["model: expected a string, found 1", stale, { model: 1 }],
   ["consistency: unknown", stale, { consistency: "casual" }],
   ["maxStaleness: ", stale, { maxStaleness: "soon" }],
   ["timeLimit: the duration must be greater than 0", stale, { timeLimit: "0s" }],

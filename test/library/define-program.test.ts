@@ -103,7 +103,7 @@ test("interleaved simulations keep their own programs, and later calls see none"
     [{ count: 100 }, { count: 20 }],
   ]);
   expect(simulations[1]!.result().verdict).toBe("valid");
-  await expect(simulate(scenario)).rejects.toThrow('unknown program "counter"');
+  await expect(simulate(scenario)).rejects.toThrow(/unknown program "counter".*`programs` option/);
 });
 
 test("validates a scenario against the program's options", async () => {
@@ -128,7 +128,7 @@ test.each<[string, unknown]>([
 });
 
 test.each<[string, unknown]>([
-  ["definition: expected object, received undefined", undefined],
+  ["definition: expected an object, found undefined", undefined],
   ["name: expected lowercase letters", { ...minimal, name: "My/Program" }],
   ["init: expected a function", { ...minimal, init: undefined }],
   ['unknown member "onTimmer"\n  did you mean "onTimer"?', { ...minimal, onTimmer() {} }],
@@ -173,6 +173,10 @@ test("an exception in a handler is reported with the options that reproduce it",
   await expect(sweep(scenario, { ...options, vary: { "run.until": ["3s"] } })).rejects.toThrow(
     `${replay}{ seed: "1", set: {"run.until":"3s"} }`,
   );
+  await expect(simulate(scenario, options)).rejects.toMatchObject({
+    name: "ProgramError",
+    cause: { message: "broken" },
+  });
   const simulation = await createSimulation(scenario, options);
   expect(() => simulation.runUntil()).toThrow(`${replay}{ seed: "1" }`);
 });
@@ -274,8 +278,10 @@ test.each([
   ["availability", 0, 'declares the metric "availability", which already exists'],
   ["hit-ratio", 0, 'declares the metric "hit-ratio", which already exists'],
   ["ticks", 0, 'declares the metric "ticks", which already exists'],
+  ["latency", 0, "already exists"],
+  ["queue-length", 0, "already exists"],
   ["from", 0, "reserved"],
-  ["mine", NaN, 'the metric "mine" must return a finite number'],
+  ["mine", NaN, 'the metric "mine" of the program "other" on n1 must return a finite number'],
 ])("rejects a custom metric named %s with the value %d", async (name, value, problem) => {
   const run = async () => {
     const other = defineProgram({
@@ -291,4 +297,33 @@ test.each([
     );
   };
   await expect(run()).rejects.toThrow(problem);
+});
+
+test.each<[string, (count: number) => number]>([
+  ["n1 starts at 5", () => 5],
+  ["n2 starts at 7", (count) => count],
+  ["n1 decreased from 1 to 0", (count) => count % 2],
+  ["n1 threw SyntaxError", (count) => (count === 0 ? 0 : (JSON.parse("{") as number))],
+])("rejects a counter that on %s", async (problem, value) => {
+  const program = defineProgram({
+    name: "counter",
+    messages: [],
+    timers: ["tick"],
+    init(_, ctx) {
+      if (ctx.index === 0) ctx.setTimer("tick", 1_000);
+      return { count: 0 };
+    },
+    onMessage() {},
+    onTimer(state, _name, ctx) {
+      state.count++;
+      ctx.setTimer("tick", 1_000);
+    },
+    onRestart: () => ({ count: 7 }),
+    metrics: [{ name: "mine", description: "", kind: "counter", value: ({ count }) => value(count) }],
+  });
+  const faults = [{ at: "100ms", crash: "n2", for: "100ms" }];
+  await expect(simulate({ ...scenario, faults }, { programs: [program] })).rejects.toMatchObject({
+    name: "ProgramError",
+    message: expect.stringContaining(`the metric "mine" of the program "counter" on ${problem}`) as string,
+  });
 });

@@ -100,7 +100,7 @@ describe("rejects invalid input", () => {
     [/^scenario\.cluster\.program: .*"rafts"/, () => simulate({ ...data, cluster: { program: "rafts" } })],
     [/^scenario\.checks\[1\]: unknown check "nope"/, () => simulate({ ...data, checks: ["raft/*", "nope"] })],
     ['options: unknown option "sead"\n  did you mean "seed"?', () => simulate(NAME, { sead: 1 } as never)],
-    ["options: expected object, received null", () => simulate(NAME, null as never)],
+    ["options: expected an object, found null", () => simulate(NAME, null as never)],
     ["seed: expected a string or a number", () => simulate(NAME, { seed: {} as never })],
     ["seed: the seed must not be empty", () => simulate(NAME, { seed: "" })],
     ["set.latency: expected a string, a finite number", () => simulate(NAME, { set: { latency: NaN } })],
@@ -115,7 +115,13 @@ describe("rejects invalid input", () => {
       /^metrics: `metrics` has no effect, because `vary` replaces/,
       () => sweep(NAME, { metrics: ["elections"], vary: { metrics: [["messages"]] } }),
     ],
-    ["seeds: expected number to be >=1", () => sweep(NAME, { seeds: 0 })],
+    ["seeds: must be at least 1, found 0", () => sweep(NAME, { seeds: 0 })],
+    ["confidence: must be at most 0.9999, found 95", () => sweep(NAME, { confidence: 95 })],
+    ["vary.latency: must not be empty", () => sweep(NAME, { vary: { latency: [] } })],
+    [
+      "set: expected a plain object, found an instance of Map",
+      () => simulate(NAME, { set: new Map() as never }),
+    ],
     [/^vary network.latency=fast: /, () => sweep(NAME, { vary: { latency: ["1ms", "fast"] } })],
     [/^vary.latency: .*needs a range/, () => sweep(NAME, { vary: { latency: "linear(1ms)" } })],
     ["vary: expected one parameter", () => findThreshold(NAME, { vary: {}, condition: "recovered" })],
@@ -125,7 +131,7 @@ describe("rejects invalid input", () => {
     ],
     ["there is no property to check", () => fuzz(NAME, { set: { checks: [] } })],
     ["there is nothing to shrink", () => shrink(NAME)],
-    [/^format: expected one of "perfetto"/, () => exportTrace(NAME, { format: "pdf" as never })],
+    [/^format: expected one of perfetto, shiviz/, () => exportTrace(NAME, { format: "pdf" as never })],
   ])("%s", async (message, call) => {
     const rejection = call();
     await expect(rejection).rejects.toThrow(message);

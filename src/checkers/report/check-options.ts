@@ -26,6 +26,8 @@ export interface HistoryCheckOptions {
    * stands for all other keys. Default: null.
    */
   readonly initial?: Value;
+  /** Formats the option that sets an initial value, for hints. Default: the `--initial` flag. */
+  readonly formatInitial?: (value: Value) => string;
   /** Whether values are `[key value]` pairs, as written by `jepsen.independent`. Default: detected from the values. */
   readonly independent?: boolean;
   /** Wall-clock limit in microseconds, after which the verdict is `unknown`. Default: one minute. */

@@ -89,7 +89,7 @@ export function runLevelChecks({
     worstLevelVerdict(checkLevels(subset, other, names, limits));
   const isInvalid = worstLevelVerdict(levels) === "invalid";
   const hints = isInvalid
-    ? findHints(operations, model, initial !== undefined, recheck)
+    ? findHints(operations, model, initial !== undefined, recheck, checkOptions.formatInitial)
     : findVacuity(operations);
   return { levels, ...(linearization === undefined ? {} : { linearization }), hints, limits };
 }
@@ -136,6 +136,7 @@ function findHints(
   model: AnyModel,
   hasInitial: boolean,
   recheck: (operations: readonly Operation[], model: AnyModel) => Verdict,
+  formatInitial: ((value: Value) => string) | undefined,
 ): string[] {
   const hints: string[] = [];
   const initial = hasInitial ? undefined : suggestInitial(operations);
@@ -145,7 +146,8 @@ function findHints(
     if (initialized.ok && recheck(operations, initialized.value) === "valid") {
       const text = resolved.value !== initial ? formatPerKeyInitial(initial!) : toKeyString(initial);
       const read = text === toKeyString(initial!) ? `${text} was` : "each of these values was";
-      hints.push(`With --initial ${text} the history is valid: ${read} read, but no operation wrote it.`);
+      const option = formatInitial?.(initial!) ?? `--initial ${text}`;
+      hints.push(`With ${option} the history is valid: ${read} read, but no operation wrote it.`);
     }
   }
   const rest = operations.filter((operation) => !isObservedMismatch(operation));

@@ -161,11 +161,11 @@ function findUnexplained(
 class PastReads {
   readonly #history: SetHistory;
   /**
-   * For each operation, the index of an earlier read of the same set by the same process, or -1. Starting at an add and
-   * following these links visits reads that together contain every element that the process had read before the add.
+   * Linked lists of reads, one for each process and set. `#before[operation]` is the index of the preceding read in the
+   * list, or -1 at its end. The union of the reads in an add's list is everything that the process had read by then.
    *
-   * The links skip a read that is a subset of the next newer one. For example, if a process reads {a}, {b} and {b, c}
-   * and then adds, the chain is add -> {b, c} -> {a}.
+   * To keep the lists short, a read is left out if the next read contains all of its elements. If a process reads {a},
+   * {b} and {b, c} and then adds, the add's list is {b, c}, {a}.
    */
   readonly #before: Int32Array;
 

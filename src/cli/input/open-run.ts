@@ -38,7 +38,7 @@ export function addRunFlags(command: Command, timeLimitHelp: string): Command {
     .addOption(settingsOption())
     .option(
       "--until <time>",
-      "Stop at this virtual time; claims about later times are unknown. To extend a run, use --set run.until=TIME",
+      "Stop at this virtual time; claims that the rest of the run could make true are unknown. To extend a run, use --set run.until=TIME",
     )
     .addOption(timeLimitOption(timeLimitHelp));
 }

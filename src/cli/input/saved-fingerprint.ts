@@ -35,8 +35,23 @@ export function compareWithSaved(saved: SavedFingerprint, computed: string): Com
   };
 }
 
-/** Prints a warning to stderr if the fingerprint differs from the saved one. */
+let collected: Comparison[] | undefined;
+
+/** Prints a warning to stderr if the fingerprint differs from the saved one, unless `collectComparisons` is active. */
 export function warnOnFingerprintMismatch(saved: SavedFingerprint, computed: string): void {
-  const { verdict, text } = compareWithSaved(saved, computed);
-  if (verdict !== "valid") printLine(`Warning: ${text}.`, true);
+  const comparison = compareWithSaved(saved, computed);
+  if (collected !== undefined) collected.push(comparison);
+  else if (comparison.verdict !== "valid") printLine(`Warning: ${comparison.text}.`, true);
+}
+
+/** Runs a command and returns its comparisons with a saved run, for the caller to report. */
+export async function collectComparisons(runCommand: () => Promise<unknown>): Promise<Comparison[]> {
+  const comparisons: Comparison[] = [];
+  collected = comparisons;
+  try {
+    await runCommand();
+    return comparisons;
+  } finally {
+    collected = undefined;
+  }
 }

@@ -61,7 +61,7 @@ function formatMeanCells(metric: string, mean: MeanOfRuns, totalRuns: number): r
     maxDifferingFraction === undefined
       ? []
       : [
-          `the same in ${formatThousands(runs)} runs; up to ${formatPercent(maxDifferingFraction, 1, Math.ceil)} of runs may differ`,
+          `the same in ${formatThousands(runs)} runs; up to ${formatPercent(maxDifferingFraction, 1, Math.ceil)} of further runs may differ`,
         ];
   const notes = [
     formatCoverage(mean.coverage),

@@ -3,6 +3,7 @@ import { statSync } from "node:fs";
 import type { Command } from "commander";
 import type { Invocation, ResultRecord } from "../../experiments/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
+import { hashInput } from "../input/hash-input.ts";
 import { AtomicFile } from "../output/atomic-file.ts";
 
 /** The commands whose records contain their input, which is a scenario. */
@@ -72,6 +73,7 @@ export const RECORDED_FLAGS: readonly string[] = [
   "--samples",
   "--seed",
   "--seeds",
+  "--separator",
   "--set",
   "--splits",
   "--threshold",
@@ -104,14 +106,16 @@ export function sidecarOf(file: string): string | undefined {
 }
 
 /**
- * Writes the sidecar of a finished file if it needs one.
+ * Writes the sidecar of a finished file if it needs one. It includes the file's hash, so that `rerun` detects changes.
  *
  * @throws IoError if the sidecar cannot be written.
  */
 export function writeSidecar(file: string, record: ResultRecord): void {
   const sidecar = sidecarOf(file);
   if (sidecar === undefined || statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return;
-  AtomicFile.save("--out", sidecar, `${JSON.stringify(record, undefined, 2)}\n`);
+  const hash = hashInput(file);
+  const content = hash.ok ? { ...record, sha256: hash.value } : record;
+  AtomicFile.save("--out", sidecar, `${JSON.stringify(content, undefined, 2)}\n`);
 }
 
 /** Adds the engine version to a scenario that a search found. The scenario already has its seed. */

@@ -68,6 +68,11 @@ export class CellSweep implements Experiment {
     return { runs: this.#runs, expected };
   }
 
+  /** For each combination, a hash of the fingerprints of its runs. */
+  get fingerprints(): readonly string[] {
+    return this.#cells.map(({ replication }) => replication.fingerprint);
+  }
+
   next(): SweepJob[] {
     const jobs: SweepJob[] = [];
     const batch: SweptCell[] = [];

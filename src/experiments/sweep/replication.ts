@@ -1,3 +1,4 @@
+import { hashValue } from "../../base/index.ts";
 import {
   addRow,
   biasOfMean,
@@ -83,6 +84,7 @@ export class Replication implements Experiment {
    * whether to stop.
    */
   #nextCheckAt = 0;
+  #fingerprint = "";
 
   constructor(results: SweepColumns["results"], plan: ReplicationPlan) {
     this.#plan = plan;
@@ -109,8 +111,16 @@ export class Replication implements Experiment {
     }));
   }
 
+  /** A hash of the fingerprints of all runs so far, in order. */
+  get fingerprint(): string {
+    return this.#fingerprint;
+  }
+
   take(rows: readonly SweepRow[]): void {
-    for (const row of rows) addRow(this.#cell, row);
+    for (const row of rows) {
+      addRow(this.#cell, row);
+      this.#fingerprint = hashValue([this.#fingerprint, row.fingerprint]);
+    }
   }
 
   result(): ReplicationResult {

@@ -54,6 +54,14 @@ export function evaluateClaim({ description, expect, expression }: Claim, run: C
     if (warning !== undefined) return { ...result, growingBacklog: warning };
   }
   if (verdict !== "invalid") return result;
+  const { scenarioEndUs = run.view.untilUs } = run;
+  if (
+    run.view.untilUs < scenarioEndUs &&
+    referencesIn(expression).some(({ times, metric }) => (times.at ?? times.to ?? metric?.toUs) === undefined)
+  ) {
+    const reason = `the run was stopped at ${formatDuration(run.view.untilUs)}, before its end at ${formatDuration(scenarioEndUs)}`;
+    return { ...result, verdict: "unknown", found: `${result.found}, but ${reason}` };
+  }
   return { ...result, failed: failed.length > 0 ? failed.join("; ") : formatFailure(expect, found) };
 }
 

@@ -19,6 +19,8 @@ import type { Call, ClaimFunctionName } from "./functions.ts";
 
 /** A finished run against which claims are evaluated. */
 export interface ClaimContext {
+  /** The value of `run.until`. It is later than the end of the run if `--until` shortened the run. */
+  readonly scenarioEndUs?: number;
   /**
    * The metrics that have a lower bound elsewhere in the same claim. For example, the list contains `availability` for
    * the claim `metric(availability) > 0.99 and metric(latency p99) < 50ms`.

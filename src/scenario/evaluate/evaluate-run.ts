@@ -203,6 +203,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
       ? evaluateClaim(claim, {
           view,
           checks: checkResults,
+          scenarioEndUs: scenario.untilUs,
           ...(options.isObjective === true
             ? { bounded: [], shortRun: describeShortRun(scenario, view.untilUs) }
             : {}),

@@ -506,9 +506,8 @@ function countMessages(system: string, timeUs: number, { cluster, untilUs }: Run
   const feeding = new Set<string | undefined>(
     Array.from(isEnd ? [] : groups).filter((group) => canReach(group, system, cluster)),
   );
-  // `counts.queued` must include every upstream write that could still reach this queue or stream. A write-behind cache
-  // or an outbox holds such writes, but the samples do not show how many. If there is one upstream, use Infinity as the
-  // upper bound.
+  // `counts.queued` is an upper bound on the writes that have yet to reach this queue or stream. The samples do not
+  // record how many writes a write-behind cache or an outbox is holding, so with one upstream there is no finite bound.
   const holdsWrites = ({ program, spec }: Node): boolean =>
     !program.forwarding?.isAsync &&
     (program.forwarding?.defersWrites?.(spec.options) ?? program.forwarding?.undelivered !== undefined);

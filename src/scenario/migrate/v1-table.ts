@@ -322,8 +322,10 @@ const WORKLOAD: Keys = {
   overrides: { each: { keys: CLIENT } },
 };
 
+const MESSAGE_TYPES = { Tell: "Timestamp" };
+
 const LINK: Keys = {
-  latencyOf: "latencyByMessage",
+  latencyOf: { key: "latencyByMessage", keys: MESSAGE_TYPES },
   reorderBy: "reorderDelay",
   connections: { keys: { silence: "timeout", retransmission: "retransmitTimeout" } },
 };
@@ -344,7 +346,8 @@ const FAULT: Rule = {
       muted: "disabled",
       about: "target",
       over: "ramp",
-      timer: { values: { patience: "wait-timeout" } },
+      timer: { values: { patience: "wait-timeout", act: "local-event" } },
+      type: { values: MESSAGE_TYPES },
       to: (get("ask") ?? get("admin")) === undefined ? { keys: SERVICE } : "command",
     },
   }),

@@ -354,7 +354,7 @@ interface AbortedRun {
 
 /** A bug in the simulator or in a program that aborted a run, with the information needed to reproduce it. */
 export class InternalError extends Error implements AbortedRun {
-  override readonly name = "InternalError";
+  override readonly name: string = "InternalError";
   readonly file: string;
   /** The overrides that were in effect. */
   readonly set: Scenario["set"];

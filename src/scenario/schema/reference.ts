@@ -272,6 +272,9 @@ function claimsPart(): string[] {
     "The same applies to the metrics of a run that is still in progress, or that `run.limits`, `--time-limit` or Ctrl-C stopped. All claims",
     "of such a run are unknown.",
     "",
+    "A claim that is false in a run that `--until` shortened is unknown instead of invalid, unless each of its functions names a time with `at` or `to`.",
+    "`compare` applies `--until` to every variant, including one that sets its own `run.until`.",
+    "",
     ...table(["function", "result"], rows),
     ...table(["program", "node roles", "note kinds"], programRows),
   ];

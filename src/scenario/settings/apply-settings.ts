@@ -60,11 +60,9 @@ export function applySettings(
 }
 
 /**
- * Returns whether the scenario file has errors of its own, as opposed to errors caused by `--set` overrides
- * (`settings`). It does in either case:
- *
- * - A top-level section that no override touched is invalid.
- * - An entry in `params` refers to a scenario path that does not exist in the file or the schema.
+ * Returns whether the scenario would be invalid even without the `--set` overrides in `settings`. The caller then
+ * reports the file's errors first, because they may be the reason that an override was rejected. This is a partial
+ * check: it covers the top-level sections that no override touches, and the paths in `params`.
  */
 function hasOwnErrors(data: unknown, settings: readonly Setting[]): boolean {
   const { sections } = scenarioFormat();

@@ -2,6 +2,7 @@ import { err, shellQuote, type InputError, type Result } from "../../base/index.
 import { parseJsonText } from "../../history/index.ts";
 import { EMBEDDED_RUN_KEY } from "./embedded-run.ts";
 import { CSV_HEADER } from "./csv.ts";
+import type { ExportFormat } from "./format.ts";
 import type { SavedRun } from "../api.ts";
 import { readSavedRun } from "./read-run-file.ts";
 
@@ -38,6 +39,14 @@ export function readTraceFile(text: string, file: string): Result<SavedRun, Inpu
   if (kind === undefined) return undefined;
   if (!endsInHeader(head)) return err([cannotReopen(kind, file)]);
   return err([{ file, line: 1, column: 1, problem: `the file is truncated: it is the start of ${kind[0]}` }]);
+}
+
+/** Returns the format of a trace that Lightcone exported, or undefined for any other text. */
+export function traceFormatOf(text: string): ExportFormat | undefined {
+  if (findEmbeddedRun(text) === undefined) return undefined;
+  const head = text.slice(0, HEAD_LENGTH).trimStart();
+  if (head.startsWith("{")) return head.includes('"resourceSpans"') ? "otlp" : "perfetto";
+  return head.startsWith(";") ? "jepsen" : "shiviz";
 }
 
 /**

@@ -330,3 +330,18 @@ describe("settings and faults from links and command lines", () => {
     });
   });
 });
+
+it("renames the message and the timer of the clocks program", () => {
+  const migrated = migrate(`lightcone: 1
+title: T
+cluster: { program: clocks }
+network: { latencyOf: { Tell: 5ms }, links: [{ from: n1, to: n2, latencyOf: { Tell: 9ms } }] }
+faults:
+  - { at: 1s, fire: n1, timer: act }
+  - { at: 1s, drop-message: [n1, n2], sent: 999ms, type: Tell }
+run: { until: 2s }`);
+  expect(parse(migrated!)).toMatchObject({
+    network: { latencyByMessage: { Timestamp: "5ms" }, links: [{ latencyByMessage: { Timestamp: "9ms" } }] },
+    faults: [{ timer: "local-event" }, { type: "Timestamp" }],
+  });
+});

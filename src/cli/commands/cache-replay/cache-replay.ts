@@ -18,6 +18,7 @@ import {
 import { ENGINE } from "../../../scenario/index.ts";
 import { POLICY_NAMES, type PolicyName } from "../../../services/index.ts";
 import { parseKeyTrace, type KeyTrace } from "../../input/key-trace/read-trace.ts";
+import { SEPARATOR_NAMES, type Separator } from "../../input/key-trace/table-rows.ts";
 import { startUp, STOP_REASON_TEXT } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { readInput } from "../../files.ts";
@@ -36,6 +37,7 @@ interface CacheOptions extends Invoked {
   readonly capacity?: readonly number[];
   readonly policy: readonly PolicyName[];
   readonly column?: number | string;
+  readonly separator?: Separator;
   readonly rate: number;
   readonly seed: string;
   readonly svg?: string;
@@ -51,6 +53,8 @@ interface Row {
 /** Maximum cache capacity. It is large enough to hold every key of the largest trace that the command can read. */
 const MAX_CAPACITY = 100_000_000;
 const MAX_COLUMNS = 1_000;
+/** Marks the value of `--column` as a header name, even if it is a number. */
+const NAME_PREFIX = "name:";
 /** Number of cache sizes to simulate if `--capacity` is not set. Each size is twice the previous one. */
 const DEFAULT_CAPACITY_COUNT = 8;
 /** Maximum number of capacities for which the table shows hit counts in addition to ratios. */
@@ -74,8 +78,13 @@ export function defineCacheReplay(command: Command, exit: (code: ExitCode) => vo
     )
     .option(
       "--column <column>",
-      "Column that contains the keys, by header name or number; 0 uses whole lines",
+      "Column that contains the keys, by header name or number; 0 uses whole lines, and name:2024 selects a numeric header",
       parseColumn,
+    )
+    .addOption(
+      new Option("--separator <name>", "Column separator (default: detected from the first rows)").choices(
+        SEPARATOR_NAMES,
+      ),
     )
     .addOption(
       new Option("--rate <rate>", "Request rate, which affects the time-based Redis and Memcached policies")
@@ -90,7 +99,11 @@ export function defineCacheReplay(command: Command, exit: (code: ExitCode) => vo
 
 async function replay(file: string, options: CacheOptions): Promise<ExitCode> {
   const { column, svg, json = false } = options;
-  const trace = await startUp(() => readTrace(file, column));
+  if (options.separator !== undefined && (column ?? 0) === 0) {
+    const problem = "this flag requires --column with a header name or a number above 0";
+    return printInputErrors([{ file: "--separator", line: 0, column: 0, problem }], json);
+  }
+  const trace = await startUp(() => readTrace(file, options));
   if (!trace.ok) return printInputErrors(trace.error, json);
   const unwritable = svg === undefined ? undefined : AtomicFile.check("--svg", svg);
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
@@ -109,6 +122,7 @@ async function replay(file: string, options: CacheOptions): Promise<ExitCode> {
       engine: ENGINE,
       file,
       seed: options.seed,
+      separator: trace.value.separator,
       ...result,
       rerun: { ...options.invocation, inputs: [{ file, sha256: trace.value.sha256 }] },
       digest,
@@ -121,11 +135,11 @@ async function replay(file: string, options: CacheOptions): Promise<ExitCode> {
 
 function readTrace(
   file: string,
-  column: CacheOptions["column"],
+  { column, separator }: CacheOptions,
 ): Result<KeyTrace & { readonly sha256: string }, readonly InputError[]> {
   const bytes = readInput(file);
   if (!bytes.ok) return bytes;
-  const trace = parseKeyTrace(bytes.value, file, column);
+  const trace = parseKeyTrace(bytes.value, file, column, separator);
   return trace.ok ? ok({ ...trace.value, sha256: hashChunks([bytes.value]) }) : trace;
 }
 
@@ -134,7 +148,7 @@ function traceWarnings({ first, skippedRows }: KeyTrace, column: string | number
   const warnings: string[] = [];
   if (typeof column === "number" && column > 0)
     warnings.push(
-      `The first request is for "${first}". If that is the column header, use \`--column "${first}"\` to skip it.`,
+      `The first request is for "${first}". If that is the column header, use \`--column "${/^\d+$|^name:/.test(first) ? NAME_PREFIX : ""}${first}"\` to skip it.`,
     );
   if (skippedRows > 0)
     warnings.push(`Skipped ${pluralize(skippedRows, "line")} without a key in column ${column}.`);
@@ -184,7 +198,7 @@ function renderChart(
 
 function formatReport(
   file: string,
-  { keys, distinct }: KeyTrace,
+  { keys, distinct, separator }: KeyTrace,
   capacity: readonly number[],
   rows: readonly Row[],
 ): string {
@@ -193,7 +207,7 @@ function formatReport(
     return capacity.length > MAX_CAPACITIES_WITH_HITS ? ratio : `${ratio} (${formatThousands(hits)})`;
   };
   return [
-    `${file}: ${pluralize(keys.length, "request")} for ${pluralize(distinct, "key")}`,
+    `${file}: ${pluralize(keys.length, "request")} for ${pluralize(distinct, "key")}${separator === undefined ? "" : ` (separator: ${separator})`}`,
     "",
     ...formatTable([
       ["capacity", ...capacity.map(formatThousands)],
@@ -210,7 +224,12 @@ function parseCapacities(text: string): readonly number[] {
 }
 
 function parseColumn(text: string): number | string {
+  if (text.startsWith(NAME_PREFIX)) return text.slice(NAME_PREFIX.length);
   if (!/^\d+$/.test(text)) return text;
+  if (Number(text) > MAX_COLUMNS)
+    throw new InvalidArgumentError(
+      `expected a column number up to ${MAX_COLUMNS}; for a header with this name, use ${NAME_PREFIX}${text}`,
+    );
   return text === "0" ? 0 : integerParser(MAX_COLUMNS)(text);
 }
 

@@ -4,8 +4,9 @@ import { isDeepStrictEqual } from "node:util";
 import { parquetMetadata } from "hyparquet";
 import { z } from "zod";
 import { err, ok, type InputError, type Result } from "../../../base/index.ts";
-import { isRunFile, readTraceFile } from "../../../session/index.ts";
+import { isRunFile, readTraceFile, traceFormatOf } from "../../../session/index.ts";
 import { readInput } from "../../files.ts";
+import { hashInput } from "../../input/hash-input.ts";
 import type { ResultDigest } from "../../results/result-digest.ts";
 import {
   DATA_COMMANDS,
@@ -44,6 +45,7 @@ const recordSchema = z.object({
   engine: printable,
   rerun: z.discriminatedUnion("command", [scenarioRerun, dataRerun]),
   digest: z.hash("sha256").nullish(),
+  sha256: z.hash("sha256").optional(),
 });
 
 export type ScenarioRerun = z.infer<typeof scenarioRerun>;
@@ -53,6 +55,8 @@ export interface Recorded extends Pick<z.infer<typeof recordSchema>, "engine" | 
   readonly digests: readonly (ResultDigest | undefined)[];
   /** The number of lines of `check` output that have no record, such as those for unreadable histories. */
   readonly unrecorded: number;
+  /** Whether the file still has the hash in its sidecar. Undefined if no hash was recorded. */
+  readonly isIntact: boolean | undefined;
 }
 
 /**
@@ -100,7 +104,20 @@ export function readRecord(name: string): Result<Recorded | undefined, readonly 
   if (rerun === undefined)
     return fail("the file has the results of several commands; save each in its own file");
   const digests = parsed.data.map(({ digest }) => digest);
-  return ok({ engine: parsed.data[0]!.engine, rerun, digests, unrecorded: values.length - digests.length });
+  const { engine, sha256 } = parsed.data[0]!;
+  const isIntact =
+    sidecar === undefined || sha256 === undefined
+      ? undefined
+      : isDeepStrictEqual(hashInput(name), ok(sha256));
+  return ok({ engine, rerun, digests, unrecorded: values.length - digests.length, isIntact });
+}
+
+/** Returns the format of a saved run, or of an export that embeds one. */
+export function readExportFormat(file: string): string | undefined {
+  const bytes = readInput(file);
+  if (!bytes.ok) return undefined;
+  const text = new TextDecoder().decode(bytes.value);
+  return isRunFile(text) ? "run" : traceFormatOf(text);
 }
 
 /** Joins the records that one `check` command printed. Returns undefined if they cannot come from one command. */

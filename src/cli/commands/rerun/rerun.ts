@@ -5,11 +5,12 @@ import { startUp } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { pipedInputs } from "../../files.ts";
 import { hashInput } from "../../input/hash-input.ts";
+import { collectComparisons, type Comparison } from "../../input/saved-fingerprint.ts";
 import { hashPlugin } from "../../options/plugin-option.ts";
 import { printInputErrors, printLine } from "../../output/print.ts";
 import { collectDigests, type ResultDigest } from "../../results/result-digest.ts";
 import type { Invoked, RecordedInput } from "../../results/result-record.ts";
-import { readRecord, type Recorded, type ScenarioRerun } from "./read-record.ts";
+import { readExportFormat, readRecord, type Recorded, type ScenarioRerun } from "./read-record.ts";
 
 interface RerunOptions {
   readonly out?: string;
@@ -24,7 +25,7 @@ export function defineRerun(command: Command, exit: (code: ExitCode) => void): v
     )
     .argument("<file>", "File written by --out or --trace, or saved --json output")
     .argument("[flags...]", "Additional flags for the recorded command, such as --json or --workers")
-    .option("--out <file>", "Write the new result to this file")
+    .option("--out <file>", "Write the new result to this file; an export keeps its format")
     .addOption(repeatable("--input <path>", "New location of a history or key trace that has moved"))
     .addOption(
       repeatable(
@@ -58,15 +59,24 @@ async function rerunFile(
   const record = read.value;
   const files = await startUp(() => prepareInputs(file, record?.rerun, input, plugin));
   if (!files.ok) return printInputErrors(files.error, json);
-  // A file without a record (a scenario, saved run or trace) is passed to `lightcone run`, which can open it directly.
-  const { command, flags: recordedFlags } = record?.rerun ?? { command: "run", flags: [] };
+  const format = record === undefined ? readExportFormat(file) : undefined;
+  // A file without a record (a scenario, saved run or trace) is passed to a command that can open it directly.
+  const { command, flags: recordedFlags } =
+    record?.rerun ??
+    (format === undefined || out === undefined
+      ? { command: "run", flags: [] }
+      : { command: "export", flags: [`--format=${format}`] });
   // The only file that `run` writes is its trace.
   const outFlags = out === undefined ? [] : [command === "run" ? "--trace" : "--out", out];
   const pluginFlags = plugin.map((one) => `--plugin=${one}`);
   const args = [command, ...recordedFlags, ...flags, ...outFlags, ...pluginFlags, "--", ...files.value];
-  if (record !== undefined) printWarnings(record);
-  const digests = await collectDigests(() => program.parseAsync(args, { from: "user" }));
-  if (record === undefined) return undefined;
+  const repeat = (): Promise<unknown> => program.parseAsync(args, { from: "user" });
+  if (record === undefined) {
+    const [comparison] = await collectComparisons(repeat);
+    return format === undefined ? undefined : reportFingerprint(file, comparison);
+  }
+  printWarnings(record);
+  const digests = await collectDigests(repeat);
   const repeated = program.commands.find((one) => one.name() === command)!;
   const added = [
     ...repeated.opts<Invoked>().invocation.flags.slice(recordedFlags.length),
@@ -95,11 +105,15 @@ function printWarnings({ engine, unrecorded }: Recorded): void {
  */
 function reportComparison(
   file: string,
-  { engine, rerun, digests: recorded }: Recorded,
+  { engine, rerun, digests: recorded, isIntact }: Recorded,
   computed: readonly ResultDigest[],
   added: readonly string[],
 ): ExitCode | undefined {
   const skip = (why: string): undefined => void printLine(`Not compared: ${why}.`, true);
+  if (isIntact === false && added.length === 0) {
+    printLine(`Not reproduced: ${file} was changed or deleted after it was written.`, true);
+    return EXIT.invalid;
+  }
   if (added.length > 0) return skip(`${added.map(shellQuote).join(" ")} can change the result`);
   if (computed.length !== recorded.length) return skip("this command produced no comparable result");
   const differing = [...recorded.keys()].filter(
@@ -119,7 +133,30 @@ function reportComparison(
   if (recorded.includes(undefined)) return skip(`${file} has no digest of its result`);
   if (recorded.includes(null)) return skip("the recorded result was stopped early");
   if (computed.includes(null)) return skip("the new result was stopped early");
-  printLine(`Reproduced: the new result matches the one in ${file}.`, true);
+  const content = isIntact === true ? "The file is unchanged." : CONTENT_NOT_CHECKED;
+  printLine(`Reproduced: the new result matches the digest recorded for ${file}. ${content}`, true);
+  return undefined;
+}
+
+const CONTENT_NOT_CHECKED = "The rest of the file was not checked.";
+
+/** Prints whether the new run matches the one that an export embeds. Returns an exit code if it does not. */
+function reportFingerprint(file: string, comparison: Comparison | undefined): ExitCode | undefined {
+  if (comparison === undefined) {
+    printLine(
+      `Not compared: ${file} has no fingerprint, or the new run was changed by a flag or did not finish.`,
+      true,
+    );
+    return undefined;
+  }
+  if (comparison.verdict !== "valid") {
+    printLine(`Not reproduced: ${comparison.text}.`, true);
+    return EXIT.invalid;
+  }
+  printLine(
+    `Reproduced: the new run matches the fingerprint recorded in ${file}. ${CONTENT_NOT_CHECKED}`,
+    true,
+  );
   return undefined;
 }
 

@@ -72,7 +72,7 @@ export async function repeatRun(name: string, options: RepeatOptions): Promise<E
   const outcome = await executeRuns(replication, loaded.value, options, { timeLimitMs: timeLimitMs.value });
   if (outcome.errors !== undefined) return printInputErrors(outcome.errors, json);
   const result = replication.result();
-  const digest = digestResult(result, outcome.ended === undefined);
+  const digest = digestResult([result, replication.fingerprint], outcome.ended === undefined);
   if (json) {
     const { ended, wallMs, skippedFaultRuns } = outcome;
     printJson({

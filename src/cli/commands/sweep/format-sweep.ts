@@ -149,7 +149,7 @@ function constantValue(name: string, cells: readonly CellResult[]): number | und
 
 function formatDifferingBound(name: string, cells: readonly CellResult[]): string {
   const fraction = cells.reduce((max, { metrics }) => Math.max(max, metrics[name]!.maxDifferingFraction!), 0);
-  return `up to ${formatPercent(fraction, 1, Math.ceil)} of a combination's runs may differ`;
+  return `with ${formatPercent(cells[0]!.confidence, 2)} confidence, at most ${formatPercent(fraction, 1, Math.ceil)} of further runs of a combination would differ`;
 }
 
 function section(

@@ -71,7 +71,7 @@ async function merge(
     runWarnings.take(computed);
     for (const { verdict } of computed) code = worstExitCode(code, exitCodeOf(verdict));
   }
-  const digest = digestResult(cells.result(), true);
+  const digest = digestResult([cells.result(), cells.fingerprints], true);
   sink?.close(digest);
   if (
     out !== undefined &&

@@ -168,7 +168,7 @@ async function executeSweep(
     return printInputErrors(errors, json && !isReported);
   }
   if (shard !== undefined) return endShard(options, outcome, checkpoint!);
-  const digest = digestResult(cells.result(), outcome.ended === undefined);
+  const digest = digestResult([cells.result(), cells.fingerprints], outcome.ended === undefined);
   sink?.close(digest);
   const notice = await (outcome.ended === undefined
     ? checkpoint?.tabulate(prepared, digest)

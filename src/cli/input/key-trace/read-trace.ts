@@ -1,6 +1,13 @@
 import { isUtf8 } from "node:buffer";
 import { err, ok, unknownName, type InputError, type Result } from "../../../base/index.ts";
-import { detectSeparator, readRows, SEPARATORS } from "./table-rows.ts";
+import {
+  detectSeparators,
+  isComment,
+  readRows,
+  SEPARATOR_NAMES,
+  SEPARATORS,
+  type Separator,
+} from "./table-rows.ts";
 
 /** A sequence of key accesses. */
 export interface KeyTrace {
@@ -9,14 +16,14 @@ export interface KeyTrace {
   readonly distinct: number;
   /** The key of the first request. In a table, this may actually be the column header. */
   readonly first: string;
-  /** The number of rows skipped because their key column is empty. */
+  /** The number of rows skipped because they are comments or their key column is empty. */
   readonly skippedRows: number;
+  /** The separator that was used, if the keys are a column of a table. */
+  readonly separator?: Separator;
 }
 
 /** The maximum key length in bytes. A longer key suggests that the file is not a trace. */
 const MAX_KEY_BYTES = 4096;
-/** The number of lines that must have the same column count for a file to be detected as a table. */
-const TABLE_DETECTION_LINES = 20;
 const TAB = 9;
 const LINE_END = 10;
 const RETURN = 13;
@@ -24,6 +31,9 @@ const SPACE = 32;
 const STAR = 42;
 const NOT_TEXT = "this is a binary file, or text that is not in UTF-8";
 const EXPECTED = "text with one short key per line";
+const ONE_FIELD =
+  "--column requires a table, but this row has only one field; set the separator with --separator";
+const SEPARATOR_ADVICE = [`--separator ${SEPARATOR_NAMES.join("|")}`, "--column 0 for whole lines"];
 /** The magic bytes of compressed files, and the command that decompresses each. */
 const COMPRESSED_FORMATS = [
   { bytes: [0x1f, 0x8b], command: "gunzip" },
@@ -41,11 +51,13 @@ type ParseResult<T> = Result<T, readonly InputError[]>;
  *
  * @param column - For a table, the key column: a 1-based index, or a name in the header line. 0 uses whole lines as
  *   keys.
+ * @param separator - The table's separator. Default: detected from the first rows.
  */
 export function parseKeyTrace(
   bytes: Uint8Array,
   file: string,
   column?: number | string,
+  separator?: Separator,
 ): ParseResult<KeyTrace> {
   const compressed = COMPRESSED_FORMATS.find((kind) => startsWith(bytes, kind.bytes));
   if (compressed !== undefined)
@@ -55,23 +67,37 @@ export function parseKeyTrace(
       "the file is compressed; decompress it first",
       `${compressed.command} ${file}`,
     );
-  const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).subarray(
-    startsWith(bytes, BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.length : 0,
+  const text = withLineFeeds(
+    Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).subarray(
+      startsWith(bytes, BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.length : 0,
+    ),
   );
   // If the user gave no `--column` but the file looks like a table, suggest that flag. Skip this for a binary file (one
   // with NUL bytes), so that the line parser below gives the more useful error that the file is binary.
   if (column === undefined && !bytes.subarray(0, MAX_KEY_BYTES).includes(0)) {
-    const separator = detectSeparator(text, TABLE_DETECTION_LINES);
-    if (separator !== undefined)
+    const detected = detectSeparators(text);
+    if (detected.length > 0)
       return traceError(
         file,
         1,
-        `expected one key per line, found a table with columns separated by ${separator.name}`,
+        `expected one key per line, found a table with columns separated by ${listSeparators(detected)}`,
         "--column 1 for the keys in the first column",
         "--column 0 for whole lines",
       );
   }
-  return column === undefined || column === 0 ? parseLines(text, file) : parseColumn(text, file, column);
+  return column === undefined || column === 0
+    ? parseLines(text, file)
+    : parseColumn(text, file, column, separator);
+}
+
+/** Converts a file whose lines end in a carriage return alone. */
+function withLineFeeds(text: Buffer): Buffer {
+  if (text.includes(LINE_END) || !text.includes(RETURN)) return text;
+  return Buffer.from(text.map((byte) => (byte === RETURN ? LINE_END : byte)));
+}
+
+function listSeparators(separators: readonly Separator[]): string {
+  return separators.map((name) => `${name}s`).join(" or ");
 }
 
 /** Uses each line as a key, without the blanks around it. */
@@ -90,9 +116,21 @@ function parseLines(text: Buffer, file: string): ParseResult<KeyTrace> {
   return trace.finish(file, 0);
 }
 
-function parseColumn(text: Buffer, file: string, column: number | string): ParseResult<KeyTrace> {
-  // The user named a column, so the file is known to be a table. The first line is enough to detect its separator.
-  const { delimiter } = detectSeparator(text, 1) ?? SEPARATORS[0]!;
+function parseColumn(
+  text: Buffer,
+  file: string,
+  column: number | string,
+  given: Separator | undefined,
+): ParseResult<KeyTrace> {
+  const candidates = given === undefined ? detectSeparators(text) : [given];
+  if (candidates.length > 1)
+    return traceError(
+      file,
+      1,
+      `the columns may be separated by ${listSeparators(candidates)}; choose one with --separator`,
+      ...candidates.map((name) => `--separator ${name}`),
+    );
+  const [separator = "comma"] = candidates;
   const isValidUtf8 = isUtf8(text);
   const keyBytes = Buffer.allocUnsafe(text.length);
   const trace = new TraceBuilder(keyBytes, countLines(text));
@@ -100,12 +138,18 @@ function parseColumn(text: Buffer, file: string, column: number | string): Parse
   let header: readonly string[] = [];
   let end = 0;
   let skippedRows = 0;
-  const error = readRows(text, delimiter, (fields) => {
+  let maxFields = 0;
+  const error = readRows(text, SEPARATORS[separator], (fields) => {
+    const isHeader = typeof column === "string" && index === undefined && fields.includes(column);
+    if (end === 0 && !isHeader && isComment(fields)) return void skippedRows++;
     if (index === undefined) {
       header = fields;
       index = fields.indexOf(String(column));
       return index < 0 ? "unknown column" : undefined;
     }
+    // If the detected separator is wrong, the whole row would silently become the key.
+    if (fields.length === 1 && index === 0 && given === undefined && header.length !== 1) return ONE_FIELD;
+    maxFields = Math.max(maxFields, fields.length);
     const key = fields[index] ?? "";
     if (key === "") return void skippedRows++;
     // Decoding replaces every invalid byte with U+FFFD, which would merge distinct keys.
@@ -114,11 +158,19 @@ function parseColumn(text: Buffer, file: string, column: number | string): Parse
     end += keyBytes.write(key, start);
     return trace.add(start, end);
   });
-  if (error === undefined) return trace.finish(file, skippedRows);
+  if (error === undefined) {
+    if (maxFields === 1 && header.length !== 1) return traceError(file, 1, ONE_FIELD, ...SEPARATOR_ADVICE);
+    const finished = trace.finish(file, skippedRows);
+    return finished.ok ? ok({ ...finished.value, separator }) : finished;
+  }
   const line = countLines(text.subarray(0, error.offset));
-  return index === -1
-    ? err([unknownName({ file, line, column: 1 }, "column", String(column), header)])
-    : traceError(file, line, error.problem, EXPECTED);
+  if (index === -1) return err([unknownName({ file, line, column: 1 }, "column", String(column), header)]);
+  return traceError(
+    file,
+    line,
+    error.problem,
+    ...(error.problem === ONE_FIELD ? SEPARATOR_ADVICE : [EXPECTED]),
+  );
 }
 
 /** Collects requests whose keys are byte ranges of one buffer. */

@@ -4,12 +4,11 @@
  */
 import { CsvError, parse, type Options } from "csv-parse/sync";
 
-export const SEPARATORS = [
-  { delimiter: ",", name: "commas" },
-  { delimiter: ";", name: "semicolons" },
-  { delimiter: "\t", name: "tabs" },
-  { delimiter: " ", name: "spaces" },
-];
+export const SEPARATORS = { comma: ",", semicolon: ";", tab: "\t", pipe: "|", space: " " } as const;
+
+export type Separator = keyof typeof SEPARATORS;
+
+export const SEPARATOR_NAMES = Object.keys(SEPARATORS) as Separator[];
 
 interface RowError {
   /** The byte offset at which the row starts. */
@@ -25,8 +24,9 @@ const CSV_PROBLEMS: Readonly<Record<string, string>> = {
   INVALID_OPENING_QUOTE: "a field that contains a quote must be quoted, with the inner quote doubled",
 };
 
-/** The number of bytes that `detectSeparator` examines. */
+/** The maximum numbers of bytes and rows that `detectSeparators` examines. */
 const HEAD_BYTES = 1024 * 1024;
+const HEAD_ROWS = 200;
 
 /** Thrown to stop the parser. */
 class RejectedRow extends Error {}
@@ -82,17 +82,39 @@ function withoutPadding(record: readonly (string | null)[]): string[] {
   return record.filter((field) => field !== "").map((field) => field ?? "");
 }
 
-/** Detects the separator that splits each of the first rows into the same number of columns, at least two. */
-export function detectSeparator(text: Buffer, maxRows: number): (typeof SEPARATORS)[number] | undefined {
+/** Returns whether a row is a comment such as `# version 1`. Only rows before the first request can be comments. */
+export function isComment(fields: readonly string[]): boolean {
+  return /^#(?:\s|$)/.test(fields[0] ?? "");
+}
+
+/** Returns the separators that fit the first rows best: none if the text is not a table, several if it is ambiguous. */
+export function detectSeparators(text: Buffer): Separator[] {
   const head = text.length > HEAD_BYTES ? text.subarray(0, text.lastIndexOf("\n", HEAD_BYTES) + 1) : text;
-  return SEPARATORS.find(({ delimiter }) => {
-    const counts: number[] = [];
-    const onRow = (fields: readonly string[]): string | undefined =>
-      counts.push(fields.length) === maxRows ? "enough rows" : undefined;
-    // A stray quote does not make the file less of a table.
-    const error = readRows(head, delimiter, onRow, { relax_quotes: true });
-    return (
-      (error === undefined || counts.length === maxRows) && new Set(counts).size === 1 && counts[0] !== 1
-    );
-  });
+  const scores = SEPARATOR_NAMES.map((name) => scoreDelimiter(head, SEPARATORS[name]));
+  const best = Math.max(1, ...scores);
+  return SEPARATOR_NAMES.filter((_, index) => scores[index] === best);
+}
+
+/**
+ * Returns 3 if the delimiter splits every row, 2 if it does so only when stray quotes are tolerated, 1 if it splits most
+ * rows, and 0 otherwise.
+ */
+function scoreDelimiter(head: Buffer, delimiter: string): number {
+  const sample = (options: Options): { splitFraction: number; isWellFormed: boolean } => {
+    let [rows, split] = [0, 0];
+    const onRow = (fields: readonly string[]): string | undefined => {
+      if (rows === 0 && isComment(fields)) return undefined;
+      if (fields.length > 1) split++;
+      return ++rows === HEAD_ROWS ? "enough rows" : undefined;
+    };
+    const error = readRows(head, delimiter, onRow, options);
+    return {
+      splitFraction: split / Math.max(rows, 1),
+      isWellFormed: error === undefined || rows === HEAD_ROWS,
+    };
+  };
+  const strict = sample({});
+  const { splitFraction } = strict.isWellFormed ? strict : sample({ relax_quotes: true });
+  if (splitFraction === 1) return strict.isWellFormed ? 3 : 2;
+  return splitFraction > 0.5 ? 1 : 0;
 }

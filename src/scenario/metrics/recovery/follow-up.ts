@@ -159,7 +159,7 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
   }
   const view = continuedView(run, cluster);
   if (!mayGrow) return { view, endUs, groupsAtEnd, groups };
-  let later = growingBacklog(cluster);
+  let continuedBacklog = growingBacklog(cluster);
   // At a low request rate, an overload takes a long time to build a backlog that stands out from ordinary queueing.
   // Keep extending the run until one of these happens:
   // - The backlog is found to be growing.
@@ -168,7 +168,7 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
   let last: RunView = { ...view, untilUs: cluster.spec.untilUs };
   for (
     let expected = MAX_DURATION * requests;
-    later === undefined &&
+    continuedBacklog === undefined &&
     stop === undefined &&
     expected < MAX_EXTENDED_REQUESTS &&
     isNotable(sampledSystems(last.cluster), expected);
@@ -178,7 +178,7 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
     const longer = copyOf(last, longerUs);
     stop = runExtra("follow-up", longer, run.extraRuns, longerUs, maxEventsAfter(longer));
     if (stop !== undefined) break;
-    later = growingBacklog(longer);
+    continuedBacklog = growingBacklog(longer);
     const { observer } = longer;
     last = {
       ...run,
@@ -193,10 +193,11 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
     inContinuation(
       cluster,
       drainingBurst(cluster) ??
-        // Look for a leaked concurrency slot in the continued run. A call counts as leaked if it has been in flight for
-        // longer than the original run lasted. Skip this check if a backlog is growing (`later`), because the backlog
-        // would explain the long wait.
-        (later === undefined ? hangingCalls(cluster, untilUs, cluster.nowUs - untilUs) : undefined) ??
+        // A call that stays in flight for longer than the original run lasted has probably leaked its concurrency slot.
+        // A growing backlog also causes such waits, so in that case they are no evidence of a leak.
+        (continuedBacklog === undefined
+          ? hangingCalls(cluster, untilUs, cluster.nowUs - untilUs)
+          : undefined) ??
         // The number of requests in flight can rise even in a healthy system. So report a rise only if latency,
         // failures or backlogs got worse in the continued run (`isAffected`).
         (isAffected
@@ -209,7 +210,7 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
     endUs,
     groupsAtEnd,
     groups,
-    backlog: inContinuation(cluster, later) ?? (isAffected ? backlog : undefined),
+    backlog: inContinuation(cluster, continuedBacklog) ?? (isAffected ? backlog : undefined),
     isAffected,
     trend,
   };

@@ -639,7 +639,7 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
     if (control.isAsDegraded) return notCausedByFault(evidence, presumed.reason, control);
     if (countdown !== undefined)
       return withdrawForCountdown(evidence, presumed, formatHorizon(cluster, latest.endUs), countdown);
-    return withControlSymptom(withoutLaterRespite(evidence, presumed, continuation), control.symptom);
+    return withControlSymptom(inconclusiveIfIntermittent(evidence, presumed, continuation), control.symptom);
   }
   if (later.kind !== "inconclusive") return signals;
   const isStillPending = analyzeRecovery({ ...latest, pendingAction: undefined }).kind === "not-recovered";
@@ -668,7 +668,7 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
  * Changes "no recovery" to inconclusive if the outage is intermittent. That is the case if a copy of the run, continued
  * past its end, becomes healthy for a while and then degrades again.
  */
-function withoutLaterRespite(
+function inconclusiveIfIntermittent(
   initial: RecoveryEvidence,
   recovery: Recovery,
   { latest, later }: Continuation,
@@ -1145,7 +1145,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     later === recovery ||
     (isConfirmed && !(later.kind === "not-recovered" && mayHaveDrained(initial, latest)))
   )
-    return withoutLaterRespite(initial, recovery, continuation);
+    return inconclusiveIfIntermittent(initial, recovery, continuation);
   const now =
     recovery.kind === "inconclusive"
       ? recovery.plateau!
@@ -1166,7 +1166,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     if (isConfirmed)
       return "advice" in control
         ? withdrawUnchecked(initial, recovery, control)
-        : withoutLaterRespite(initial, recovery, continuation);
+        : inconclusiveIfIntermittent(initial, recovery, continuation);
   }
   const isReversal = recovery.kind !== "inconclusive" || later.kind === "recovered";
   const hasContrast = [now, later.kind === "recovered" ? "" : later.reason].some((text) =>

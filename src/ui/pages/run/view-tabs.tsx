@@ -59,7 +59,7 @@ function Panels({ isNarrow }: { readonly isNarrow: boolean }): ReactNode {
         {!isPhone && (
           <div className="view-ends">
             {tab === "space-time" && <ZoomTools />}
-            {!isNarrow && <TallToggle />}
+            {!isNarrow && <TopologyToggle />}
           </div>
         )}
       </div>
@@ -81,7 +81,7 @@ function Panels({ isNarrow }: { readonly isNarrow: boolean }): ReactNode {
 }
 
 /** Hides or shows the topology view, to make space for a long text or table. */
-function TallToggle(): ReactNode {
+function TopologyToggle(): ReactNode {
   const isTall = useView((state) => state.isViewTall);
   return (
     <button

@@ -175,7 +175,7 @@ export function formatCellEstimate(
   const constant =
     estimate.maxDifferingFraction === undefined
       ? ""
-      : ` in ${formatInteger(runs)} runs; up to ${toPercent(estimate.maxDifferingFraction, 0, Math.ceil)}% of runs may differ`;
+      : ` in ${formatInteger(runs)} runs; up to ${toPercent(estimate.maxDifferingFraction, 0, Math.ceil)}% of further runs may differ`;
   return `${formatWithInterval({ value, low, high }, measure, units)}${constant}${coverageNote}${partialNote}${stopped}${censoring === "" ? "" : `; ${censoring}`}`;
 }
 

@@ -1,4 +1,5 @@
 import { useEffect, useState, type ReactNode } from "react";
+import { runNow } from "../../run/state/run-store.ts";
 import { selectionNow } from "../../run/state/selection-store.ts";
 import { addComponent, connect } from "./wiring.ts";
 import { applyBuilderEdit, EditError } from "./edits.tsx";
@@ -51,7 +52,9 @@ function add(kind: Kind): Promise<boolean> {
   const selection = selectionNow();
   const selected = selection.kind === "group" ? selection.name : undefined;
   const { title } = COMPONENT_TYPES.find((piece) => piece.kind === kind)!;
-  return applyBuilderEdit("add", (data) => addComponent(data, kind, selected).data, `${title} added`);
+  const nodes = runNow().info?.nodes ?? [];
+  const stores = nodes.flatMap(({ displayKind, group }) => (displayKind === "store" ? (group ?? []) : []));
+  return applyBuilderEdit("add", (data) => addComponent(data, kind, selected, stores).data, `${title} added`);
 }
 
 const RING = [0, 1, 2, 3, 4].map((index) => {

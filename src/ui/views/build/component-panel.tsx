@@ -4,7 +4,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
 import { applyBuilderEdit, EditError } from "./edits.tsx";
 import { PolicyPanel } from "./policy-panel.tsx";
-import { componentsOf, type Component } from "./systems.ts";
+import { componentsOf, hasEditableCalls, type Component } from "./systems.ts";
 import { ValueField } from "./value-field.tsx";
 import { connect, disconnect, removeComponent, renameComponent } from "./wiring.ts";
 import "./build.css";
@@ -66,7 +66,7 @@ function Wiring({ component: { name, kind, calls }, all }: Props): ReactNode {
   };
   return (
     <section className="build-component" aria-label={`${name} in the scenario`}>
-      {kind !== "store" && others.length > 0 && (
+      {hasEditableCalls(kind) && others.length > 0 && (
         <fieldset className="build-calls">
           <legend>{name} calls</legend>
           {others.map(({ name: to }) => (

@@ -8,13 +8,23 @@ export type Change = (data: Data) => Data | string;
 
 export type Kind = "clients" | "load-balancer" | "service" | "cache" | "queue" | "store";
 
-/** Programs that call other systems. Each has a component kind of the same name, and any other program is a `store`. */
-const CALLER_PROGRAMS = ["load-balancer", "service", "cache", "queue"] as const;
+/** The settings of a new component of each kind. */
+export const PALETTE: Readonly<Record<Kind, Data>> = {
+  clients: { count: 20, rate: "50/s", policy: { timeout: "1s" } },
+  "load-balancer": { program: "load-balancer", algorithm: "least-connections" },
+  service: { concurrency: 16, serviceTime: "lognormal(10ms, 0.5)", maxInFlight: 500 },
+  cache: { program: "cache" },
+  queue: { program: "queue", prefetch: 10 },
+  store: { program: "raft", nodes: 5 },
+};
+
+const DEFAULT_PROGRAM = "service";
 
 /** A client group or a system in a scenario, with the systems that it calls. */
 export interface Component {
   readonly name: string;
-  readonly kind: Kind;
+  /** `other` is a system whose program is not in the palette. The builder does not edit its calls. */
+  readonly kind: Kind | "other";
   readonly calls: readonly string[];
   readonly settings: Data;
 }
@@ -25,15 +35,25 @@ export function componentsOf(data: Data): readonly Component[] {
     componentOf(name, "clients", value),
   );
   const systems = Object.entries(mapAt(data, "services")).map(([name, value]) => {
-    const { program = "service" } = entryOf(value);
-    return componentOf(name, CALLER_PROGRAMS.find((kind) => kind === program) ?? "store", value);
+    const kind = (Object.keys(PALETTE) as Kind[]).find(
+      (one) => sectionOf(one) === "services" && programOf(PALETTE[one]) === programOf(entryOf(value)),
+    );
+    return componentOf(name, kind ?? "other", value);
   });
   return [...clients, ...systems];
 }
 
-function componentOf(name: string, kind: Kind, value: unknown): Component {
+function programOf({ program = DEFAULT_PROGRAM }: Data): unknown {
+  return program;
+}
+
+export function hasEditableCalls(kind: Component["kind"]): boolean {
+  return kind !== "store" && kind !== "other";
+}
+
+function componentOf(name: string, kind: Component["kind"], value: unknown): Component {
   const settings = entryOf(value);
-  return { name, kind, calls: kind === "store" ? [] : calleeNames(settings[callsKey(kind)]), settings };
+  return { name, kind, calls: hasEditableCalls(kind) ? calleeNames(settings[callsKey(kind)]) : [], settings };
 }
 
 /**
@@ -48,7 +68,7 @@ function calleeNames(calls: unknown): readonly string[] {
 }
 
 /** Returns the scenario section that defines components of this kind. */
-export const sectionOf = (kind: Kind): "clients" | "services" =>
+export const sectionOf = (kind: Component["kind"]): "clients" | "services" =>
   kind === "clients" ? "clients" : "services";
 
 /** Replaces a component's settings, or removes the component if `settings` is undefined. */
@@ -68,7 +88,7 @@ function entryOf(value: unknown): Data {
 }
 
 /** Returns the key under which a component names the systems that it calls. */
-export function callsKey(kind: Kind): "calls" | "consumer" {
+export function callsKey(kind: Component["kind"]): "calls" | "consumer" {
   return kind === "queue" ? "consumer" : "calls";
 }
 

@@ -2,6 +2,7 @@ import {
   callsKey,
   componentsOf,
   mapAt,
+  PALETTE,
   sectionOf,
   withSettings,
   type Component,
@@ -129,15 +130,6 @@ const NAMES: Readonly<Record<Kind, readonly string[]>> = {
   store: ["store", "ledger", "archive"],
 };
 
-const SETTINGS: Readonly<Record<Kind, Data>> = {
-  clients: { count: 20, rate: "50/s", policy: { timeout: "1s" } },
-  "load-balancer": { program: "load-balancer", algorithm: "least-connections" },
-  service: { concurrency: 16, serviceTime: "lognormal(10ms, 0.5)", maxInFlight: 500 },
-  cache: { program: "cache" },
-  queue: { program: "queue", prefetch: 10 },
-  store: { program: "raft", nodes: 5 },
-};
-
 /** Clients added along with a queue. A queue accepts only updates, and the existing clients might not send any. */
 const SENDERS: Data = { count: 5, rate: "20/s", mix: { write: 100 } };
 
@@ -158,19 +150,27 @@ interface Added {
  * - A load balancer is inserted in front of a service, and a cache in front of a store.
  * - A queue is added together with clients that send to it.
  * - A service or store is called by the selected service, or else by the last service in the call chain.
+ *
+ * @param stores - The systems that the current run displays as stores. The scenario's data alone does not show whether
+ *   a program outside the palette is a store.
  */
-export function addComponent(data: Data, kind: Kind, selected?: string): Added {
+export function addComponent(
+  data: Data,
+  kind: Kind,
+  selected?: string,
+  stores: readonly string[] = [],
+): Added {
   const all = componentsOf(data);
   const name = unusedName(kind, all);
   const section = sectionOf(kind);
   const chosen = all.find((one) => one.name === selected);
   const put = (settings: Data, into: Data = data): Data => ({
     ...into,
-    [section]: { ...mapAt(into, section), [name]: { ...SETTINGS[kind], ...settings } },
+    [section]: { ...mapAt(into, section), [name]: { ...PALETTE[kind], ...settings } },
   });
   if (kind === "clients") return { name, data: put({ calls: entryPoint(all, chosen) }) };
   if (kind === "cache")
-    return { name, data: insertInFront(put, all, data, { name, to: cacheBackend(all, chosen) }) };
+    return { name, data: insertInFront(put, all, data, { name, to: cacheBackend(all, chosen, stores) }) };
   if (kind === "queue") {
     const consumers = chosen?.kind === "service" ? chosen : all.find((one) => one.kind === "service");
     if (consumers === undefined) return addComponent(addComponent(data, "service").data, kind);
@@ -225,9 +225,14 @@ function insertInFront(
 }
 
 /** Returns the backend for a new cache: the selected store or service, or else the first store. */
-function cacheBackend(all: readonly Component[], chosen: Component | undefined): string {
-  const isBehind = ({ kind }: Component): boolean => kind === "store" || kind === "service";
-  const target = chosen !== undefined && isBehind(chosen) ? chosen : all.find(({ kind }) => kind === "store");
+function cacheBackend(
+  all: readonly Component[],
+  chosen: Component | undefined,
+  stores: readonly string[],
+): string {
+  const isStore = ({ kind, name }: Component): boolean => kind === "store" || stores.includes(name);
+  const target =
+    chosen !== undefined && (chosen.kind === "service" || isStore(chosen)) ? chosen : all.find(isStore);
   return target?.name ?? entryPoint(all, chosen);
 }
 

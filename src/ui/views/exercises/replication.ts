@@ -22,7 +22,7 @@ export const abd: ProtocolExercises = {
       correctRule: "read:\n  v = newest value of a majority\n  write v to a majority\n  return v",
       buggyRule: "read:\n  v = newest value of a majority\n  return v",
       source: "Attiya, Bar-Noy and Dolev 1995",
-      hint: "Slow the links of the writing node once it knows the others' versions: its value then stays there for a while.",
+      hint: "Slow the writer's links after its query phase, so that only the writer has the new value. Then read from the writer, and afterward from another node.",
     },
     {
       scenario: "abd-acknowledge-before-sync",

@@ -122,3 +122,13 @@ describe("a component", () => {
     expect(text).not.toContain("orders");
   });
 });
+
+it("puts a new cache in front of a store, not a stream", () => {
+  const data = {
+    clients: { users: { calls: "api" } },
+    services: { api: { calls: ["log", "db"] }, log: { program: "stream" }, db: { program: "quorum" } },
+  };
+  expect(addComponent(data, "cache", undefined, ["db"]).data).toMatchObject({
+    services: { api: { calls: ["log", "cache"] }, cache: { calls: "db" } },
+  });
+});
