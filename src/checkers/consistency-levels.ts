@@ -16,6 +16,10 @@ export interface ConsistencyLevel {
   readonly implies: readonly string[];
 }
 
+/** How the session guarantees order values. See "older" in `docs/decisions.md`. */
+const OLDER =
+  "A value is older than a write if it is the initial value or the same process wrote it earlier. Real time is ignored: to test it, use the `linearizable` check or the `stale-reads` metric.";
+
 /** Levels for single-object operations, such as those on registers, strongest first. */
 export const OBJECT_LEVELS: readonly ConsistencyLevel[] = [
   {
@@ -77,7 +81,7 @@ export const OBJECT_LEVELS: readonly ConsistencyLevel[] = [
     title: "Writes follow reads",
     family: "objects",
     definition:
-      "If a process reads a value and then writes, the write is never visible without the value it read. For example, a reply never appears before the question.",
+      "If a process reads a value and then writes, the write is never visible without the value it read. For example, a reply never appears before the question. Writes are not ordered by real time.",
     source: "Terry et al., PDIS 1994",
     implies: [],
   },
@@ -85,7 +89,7 @@ export const OBJECT_LEVELS: readonly ConsistencyLevel[] = [
     name: "monotonic-reads",
     title: "Monotonic reads",
     family: "objects",
-    definition: "A process that has read a value never reads an older one afterward.",
+    definition: `A process that has read a value never reads an older one afterward, and never returns to a value after reading a different one. ${OLDER}`,
     source: "Terry et al., PDIS 1994",
     implies: [],
   },
@@ -94,7 +98,7 @@ export const OBJECT_LEVELS: readonly ConsistencyLevel[] = [
     title: "Monotonic writes",
     family: "objects",
     definition:
-      "The writes of one process take effect in the order they were issued. A process that sees the later write also sees the earlier one.",
+      "The writes of one process take effect in the order they were issued. A process that sees the later write also sees the earlier one. Writes of different processes are not ordered, even by real time.",
     source: "Terry et al., PDIS 1994",
     implies: [],
   },
@@ -102,8 +106,7 @@ export const OBJECT_LEVELS: readonly ConsistencyLevel[] = [
     name: "read-your-writes",
     title: "Read your writes",
     family: "objects",
-    definition:
-      "A process that has written a value reads that value or a newer one. Its own updates are always visible to it.",
+    definition: `A process that has written a value never reads an older one afterward, including a value that it read before the write. ${OLDER}`,
     source: "Terry et al., PDIS 1994",
     implies: [],
   },

@@ -15,7 +15,7 @@ it("lightcone compare runs each variant and checks its claims", async () => {
   expect(out).toMatch(/✓ valid +Nothing is lost/);
   expect(out).toMatch(/✓ valid +A message in three is lost/);
   expect(out).toMatch(
-    /✗ invalid +None is lost \(metric\(network-dropped loss\) == 0; found metric\(network-dropped loss\) is \d+\)/,
+    /✗ invalid +None is lost \(expected metric\(network-dropped loss\) == 0, but metric\(network-dropped loss\) is \d+\)/,
   );
 });
 

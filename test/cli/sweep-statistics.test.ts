@@ -55,9 +55,7 @@ it("counts runs without a value", async () => {
   expect(out).toMatch(
     /work=10ms +12 ms +covers .*; the same in 3 runs; up to 70.8% of further runs may differ/,
   );
-  expect(out).toMatch(
-    /work=1h +– +covers 0% of (\d+) requests; \1 in flight; no run gave a value: 3 of 3 runs gave no value/,
-  );
+  expect(out).toMatch(/work=1h +– +covers 0% of (\d+) requests; \1 in flight; no run gave a value/);
 });
 
 it("shows a percentile with the fraction of requests that it covers", async () => {

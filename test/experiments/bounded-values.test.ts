@@ -42,7 +42,7 @@ it("reports bounds for recovery times from coarse samples, and finds no effect o
   const rows = rowsOf("faults[0].at", ["11s", "611s"]);
   expect(warningsOf(rows)).toEqual([
     expect.stringContaining(
-      '"recovery-time" is known only within bounds in 2 of 4 runs, such as 3000 to 4000 ms with faults[0].at=611s seed=1.',
+      '"recovery-time" is known only within bounds in 2 of 4 runs, such as 3 to 4 s with faults[0].at=611s seed=1.',
     ),
   ]);
   expect(differenceOf(rows, "recovery-time")).toEqual({
@@ -68,7 +68,7 @@ it("reports an age that is still rising, and does not compare it", () => {
   const rows = rowsOf("faults[0].for", ["4s", "1000s"]);
   expect(warningsOf(rows)).toEqual([
     expect.stringMatching(
-      /^"queue-age max" is known only within bounds in 2 of 4 runs, such as at least 638999 ms/,
+      /^"queue-age max" is known only within bounds in 2 of 4 runs, such as at least 638\.999 s/,
     ),
   ]);
   expect(differenceOf(rows, "queue-age max")).toEqual({ pairs: 2, bounded: 2 });
@@ -85,7 +85,7 @@ metrics: [time-to-detect 1h]
 `;
   // The alert fires 52 s after the crash.
   const rows = rowsOf("faults[0].at", ["5s", "10s"], text);
-  expect(warningsOf(rows)).toEqual([expect.stringContaining("in 2 of 4 runs, such as at least 50000 ms")]);
+  expect(warningsOf(rows)).toEqual([expect.stringContaining("in 2 of 4 runs, such as at least 50 s")]);
   expect(differenceOf(rows, "time-to-detect 1h")).toEqual({ pairs: 2, bounded: 2 });
 
   const replication = new Replication([{ kind: "metric", name: "time-to-detect 1h" }], {

@@ -65,11 +65,14 @@ const FAILED_CAS_EXPLANATION =
   "The reads and writes have orders that preserve process order, but none of these orders explains every failed cas.";
 
 /**
- * For histories with at least this many operations, the four session guarantees in `CHEAP_LEVELS` are checked before
+ * For histories with at least this many operations, the four session guarantees in `SESSION_GUARANTEES` are checked before
  * stronger levels, because they are fast to check.
  */
 const LONG_HISTORY_OPERATIONS = 50_000;
-const CHEAP_LEVELS = ["monotonic-reads", "read-your-writes", "monotonic-writes", "writes-follow-reads"];
+const SESSION_GUARANTEES = ["monotonic-reads", "read-your-writes", "monotonic-writes", "writes-follow-reads"];
+
+const REAL_TIME_NOTE =
+  "A write does not count as older just because it completed before another process's write began. To test real-time order, use the linearizable check or the stale-reads metric.";
 const STRONGEST_LEVELS = ["linearizable", "sequential"];
 /**
  * Limits the quick linearizability check that runs before the slower search for a sequentially consistent order. The
@@ -125,7 +128,11 @@ class ObjectChecker {
   check(name: string): LevelResult {
     const known = this.#results.get(name);
     if (known !== undefined) return known;
-    const result = this.#inferValid(name) ?? this.#inferFromCheapLevels(name) ?? this.#checkDirectly(name);
+    let result = this.#inferValid(name) ?? this.#inferFromCheapLevels(name) ?? this.#checkDirectly(name);
+    // A session guarantee can hold although reads go back in real time, which surprises most readers.
+    const respectsRealTime = this.#results.get("linearizable")?.verdict === "valid";
+    if (result.verdict === "valid" && SESSION_GUARANTEES.includes(name) && !respectsRealTime)
+      result = { ...result, why: `${result.why} ${REAL_TIME_NOTE}` };
     this.#results.set(name, result);
     return result;
   }
@@ -150,7 +157,7 @@ class ObjectChecker {
     if (name === "linearizable" || this.#operations.length < LONG_HISTORY_OPERATIONS) return undefined;
     const isCertain = this.#model.isSetRead !== undefined || this.#readCandidates().isCertain;
     const weaker = isCertain
-      ? weakerThan(OBJECT_LEVELS, name).filter((one) => CHEAP_LEVELS.includes(one))
+      ? weakerThan(OBJECT_LEVELS, name).filter((one) => SESSION_GUARANTEES.includes(one))
       : [];
     const violated = weaker.find((one) => this.check(one).verdict === "invalid");
     return violated === undefined ? undefined : this.#inferInvalid(violated, this.#results.get(violated)!);

@@ -7,7 +7,7 @@ import { executeExperiment } from "../execution/run-experiment.ts";
 import { exitCodeOf, worstExitCode, EXIT, type ExitCode } from "../exit-code.ts";
 import { addRunFlags, openRun, type OpenedRun, type RunFlags } from "../input/open-run.ts";
 import {
-  formatClaim,
+  formatClaims,
   formatSummary,
   printInputErrors,
   printJson,
@@ -134,10 +134,10 @@ function describe(
       ),
   );
   const claims = variants
-    .filter(({ result }) => result.claims.length > 0)
+    .filter(({ result }) => formatClaims(result.claims).length > 0)
     .flatMap(({ set, result }) => [
       `  ${formatOverrides(set)}`,
-      ...result.claims.map((claim) => `    ${formatClaim(claim)}`),
+      ...formatClaims(result.claims).map((line) => `    ${line}`),
     ]);
   const results = variants.flatMap(({ set, result }) => [
     `  ${formatOverrides(set)}`,

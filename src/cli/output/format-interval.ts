@@ -70,7 +70,7 @@ function formatMeanCells(metric: string, mean: MeanOfRuns, totalRuns: number): r
     ...(mean.bounded === undefined
       ? []
       : [
-          `${formatThousands(mean.bounded)} of ${formatThousands(totalRuns)} runs${mean.missing > 0 ? ", with or without a value," : ""} give only a bound`,
+          `the true value is known only within bounds in ${formatThousands(mean.bounded)} of ${formatThousands(totalRuns)} runs`,
         ]),
     formatCensoring(mean.coverage),
   ]
@@ -113,13 +113,13 @@ export function formatPrecision(precision: number, metrics: readonly string[]): 
 /** Describes the runs that a mean excludes. Returns an empty list if there are none. */
 function formatExcludedRuns({ runs, missing }: MeanOfRuns, totalRuns: number): string[] {
   const describeCount = (count: number, reason: string): string[] =>
-    count === 0 ? [] : [`${formatThousands(count)} of ${formatThousands(totalRuns)} runs ${reason}`];
+    count === 0 ? [] : [`${formatThousands(count)} of ${formatThousands(totalRuns)} runs that ${reason}`];
   const excluded = [
     ...describeCount(missing, "gave no value"),
     ...describeCount(totalRuns - runs - missing, "stopped early"),
   ];
   if (excluded.length === 0) return [];
-  return [runs === 0 ? `no run gave a value: ${excluded.join(", ")}` : `left out: ${excluded.join(", ")}`];
+  return [missing === totalRuns ? "no run gave a value" : `excludes ${excluded.join(" and ")}`];
 }
 
 /** Formats the warning about runs that stopped early because they exceeded the scenario's `run.limits`. */

@@ -1,4 +1,4 @@
-import { formatInputError, groupDigits, type InputError } from "../../base/index.ts";
+import { formatInputError, groupDigits, pluralize, type InputError } from "../../base/index.ts";
 import type { CheckResult, ClaimResult, Conclusion, Summary, Verdict } from "../../scenario/index.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 
@@ -37,19 +37,21 @@ export function formatCondition(condition: string, claimDescription: string): st
   return `${condition} (the condition of "${claimDescription}", which was written for other settings)`;
 }
 
+/**
+ * Formats the claims of a run, one per line. Claims that were written for other settings share one line, which is
+ * omitted if the run's summary already reports them.
+ */
+export function formatClaims(claims: readonly ClaimResult[]): string[] {
+  const lines = claims.filter(({ isForOtherSettings }) => !isForOtherSettings).map(formatClaim);
+  const outdated = claims.filter(({ isForOtherSettings }) => isForOtherSettings);
+  if (outdated.length === 0 || outdated.some(({ verdict }) => verdict !== "valid")) return lines;
+  const holds = outdated.length === 1 ? "holds" : "hold";
+  return [...lines, `${pluralize(outdated.length, "claim")} written for other settings still ${holds}`];
+}
+
 /** Formats a claim with its verdict and, unless it holds, its expression and the actual values. */
-export function formatClaim({
-  verdict,
-  description,
-  expect,
-  found,
-  isForOtherSettings,
-}: ClaimResult): string {
-  const detail = found === "" ? expect : `${expect}; found ${found}`;
-  if (isForOtherSettings) {
-    const mark = { valid: "✓ met    ", invalid: "✗ not met", unknown: "? unknown" }[verdict];
-    return `${mark}  ${formatCondition(detail, description)}`;
-  }
+function formatClaim({ verdict, description, expect, found }: ClaimResult): string {
+  const detail = found === "" ? expect : `expected ${expect}, but ${found}`;
   return `${verdictMark(verdict)}  ${description}${verdict === "valid" ? "" : ` (${detail})`}`;
 }
 

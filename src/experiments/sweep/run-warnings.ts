@@ -151,7 +151,12 @@ function formatSkippedFaults({ some, all, total }: SkippedFaultRuns, example: Sw
 }
 
 function formatBounded(metric: string, runs: number, total: number, example: SweepRow): string {
-  const range = `${formatBounds(...observedBounds(example, metric)!)} ${unitOfMetric(metric)}`.trimEnd();
+  const [low, high] = observedBounds(example, metric)!;
+  const unit = unitOfMetric(metric);
+  const range =
+    unit === "ms" && (high === Infinity ? low : high) >= 1_000
+      ? `${formatBounds(low / 1_000, high / 1_000)} s`
+      : `${formatBounds(low, high)} ${unit}`.trimEnd();
   return `"${metric}" is known only within bounds in ${groupDigits(runs)} of ${pluralize(total, "run")}, such as ${range} with ${formatRun(example)}. The reported means can be biased, and differences between them may not be real.`;
 }
 

@@ -124,12 +124,8 @@ interface GaugeSummary {
   readonly blocks: readonly number[];
   /** The length of time that each mean in `blocks` covers, µs. */
   readonly blockUs: number;
-  /**
-   * `lateFromUs` is the midpoint between the end of the fault and the end of the run, µs. `baselineUs` holds the times
-   * of the first and last samples that form the baseline before the fault.
-   */
+  /** The midpoint between the end of the fault and the end of the run, µs. */
   readonly lateFromUs: number;
-  readonly baselineUs: readonly [number, number];
   /** Time of the last sample, µs. */
   readonly lastSampleUs: number;
   /** The highest value of the gauge that counts as normal. It is about twice the gauge's mean before the fault. */
@@ -822,7 +818,7 @@ function checkBacklog(
   return isStuck
     ? {
         state: "degraded",
-        description: `${last}, with ${compareMeans(level)}`,
+        description: `${last} and is not draining: it has ${compareMeans(level)}`,
       }
     : { ...wanderingFinding(label, level), state: "unclear" };
 }
@@ -934,7 +930,7 @@ function describeMean({ late, lateFromUs, lastSampleUs }: GaugeSummary): string 
 }
 
 function compareMeans(level: GaugeSummary): string {
-  return `${describeMean(level)} against ${groupDigits(Math.round(level.baselineMean))} ${formatSpan(...level.baselineUs)}`;
+  return `${describeMean(level)}, up from a baseline of ${groupDigits(Math.round(level.baselineMean))}`;
 }
 
 function wanderingFinding(label: string, level: GaugeSummary): Finding {
@@ -1092,8 +1088,6 @@ function summarizeGauge(values: readonly number[], slack: number, evidence: Timi
     isRising && recent.length >= MIN_BASELINE_SAMPLES
       ? values.slice(start, start + MIN_BASELINE_SAMPLES)
       : recent;
-  const baselineRow = baseline === recent ? end! - recent.length : start;
-  const timeOf = (row: number): number => evidence.sampleTimesUs[row] ?? 0;
   const late = values.slice(indexAt((faultEndUs + endUs) / 2, evidence));
   const quarters = splitIntoBlocks(baseline, 4).map(mean);
   return {
@@ -1102,7 +1096,6 @@ function summarizeGauge(values: readonly number[], slack: number, evidence: Timi
     blocks: late.length < BLOCKS ? [] : blockMeans(values, late, evidence),
     blockUs: (endUs - faultEndUs) / 2 / BLOCKS,
     lateFromUs: (faultEndUs + endUs) / 2,
-    baselineUs: [timeOf(baselineRow), timeOf(baselineRow + baseline.length - 1)],
     lastSampleUs: evidence.sampleTimesUs.at(-1) ?? endUs,
     normal: 2 * mean(baseline) + 1 + slack,
     strictNormal:

@@ -1,5 +1,5 @@
 import { formatDuration } from "../../base/index.ts";
-import type { MetricRequest } from "../metrics/metric-request.ts";
+import { isFractionMetric, type MetricRequest } from "../metrics/metric-request.ts";
 import { findBacklog, findUncertainDiscards } from "../metrics/objective-value.ts";
 import { whyUnreached } from "../metrics/metric.ts";
 import { claimEvaluators, type ClaimCallResult, type ClaimContext } from "./evaluators.ts";
@@ -133,7 +133,7 @@ function environmentOf(
       const callResult = evaluateCall(call, run);
       const note = "note" in callResult ? ` (${callResult.note})` : "";
       found.push(
-        `${call.text} is ${"unknown" in callResult ? `unknown: ${callResult.unknown}` : (callResult.text ?? formatValue(callResult.value, type, limit))}${note}`,
+        `${call.text} is ${"unknown" in callResult ? `unknown: ${callResult.unknown}` : (callResult.text ?? formatValue(callResult.value, type, call, limit))}${note}`,
       );
       return "unknown" in callResult ? undefined : (callResult.interval ?? callResult.value);
     },
@@ -186,10 +186,17 @@ function boundedBelow(expression: Expression<Call>): MetricRequest[] {
   return [...metricsOnLargerSide(left, right), ...implied];
 }
 
-function formatValue(value: boolean | number | string | null, type: ValueType, limit?: number): string {
+function formatValue(
+  value: boolean | number | string | null,
+  type: ValueType,
+  { metric }: Call,
+  limit?: number,
+): string {
   if (value === null) return "none";
   if (typeof value !== "number") return String(value);
   if (Math.abs(value) === Infinity) return value > 0 ? "unbounded" : "unbounded below";
+  if (metric !== undefined && isFractionMetric(metric.name))
+    return `${Number((100 * round(value, limit)).toPrecision(12))}%`;
   if (type === "duration") return formatDuration(Math.round(value));
   return type === "rate" ? `${round(value * 1e6, limit && limit * 1e6)}/s` : String(round(value, limit));
 }

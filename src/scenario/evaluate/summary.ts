@@ -615,18 +615,31 @@ function concludeExpectations({ checks, claims, stoppedEarly }: RunFacts): Concl
       detail: name,
     }));
   const open = claims
-    .filter(({ verdict }) => verdict !== "valid")
-    .map(({ verdict, description, expect, failed = expect, isForOtherSettings }): Conclusion => {
-      if (isForOtherSettings)
-        return {
-          status: verdict === "invalid" ? "degraded" : STATUSES[verdict],
-          title: `Condition of a claim is ${verdict === "invalid" ? "not met" : "undecided"} with the changed settings`,
-          detail: failed,
-        };
+    .filter(({ verdict, isForOtherSettings }) => verdict !== "valid" && !isForOtherSettings)
+    .map(({ verdict, description }): Conclusion => {
       const title = verdict === "invalid" ? "Claim is false" : "Claim is undecided";
       return { status: STATUSES[verdict], title, detail: description };
     });
-  return [...mergeRepeated(missing), ...mergeRepeated(open)];
+  return [...mergeRepeated(missing), ...mergeRepeated(open), ...concludeOutdatedClaims(claims)];
+}
+
+/**
+ * Reports the claims that were written for other settings as one neutral finding, unless all of them hold. Such claims
+ * are expected to fail when a change fixes the problem that a lesson shows.
+ */
+function concludeOutdatedClaims(claims: readonly ClaimResult[]): Conclusion[] {
+  const outdated = claims.filter(({ isForOtherSettings }) => isForOtherSettings);
+  const count = (wanted: ClaimResult["verdict"], singular: string, plural: string): string[] => {
+    const { length } = outdated.filter(({ verdict }) => verdict === wanted);
+    return length === 0 ? [] : [pluralize(length, singular, plural)];
+  };
+  const open = [
+    ...count("invalid", "no longer holds", "no longer hold"),
+    ...count("unknown", "is undecided", "are undecided"),
+  ];
+  if (open.length === 0) return [];
+  const title = `${pluralize(outdated.length, "claim")} written for other settings`;
+  return [{ status: "unknown", title, detail: open.join(", ") }];
 }
 
 /** Merges findings with the same title into one with a count, if there are too many to list. */

@@ -6,6 +6,7 @@ import { MAX_REPORTED_ERRORS, toInputErrors } from "./diagnostic.ts";
 import type { Scenario } from "../scenario.ts";
 import type { SettingText } from "../settings/settings.ts";
 import { explainOldNames, migrateScenario } from "../migrate/migrate.ts";
+import { isCourseFile } from "../migrate/v1-web-app.ts";
 import { readYaml, type YamlText } from "./yaml-text.ts";
 import { validateScenarioData } from "./parse-data.ts";
 import { parseSettingValue } from "../settings/setting-value.ts";
@@ -115,7 +116,11 @@ function checkRoot({ data, file }: YamlText): InputError | undefined {
   const accepted = ["a map that begins with lightcone: 2"];
   if (data === null || data === undefined)
     return { file, line: 1, column: 1, problem: "the scenario is empty", accepted };
-  if (typeof data === "object" && !Array.isArray(data)) return undefined;
+  if (typeof data === "object" && !Array.isArray(data)) {
+    if (!Object.keys(data).some(isCourseFile)) return undefined;
+    const problem = "this file is a course, not a scenario. To check or use it, open it in the web app";
+    return { file, line: 1, column: 1, problem, accepted };
+  }
   return {
     file,
     line: 1,

@@ -191,7 +191,7 @@ function checksPart(): string[] {
     "A growing backlog can be that of a system, of a node's CPU, disk or outgoing link, or the requests in flight of a client group.",
     "The availability always excludes requests in flight. If they are more than 5% of all requests and outnumber the failures, their count comes first.",
     "If `--set` or an edit in the web app changes the model or `run.until` beyond a claim's `with`, the run does not test the claim's sentence.",
-    "The output then says whether its condition is met (`isForOtherSettings` in JSON). The verdict and the exit code still follow the condition.",
+    "One line then counts these claims, and `--json` has the details (`isForOtherSettings`). The verdict and the exit code still follow the condition.",
     "The main result describes the simulated system; the exit code depends only on checks and claims. A self-check of the simulator",
     "(`service/littles-law`) is reported only if it fails or `checks` names it.",
     "",

@@ -25,19 +25,11 @@ function parse(set: readonly SettingText[]): Scenario {
 }
 
 it.each<[string, readonly SettingText[], string]>([
-  [
-    "a changed setting",
-    [["serviceTime", "20ms"]],
-    "Condition of a claim is not met with the changed settings",
-  ],
+  ["a changed setting", [["serviceTime", "20ms"]], "1 claim written for other settings"],
   ["the settings of its `with`", WITH, "Claim is false"],
   ["its `with` and another seed", [...WITH, ["seed", "2"]], "Claim is false"],
   ["its `with` and an unchanged value", [...WITH, ["network.latency", "1ms"]], "Claim is false"],
-  [
-    "more than its `with`",
-    [...WITH, ["run.until", "2s"]],
-    "Condition of a claim is not met with the changed settings",
-  ],
+  ["more than its `with`", [...WITH, ["run.until", "2s"]], "1 claim written for other settings"],
 ])("a claim that fails with %s makes the run invalid", (_, set, title) => {
   const run = createRun(parse(set));
   run.advance();
@@ -59,12 +51,19 @@ it("compares a series of edits with the original scenario", () => {
   ]);
 });
 
-it("quotes the condition of an undecided claim, not its description, if the settings have changed", () => {
+it("counts an undecided claim without quoting it if the settings have changed", () => {
   const run = createRun(parse([["serviceTime", "1s"]]));
   run.advance();
   const { summary } = run.result();
   expect([summary, ...summary.others].at(-1)).toMatchObject({
-    title: "Condition of a claim is undecided with the changed settings",
-    detail: "metric(latency p50) < 10ms",
+    status: "unknown",
+    title: "1 claim written for other settings",
+    detail: "1 is undecided",
   });
+});
+
+it("reports the value of a fraction as a percentage", () => {
+  const run = createRun(parse([["claims", "[{ description: Fails., expect: metric(availability) < 0.5 }]"]]));
+  run.advance();
+  expect(run.result().claims[0]!.found).toMatch(/^metric\(availability\) is 100%/);
 });

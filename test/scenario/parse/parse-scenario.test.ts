@@ -29,6 +29,11 @@ const malformed: readonly (readonly [
   ["an empty file", "", ["1:1 the scenario is empty"]],
   ["only a comment", "# nothing\n", ["1:1 the scenario is empty"]],
   ["a list", "- a\n", ["1:1 a scenario must be a map"]],
+  [
+    "a course",
+    "lightcone-course: 1\ntitle: Caches\nsteps: []\n",
+    ["1:1 this file is a course, not a scenario. To check or use it, open it in the web app"],
+  ],
   ["a word", "hello", ["1:1 a scenario must be a map"]],
   [
     "bytes that are not UTF-8",

@@ -13,7 +13,7 @@ it("reports the measured backlog if it has no clear trend", () => {
       45,
     ),
   ).toMatch(
-    /"q" is [\d,]+ at 45 s, with a mean of [\d,]+ from 37.5 s to 45 s against 0 from 15 s to 29.9 s$/,
+    /"q" is [\d,]+ at 45 s and is not draining: it has a mean of [\d,]+ from 37.5 s to 45 s, up from a baseline of 0$/,
   );
 });
 

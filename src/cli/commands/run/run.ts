@@ -45,7 +45,7 @@ import {
   printJson,
   printLine,
   formatThousands,
-  formatClaim,
+  formatClaims,
 } from "../../output/print.ts";
 import { addRunFlags, openRun, type RunFlags } from "../../input/open-run.ts";
 import { Progress, RunProgress } from "../../output/progress.ts";
@@ -420,7 +420,7 @@ function describeResult(
     ),
     formatField(
       "operations",
-      `${formatThousands(invoke)} invoked: ${formatThousands(ok)} ok, ${formatThousands(fail)} fail, ${formatThousands(info)} info${inFlight === 0 ? "" : ` (${formatThousands(inFlight)} still in flight)`}`,
+      `${formatThousands(invoke)} invoked: ${formatThousands(ok)} ok, ${formatThousands(fail)} fail, ${formatThousands(info)} info${info === 0 ? "" : " (outcome unknown)"}${inFlight === 0 ? "" : `, ${formatThousands(inFlight)} still in flight`}`,
     ),
     ...(result.discardedWrites === undefined
       ? []
@@ -453,13 +453,15 @@ function describeResult(
       "Checks",
       checks.flatMap((check, index) => [checkLines[index]!, ...causes(check).map((line) => `    ${line}`)]),
     ),
-    ...section("Claims", result.claims.map(formatClaim)),
-    ...expectedViolationHint(result),
-    ...(variantClaims.length === 0
-      ? []
-      : [
-          `  ${variantClaims.length} more, with other settings; to check them, run: lightcone compare ${file}`,
-        ]),
+    ...section("Claims", [
+      ...formatClaims(result.claims),
+      ...expectedViolationHint(result),
+      ...(variantClaims.length === 0
+        ? []
+        : [
+            `${variantClaims.length} more, with other settings; to check them, run: lightcone compare ${file}`,
+          ]),
+    ]),
     ...section(
       "Metrics",
       formatTable(
@@ -491,7 +493,7 @@ function expectedViolationHint({ checks, claims }: RunResult): string[] {
   const violated = checks.find(({ verdict, expected }) => verdict === "invalid" && expected === undefined);
   if (violated === undefined || claims.length === 0 || claims.some(({ verdict }) => verdict !== "valid"))
     return [];
-  return [`  If the violation is expected, add { ${violated.name}: invalid } under checks.`];
+  return [`If the violation is expected, add { ${violated.name}: invalid } under checks.`];
 }
 
 /** Returns the value of a metric in a single run, or a dash if it has none. */

@@ -68,7 +68,7 @@ export const useView = create<ViewState>(() => ({
 export const setView = (change: Partial<ViewState>): void => useView.setState(change);
 
 /** UI sections that a teacher can hide from a class. */
-export type HiddenPart = "changes" | "details" | "views" | "lesson";
+export type HiddenPart = "changes" | "details" | "views" | "lesson" | "branches";
 
 /** Returns whether a teacher has hidden a UI section from this class. */
 export function isHidden(part: HiddenPart): boolean {

@@ -4,6 +4,7 @@ import { showBranch } from "../../run/engine/run-controller.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { useRun } from "../../run/state/run-store.ts";
+import { useIsHidden } from "../../run/state/view-store.ts";
 import type { TimelineRows } from "../common/timeline-scale.ts";
 import { setBranchList, useBranchList } from "./branch-list-store.ts";
 import { BranchList } from "./on-demand.ts";
@@ -59,7 +60,8 @@ export function BranchesButton({ top }: { readonly top?: number }): ReactNode {
   const name = useRun((state) => state.info?.branches.find(({ id }) => id === state.info?.branch)?.name);
   const count = useRun((state) => state.info?.branches.length ?? 1);
   const isOpen = useBranchList((state) => state.isOpen);
-  if (name === undefined) return null;
+  const isHidden = useIsHidden("branches");
+  if (name === undefined || isHidden) return null;
   const button = (
     <button
       type="button"

@@ -2,6 +2,7 @@ import { useMemo } from "react";
 import type { BranchInfo } from "../../../session/index.ts";
 import { useIsTall } from "../../shared/browser/use-media.ts";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
+import { useIsHidden } from "../../run/state/view-store.ts";
 
 /** The branch fields needed to lay out the tree. */
 export interface TreeBranch {
@@ -165,12 +166,14 @@ export function useBranchRows(): BranchRows {
   const untilUs = useRun((state) => state.info?.untilUs ?? 0);
   const compared = useCompared((state) => state.info?.branch);
   const maxRows = useIsTall() ? MAX_ROWS : MAX_ROWS_SHORT_WINDOW;
+  const isHidden = useIsHidden("branches");
   return useMemo(() => {
+    if (isHidden) return { rows: [], hidden: 0, count: 0 };
     const others = branches.length - 1;
     const availableRows = others > maxRows ? maxRows - 1 : maxRows;
     const visible = visibleBranches(branches, shown, availableRows, compared);
     const rows = branchRows(visible, shown, untilUs);
     const hidden = Math.max(0, branches.length - visible.length);
     return { rows, hidden, count: rows.length + (hidden > 0 ? 1 : 0) };
-  }, [branches, shown, untilUs, maxRows, compared]);
+  }, [branches, shown, untilUs, maxRows, compared, isHidden]);
 }

@@ -162,12 +162,14 @@ export const terms: readonly Term[] = [
   },
   {
     names: ["read your writes", "read-your-writes"],
-    description: "A session guarantee: a client's reads reflect its own earlier writes.",
+    description:
+      "A session guarantee: a client's reads reflect its own earlier writes. It may still read another client's write that is older in real time.",
     lesson: "consistency/read-your-writes",
   },
   {
     names: ["monotonic reads", "monotonic-reads"],
-    description: "A client that has seen a value never reads an older one later.",
+    description:
+      "A client that has seen a value never reads an older one later. Older means the initial value or an earlier write by the same writer; unlike in linearizability, real time is ignored.",
     lesson: "consistency/monotonic-reads",
   },
   {

@@ -32,7 +32,11 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
   const [hasBranches, setHasBranches] = useState(state.position.compared !== undefined);
   const prepared = useMemo(() => {
     const shared = hasBranches ? state : withoutOtherBranches(state);
-    return prepare(startsAtPlayhead ? shared : resetLinkPosition(shared), hidden.join(" "), group.trim());
+    // The link may need the branches that lead to the shown one. Students who may change the run create branches of
+    // their own, so they keep the controls.
+    const hidesBranches = !hasBranches && shared.run.branches.length > 0 && hidden.includes("changes");
+    const hide = hidesBranches ? [...hidden, "branches"] : hidden;
+    return prepare(startsAtPlayhead ? shared : resetLinkPosition(shared), hide.join(" "), group.trim());
   }, [state, startsAtPlayhead, hasBranches, hidden, group]);
   const { predict, questionWrittenFor } = runNow().info ?? {};
   const isUngraded = predict !== undefined && questionWrittenFor !== undefined && !hidden.includes("lesson");

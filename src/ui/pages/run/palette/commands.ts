@@ -11,7 +11,7 @@ import { setEditing } from "../../../views/topology/editing/edit-store.ts";
 import { pause, toEnd, toStart } from "../../../run/state/player.ts";
 import { runNow } from "../../../run/state/run-store.ts";
 import { select } from "../../../run/state/selection-store.ts";
-import { setView, useView } from "../../../run/state/view-store.ts";
+import { isHidden, setView, useView } from "../../../run/state/view-store.ts";
 import { toggleDark, toggleProjector } from "../../../shared/theme/theme-store.ts";
 import {
   playOrFocusQuestion,
@@ -49,7 +49,7 @@ export function commandItems(isPhone: boolean): PaletteItem[] {
     ["Bookmark this time", bookmarkAndAnnounce, "M"],
     ...(info?.canUndo === true ? [["Undo the last edit", () => void undo(), "Ctrl+Z"] as const] : []),
     ...(info?.canRedo === true ? [["Redo the edit", () => void redo(), "Ctrl+Shift+Z"] as const] : []),
-    ["List of branches", () => setBranchList(true)],
+    ...(isHidden("branches") ? [] : [["List of branches", () => setBranchList(true)] as const]),
     ["Compare with another run", () => setCompareChooser(true)],
     ["Draw a partition across the topology", () => beginPartition("line")],
     ["Partition: choose the sides", () => beginPartition("list")],

@@ -1,7 +1,7 @@
 import { Dialog } from "radix-ui";
 import { useEffect, useId, useMemo, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
 import { useIsPhone } from "../../../shared/browser/use-media.ts";
-import { setView } from "../../../run/state/view-store.ts";
+import { isHidden, setView } from "../../../run/state/view-store.ts";
 import { commandItems, shareItems } from "./commands.ts";
 import { faultItems, positionItems, runItems } from "./run-items.ts";
 import { searchPaletteItems, type PaletteItem } from "./item.ts";
@@ -139,6 +139,7 @@ function runItem(item: PaletteItem): void {
  * Returns palette items that switch to each other branch at the current time, or compare it with the current branch.
  */
 function branchItems(): PaletteItem[] {
+  if (isHidden("branches")) return [];
   const { info } = runNow();
   const others = info?.branches.filter(({ id }) => id !== info.branch) ?? [];
   return others.flatMap(({ id, name, divergeUs, parent }) => {

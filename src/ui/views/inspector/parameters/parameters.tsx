@@ -1,6 +1,7 @@
 import { Suspense, useState, type ReactNode } from "react";
 import { onDemand } from "../../../shared/components/on-demand.tsx";
 import { useRun } from "../../../run/state/run-store.ts";
+import { useIsHidden } from "../../../run/state/view-store.ts";
 import { baselineOf } from "../user-changes.ts";
 import { ParameterField } from "./parameter-field.tsx";
 
@@ -8,11 +9,12 @@ import { ParameterField } from "./parameter-field.tsx";
 export function Parameters(): ReactNode {
   const params = useRun((state) => state.info?.params);
   const opened = useRun(baselineOf)?.params;
+  const isReadOnly = useIsHidden("changes");
   if (params === undefined) return null;
   return (
     <>
       <h2 className="panel-label">
-        Parameters <span>a change starts a new run</span>
+        Parameters <span>{isReadOnly ? "read-only in this link" : "a change starts a new run"}</span>
       </h2>
       {params.map(({ name, label, value, range, choices }) => (
         <ParameterField
