@@ -1,3 +1,4 @@
+import { pluralize } from "../base/index.ts";
 import { TRANSACTION, formatTransactionSteps, type Operation, type Value } from "../history/index.ts";
 
 /** Operations for which null is a meaningful result. */
@@ -28,7 +29,7 @@ export function describeValue(value: Value): string {
 }
 
 export function formatOperationCount(count: number): string {
-  return count === 1 ? "1 operation" : `${count} operations`;
+  return pluralize(count, "operation");
 }
 
 const MAX_JOINED_PARTS = 4;

@@ -7,6 +7,9 @@ import { COMMAND_GROUPS } from "./commands/index.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { printInputErrors, printJson, printLine } from "./output/print.ts";
 
+const THROUGHPUT_NOTICE =
+  'note: "throughput" is read as "goodput" (successful requests only), because the command line uses a command or flag name from version 0.6. With the current names, "throughput" also counts failed requests.';
+
 const HELP_FOOTER = `
 Run "lightcone help COMMAND" for a command's options and examples.
 
@@ -63,12 +66,20 @@ function createProgram(exit: (code: ExitCode) => void): Command {
  * Replaces deprecated command and flag names with the current ones, and rewrites `help COMMAND` as `COMMAND --help`.
  */
 function resolveArguments(args: readonly string[]): readonly string[] {
-  if (args[0] !== "help") return migrateArguments(args);
+  if (args[0] !== "help") {
+    const migrated = migrateArguments(args);
+    if (countThroughput(migrated) < countThroughput(args)) printLine(THROUGHPUT_NOTICE, true);
+    return migrated;
+  }
   const [topic] = migrateArguments(args.slice(1));
   if (topic === undefined) return ["--help"];
   const isKnown = COMMAND_GROUPS.some(({ commands }) => commands.some(({ name }) => name === topic));
   // Omit `--help` for an unknown command so that Commander reports the error. With `--help`, it would not.
   return isKnown ? [topic, "--help"] : [topic];
+}
+
+function countThroughput(args: readonly string[]): number {
+  return args.join(" ").match(/\bthroughput\b/g)?.length ?? 0;
 }
 
 function formatExamples(examples: readonly string[]): string {

@@ -64,3 +64,12 @@ it.each([
 ])("converts metric names only next to an old command or flag: %s", (old, current) => {
   expect(migrateArguments(old.split("|"))).toEqual(current.split("|"));
 });
+
+it("prints a notice only if it reads `throughput` as `goodput`", async () => {
+  write("small.yaml", small);
+  const stderrOf = async (flag: string, metric: string): Promise<string> =>
+    (await run("run", "small.yaml", flag, "1h", "--metric", metric)).err;
+  expect(await stderrOf("--time", "throughput")).toContain('"throughput" is read as "goodput"');
+  expect(await stderrOf("--time", "goodput")).toBe("");
+  expect(await stderrOf("--time-limit", "throughput")).toBe("");
+});

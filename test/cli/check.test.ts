@@ -219,7 +219,7 @@ describe("lightcone check", () => {
     );
     expect(code).toBe(1);
     expect(out).toContain(
-      "read-your-writes: After its own write 1 by process 0, the same process observed read = null",
+      "read-your-writes: A process missed its own write: write 1 by process 0 was followed by read = null",
     );
     expect(out).toContain("pattern: WriteCOInitRead");
   });

@@ -53,7 +53,7 @@ claims: [{ description: Cured, with: { cluster.options.failover: manual }, expec
   expect(code).toBe(0);
   const cured = await run("run", "cure.yaml", "--set", "cluster.options.failover=manual");
   expect(cured.out).toMatch(
-    /^Split brain\n✓ Linearizable\n[^]*✗ Expected violation did not occur: linearizable/,
+    /^Split brain\n✗ Expected violation did not occur: linearizable\n {2}✓ Linearizable\n/,
   );
   expect(cured.code).toBe(1);
   const swept = await run(

@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { small } from "./scenarios.ts";
 import { createCliSandbox } from "./command.ts";
@@ -5,6 +6,23 @@ import { createCliSandbox } from "./command.ts";
 const { run, write, files } = createCliSandbox();
 
 describe("lightcone run", () => {
+  it("names the claims for other settings that make the run invalid", async () => {
+    const { code, out } = await run("run", "consistency/cp-partition", "--set", "faults[0].for=100ms");
+    expect(code).toBe(1);
+    expect(out).toContain(
+      "\n✗ 6 claims written for other settings: 2 no longer hold, so the run is invalid\n",
+    );
+    expect(out).toMatch(
+      /\nClaims\n {2}Written for other settings:\n( {2}✗ invalid .*, but .* is .*\n){2}(?! {2}[✓✗])/,
+    );
+  });
+
+  it("accepts the setting that the session token lesson asks the reader to change", async () => {
+    const [, path] = /`(\S+)` setting/.exec(readFileSync("scenarios/consistency/session-token.md", "utf8"))!;
+    const { out } = await run("run", "consistency/session-token", "--set", `${path!}=20ms`);
+    expect(out).toMatch(/✗ invalid +n2 delays the read for more than 150 ms/);
+  });
+
   it("prints the result as one JSON object", async () => {
     write("small.yaml", small);
     const { code, out } = await run("run", "small.yaml", "--json");

@@ -136,6 +136,7 @@ describe.each(files)("%s", (file) => {
       return;
     }
     const words = scenario.lesson!.split(/\s+/).length;
+    expect(scenario.lesson).not.toMatch(/^# "/);
     expect(words).toBeGreaterThan(120);
     expect(words).toBeLessThan(320);
     expect(scenario.summary).not.toBe("");

@@ -277,7 +277,7 @@ class ObjectChecker {
     }
     return {
       verdict: "unknown",
-      why: `Whether the ${this.#operations.length} operations have a valid total order is unknown: ${describeExceeded(budget.exceeded!)}.`,
+      why: `Whether the ${formatOperationCount(this.#operations.length)} have a valid total order is unknown: ${describeExceeded(budget.exceeded!)}.`,
       budget: budget.exceeded!,
     };
   }

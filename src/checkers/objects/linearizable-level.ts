@@ -1,3 +1,4 @@
+import { pluralize } from "../../base/index.ts";
 import { isObservedMismatch, type Operation } from "../../history/index.ts";
 import { Budget } from "../budget.ts";
 import { formatOperationCount } from "../describe.ts";
@@ -25,7 +26,7 @@ export function explainLinearizable(
   model: AnyModel,
   options: LevelOptions,
 ): LevelResult {
-  const size = `${formatOperationCount(result.operations)} on ${result.partitions} ${result.partitions === 1 ? "key" : "keys"}`;
+  const size = `${formatOperationCount(result.operations)} on ${pluralize(result.partitions, "key")}`;
   switch (result.verdict) {
     case "valid":
       return {

@@ -1,4 +1,4 @@
-import { pushAll } from "../../base/index.ts";
+import { pluralize, pushAll } from "../../base/index.ts";
 import type { Operation } from "../../history/index.ts";
 import { Budget } from "../budget.ts";
 import {
@@ -70,7 +70,7 @@ export class SetChecker {
     const budget = new Budget(this.#options);
     const history = (this.#history ??= toSetHistory(this.#operations, this.#isRead));
     const violation = find(history, budget);
-    const size = `${history.layout.operations.length} operations of ${history.layout.processes} processes`;
+    const size = `${pluralize(history.layout.operations.length, "operation")} of ${history.layout.processes} processes`;
     if (violation === "unknown")
       return {
         verdict: "unknown",

@@ -23,7 +23,7 @@ export function findReadYourWritesViolation(history: SetHistory, budget: Budget)
         operations: [missing, read],
         arrows: [],
         explain: (name) =>
-          `After its own ${name(missing)}, the same process observed ${name(read)}, which lacks that element.`,
+          `A process missed its own write: ${name(missing)} was followed by ${name(read)}, which lacks that element.`,
       };
     if (!budget.spend(limit + 1)) return undefined;
   }

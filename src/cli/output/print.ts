@@ -38,13 +38,15 @@ export function formatCondition(condition: string, claimDescription: string): st
 }
 
 /**
- * Formats the claims of a run, one per line. Claims that were written for other settings share one line, which is
- * omitted if the run's summary already reports them.
+ * Formats the claims of a run, one per line. Of the claims that were written for other settings, only those that are
+ * false or undecided are listed. If all of them hold, they share one line.
  */
 export function formatClaims(claims: readonly ClaimResult[]): string[] {
   const lines = claims.filter(({ isForOtherSettings }) => !isForOtherSettings).map(formatClaim);
   const outdated = claims.filter(({ isForOtherSettings }) => isForOtherSettings);
-  if (outdated.length === 0 || outdated.some(({ verdict }) => verdict !== "valid")) return lines;
+  const open = outdated.filter(({ verdict }) => verdict !== "valid");
+  if (open.length > 0) return [...lines, "Written for other settings:", ...open.map(formatClaim)];
+  if (outdated.length === 0) return lines;
   const holds = outdated.length === 1 ? "holds" : "hold";
   return [...lines, `${pluralize(outdated.length, "claim")} written for other settings still ${holds}`];
 }

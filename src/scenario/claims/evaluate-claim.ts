@@ -3,7 +3,15 @@ import { isFractionMetric, type MetricRequest } from "../metrics/metric-request.
 import { findBacklog, findUncertainDiscards } from "../metrics/objective-value.ts";
 import { whyUnreached } from "../metrics/metric.ts";
 import { claimEvaluators, type ClaimCallResult, type ClaimContext } from "./evaluators.ts";
-import { evaluate, isInterval, isLess, type Environment, type Value } from "../expressions/evaluate.ts";
+import {
+  dividesByZero,
+  evaluate,
+  isArithmetic,
+  isInterval,
+  isLess,
+  type Environment,
+  type Value,
+} from "../expressions/evaluate.ts";
 import {
   literalNumber,
   referencesIn,
@@ -127,7 +135,7 @@ function environmentOf(
     read(reference) {
       const { target: call, type } = reference;
       const limit =
-        parent?.kind === "binary"
+        parent?.kind === "binary" && !isArithmetic(parent.operator)
           ? literalNumber(reference === parent.left ? parent.right : parent.left)
           : undefined;
       const callResult = evaluateCall(call, run);
@@ -149,6 +157,7 @@ function environmentOf(
       return {
         ...environmentOf(inner, found, causes, operation),
         onResult(value, operands) {
+          if (dividesByZero(operator, operands[1])) found.push("a divisor is zero");
           if (value === undefined)
             found.push(...operands.filter(isInterval).flatMap(({ reason }) => reason ?? []));
           if (value === false)
@@ -197,8 +206,27 @@ function formatValue(
   if (Math.abs(value) === Infinity) return value > 0 ? "unbounded" : "unbounded below";
   if (metric !== undefined && isFractionMetric(metric.name))
     return `${Number((100 * round(value, limit)).toPrecision(12))}%`;
-  if (type === "duration") return formatDuration(Math.round(value));
+  if (type === "duration") return formatRoundedDuration(Math.round(value), limit);
   return type === "rate" ? `${round(value * 1e6, limit && limit * 1e6)}/s` : String(round(value, limit));
+}
+
+/**
+ * Formats a duration with three significant digits, like a metric, or with more if needed to preserve the comparison
+ * with `limitUs`. Without a limit, the duration is exact, because any digit may decide the claim.
+ */
+function formatRoundedDuration(us: number, limitUs = us): string {
+  const wholeSecondDigits = String(Math.trunc(Math.abs(us) / 1e6)).length;
+  let rounded = us;
+  for (let digits = Math.max(3, wholeSecondDigits); digits <= 16; digits++) {
+    rounded = Number(us.toPrecision(digits));
+    if (sideOf(rounded, limitUs) === sideOf(us, limitUs)) break;
+  }
+  return Math.abs(rounded) < 1e6 ? formatDuration(rounded) : `${rounded / 1e6}s`;
+}
+
+/** Returns -1, 0 or 1 if a value is below, at or above a limit. */
+function sideOf(value: number, limit: number): number {
+  return Number(isLess(limit, value)) - Number(isLess(value, limit));
 }
 
 /**
@@ -207,11 +235,11 @@ function formatValue(
  * - Preserve the comparison with `limit`. With a limit of 1, the value 0.9998 must not become 1.
  */
 function round(value: number, limit = value): number {
-  const sideOf = (one: number): number => Number(isLess(limit, one)) - Number(isLess(one, limit));
+  const side = sideOf(value, limit);
   for (let scale = 1e3; scale < 1e12; scale *= 10) {
     if (Math.abs(value) * scale < 10 && scale < 1e11) continue;
     const rounded = Math.round(value * scale) / scale;
-    if (sideOf(value) === 0 || sideOf(rounded) === sideOf(value)) return rounded;
+    if (side === 0 || sideOf(rounded, limit) === side) return rounded;
   }
   return value;
 }

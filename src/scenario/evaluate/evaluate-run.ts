@@ -134,6 +134,11 @@ export interface EvaluateOptions {
    */
   readonly isVariant?: boolean;
   /**
+   * Whether the summary is for a user who explores the scenario and does not see the run's verdict. The headline then
+   * always describes the simulated system, and a false claim that was written for other settings is not a failure.
+   */
+  readonly isInteractive?: boolean;
+  /**
    * Polled by expensive checks, which stop with `unknown` if it returns true. Callers use it to enforce a wall-clock
    * limit.
    */
@@ -309,6 +314,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     discards: done ? withMissingDeliveries(discards, cluster) : discards,
     duplicates: deliveries.map(({ system, doubled }) => [doubled.length, `in "${system}"`]),
     stoppedEarly: done ? undefined : `at ${untilUs / 1e6} s of ${cluster.spec.untilUs / 1e6} s`,
+    isInteractive: options.isInteractive === true,
     isAboutChecks:
       document.concept !== "overload" &&
       (document.services === undefined || document.checks !== undefined) &&

@@ -1,4 +1,4 @@
-/** Summarizes the result of a run in text. The command line, the web app and the library all show the same summary. */
+/** Summarizes the result of a run in text. The command line, the web app and the library all show this summary. */
 import {
   pluralize,
   formatInstant,
@@ -22,7 +22,7 @@ import type { StalledDeliveries } from "./stalled-deliveries.ts";
 export interface Conclusion {
   /**
    * The health of the simulated system. Unlike the run's `verdict`, it is `failed` even if the scenario expects the
-   * failure.
+   * failure. A false claim is also `failed`.
    */
   readonly status: "ok" | "degraded" | "failed" | "unknown";
   /** A short phrase that is meaningful without a status icon, such as "Not linearizable (expected)". */
@@ -118,6 +118,8 @@ interface RunFacts {
    * availability result if false.
    */
   readonly isAboutChecks: boolean;
+  /** See `EvaluateOptions.isInteractive`. */
+  readonly isInteractive?: boolean;
 }
 
 /** Availability below the first threshold is `degraded`. Below the second, it is `failed`. */
@@ -129,7 +131,7 @@ const MIN_DEGRADED_AVAILABILITY = 0.5;
  *
  * Problems of the simulated system rank first: a violated check, lost data, no recovery, an unfinished run, an outage.
  * Failed assertions (`claims`) and unmet expectations of the scenario rank last, because they describe the scenario
- * rather than the system.
+ * rather than the system. They replace only an `ok` headline, which would contradict the verdict `invalid`.
  */
 export function summarizeRun(facts: RunFacts): Summary {
   const checks = concludeChecks(facts.checks);
@@ -151,6 +153,7 @@ export function summarizeRun(facts: RunFacts): Summary {
   const isHealthy = requests === undefined || requests.status === "ok" || recovery?.status === "ok";
   const verdicts = new Set(reportedChecks(facts.checks).map(({ verdict }) => verdict));
   const checksLead = verdicts.has("unknown") || (facts.isAboutChecks && verdicts.has("valid"));
+  const expectations = concludeExpectations(facts);
   const ranked = [
     ifStatus("failed", checks),
     concludeLoss(facts) ?? concludeUnflushed(facts),
@@ -206,7 +209,7 @@ export function summarizeRun(facts: RunFacts): Summary {
         ({ name }) => facts.lostUpdates === undefined || facts.checks.some((check) => check.name === name),
       ),
     ),
-    ...concludeExpectations(facts),
+    ...expectations,
   ].filter((one) => one !== undefined);
   const [main = COMPLETED, ...others] = new Set(ranked);
   // A passed check, such as "Linearizable", would be a misleading headline if too few requests succeeded. Append the
@@ -218,6 +221,9 @@ export function summarizeRun(facts: RunFacts): Summary {
       detail: requests.detail,
       others: others.filter((one) => one !== requests),
     };
+  const unmet = expectations.find(({ status }) => status === "failed");
+  if (main.status === "ok" && unmet !== undefined && facts.isInteractive !== true)
+    return { ...unmet, others: [main, ...others.filter((one) => one !== unmet)] };
   return { ...main, others };
 }
 
@@ -602,7 +608,12 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
  * Reports claims that do not hold and expected violations that did not occur. If there are any, the run's overall
  * verdict cannot be `valid`.
  */
-function concludeExpectations({ checks, claims, stoppedEarly }: RunFacts): Conclusion[] {
+function concludeExpectations({
+  checks,
+  claims,
+  stoppedEarly,
+  isInteractive = false,
+}: RunFacts): Conclusion[] {
   if (stoppedEarly !== undefined) return [];
   const missing = checks
     .filter(
@@ -620,14 +631,18 @@ function concludeExpectations({ checks, claims, stoppedEarly }: RunFacts): Concl
       const title = verdict === "invalid" ? "Claim is false" : "Claim is undecided";
       return { status: STATUSES[verdict], title, detail: description };
     });
-  return [...mergeRepeated(missing), ...mergeRepeated(open), ...concludeOutdatedClaims(claims)];
+  return [
+    ...mergeRepeated(missing),
+    ...mergeRepeated(open),
+    ...concludeOutdatedClaims(claims, isInteractive),
+  ];
 }
 
 /**
- * Reports the claims that were written for other settings as one neutral finding, unless all of them hold. Such claims
- * are expected to fail when a change fixes the problem that a lesson shows.
+ * Reports the claims that were written for other settings as one finding, unless all of them hold. In an interactive
+ * session the finding is neutral, because such claims are expected to fail when a change fixes a lesson's problem.
  */
-function concludeOutdatedClaims(claims: readonly ClaimResult[]): Conclusion[] {
+function concludeOutdatedClaims(claims: readonly ClaimResult[], isInteractive: boolean): Conclusion[] {
   const outdated = claims.filter(({ isForOtherSettings }) => isForOtherSettings);
   const count = (wanted: ClaimResult["verdict"], singular: string, plural: string): string[] => {
     const { length } = outdated.filter(({ verdict }) => verdict === wanted);
@@ -639,7 +654,10 @@ function concludeOutdatedClaims(claims: readonly ClaimResult[]): Conclusion[] {
   ];
   if (open.length === 0) return [];
   const title = `${pluralize(outdated.length, "claim")} written for other settings`;
-  return [{ status: "unknown", title, detail: open.join(", ") }];
+  const detail = open.join(", ");
+  return !isInteractive && outdated.some(({ verdict }) => verdict === "invalid")
+    ? [{ status: "failed", title, detail: `${detail}, so the run is invalid` }]
+    : [{ status: "unknown", title, detail }];
 }
 
 /** Merges findings with the same title into one with a count, if there are too many to list. */

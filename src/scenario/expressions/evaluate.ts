@@ -61,7 +61,7 @@ function binary(operator: Operator, left: Value, right: Value): Value {
       : left === undefined || right === undefined
         ? undefined
         : false;
-  if (left === undefined || right === undefined) return undefined;
+  if (left === undefined || right === undefined || dividesByZero(operator, right)) return undefined;
   // Functions such as `leader()`, `role()` and `result()` can return `none` (no value). `none` supports `==` and `!=`
   // like any other value, but has no order.
   const areNumbers = typeof left === "number" && typeof right === "number";
@@ -74,6 +74,11 @@ function binary(operator: Operator, left: Value, right: Value): Value {
   if (!Number.isNaN(exact)) return exact;
   const result = calculate(operator, toInterval(left), toInterval(right));
   return result.low === result.high && result.isNone !== true ? result.low : result;
+}
+
+/** Returns whether an operation is a division by exactly zero, whose result is unknown. */
+export function dividesByZero(operator: Operator, right: Value): boolean {
+  return operator === "/" && (isInterval(right) ? right.low === 0 && right.high === 0 : right === 0);
 }
 
 export function isInterval(value: Value): value is Interval {
@@ -113,7 +118,7 @@ const ARITHMETIC: Readonly<Record<Arithmetic, (left: number, right: number) => n
   "/": (left, right) => left / right,
 };
 
-function isArithmetic(operator: Operator): operator is Arithmetic {
+export function isArithmetic(operator: Operator): operator is Arithmetic {
   return Object.hasOwn(ARITHMETIC, operator);
 }
 

@@ -213,7 +213,7 @@ function outcomeFraction(name: string, outcome: "succeeded" | "failed", descript
       const inFlight = started - succeeded - failed;
       return inFlight <= failed
         ? undefined
-        : describeUndecided(Math.min(inFlight, countOverdue(view)), failed);
+        : describeUndecided(Math.min(inFlight, countOverdue(view)), inFlight, failed);
     },
   };
 }

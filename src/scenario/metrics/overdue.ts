@@ -2,7 +2,7 @@
  * Finds requests that are in flight at the end of a run and may never complete. Metrics of completed requests exclude
  * them.
  */
-import { pluralize } from "../../base/index.ts";
+import { groupDigits, pluralize } from "../../base/index.ts";
 import {
   countInFlight,
   DEADLINE_ADVICE,
@@ -106,12 +106,17 @@ function seriesOf({ cluster, clients }: RunView, f: string | undefined): Request
  * would at most double, which is considered accurate enough.
  *
  * @param undecided - The number of requests that have been in flight unusually long at the end of the run.
+ * @param inFlight - The number of all requests in flight, including the undecided ones.
  * @param failed - The number of requests that have failed.
  */
-export function describeUndecided(undecided: number, failed: number): string | undefined {
-  return undecided > failed
-    ? `${pluralize(undecided, "request")} in flight at the end may still succeed or fail. ${DEADLINE_ADVICE}`
-    : undefined;
+export function describeUndecided(undecided: number, inFlight: number, failed: number): string | undefined {
+  if (undecided <= failed) return undefined;
+  const all = `${pluralize(inFlight, "request")} in flight at the end`;
+  const subject =
+    undecided < inFlight
+      ? `${groupDigits(undecided)} of the ${all} ${undecided === 1 ? "has" : "have"} waited unusually long and`
+      : all;
+  return `${subject} may still succeed or fail. ${DEADLINE_ADVICE}`;
 }
 
 function longestDurationUs({ byDuration }: RequestSeries): number {

@@ -218,7 +218,11 @@ function whyBudgetIsUnknown(view: RunView): string | undefined {
       // The `error-budget` metric reports only the worst client group. So a group's in-flight requests matter only if
       // there are enough of them to change that result by failing. As a yardstick, use the number of failures that this
       // group would have at the worst group's burn rate.
-      return describeUndecided(undecided, Math.round(burnRate * (1 - group.slo) * group.covered));
+      return describeUndecided(
+        undecided,
+        group.inFlight,
+        Math.round(burnRate * (1 - group.slo) * group.covered),
+      );
     })
     .find((why) => why !== undefined);
 }

@@ -34,7 +34,50 @@ it.each<[string, readonly SettingText[], string]>([
   const run = createRun(parse(set));
   run.advance();
   const { verdict, summary } = run.result();
-  expect([verdict, summary.others.at(-1)?.title]).toEqual(["invalid", title]);
+  expect([verdict, summary.status, summary.title]).toEqual(["invalid", "failed", title]);
+});
+
+it("does not report a false claim for other settings as a failure in an interactive session", () => {
+  const run = createRun(parse([["serviceTime", "20ms"]]));
+  run.advance();
+  const { summary } = run.result({ isInteractive: true });
+  expect(summary.status).toBe("ok");
+  expect(summary.others.at(-1)).toMatchObject({ status: "unknown", detail: "1 no longer holds" });
+});
+
+it.each([
+  ["< 1s", "3.85s"],
+  ["< 3851ms", "3.852s"],
+  ["< 3852ms", "3.8521s"],
+  ["< 3852099us", "3.852099s"],
+  ["- 3852ms < 1us", "3.852099s"],
+])("shows as many digits of a duration as `%s` needs", (comparison, shown) => {
+  const run = createRun(
+    parse([
+      ["services.api.serviceTime", "3850099us"],
+      ["clients.users.policy", "{}"],
+      ["run.until", "5s"],
+      ["claims", `[{ description: Fails., expect: metric(latency min) ${comparison} }]`],
+    ]),
+  );
+  run.advance();
+  expect(run.result().claims[0]!.found).toContain(`metric(latency min) is ${shown} `);
+});
+
+it("says which of the requests in flight make the availability unknown", () => {
+  const run = createRun(
+    parse([
+      ["clients.users.policy", "{}"],
+      ["faults", "[{ at: 2s, crash: api }]"],
+      ["run.until", "10s"],
+      ["claims", "[{ description: Unknown., expect: metric(availability) > 99% }]"],
+    ]),
+  );
+  run.advance();
+  const { claims, operations } = run.result();
+  expect(claims[0]!.found).toContain(
+    ` of the ${operations.inFlight} requests in flight at the end have waited unusually long`,
+  );
 });
 
 it("compares a series of edits with the original scenario", () => {

@@ -93,6 +93,17 @@ describe("claims about a run", () => {
     expect(claim.ok && evaluateClaim(claim.value, evaluated).failed).toBe(failed);
   });
 
+  it.each([
+    ["1 / 0 > 5", "unknown", "a divisor is zero"],
+    ["not 0 / 0 > 5", "unknown", "a divisor is zero"],
+    ["1 / candidates(1) > 5", "unknown", "candidates(1) is 0, a divisor is zero"],
+    ["1 / 0 > 5 or true", "valid", "a divisor is zero"],
+    ["0 / 1 > 5", "invalid", ""],
+  ])("treats a division by zero as unknown: %s is %s", (expression, verdict, found) => {
+    const claim = parseClaim("", expression, known);
+    expect(claim.ok && evaluateClaim(claim.value, evaluated)).toMatchObject({ verdict, found });
+  });
+
   it("reports the observed values", () => {
     const claim = parseClaim("", "metric(operations-ok) == 3 and leader(at=501ms) == n1", known);
     expect(claim.ok && evaluateClaim(claim.value, evaluated).found).toBe(

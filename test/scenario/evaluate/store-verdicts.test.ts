@@ -25,7 +25,7 @@ describe("claim expressions", () => {
       "0.1 + 0.2 > 0.3": "invalid",
       "0.99999999 < 1": "valid",
       "100d < 100d + 1us": "valid",
-      "1 / 0 == 2 / 0": "valid",
+      "1 / 0 == 2 / 0": "unknown",
     });
   });
 

@@ -230,13 +230,12 @@ checks: [linearizable]`);
       { length: 10_000 },
       (_, at) => ({ description: `C${at}`, expect: "", verdict: "invalid", found: "" }) as const,
     );
-    expect(summarize({ claims }).others).toEqual([
-      {
-        status: "failed",
-        title: "Claim is false (and 9,999 more)",
-        detail: "C0; C1; C2; C3; C4; and 9,995 more",
-      },
-    ]);
+    expect(summarize({ claims })).toMatchObject({
+      status: "failed",
+      title: "Claim is false (and 9,999 more)",
+      detail: "C0; C1; C2; C3; C4; and 9,995 more",
+      others: [{ status: "ok" }],
+    });
   });
 
   it("truncates the node list of a fault", () => {
@@ -250,13 +249,13 @@ checks: [linearizable]`);
     expect(summary.detail).toContain('"pause s1 s2 s3 s4 s5 and 2 more"');
   });
 
-  it("is followed by every reason why the run's verdict is not valid", () => {
+  it("is a reason why the run is invalid if the system is healthy, and the other reasons follow", () => {
     const claims = [{ description: "It is slow", expect: "", verdict: "invalid", found: "" } as const];
     const { title, others } = summarize({ checks: [check("linearizable", "valid", expected)], claims });
     expect([title, ...others.map((one) => one.title)]).toEqual([
+      "Expected violation did not occur",
       "Linearizable",
       "100% of requests succeeded",
-      "Expected violation did not occur",
       "Claim is false",
     ]);
   });

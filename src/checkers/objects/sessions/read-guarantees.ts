@@ -113,7 +113,7 @@ function findOlderThanOwn(history: ObservedHistory, read: number): Violation | u
     operations: [write, read],
     arrows: [],
     explain: (name) =>
-      `After its own ${name(write)}, the same process observed ${name(read)}, which is older.`,
+      `A process missed its own write: ${name(write)} was followed by ${name(read)}, which returned an older value.`,
   };
 }
 
