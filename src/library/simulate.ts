@@ -123,6 +123,7 @@ export async function createSimulation(
   });
   const { cluster } = run;
   let outcome: Advance = "running";
+  let pausedAtUs = 0;
   const callEngine = <T>(action: () => T): T => {
     try {
       return withRegistry(parsed.programs, action);
@@ -132,6 +133,7 @@ export async function createSimulation(
   };
   const advance = (limits: AdvanceLimits): void => {
     if (outcome === "running") outcome = callEngine(() => run.advance(limits));
+    pausedAtUs = Math.max(pausedAtUs, cluster.nowUs, limits.untilUs ?? 0);
   };
   return {
     get nowUs() {
@@ -150,7 +152,7 @@ export async function createSimulation(
         ...(state === undefined ? {} : program.replication?.roleOf?.(state)),
         state: clone(state),
       })),
-    result: () => callEngine(() => evaluate(run, outcome)),
+    result: () => callEngine(() => evaluate(run, outcome, outcome === "running" ? { pausedAtUs } : {})),
   };
 }
 
@@ -211,10 +213,14 @@ function* runToEnd(run: Run): Task<Advance> {
   }
 }
 
-function evaluate(run: Run, outcome: Advance): SimulationResult {
+function evaluate(
+  run: Run,
+  outcome: Advance,
+  paused: { readonly pausedAtUs?: number } = {},
+): SimulationResult {
   const { scenario, cluster } = run;
   const warnings = warningsOf(scenario);
-  const result = run.result({ countsDiscarded: true });
+  const result = run.result({ countsDiscarded: true, ...paused });
   const untriggered = outcome === "done" ? untriggeredSettings(scenario, cluster, warnings) : [];
   return { ...result, warnings, untriggered };
 }

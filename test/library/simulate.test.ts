@@ -69,6 +69,26 @@ test("a simulation advances in steps and ends with the result of simulate", asyn
   expect(simulation.result()).toEqual(expected);
 });
 
+test.each(["[]", "[{ at: 9s, crash: s }]"])(
+  "an idle simulation is measured up to the requested time (faults: %s)",
+  async (faults) => {
+    const simulation = await createSimulation(`lightcone: 2
+title: Idle after 2 s
+services: { s: { serviceTime: 10ms } }
+clients: { users: { calls: s, thinkTime: 10ms, maxOperations: 80, mix: { read: 1 } } }
+faults: ${faults}
+metrics: [goodput, utilization]
+run: { until: 10s }
+`);
+    simulation.runUntil("8s");
+    expect(simulation.result()).toMatchObject({
+      verdict: "unknown",
+      virtualTimeUs: 8_000_000,
+      metrics: { goodput: 10, utilization: expect.closeTo(0.1) as number },
+    });
+  },
+);
+
 test("an experiment reports its progress", async () => {
   const reports: unknown[] = [];
   await sweep(NAME, { seeds: 3, onProgress: (progress) => reports.push(progress) });

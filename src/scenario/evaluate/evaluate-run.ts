@@ -143,6 +143,11 @@ export interface EvaluateOptions {
    * limit.
    */
   readonly shouldStop?: () => boolean;
+  /**
+   * The virtual time up to which the caller has advanced an unfinished run, in microseconds. It can be later than the
+   * last event. The run then counts as unfinished even if no events remain.
+   */
+  readonly pausedAtUs?: number;
   /** See `ExtraRunOptions.limitName`. */
   readonly limitName?: string;
   /** Reports the progress of the additional simulations that confirm a recovery verdict. */
@@ -150,14 +155,14 @@ export interface EvaluateOptions {
 }
 
 export function evaluateRun(scenario: Scenario, cluster: Cluster, options: EvaluateOptions = {}): RunReport {
-  const done = isDone(cluster);
+  const done = options.pausedAtUs === undefined && isDone(cluster);
   const history = valuesOf(cluster.history);
   const operations = toOperations(history);
   const counted = cluster.observer instanceof RunMetrics ? cluster.observer : undefined;
   const named = withKeyNames(operations, cluster);
   const stores = storesWithForwarded(storesOf(scenario, cluster, operations), named, cluster);
   const claimChecks = done ? checksReferencedBy(scenario.claims) : [];
-  const untilUs = done ? cluster.spec.untilUs : cluster.nowUs;
+  const untilUs = done ? cluster.spec.untilUs : (options.pausedAtUs ?? cluster.nowUs);
   const run = { cluster, counted, stores, operations: named, untilUs, ...options };
   // Select the stores that each check runs on:
   // - A check that the scenario names, in `checks` or in a claim, runs on all stores.

@@ -312,7 +312,7 @@ class ScenarioRun implements Run {
       seed,
       engine: ENGINE,
       events: cluster.events,
-      virtualTimeUs: isComplete ? cluster.spec.untilUs : cluster.nowUs,
+      virtualTimeUs: isComplete ? cluster.spec.untilUs : (options.pausedAtUs ?? cluster.nowUs),
       operations: report.operations,
       checks: report.checks,
       ...(report.whyUnknown === undefined ? {} : { whyUnknown: report.whyUnknown }),

@@ -420,7 +420,7 @@ function describeResult(
     ),
     formatField(
       "operations",
-      `${formatThousands(invoke)} invoked: ${formatThousands(ok)} ok, ${formatThousands(fail)} fail, ${formatThousands(info)} info${info === 0 ? "" : " (outcome unknown)"}${inFlight === 0 ? "" : `, ${formatThousands(inFlight)} still in flight`}`,
+      `${formatThousands(invoke)} invoked: ${formatThousands(ok)} ok, ${formatThousands(fail)} fail, ${formatThousands(info)} info${info === 0 ? "" : " (outcome unknown)"}${inFlight === 0 ? "" : `, of which ${formatThousands(inFlight)} still in flight`}`,
     ),
     ...(result.discardedWrites === undefined
       ? []
