@@ -30,7 +30,7 @@ import {
   type ParsedPorcupine,
 } from "./formats/porcupine/parse-porcupine.ts";
 import { MAX_ERRORS, READERS, readEntries, type Entries } from "./read-entries.ts";
-import { markAmbiguousCasFailures } from "./normalize/failed-cas.ts";
+import { markAmbiguousCasFailures, markRefusals } from "./normalize/failed-cas.ts";
 import {
   detectSessionBinaryFormat,
   detectSessionTextFormat,
@@ -247,7 +247,8 @@ function toRecording(
   const orderErrors =
     ordered.errors.length > 0 ? ordered.errors : findOrderErrors(fileName, invoked, ordered);
   if (orderErrors.length > 0) return err(orderErrors.slice(0, MAX_ERRORS));
-  const { entries: marked, evidence } = markAmbiguousCasFailures(ordered.entries);
+  const { entries: explained, evidence } = markAmbiguousCasFailures(ordered.entries);
+  const { entries: marked, evidence: refusal } = markRefusals(explained);
   const notes = [
     ...notesOf(read, skipped),
     ...(ordered.isReordered
@@ -255,6 +256,11 @@ function toRecording(
       : []),
     ...(read.hasUnitlessTimes ? [UNITLESS] : []),
     ...(evidence === undefined ? [] : [describeAmbiguousCas(evidence)]),
+    ...(refusal === undefined
+      ? []
+      : [
+          `The ${refusal.f} in line ${refusal.line} returned ${JSON.stringify(refusal.value)}, so it and others like it count as failed.`,
+        ]),
   ];
   const timed = read.hasUnitlessTimes ? marked.map(withoutTime) : marked;
   return ok({ entries: timed, format, notes, hasClock: true, faults: read.faults });

@@ -81,7 +81,10 @@ function toLines(entries: unknown): string {
         jsonReplacer,
       );
     } catch {
-      throw malformed(index + 1, "an entry must be plain data, without circular references");
+      throw malformed(
+        index + 1,
+        "an entry must be plain data, without circular references or opaque objects such as promises",
+      );
     }
   }).join("\n");
 }
@@ -92,12 +95,25 @@ function malformed(line: number, problem: string): InvalidInputError {
 
 /**
  * Converts values that `JSON.stringify` rejects or turns into `{}` or null, which would make distinct results look
- * equal.
+ * equal. Throws for a value whose content cannot be read.
  */
 function jsonReplacer(_name: string, value: unknown): unknown {
   if (typeof value === "bigint") return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
   if (typeof value === "number" && !Number.isFinite(value)) return String(value);
   if (value instanceof Set) return sortedElements([...value] as Value[]);
   if (value instanceof Map) return Object.fromEntries(value);
-  return value instanceof Error ? value.message : value;
+  if (value instanceof Error) return value.message;
+  if (value instanceof RegExp) return String(value);
+  if (value instanceof ArrayBuffer) return new Uint8Array(value);
+  if (typeof value === "function" || typeof value === "symbol" || isOpaque(value))
+    throw new TypeError("opaque value");
+  return value;
+}
+
+/** Returns whether a value is an instance of a class that keeps all of its content out of sight, such as a `Blob`. */
+function isOpaque(value: unknown): boolean {
+  if (typeof value !== "object" || value === null || Array.isArray(value) || "length" in value) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  // Comparing with `Object.prototype` would reject plain objects from another realm, such as Jest's.
+  return prototype !== null && Object.getPrototypeOf(prototype) !== null && Object.keys(value).length === 0;
 }

@@ -3,6 +3,8 @@ import type { LocatedEntry } from "../entry.ts";
 /** The error assigned to a failed cas whose cause is unknown. */
 const UNKNOWN_REASON = "no reason given";
 
+const CONDITIONAL_OPERATIONS: readonly string[] = ["cas", "acquire", "lock", "enqueue"];
+
 /**
  * Keeps a checker from mistaking a `cas` that failed during an outage for a failed comparison.
  *
@@ -25,5 +27,34 @@ export function markAmbiguousCasFailures(entries: LocatedEntry[]): {
   const marked = entries.map((entry) =>
     failedWithoutError(entry) && entry.f === "cas" ? { ...entry, error: UNKNOWN_REASON } : entry,
   );
+  return { entries: marked, evidence };
+}
+
+/**
+ * Converts an `ok` completion to `fail` if its value says that the operation had no effect: a `cas`, `acquire` or
+ * `enqueue` that returned `false`, or a `cas` that returned 0 although 0 is neither of its arguments. Models ignore the
+ * results of these operations, and would otherwise treat them as successful.
+ *
+ * @returns The entries, and as `evidence` the first one that was converted.
+ */
+export function markRefusals(entries: readonly LocatedEntry[]): {
+  entries: LocatedEntry[];
+  evidence: LocatedEntry | undefined;
+} {
+  const inputs = new Map<number, LocatedEntry["value"]>();
+  let evidence: LocatedEntry | undefined;
+  const marked = entries.map((entry): LocatedEntry => {
+    const { type, process, f, value } = entry;
+    if (type === "invoke") inputs.set(process, value);
+    if (type !== "ok" || !CONDITIONAL_OPERATIONS.includes(f)) return entry;
+    const input = inputs.get(process) ?? null;
+    const isRefused =
+      value === false
+        ? input !== false
+        : value === 0 && f === "cas" && Array.isArray(input) && !input.includes(0);
+    if (!isRefused) return entry;
+    evidence ??= entry;
+    return { ...entry, type: "fail", value: input };
+  });
   return { entries: marked, evidence };
 }

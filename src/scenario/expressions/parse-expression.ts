@@ -94,7 +94,7 @@ class Parser<Target> {
       throw parseError(`"${rest.text}" is not expected here`, rest, [
         "and",
         "or",
-        ...COMPARISONS,
+        ...(COMPARISONS.some((one) => one === rest.text) ? [] : COMPARISONS),
         "+",
         "-",
         "*",

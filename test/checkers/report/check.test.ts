@@ -37,6 +37,39 @@ describe("checkHistory", () => {
     expect(both(new Map([["a", 1]]), new Map([["a", 2]]))).toBe("invalid");
     expect(both(Number.NaN, null)).toBe("invalid");
     expect(both(new Set([1, 2]), new Set([2, 1]))).toBe("valid");
+    expect(both(Uint8Array.of(1).buffer, Uint8Array.of(2).buffer)).toBe("invalid");
+    expect(both(Uint8Array.of(1).buffer, Uint8Array.of(1))).toBe("valid");
+    expect(both({}, {})).toBe("valid");
+    for (const opaque of [Promise.resolve(1), new WeakMap(), () => 1])
+      expect(() => both(opaque, opaque)).toThrow("history:1:1: an entry must be plain data");
+  });
+
+  const call = (f: string, value: unknown, result: unknown, process = "carol"): RecordedEntry[] => [
+    { process, type: "invoke", f, value },
+    { process, type: "ok", f, value: result },
+  ];
+
+  it.each([
+    [[2, 3], false, 1, "valid"],
+    [[2, 3], 0, 1, "valid"],
+    [[1, 3], false, 3, "invalid"],
+    [[1, 3], true, 3, "valid"],
+    [[1, 0], 0, 0, "valid"],
+  ])("honors the result of cas %j = %j, followed by a read of %j", (input, result, seen, verdict) => {
+    const history = [...write, ...call("cas", input, result), ...read(seen)];
+    expect(checkHistory(history, "cas-register", "linearizable").verdict).toBe(verdict);
+  });
+
+  it("does not count a refused acquire or enqueue as successful", () => {
+    const lock = (result: boolean) => [
+      ...call("acquire", null, true),
+      ...call("acquire", null, result, "dave"),
+    ];
+    expect(
+      [false, true].map((result) => checkHistory(lock(result), "mutex", "linearizable").verdict),
+    ).toEqual(["valid", "invalid"]);
+    const offers = [...call("enqueue", 1, false), ...call("enqueue", 2, true), ...call("dequeue", null, 2)];
+    expect(checkHistory(offers, "queue", "linearizable").verdict).toBe("valid");
   });
 
   it.each([
