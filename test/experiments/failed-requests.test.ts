@@ -73,6 +73,6 @@ run: { until: 10s }`;
     { index: 0, seed: "1", set: [], isSearch: true },
   ]);
   expect(rows).toMatchObject({
-    value: [{ evidence: expect.stringMatching(/is 0\.2\d* \(covers 100% of [\d,]+ requests\)/) }],
+    value: [{ evidence: expect.stringMatching(/is 2\d\.\d% \(covers 100% of [\d,]+ requests\)/) }],
   });
 });
