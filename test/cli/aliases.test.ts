@@ -73,3 +73,12 @@ it("prints a notice only if it reads `throughput` as `goodput`", async () => {
   expect(await stderrOf("--time", "goodput")).toBe("");
   expect(await stderrOf("--time-limit", "throughput")).toBe("");
 });
+
+it("prints a notice if `throughput` has different meanings in the file and on the command line", async () => {
+  write(
+    "old.yaml",
+    "{ lightcone: 1, title: T, services: { s: {} }, clients: { c: { calls: s, rate: 9/s } }, run: { until: 1s } }",
+  );
+  expect((await run("run", "old.yaml", "--metric", "throughput")).err).toContain('it means "goodput"');
+  expect((await run("run", "old.yaml", "--metric", "goodput")).err).toBe("");
+});
