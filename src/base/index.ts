@@ -36,6 +36,7 @@ export {
 } from "./hash.ts";
 export * from "./collections/group-by.ts";
 export * from "./collections/heap.ts";
+export * from "./collections/slab.ts";
 export * from "./histogram.ts";
 export * from "./input-error.ts";
 export { growInt32Array, IntList } from "./collections/int-list.ts";

@@ -1,5 +1,13 @@
 import { PersistentMap } from "../base/index.ts";
-import { toCanonicalJson, type ClientRequest, type ClientResponse, type Value } from "../runtime/index.ts";
+import {
+  FENCED_READ,
+  toCanonicalJson,
+  type ClientRequest,
+  type ClientResponse,
+  type ErrorCode,
+  type Fence,
+  type Value,
+} from "../runtime/index.ts";
 
 /**
  * A key-value store as a deterministic state machine, in plain data. The same commands in the same order produce the
@@ -10,12 +18,17 @@ import { toCanonicalJson, type ClientRequest, type ClientResponse, type Value } 
  * | `read` | none | ok, with the key's value |
  * | `write` | new value | ok |
  * | `cas` | [expected, new] | ok, or fail without an error if the key holds another value |
+ * | `fenced-read` | none | like `read`, but ordered with the writes, because it can raise a fence |
+ *
+ * A request with a fencing token fails with `fenced` if the store has seen a higher token for the same lock (Kleppmann,
+ * "How to do distributed locking", 2016).
  */
 export type KeyValue = PersistentMap<string, Value>;
 
 export interface Outcome {
   outcome: "ok" | "fail";
   value: Value;
+  error?: "fenced";
 }
 
 export function createKeyValue(): KeyValue {
@@ -23,8 +36,8 @@ export function createKeyValue(): KeyValue {
 }
 
 /** Returns the error for a request that the store can never execute, or undefined if the request is valid. */
-export function requestErrorOf(request: ClientRequest): string | undefined {
-  if (request.f === "read" || request.f === "write") return undefined;
+export function requestErrorOf(request: ClientRequest): ErrorCode | undefined {
+  if (request.f === "read" || request.f === "write" || request.f === FENCED_READ) return undefined;
   if (request.f !== "cas") return "unknown-operation";
   return Array.isArray(request.value) && request.value.length === 2 ? undefined : "cas-takes-a-pair";
 }
@@ -37,9 +50,19 @@ export function readKey(store: KeyValue, key: string): Value {
 export function execute(store: KeyValue, request: ClientRequest, result: Outcome): void {
   result.outcome = "ok";
   result.value = request.value;
-  if (request.f === "write") store.set(request.key, request.value);
-  else if (request.f === "read") result.value = readKey(store, request.key);
+  if (request.fence !== undefined && !raiseFence(store, request.fence))
+    Object.assign(result, { outcome: "fail", error: "fenced" });
+  else if (request.f === "write") store.set(request.key, request.value);
+  else if (request.f === "read" || request.f === FENCED_READ) result.value = readKey(store, request.key);
   else compareAndSet(store, request.key, request.value as readonly [Value, Value], result);
+}
+
+/** Records a fencing token. Returns false if the store has seen a higher one. */
+function raiseFence(store: KeyValue, { lock, token }: Fence): boolean {
+  const key = `fence:${lock}`;
+  if (token < ((store.get(key) ?? 0) as number)) return false;
+  store.set(key, token);
+  return true;
 }
 
 function compareAndSet(
@@ -60,7 +83,7 @@ function isSame(a: Value, b: Value): boolean {
 
 /** Returns a short summary of a request, such as `x 7`, `x 3 to 4` or `x ?`. */
 export function describeRequest({ f, key, value }: ClientRequest): string {
-  if (f === "read") return `${key} ?`;
+  if (f === "read" || f === FENCED_READ) return `${key} ?`;
   if (f === "cas" && Array.isArray(value))
     return `${key} ${value.map((one) => toCanonicalJson(one as Value)).join(" to ")}`;
   return `${key} ${toCanonicalJson(value)}`;
@@ -100,6 +123,9 @@ export function executeOnce(machine: SessionStore, request: ClientRequest): Stor
   return result;
 }
 
-export function toResponse({ session, id }: ClientRequest, { outcome, value }: Outcome): ClientResponse {
-  return { session, id, outcome, value };
+export function toResponse(
+  { session, id }: ClientRequest,
+  { outcome, value, error }: Outcome,
+): ClientResponse {
+  return { session, id, outcome, value, error };
 }

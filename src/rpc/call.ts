@@ -1,114 +1,278 @@
-import type { ClientResponse, NodeId, Operation, Value } from "../runtime/index.ts";
+/** The state of an RPC client: its edges, sessions, calls and attempts. All of it is plain data. */
+import type { Failure } from "./policy/retry.ts";
+import type { Fifo, Slab } from "../base/index.ts";
+import type {
+  CallId,
+  ClientResponse,
+  Context,
+  ErrorCode,
+  NodeId,
+  Operation,
+  SessionTokens,
+  Value,
+} from "../runtime/index.ts";
+import type { CallPolicy } from "./policy/call-policy.ts";
+import type { Permit, PolicyState } from "./policy/layers.ts";
 
-/** Per-call options. */
-export interface CallOptions {
-  /** Whether the operation has no side effects, so that a missing response counts as a definite failure. */
-  readonly isReadOnly: boolean;
-  /**
-   * Whether a client's workload generated the operation randomly. False for an operation that the scenario specifies
-   * explicitly, and for a service's call to a downstream system.
-   */
-  readonly isDrawn: boolean;
-  /**
-   * A random number in [0, 1), drawn with the operation. Selects the node for the first attempt if the client's
-   * `target` option leaves a choice.
-   */
-  readonly node: number;
-  /** A random number in [0, 1), drawn with the operation. Determines the call's backoff jitter. */
-  readonly jitter: number;
-  /** The upstream request's context, if a service makes this call on behalf of a request. */
-  readonly origin?: RequestContext | undefined;
+/**
+ * The client side of all calls that a node makes.
+ *
+ * A session and an ID identify a call. All attempts of a call carry the same pair, so a store that remembers the pairs
+ * executes the call at most once. A session has one call in flight at a time and is retired after an indeterminate
+ * outcome, like a process in Jepsen.
+ */
+export interface RpcClient {
+  readonly edges: readonly Edge[];
+  /** The calls in flight. A call's handle in this table is its slot, which is also the key of its timers. */
+  readonly calls: Slab<Call>;
+  /** The sessions that are in use or idle, by ID. */
+  readonly sessions: Map<number, Session>;
+  /** The ID of the next new session, and the step to the one after it. They keep IDs unique across nodes. */
+  nextSession: number;
+  readonly sessionStep: number;
+  /** The results that the program has yet to take. */
+  readonly results: Fifo<CallResult>;
+  /** Counts of successful responses: those that completed a call, and those that arrived for an abandoned attempt. */
+  timely: number;
+  late: number;
 }
 
-/** The context that a downstream call inherits from its upstream request. */
+/**
+ * The strategy for choosing the node of a call's first attempt.
+ *
+ * - `leader-hint`: the node that last responded or was reported as the leader.
+ * - `random`: any replica.
+ * - `sticky`: the caller's home replica, which advances after a timeout.
+ * - `named`: the node that discovery last announced, initially the first replica.
+ * - `selector`: the node that the program's `Selector` chooses.
+ * - A node ID: always that node.
+ */
+export type Target = "leader-hint" | "random" | "sticky" | "named" | "selector" | NodeId;
+
+export interface EdgeOptions {
+  /** The key under `services` of the system to call. Undefined in a scenario with a single system. */
+  readonly to: string | undefined;
+  readonly policy: CallPolicy;
+  readonly target: Target;
+  /** The target for reads, if it differs from `target`. */
+  readonly reads?: Target;
+  /**
+   * A per-caller number that gives callers different jitter and, with the target `sticky`, different initial replicas.
+   * It does not change when unrelated systems or clients are added.
+   */
+  readonly ordinal: number;
+  /** Whether each request carries the latest session tokens that its session received. */
+  readonly hasToken?: boolean;
+  /** Whether the edge carries health checks or heartbeats, which are left out of the response counts. */
+  readonly isProbe?: boolean;
+}
+
+/** The calls from one node to one system under one policy. They share a circuit breaker, retry budget and so on. */
+export interface Edge {
+  options: EdgeOptions;
+  layers: PolicyState;
+  /** The ID of the latest call. IDs increase, so they also increase within every session. */
+  lastId: number;
+  inFlight: number;
+  /** The number of attempts after the first of each call, including those that follow a redirect. Counted when sent. */
+  resent: number;
+  /** The number of read attempts sent. */
+  readsSent: number;
+  /** A stack of the IDs of sessions that are free for reuse. */
+  readonly idle: number[];
+  /**
+   * The node that is presumed to be the leader: the node that most recently served a call or was named in a redirect.
+   * With the target `named`, only discovery announcements set it.
+   */
+  hint: NodeId | undefined;
+  /** The version number of the latest accepted discovery announcement. */
+  configuration: number;
+  /** With the target `sticky`, the index of the replica to call. It advances when that replica does not respond. */
+  home: number;
+}
+
+export interface Session {
+  /** The index of the session's edge. */
+  readonly edge: number;
+  /** Whether the session belongs to an upstream caller, whose write this node relays to a store. */
+  readonly isForwarded: boolean;
+  /**
+   * The slots of the session's calls. A forwarded session has several if the upstream caller retries through this node
+   * while its earlier attempt is still in flight.
+   */
+  readonly slots: number[];
+  tokens: SessionTokens | undefined;
+}
+
+/** The context that a call inherits from the request that causes it. */
 export interface RequestContext {
+  /** The upstream deadline on the monotonic clock, in microseconds, or Infinity. */
+  readonly untilUs: number;
+  /** Whether the upstream caller cancels the requests that it abandons. */
+  readonly cancels?: boolean | undefined;
   readonly tenant?: string | undefined;
   readonly priority?: number | undefined;
-  /** The upstream deadline on the monotonic clock, in microseconds. Used only by policies that propagate deadlines. */
-  readonly untilUs: number;
-  /**
-   * Set if the caller starts this call to repeat an earlier call that failed, as a cache does after a failed flush.
-   * Even the first attempt of this call then counts as a retry.
-   */
-  readonly isResent?: true;
+  readonly tokens?: SessionTokens | undefined;
+  /** The upstream call whose session a write continues, so that a store deduplicates the upstream caller's retries. */
+  readonly origin?: CallId | undefined;
+  /** The parent of the call's spans. */
+  readonly span?: number | undefined;
+  /** Whether the call repeats an earlier one, as after a failed cache flush. Even its first attempt counts as a retry. */
+  readonly isResent?: boolean | undefined;
 }
 
-/**
- * The context to use when a node repeats a failed background call, such as a cache flush. It has no deadline and marks
- * the new call as a retry.
- */
+/** The context of a background call that repeats a failed one. */
 export const RETRY_CONTEXT: RequestContext = { untilUs: Infinity, isResent: true };
 
-/** An operation in flight. */
-export interface Call extends Operation, Omit<CallOptions, "node"> {
-  readonly id: number;
-  /** The start time on the monotonic clock, in microseconds. */
-  readonly sinceUs: number;
-  /** The node that the latest attempt was sent to. */
-  node: NodeId;
-  /**
-   * The number of requests sent. The network may duplicate a request, so even with one attempt, a rejection does not
-   * prove that the operation was not executed.
-   */
-  attempts: number;
-  /** The number of redirects followed and unreachable nodes skipped since the last backoff. */
-  hops: number;
-  backoffs: number;
-  /**
-   * The send time of the latest attempt, in microseconds on the monotonic clock. Once a response arrives, it is the
-   * send time of the attempt that the response belongs to.
-   */
-  sentUs: number;
-  /**
-   * Backoff times, in microseconds:
-   * - `pausedUs` is the total time spent in backoff before the latest attempt. If an earlier attempt is the one that
-   *   gets the response, it is reset to the total before that attempt.
-   * - `pausedSinceUs` is the time at which the current backoff began.
-   */
-  pausedUs: number;
-  pausedSinceUs: number;
-  /** The time spent queued for the bulkhead, in microseconds. */
-  poolWaitUs: number;
-  /**
-   * The timing of earlier attempts, oldest first. A late response can belong to one of them, and the latency breakdown
-   * then needs that attempt's timing.
-   *
-   * Without a resilience policy, an attempt is added when the next one is sent. With a policy, it is added when it
-   * fails.
-   */
-  earlierAttempts: AttemptTiming[] | undefined;
-  /** The timing data from the response. */
-  timing: Pick<ClientResponse, "spent" | "queuedUs" | "cpuUs"> | undefined;
-  /**
-   * True if the request was served without a data store, for example by a service that makes no downstream calls. No
-   * data was read or changed.
-   */
-  isStateless: boolean;
+export interface CallOptions {
+  /** A number by which the program recognizes the call's result. */
+  readonly handle: number;
+  /** Whether the operation has no side effects, so that a missing response counts as a definite failure. */
+  readonly isReadOnly: boolean;
+  /** Random numbers in [0, 1). They select the first node, if the target leaves a choice, and the backoff jitter. */
+  readonly nodeDraw: number;
+  readonly jitter: number;
+  readonly context: RequestContext | undefined;
+  /** The node to call, regardless of the edge's target. */
+  readonly pinned?: NodeId | undefined;
 }
 
-/** The timing of an attempt that was retried. */
-type AttemptTiming = Pick<Call, "sentUs" | "pausedUs">;
-
-/**
- * The result of a finished call.
- *
- * - `ok`: the operation took effect, and `value` is its result.
- * - `fail`: the operation definitely did not take effect.
- * - `info`: the outcome is indeterminate. The caller abandoned a write because no node responded or every node
- *   redirected it.
- */
-export interface CallResult {
+/** An operation in flight. Times are in microseconds on the monotonic clock, and Infinity if not set. */
+export interface Call extends CallOptions, CallId {
+  readonly slot: number;
+  /** The index of the call's edge. */
+  readonly edge: number;
+  readonly operation: Operation;
+  readonly sinceUs: number;
+  /** The deadline. */
+  readonly untilUs: number;
+  /** The node of the latest attempt, or `NO_NODE` before the first. */
+  node: NodeId;
+  /** Whether the next attempt goes to `node` again. The call meanwhile keeps its place there (see `Selector`). */
+  staysOnNode: boolean;
+  /** The nodes at which an attempt has failed, oldest first. */
+  failedNodes: readonly NodeId[];
+  /** The tokens to send, and those among them that responses to this call have updated. */
+  tokens: SessionTokens | undefined;
+  newTokens: SessionTokens | undefined;
+  /** A linked list of unfinished attempts, newest first. */
+  open: Attempt | undefined;
+  /** What the call holds in the layers outside the retry loop. Undefined if the policy has none. */
+  permit: Permit | undefined;
+  /** The end of the wait for a bulkhead outside the retry loop. For one inside, see `Attempt.dueUs`. */
+  queueDeadlineUs: number;
+  /** The number of requests sent. */
+  attempts: number;
+  /** The number of rounds. A round is the first attempt or a retry, together with any hedges that follow it. */
+  rounds: number;
+  /** The number of redirects followed and unreachable nodes skipped since the last backoff or timeout. */
+  hops: number;
+  /** The number of attempts in this round, the nodes that they went to, and the time of the next hedge. */
+  copies: number;
+  hedgedNodes: NodeId[] | undefined;
+  hedgeUs: number;
+  backoffs: number;
+  isBackingOff: boolean;
+  /** The length of the last backoff, and the cost of the last retry in budget tokens. */
+  lastBackoffUs: number;
+  lastRetryCost: number;
+  lastError: ErrorCode | undefined;
+  /** Whether some attempt may have taken effect without a definite response. */
+  isUncertain: boolean;
+  /** The time at which the `timeout` timer fires. */
+  armedUs: number;
+  hasEnded: boolean;
   /**
-   * The ID of the session that the call used. A session carries one call at a time. After an `ok` or `fail` result, the
-   * caller can use the session for its next call. After an `info` result, the session is never used again.
+   * The inputs of the latency breakdown: the send time of the attempt that got the response, and the time spent before
+   * it in backoff and waiting for a bulkhead or connection. `pausedSinceUs` is the start of the current backoff.
    */
-  readonly session: number;
+  sentUs: number;
+  pausedUs: number;
+  pausedSinceUs: number;
+  poolWaitUs: number;
+  /** The timing of the attempts that have ended, oldest first. A late response can belong to one of them. */
+  earlierAttempts: AttemptTiming[] | undefined;
+}
+
+/** One request: in flight, or waiting for the bulkhead or a connection. */
+export interface Attempt extends Permit {
+  /** The attempt number within the call, or 0 until it is sent. */
+  number: number;
+  node: NodeId;
+  awaitsConnection: boolean;
+  /** The time at which the attempt times out. */
+  dueUs: number;
+  /** The times at which the attempt entered the policy's layers and was sent. */
+  startedUs: number;
+  sentUs: number;
+  span: number;
+  next: Attempt | undefined;
+}
+
+export type AttemptTiming = Pick<Attempt, "number" | "sentUs"> & Pick<Call, "pausedUs">;
+
+export interface CallResult {
   readonly call: Call;
+  /**
+   * - `ok`: the operation took effect, and `value` is its result.
+   * - `fail`: the operation definitely did not take effect.
+   * - `info`: the outcome is indeterminate.
+   */
   readonly type: "ok" | "fail" | "info";
   readonly value: Value;
+  /** Undefined if `type` is `ok`, and for a `cas` whose comparison failed. */
+  readonly error: ErrorCode | undefined;
+  /** The response that ended the call, if one did. */
+  readonly response: ClientResponse | undefined;
+}
+
+/** Chooses the nodes of an edge whose target is `selector`, and tracks the attempts in flight at each. */
+export interface Selector {
   /**
-   * The error code that explains why the call did not succeed, such as `timeout`. Undefined if `type` is `ok`, and for
-   * a `cas` whose comparison failed.
+   * Takes a place at a node for the call's next attempt. Returns `none` if there is no eligible node. Returns `wait` if
+   * all are at their connection limit, in which case the program calls `resumeCall` when one becomes free.
    */
-  readonly error: string | undefined;
+  acquire(call: Call): NodeId | "wait" | "none";
+  /** Takes a place at the node that a redirect names. Returns false if that is impossible. */
+  acquireNode(node: NodeId): boolean;
+  release(node: NodeId): void;
+  /** Returns whether an eligible node remains at which the call has not failed. */
+  hasUntriedNode(call: Call): boolean;
+  onFailure(node: NodeId, failure: Failure): void;
+  /** Called when an attempt stops waiting without a connection. */
+  onWaitEnded(call: Call, hasTimedOut: boolean): void;
+  /** The longest wait for a connection, in microseconds. */
+  readonly queueTimeoutUs: number;
+}
+
+/** What the client's functions need while they handle one event. */
+export interface Caller {
+  readonly rpc: RpcClient;
+  readonly ctx: Context;
+  /** Required if an edge has the target `selector`. */
+  readonly selector?: Selector | undefined;
+}
+
+export function edgeOf({ rpc }: Caller, { edge }: Call): Edge {
+  return rpc.edges[edge]!;
+}
+
+/** Returns the selector that chooses the nodes of a call, if any. */
+export function selectorOf(caller: Caller, call: Call): Selector | undefined {
+  const { selector } = caller;
+  return selector !== undefined && edgeOf(caller, call).options.target === "selector" ? selector : undefined;
+}
+
+/** Returns a call's unfinished attempts, oldest first. */
+export function openAttempts({ open }: Call): Attempt[] {
+  const attempts: Attempt[] = [];
+  for (let attempt = open; attempt !== undefined; attempt = attempt.next) attempts.unshift(attempt);
+  return attempts;
+}
+
+/** Returns the calls in flight, by edge and then oldest first. */
+export function callsInFlight({ calls }: RpcClient): Call[] {
+  return calls.items
+    .filter((call) => call !== undefined)
+    .sort((a, b) => a.edge - b.edge || a.sinceUs - b.sinceUs || a.id - b.id);
 }

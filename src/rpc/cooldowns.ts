@@ -1,12 +1,12 @@
 import type { Cooldown, Countdown, Reaction } from "../runtime/index.ts";
-import type { RpcClient } from "./rpc-client.ts";
+import { callsInFlight, type Edge, type RpcClient } from "./call.ts";
 import { borrowedRequests, isWindowFull, type RateLimitPolicy, type RateLimitState } from "./policy/limit.ts";
 import { awaitsMinimumCalls, remainingUntilOpen } from "./policy/breaker.ts";
 
 /** Whether a caller's policy reacts to the outcomes of earlier calls. */
-export function isAdaptiveCaller({ options: { policy } }: RpcClient): boolean {
+export function isAdaptiveCaller({ options: { policy } }: Edge): boolean {
   return (
-    (policy?.retryBudget ?? policy?.circuitBreaker ?? policy?.adaptiveThrottling ?? policy?.rateLimit) !==
+    (policy.retryBudget ?? policy.circuitBreaker ?? policy.adaptiveThrottling ?? policy.rateLimit) !==
     undefined
   );
 }
@@ -15,10 +15,10 @@ export function isAdaptiveCaller({ options: { policy } }: RpcClient): boolean {
  * Returns two counts for a caller: how often its circuit breaker has opened, and how often its rate limit has imposed a
  * block. During a block, which lasts `blockDuration`, all calls are rejected.
  */
-export function reactionsOf({ layers, options: { policy } }: RpcClient): Reaction[] {
-  const reactions = limitReactions(layers?.limit === undefined ? [] : [layers.limit], policy?.rateLimit);
-  if (layers?.breaker === undefined) return reactions;
-  const outageUs = policy!.circuitBreaker!.openDurationUs[0]!;
+export function reactionsOf({ layers, options: { policy } }: Edge): Reaction[] {
+  const reactions = limitReactions(layers.limit === undefined ? [] : [layers.limit], policy.rateLimit);
+  if (layers.breaker === undefined) return reactions;
+  const outageUs = policy.circuitBreaker!.openDurationUs[0]!;
   return [
     ...reactions,
     {
@@ -46,8 +46,8 @@ export function limitReactions(
 }
 
 /** Returns the start time of each call in flight, in microseconds. */
-export function outstandingOf({ calls }: RpcClient): number[] {
-  return Array.from(calls.values(), ({ sinceUs }) => sinceUs);
+export function outstandingOf(rpc: RpcClient): number[] {
+  return callsInFlight(rpc).map(({ sinceUs }) => sinceUs);
 }
 
 /**
@@ -56,8 +56,8 @@ export function outstandingOf({ calls }: RpcClient): number[] {
  *
  * @returns The name to show in reports, "retry budget", or undefined if the caller has no partly spent budget.
  */
-export function spentReserveOf({ layers, options: { policy } }: RpcClient): string | undefined {
-  if (layers === undefined || policy?.retryBudget === undefined) return undefined;
+export function spentReserveOf({ layers, options: { policy } }: Edge): string | undefined {
+  if (policy.retryBudget === undefined) return undefined;
   const { maxTokens, retryCost, threshold } = policy.retryBudget;
   // Report the budget only if it is more than 10 retries away from both full and exhausted. Under steady conditions,
   // successes either outweigh retries and keep the budget nearly full, or do not and keep it nearly exhausted. A
@@ -72,8 +72,8 @@ export function spentReserveOf({ layers, options: { policy } }: RpcClient): stri
  * what the sustained rate allows in the current window. For a token bucket, it is the number of tokens missing from a
  * full bucket.
  */
-export function callerBurst({ layers, options: { policy } }: RpcClient, nowUs: number): number {
-  return layers?.limit === undefined ? 0 : borrowedRequests(layers.limit, policy!.rateLimit!, nowUs);
+export function callerBurst({ layers, options: { policy } }: Edge, nowUs: number): number {
+  return layers.limit === undefined ? 0 : borrowedRequests(layers.limit, policy.rateLimit!, nowUs);
 }
 
 /**
@@ -122,23 +122,23 @@ export function limitCooldowns(
  * calls at `nowUs`, such as an open breaker. The list includes restrictions that may begin soon, such as a quota that
  * is running out.
  */
-export function layerCooldowns({ layers, options: { policy } }: RpcClient, nowUs: number): Cooldown[] {
-  const { limit, throttle, breaker } = layers!;
-  const cooldowns = limit === undefined ? [] : limitCooldowns([limit], policy!.rateLimit, nowUs);
+export function cooldownsOf({ layers, options: { policy } }: Edge, nowUs: number): Cooldown[] {
+  const { limit, throttle, breaker } = layers;
+  const cooldowns = limit === undefined ? [] : limitCooldowns([limit], policy.rateLimit, nowUs);
   if (
     throttle !== undefined &&
-    throttle.sumAll > policy!.adaptiveThrottling!.multiplier * throttle.sumMarked
+    throttle.sumAll > policy.adaptiveThrottling!.multiplier * throttle.sumMarked
   ) {
-    const { buckets, bucketUs } = policy!.adaptiveThrottling!;
+    const { buckets, bucketUs } = policy.adaptiveThrottling!;
     cooldowns.push({ name: "adaptive throttling window", durationUs: buckets * bucketUs });
   }
   if (breaker !== undefined && breaker.state !== "closed") {
-    const { openDurationUs } = policy!.circuitBreaker!;
+    const { openDurationUs } = policy.circuitBreaker!;
     const durationUs = openDurationUs[Math.min(breaker.openings, openDurationUs.length) - 1]!;
     cooldowns.push({ name: "open circuit breaker", durationUs });
   }
-  if (breaker !== undefined && awaitsMinimumCalls(breaker, policy!.circuitBreaker!)) {
-    const { windowKind, buckets: slots, bucketUs: slotUs } = policy!.circuitBreaker!;
+  if (breaker !== undefined && awaitsMinimumCalls(breaker, policy.circuitBreaker!)) {
+    const { windowKind, buckets: slots, bucketUs: slotUs } = policy.circuitBreaker!;
     const durationUs = windowKind === "time" ? slots * slotUs : Infinity;
     cooldowns.push({ name: "circuit breaker window", durationUs, isLatent: true });
   }
@@ -146,18 +146,18 @@ export function layerCooldowns({ layers, options: { policy } }: RpcClient, nowUs
 }
 
 /** Returns a caller's progress toward exhausting its retry budget and opening its circuit breaker. */
-export function layerCountdowns(caller: RpcClient): Countdown[] {
+export function countdownsOf(caller: Edge): Countdown[] {
   const { layers, options } = caller;
   const countdowns: Countdown[] = [];
-  const { retryBudget, circuitBreaker } = options.policy!;
+  const { retryBudget, circuitBreaker } = options.policy;
   if (retryBudget !== undefined) {
-    const remaining = spentReserveOf(caller) === undefined ? retryBudget.maxTokens : layers!.budget.tokens;
+    const remaining = spentReserveOf(caller) === undefined ? retryBudget.maxTokens : layers.budget.tokens;
     countdowns.push({ name: "retry budget limit", remaining });
   }
   if (circuitBreaker !== undefined)
     countdowns.push({
       name: "circuit breaker threshold",
-      remaining: remainingUntilOpen(layers!.breaker!, circuitBreaker),
+      remaining: remainingUntilOpen(layers.breaker!, circuitBreaker),
       ...(circuitBreaker.windowKind === "time" && {
         windowUs: circuitBreaker.buckets * circuitBreaker.bucketUs,
       }),

@@ -7,7 +7,7 @@ import {
   valuesOf,
   type AppendList,
 } from "../base/index.ts";
-import type { ClientRequest, Disk, Durable } from "../runtime/index.ts";
+import type { CallId, Disk, Durable, Operation } from "../runtime/index.ts";
 
 /** The unexpired idempotency keys that a server has accepted. Plain data. */
 export interface DeduplicationWindow {
@@ -19,13 +19,16 @@ export interface DeduplicationWindow {
   readonly entries: AppendList<Entry>;
   /** The index of the oldest entry that has not expired. */
   oldest: number;
-  readonly byOperation: Map<number | undefined, Entry>;
+  readonly byKey: Map<number | undefined, Entry>;
 }
 
 /** The first request that carried an operation. */
-interface Entry extends Pick<ClientRequest, "operationId" | "session" | "id"> {
+interface Entry extends CallId {
+  readonly key: number | undefined;
   readonly expiresUs: number;
 }
+
+type Keyed = Pick<Operation, "operationId" | "idempotencyKey">;
 
 const FILE = "idempotency keys";
 /** Expired entries are released in batches of this size. */
@@ -36,41 +39,40 @@ export function createWindow(lifetimeUs: number, durable?: Durable): Deduplicati
   const stored = durable?.files[FILE] as AppendList<Entry> | undefined;
   const entries = stored === undefined ? createAppendList<Entry>() : forkList(stored);
   const oldest = entries.fold?.count ?? 0;
-  const byOperation = new Map(valuesOf(entries, oldest).map((entry) => [entry.operationId, entry]));
-  return { lifetimeUs, entries, oldest, byOperation };
+  const byKey = new Map(valuesOf(entries, oldest).map((entry) => [entry.key, entry]));
+  return { lifetimeUs, entries, oldest, byKey };
 }
 
 /** Returns the request that first carried the same operation, or undefined if there was none or its key has expired. */
 export function findOriginal(
   window: DeduplicationWindow,
-  { operationId }: ClientRequest,
+  { operationId, idempotencyKey: key = operationId }: Keyed,
   nowUs: number,
-): Pick<ClientRequest, "session" | "id"> | undefined {
-  const { entries, byOperation } = window;
+): CallId | undefined {
+  const { entries, byKey } = window;
   for (; (valueAt(entries, window.oldest)?.expiresUs ?? Infinity) <= nowUs; window.oldest++) {
     const expired = valueAt(entries, window.oldest)!;
     // Remove the operation from the lookup map only if the map still holds this expired entry. The operation may have
     // been accepted again since, and its newer entry must stay.
-    if (byOperation.get(expired.operationId)?.expiresUs === expired.expiresUs)
-      byOperation.delete(expired.operationId);
+    if (byKey.get(expired.key)?.expiresUs === expired.expiresUs) byKey.delete(expired.key);
   }
   // Check the expiration time of the request's own idempotency key, because the loop above may have missed it. The loop
   // stops at the first unexpired key, but after a backward clock step, newer keys can expire before older ones.
-  const original = operationId === undefined ? undefined : byOperation.get(operationId);
+  const original = key === undefined ? undefined : byKey.get(key);
   return original !== undefined && original.expiresUs > nowUs ? original : undefined;
 }
 
 /** Adds the request's idempotency key. If `disk` is given, the key becomes durable with the next sync. */
 export function addIdempotencyKey(
   window: DeduplicationWindow,
-  { operationId, session, id }: ClientRequest,
+  { operationId, idempotencyKey: key = operationId, session, id }: Keyed & CallId,
   nowUs: number,
   disk: Disk | undefined,
 ): void {
   const { entries, oldest } = window;
-  const entry = { operationId, session, id, expiresUs: nowUs + window.lifetimeUs };
+  const entry = { key, session, id, expiresUs: nowUs + window.lifetimeUs };
   pushTo(entries, entry);
-  window.byOperation.set(operationId, entry);
+  window.byKey.set(key, entry);
   disk?.append(FILE, entry);
   if (oldest < (entries.fold?.count ?? 0) + COMPACTION_BATCH) return;
   foldList(entries, oldest, null);

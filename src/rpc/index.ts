@@ -1,8 +1,26 @@
-export { isSuccess, createRequest } from "./attempt.ts";
-export { RETRY_CONTEXT, type CallResult, type CallOptions, type RequestContext } from "./call.ts";
-export * from "./rpc-client.ts";
+export {
+  callsInFlight,
+  RETRY_CONTEXT,
+  type Call,
+  type Caller,
+  type CallOptions,
+  type CallResult,
+  type Edge,
+  type EdgeOptions,
+  type RequestContext,
+  type RpcClient,
+  type Selector,
+  type Target,
+} from "./call.ts";
+export * from "./client.ts";
+export * from "./legacy.ts";
+export { onResponse } from "./responses.ts";
+export * from "./server.ts";
+export * from "./timeouts.ts";
 export {
   callerBurst,
+  cooldownsOf,
+  countdownsOf,
   isAdaptiveCaller,
   limitCooldowns,
   limitReactions,
@@ -11,26 +29,17 @@ export {
   outstandingOf,
 } from "./cooldowns.ts";
 export { createWindow, findOriginal, addIdempotencyKey, type DeduplicationWindow } from "./deduplication.ts";
-export {
-  callDownstream,
-  callsInProgress,
-  createDownstream,
-  onDownstreamResponse,
-  onDownstreamDisconnect,
-  onDownstreamTimer,
-  type DownstreamResult,
-  type Downstream,
-  initialCallId,
-  isSessionOf,
-  MAX_DOWNSTREAM_SYSTEMS,
-  sessionSlot,
-  sessionAt,
-} from "./downstream.ts";
 export { recordArrival, saturationOf, describeLayers } from "./policy/layers.ts";
 export * from "./latency-breakdown.ts";
-export * from "./target.ts";
-export { changePolicy } from "./policy/guarded-caller.ts";
-export { callPolicy } from "./policy/schema.ts";
+export {
+  DISCOVERY_MESSAGES,
+  onDiscoveryUpdate,
+  RESUBSCRIBE_INTERVAL_US,
+  subscribe,
+  type DiscoveryUpdate,
+  type Subscribe,
+} from "./target.ts";
+export { callPolicy, DEFAULT_POLICY } from "./policy/schema.ts";
 export { untriggeredLayers } from "./policy/untriggered-layers.ts";
 export { hasTimeout, type CallPolicy } from "./policy/call-policy.ts";
 export {
@@ -42,6 +51,6 @@ export {
 } from "./policy/limit.ts";
 export { rateLimitSchema, type RateLimit } from "./policy/limit-fields.ts";
 export { callRandom } from "./policy/plan-retry.ts";
-export { retryBackoffUs } from "./policy/retry.ts";
+export { matchesFailure, retryBackoffUs, type Failure } from "./policy/retry.ts";
 export { PRESETS as policyPresets } from "./policy/presets.ts";
 export { findPreset, override, type Versioned } from "./preset.ts";

@@ -1,5 +1,5 @@
-import type { ClientRequest } from "../runtime/index.ts";
-import type { Call } from "./call.ts";
+import type { ClientRequest, ClientResponse } from "../runtime/index.ts";
+import type { CallResult } from "./call.ts";
 
 /**
  * The index of each component in a latency breakdown. The components are sequential and add up to the total latency. Of
@@ -28,21 +28,25 @@ export function createLatencyBreakdown(queueUs = 0): LatencyBreakdown {
 /** Splits the latency of a call that completed at `nowUs` into its components, and adds them to the breakdown `sum`. */
 export function addCallLatency(
   sum: LatencyBreakdown,
-  { sinceUs, sentUs, pausedUs, poolWaitUs, timing }: Call,
+  { call: { sinceUs, sentUs, pausedUs, poolWaitUs }, response }: CallResult,
   nowUs: number,
 ): void {
   sum[LATENCY_COMPONENT.backoff]! += pausedUs;
   sum[LATENCY_COMPONENT["pool-wait"]]! += poolWaitUs;
   sum[LATENCY_COMPONENT.retry]! += sentUs - sinceUs - pausedUs - poolWaitUs;
-  addRoundTrip(sum, nowUs - sentUs, timing);
+  addRoundTrip(sum, nowUs - sentUs, response);
 }
 
 /**
  * Adds the round-trip time of one request to `sum`. A service reports its own breakdown in the response, and the
  * remainder counts as network time. A data store reports none, so the `store` component includes the network time.
  */
-export function addRoundTrip(sum: LatencyBreakdown, roundTripUs: number, timing: Call["timing"]): void {
-  const { spent, queuedUs = 0, cpuUs = 0 } = timing ?? {};
+function addRoundTrip(
+  sum: LatencyBreakdown,
+  roundTripUs: number,
+  response: ClientResponse | undefined,
+): void {
+  const { spent, queuedUs = 0, cpuUs = 0 } = response ?? {};
   sum[LATENCY_COMPONENT.queue]! += queuedUs;
   sum[LATENCY_COMPONENT.service]! += cpuUs;
   let remainderUs = roundTripUs - queuedUs - cpuUs;

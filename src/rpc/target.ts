@@ -1,73 +1,84 @@
-import type { Context, Message, MessageStyle, NodeId } from "../runtime/index.ts";
-import type { Call } from "./call.ts";
-import type { Route, RpcClient } from "./rpc-client.ts";
+/** Chooses the node of each attempt. */
+import { NO_NODE, type Context, type Message, type MessageStyle, type NodeId } from "../runtime/index.ts";
+import type { Call, Edge, Target } from "./call.ts";
+import { callRandom } from "./policy/plan-retry.ts";
 
-/**
- * The strategy for choosing the first node of a call.
- *
- * - `leader-hint`: the node that last responded or was reported as the leader.
- * - `random`: any replica.
- * - `sticky`: the caller's home replica, which advances after a timeout.
- * - `named`: the node that discovery last announced, initially the first replica.
- * - A node id: always that node.
- */
-export type Target = "leader-hint" | "random" | "sticky" | "named" | NodeId;
+/** Returns the replicas of the system that an edge calls, in order. Never empty. */
+export function replicasOf({ options: { to } }: Pick<Edge, "options">, ctx: Context): readonly NodeId[] {
+  return to === undefined ? ctx.replicas : ctx.resolve(to);
+}
 
-/**
- * Returns the node for a call's first attempt, according to the caller's `Target` strategy. If the strategy leaves a
- * choice, the number `random`, in [0, 1), selects a replica.
- */
-export function firstNode(
-  caller: RpcClient,
-  { replicas }: Route,
-  isReadOnly: boolean,
+/** Returns the node for a call's next attempt, on an edge without a selector. */
+export function chooseNode(edge: Edge, call: Call, ctx: Context): NodeId {
+  const { hint, options } = edge;
+  const target = targetOf(edge, call);
+  const replicas = replicasOf(edge, ctx);
+  if (call.pinned !== undefined) return call.pinned;
+  if (call.node === NO_NODE) return firstNode(edge, target, replicas, call.nodeDraw);
+  const retryTarget = options.policy.retry?.target;
+  const isHedge = call.copies > 1;
+  if (!isHedge && retryTarget === "failover")
+    return (
+      (call.hops === 0 && call.lastError !== "timeout" ? hint : undefined) ?? nextNode(edge, call, replicas)
+    );
+  const excluded = retryTarget === "another" ? call.failedNodes : [];
+  if (!isHedge && options.target === "leader-hint" && hint !== undefined && !excluded.includes(hint))
+    return hint;
+  const random = callRandom(call.jitter, options.ordinal, call.id, -2 - call.attempts);
+  return nextNode(edge, call, replicas, random, [...excluded, ...(call.hedgedNodes ?? [])]);
+}
+
+function firstNode(
+  { home, hint }: Edge,
+  target: Target,
+  replicas: readonly NodeId[],
   random: number,
 ): NodeId {
-  const target = targetOf(caller, isReadOnly);
   if (typeof target === "number") return target;
-  if (target === "sticky") return replicas[caller.home]!;
-  if (target === "named") return caller.hint ?? replicas[0]!;
+  if (target === "sticky") return replicas[home]!;
+  if (target === "named") return hint ?? replicas[0]!;
   const randomReplica = replicas[Math.floor(random * replicas.length)]!;
-  return target === "random" ? randomReplica : (caller.hint ?? randomReplica);
+  return target === "random" ? randomReplica : (hint ?? randomReplica);
 }
 
 /**
- * Returns the node for the next attempt: the next replica or, for target `random`, another replica selected by `random`
- * in [0, 1). Skips replicas in `excluded` unless there are no others.
+ * Returns the replica after the call's latest node or, for the target `random`, another replica selected by `random` in
+ * [0, 1). Skips the replicas in `excluded` unless there are no others.
  */
 export function nextNode(
-  caller: RpcClient,
-  { replicas }: Route,
-  { node, isReadOnly }: Call,
+  edge: Edge,
+  call: Call,
+  replicas: readonly NodeId[],
   random = 0,
   excluded: readonly NodeId[] = [],
 ): NodeId {
-  const target = targetOf(caller, isReadOnly);
+  const target = call.pinned ?? targetOf(edge, call);
   if (typeof target === "number") return target;
-  if (target === "named") return caller.hint ?? replicas[0]!;
+  if (target === "named") return edge.hint ?? replicas[0]!;
+  const index = replicas.indexOf(call.node);
   if (excluded.length > 0) {
-    const start = replicas.indexOf(node) + 1;
-    const others = [...replicas.slice(start), ...replicas.slice(0, start)].filter(
+    const others = [...replicas.slice(index + 1), ...replicas.slice(0, index + 1)].filter(
       (id) => !excluded.includes(id),
     );
     if (others.length > 0) return others[target === "random" ? Math.floor(random * others.length) : 0]!;
   }
   const step = target === "random" ? 1 + Math.floor(random * (replicas.length - 1)) : 1;
-  return replicas[(replicas.indexOf(node) + step) % replicas.length]!;
+  return replicas[(index + step) % replicas.length]!;
 }
 
-/** Updates the leader hint. With target `named`, only discovery can change it. */
-export function setLeaderHint(caller: RpcClient, node: NodeId | undefined): void {
-  if (caller.options.target !== "named") caller.hint = node;
+/** Updates the leader hint. With the target `named`, only discovery can change it. */
+export function setLeaderHint(edge: Edge, node: NodeId | undefined): void {
+  if (edge.options.target !== "named") edge.hint = node;
 }
 
 /** Stops using an unresponsive node as the leader hint or the home replica. */
-export function forgetNode(caller: RpcClient, { replicas }: Route, node: NodeId): void {
-  if (caller.hint === node) setLeaderHint(caller, undefined);
-  if (replicas[caller.home] === node) caller.home = (caller.home + 1) % replicas.length;
+export function forgetNode(edge: Edge, node: NodeId, ctx: Context): void {
+  const replicas = replicasOf(edge, ctx);
+  if (edge.hint === node) setLeaderHint(edge, undefined);
+  if (replicas[edge.home] === node) edge.home = (edge.home + 1) % replicas.length;
 }
 
-function targetOf({ options: { target, reads } }: RpcClient, isReadOnly: boolean): Target {
+function targetOf({ options: { target, reads } }: Edge, { isReadOnly }: Call): Target {
   return isReadOnly ? (reads ?? target) : target;
 }
 
@@ -99,8 +110,8 @@ export function subscribe(directory: readonly NodeId[], ctx: Context): void {
 }
 
 /** Directs new calls to the announced node. Calls in flight switch to it on their next attempt. */
-export function onDiscoveryUpdate(caller: RpcClient, { node, configuration }: DiscoveryUpdate): void {
-  if (configuration < (caller.configuration ?? 0)) return;
-  caller.configuration = configuration;
-  caller.hint = node;
+export function onDiscoveryUpdate(edge: Edge, { node, configuration }: DiscoveryUpdate): void {
+  if (configuration < edge.configuration) return;
+  edge.configuration = configuration;
+  edge.hint = node;
 }

@@ -25,7 +25,7 @@ import { Monitors, type Violation } from "./monitors.ts";
 import { hasConnections, Network, type NetworkCheckpoint, type NetworkSpec } from "./network/network.ts";
 import { loadNode, Node, saveNode, type NodeSpec, type NodeState } from "./node/node.ts";
 import type { NodeContext } from "./program/node-context.ts";
-import type { Message, NodeId } from "./program/program.ts";
+import type { ClientReply, Message, NodeId } from "./program/program.ts";
 import {
   Recorder,
   type Note,
@@ -64,6 +64,8 @@ export interface ClusterSpec {
    * run samples all counters and gauges of its nodes (see `Sampling`). Does not affect the run.
    */
   readonly trackedGauges?: readonly TrackedGauge[];
+  /** Whether to record the spans of distributed traces. Does not affect the run. */
+  readonly recordsSpans?: boolean;
 }
 
 /**
@@ -130,7 +132,7 @@ export class Cluster {
     this.kernel = kernel;
     this.connections = hasConnections(spec.network) ? new ConnectionTable() : undefined;
     this.tags = template?.tags ?? new TagTable(spec.nodes, this.connections !== undefined);
-    this.recorder = new Recorder(kernel, recording);
+    this.recorder = new Recorder(kernel, recording, spec.recordsSpans === true);
     this.arrivals = this.recorder.arrivals;
     this.observer = this.recorder.observer;
     this.#groups = template === undefined ? new Groups(spec.nodes) : template.#groups;
@@ -362,6 +364,7 @@ export class Cluster {
     const tag = this.tags.ofMessage(kind);
     if (tag === 0 || this.nodes[to] === undefined) throw this.#invalidSendError(from, to, message);
     countOffered(this.nodes[to], message);
+    if (kind === "Response") this.recorder.spans?.onResponse(from, message as ClientReply);
     const { program } = this.nodes[from]!;
     const sizeBytes = program.network?.sizeBytes === undefined ? 100 : program.network.sizeBytes(message);
     if (this.connections !== undefined && this.#sendConnected(from, to, tag, sizeBytes, message)) return;

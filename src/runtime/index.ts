@@ -8,7 +8,7 @@ export {
   type MicroOperation,
   type Value,
 } from "../history/index.ts";
-export { meanUs, type Distribution } from "../kernel/index.ts";
+export { meanUs, NO_NODE, type Distribution } from "../kernel/index.ts";
 export * from "./node/clock.ts";
 export * from "./cluster.ts";
 export { willBeDropped } from "./network/connection-table.ts";
@@ -17,6 +17,7 @@ export * from "./node/disk.ts";
 export { failureOutcome, pendingMessages, type PendingMessage } from "./network/message-outcome.ts";
 export * from "./event-kind.ts";
 export * from "./faults/fault.ts";
+export * from "./program/errors.ts";
 export * from "./program/fields.ts";
 export type { FaultPayload } from "./faults/fault-schedule.ts";
 export { Groups, replicasByGroup } from "./groups.ts";
@@ -47,6 +48,7 @@ export {
   stepAt,
   type Sample,
 } from "./recording/samples.ts";
+export { NO_SPAN, serverSpanOf, type Span, type SpanAttributes, type SpanStart } from "./recording/spans.ts";
 export { isRandom, resolveNodes } from "./faults/select-nodes.ts";
 export { stateBytes } from "./recording/state-size.ts";
 export * from "./node/sync-queue.ts";

@@ -1,3 +1,4 @@
+import { tenantOf } from "./tenants.ts";
 import {
   borrowedRequests,
   createRateLimitState,
@@ -7,7 +8,6 @@ import {
   type RateLimit,
 } from "../rpc/index.ts";
 import type { ClientRequest, NodeId } from "../runtime/index.ts";
-import { tenantOf } from "./requests.ts";
 
 /** Rate limit state by tenant. A global limit uses the empty string as its key. */
 export type RateLimiter = Map<string, RateLimitState>;

@@ -1,13 +1,14 @@
 import * as z from "zod";
 import { formatDuration, type RateCurve } from "../base/index.ts";
-import { callPolicy, type Target } from "../rpc/index.ts";
+import { callPolicy, DEFAULT_POLICY, type Target } from "../rpc/index.ts";
 import {
   distribution,
   duration,
+  keyName,
   positiveDuration,
+  probability,
   rate,
   wholeNumber,
-  probability,
   type Distribution,
   type NodeId,
   type Program,
@@ -223,7 +224,6 @@ export function buildClients(
   const program: Program = createClient({
     clients: clients.length + count,
     ...(surroundings.discovery === undefined ? {} : { hasDirectory: true }),
-    ...(surroundings.canCancel === true ? { canCancel: true } : {}),
     arrivals: toArrivals(options, clients.length),
     generator,
     fromUs: options.from,
@@ -274,7 +274,7 @@ function toClientOptions(
   options: ClientFields,
   client: string,
   index: number,
-  { nodeIds, discovery, areAlike, canCancel }: WorkloadContext,
+  { nodeIds, discovery, areAlike, system }: WorkloadContext,
 ): Omit<ClientOptions, "ordinal"> {
   const own = options.overrides[client] ?? {};
   const toTarget = (target: string): Target => nodeIds.get(target) ?? (target as Exclude<Target, NodeId>);
@@ -285,17 +285,23 @@ function toClientOptions(
     ...targetOf(toTarget(own.target ?? options.target), discovery, areAlike),
     ...(reads === undefined ? {} : { reads: targetOf(toTarget(reads), undefined, areAlike).target }),
     ...((own.session ?? options.session) === "token" ? { hasToken: true } : {}),
-    timeoutUs: own.timeout ?? options.timeout,
-    deadlineUs: own.deadline ?? options.deadline,
-    backoffUs: own.backoff ?? options.backoff,
-    retry: own.retry ?? options.retry,
+    to: system,
+    policy: policy ?? {
+      ...DEFAULT_POLICY,
+      timeoutUs: own.timeout ?? options.timeout,
+      deadlineUs: own.deadline ?? options.deadline,
+      retry: {
+        ...DEFAULT_POLICY.retry!,
+        maxAttempts: (own.retry ?? options.retry) ? DEFAULT_POLICY.retry!.maxAttempts : 1,
+        initialBackoffUs: own.backoff ?? options.backoff,
+        maxBackoffUs: 16 * (own.backoff ?? options.backoff),
+      },
+    },
     ...(tenant === undefined ? {} : { tenant }),
     ...(priority === undefined ? {} : { priority }),
     ...(slo === undefined ? {} : { slo }),
     ...(priorRate === undefined ? {} : { priorRate }),
     ...loadShapeOf(options),
-    ...(policy === undefined ? {} : { policy }),
-    ...(canCancel === true && policy !== undefined ? { canCancel } : {}),
     limit: own.maxOperations ?? options.maxOperations ?? Number.MAX_SAFE_INTEGER,
   };
 }
@@ -344,7 +350,6 @@ function namesOf(countOrNames: number | readonly string[], letter: string): read
   return Array.from({ length: countOrNames }, (_, index) => `${letter}${index + 1}`);
 }
 
-/** Returns the key names: x, y and z for up to three keys, and k1 to kN for more. */
 export function keyNamesOf(keys: number | readonly string[]): readonly string[] {
-  return typeof keys === "number" && keys <= 3 ? ["x", "y", "z"].slice(0, keys) : namesOf(keys, "k");
+  return typeof keys === "number" ? Array.from({ length: keys }, (_, index) => keyName(index, keys)) : keys;
 }

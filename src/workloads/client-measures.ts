@@ -1,14 +1,15 @@
-import { callerBurst, LATENCY_COMPONENT } from "../rpc/index.ts";
+import { callerBurst, LATENCY_COMPONENT, type Edge } from "../rpc/index.ts";
 import type { Measure } from "../runtime/index.ts";
 import type { ClientOptions } from "./workload.ts";
 import type { ClientState } from "./client.ts";
 
-/** The counters and gauges of a client. Hedges and timeouts are counted only if it has a policy. */
+/** The counters and gauges of a client. */
 export const clientMeasures: Readonly<Record<string, Measure>> = {
   started: { description: "operations started", kind: "counter" },
   ok: { description: "operations that succeeded", kind: "counter" },
   failed: { description: "operations that failed and definitely did not take effect", kind: "counter" },
   unknown: { description: "operations whose outcome is unknown", kind: "counter" },
+  degraded: { description: "successes for which a fallback replaced part of the response", kind: "counter" },
   attempts: { description: "requests sent", kind: "counter" },
   resent: { description: "attempts after the first, counted when they are sent", kind: "counter" },
   "completed-attempts": { description: "attempts of the requests that have completed", kind: "counter" },
@@ -30,7 +31,7 @@ export const clientMeasures: Readonly<Record<string, Measure>> = {
     description: "requests sent in excess of the sustained rate limit",
     kind: "gauge",
     role: "burst",
-    canChange: (options) => (options as ClientOptions).policy?.rateLimit !== undefined,
+    canChange: (options) => (options as ClientOptions).policy.rateLimit !== undefined,
   },
   ...Object.fromEntries(
     Object.keys(LATENCY_COMPONENT).map((part) => [
@@ -41,8 +42,9 @@ export const clientMeasures: Readonly<Record<string, Measure>> = {
 };
 
 export function measureClient(state: ClientState, load: number, nowUs: number): readonly number[] {
-  const { started, resent, requests, time, layers } = state;
-  const counts = layers?.counts;
+  const { rpc, requests, time } = state;
+  const edge = rpc.edges[0]!;
+  const { counts } = edge.layers;
   // The elements of `time` are listed one by one instead of as `...time`. This function runs 10 times per simulated
   // second for every client, and the spread syntax dominated its cost.
   return [
@@ -50,17 +52,18 @@ export function measureClient(state: ClientState, load: number, nowUs: number): 
     requests.succeeded,
     requests.failed,
     requests.unknown,
-    counts?.attempts ?? started + resent,
-    resent,
+    requests.degraded,
+    counts.attempts,
+    edge.resent,
     requests.attempts,
-    counts?.retries ?? resent,
-    counts?.hedges ?? 0,
-    counts?.timeouts ?? 0,
-    state.timely,
-    state.late,
-    counts === undefined ? 0 : countLocalRejections(counts),
+    counts.retries,
+    counts.hedges,
+    counts.timeouts,
+    rpc.timely,
+    rpc.late,
+    countLocalRejections(counts),
     load,
-    callerBurst(state, nowUs),
+    callerBurst(edge, nowUs),
     time[0]!,
     time[1]!,
     time[2]!,
@@ -77,6 +80,6 @@ function countLocalRejections({
   bulkhead,
   adaptiveThrottling,
   retryBudget,
-}: NonNullable<ClientState["layers"]>["counts"]): number {
+}: Edge["layers"]["counts"]): number {
   return circuitBreaker + rateLimit + bulkhead + adaptiveThrottling + retryBudget;
 }

@@ -10,6 +10,7 @@ import {
 import {
   addCallLatency,
   beginCall,
+  callsInFlight,
   changePolicy,
   cooldownsOf,
   countdownsOf,
@@ -30,19 +31,22 @@ import {
   saturationOf,
   spentReserveOf,
   subscribe,
+  takeResult,
   untriggeredLayers,
-  type CallOptions,
   type CallPolicy,
   type CallResult,
   type DiscoveryUpdate,
+  type Edge,
   type LatencyBreakdown,
-  type Route,
+  type RequestContext,
   type RpcClient,
 } from "../rpc/index.ts";
 import {
   CLIENT_MESSAGES,
   describeOperation,
   meanUs,
+  NO_NODE,
+  NO_SPAN,
   type ClientReply,
   type ClientRequest,
   type Context,
@@ -69,8 +73,12 @@ import {
 } from "./workload.ts";
 
 /** The state of a client. Plain data. */
-export interface ClientState extends RpcClient {
+export interface ClientState {
   options: ClientOptions;
+  /** An RPC client with one edge. */
+  readonly rpc: RpcClient;
+  /** The context of every request, apart from its span. Undefined if it is empty. */
+  readonly context: RequestContext | undefined;
   /** The client's start time on the monotonic clock, in microseconds. */
   readonly startUs: number;
   /** Request rates set by `load` faults, oldest first. The last entry overrides the workload's own rate. */
@@ -100,6 +108,8 @@ export interface ClientState extends RpcClient {
     failed: number;
     unknown: number;
     attempts: number;
+    /** The successes for which a fallback replaced part of the response. */
+    degraded: number;
   };
   /** The total latency breakdown of successful operations. */
   readonly time: LatencyBreakdown;
@@ -150,7 +160,7 @@ export function createClient(
     messages: {
       Request: CLIENT_MESSAGES["Request"]!,
       ...(workload.hasDirectory === true ? { Subscribe } : {}),
-      ...(workload.canCancel === true ? { Cancel: { family: "client" } } : {}),
+      Cancel: { family: "client" },
     },
     timers: [
       "next",
@@ -161,15 +171,17 @@ export function createClient(
     ],
     init: (options, ctx) => client.init(options, ctx),
     onMessage(state, from, message, ctx) {
-      if (message.kind === "Response")
-        client.onEnd(state, onResponse(state, from, message, client.route(ctx)), ctx);
-      else if (message.kind === "Named") onDiscoveryUpdate(state, message);
+      if (message.kind === "Named") onDiscoveryUpdate(edgeOf(state), message);
+      if (message.kind !== "Response") return;
+      onResponse({ rpc: state.rpc, ctx }, from, message);
+      client.takeResults(state, ctx);
     },
     onTimer: (state, name, ctx, key) => client.onTimer(state, name, ctx, key),
     onRestart: (_durable, ctx, options) => client.init(options, ctx),
     network: {
-      onDisconnect(state, peer, _reason, ctx) {
-        for (const ended of onDisconnect(state, peer, client.route(ctx))) client.onEnd(state, ended, ctx);
+      onDisconnect(state, peer, reason, ctx) {
+        onDisconnect({ rpc: state.rpc, ctx }, peer, reason);
+        client.takeResults(state, ctx);
       },
     },
     timing: {
@@ -180,24 +192,22 @@ export function createClient(
     },
     config: {
       reconfigurable: ["policy"],
-      onReconfigure: (state, { policy }, ctx) => changePolicy(state, policy as CallPolicy, client.route(ctx)),
-      untriggeredOptions: ({ layers, hasBackedOff, hasNeededRetry, drawn, options }, neverFired) => ({
-        maxOperations: drawn < options.limit && "never reached",
-        ...(layers === undefined
-          ? {
-              timeout: neverFired("timeout"),
-              // Report the `deadline` setting as unused if the `timeout` timer never fired. The exception is a client
-              // that has backed off before a retry: a deadline can expire during a backoff without firing that timer.
-              deadline: !hasBackedOff && neverFired("timeout"),
-              backoff: !hasBackedOff && "no call backed off",
-              retry: !hasNeededRetry && "no call could have been retried",
-            }
-          : untriggeredLayers("policy", [layers])),
+      onReconfigure(state, { policy }, ctx) {
+        state.options = { ...state.options, policy: policy as CallPolicy };
+        changePolicy({ rpc: state.rpc, ctx }, 0, state.options.policy);
+        client.takeResults(state, ctx);
+      },
+      untriggeredOptions: (state) => ({
+        maxOperations: state.drawn < state.options.limit && "never reached",
+        ...untriggeredLayers("policy", [edgeOf(state).layers]),
       }),
     },
     client: {
       hasFinished: (state, nowUs) => client.hasFinished(state, nowUs),
-      onOperation: (state, operation, ctx) => client.onOperation(state, operation, ctx),
+      onOperation(state, operation, ctx) {
+        client.onOperation(state, operation, ctx);
+        client.takeResults(state, ctx);
+      },
       ...(isOpenLoop && { onLoad: (state, load, ctx) => client.onLoad(state, load, ctx) }),
     },
     metrics: {
@@ -205,15 +215,15 @@ export function createClient(
       measure: (state, nowUs) => measureClient(state, client.loadAt(state, nowUs), nowUs),
     },
     recovery: {
-      cooldowns: cooldownsOf,
-      reactions: reactionsOf,
-      countdowns: countdownsOf,
-      isAdaptive: isAdaptiveCaller,
-      spentReserve: spentReserveOf,
-      saturation: (state) => [saturationOf(state)],
+      cooldowns: (state, nowUs) => cooldownsOf(edgeOf(state), nowUs),
+      reactions: (state) => reactionsOf(edgeOf(state)),
+      countdowns: (state) => countdownsOf(edgeOf(state)),
+      isAdaptive: (state) => isAdaptiveCaller(edgeOf(state)),
+      spentReserve: (state) => spentReserveOf(edgeOf(state)),
+      saturation: (state) => [saturationOf(edgeOf(state))],
       outstanding(state) {
         const { load, policy } = state.options;
-        return load?.isClosedLoop === true || policy?.bulkhead !== undefined ? outstandingOf(state) : [];
+        return load?.isClosedLoop === true || policy.bulkhead !== undefined ? outstandingOf(state.rpc) : [];
       },
     },
     display: {
@@ -227,59 +237,39 @@ export function createClient(
   };
 }
 
+/** The handles of a client's calls, which tell generated operations from scripted ones. */
+const GENERATED = 1;
+const SCRIPTED = 0;
+
 /** The event handlers for one workload. Holds no simulation state. */
 class Client {
   readonly #workload: Workload;
-  /**
-   * Cache of `ClientRoute` objects, indexed by node ID. Allocating one per event would cost about 20% of the CPU time
-   * spent simulating a busy client. Several simulations can share this object, so `route` replaces an entry that was
-   * created for another simulation's `ctx`.
-   */
-  readonly #routes: ClientRoute[] = [];
 
   constructor(workload: Workload) {
     this.#workload = workload;
   }
 
-  route(ctx: Context): ClientRoute {
-    const known = this.#routes[ctx.self];
-    return known?.ctx === ctx ? known : (this.#routes[ctx.self] = createRoute(ctx, this.#workload.clients));
-  }
-
   init(options: ClientOptions, ctx: Context): ClientState {
     const startUs = ctx.monotonicTime();
-    const { started, resent, readsSent, timely, late, processes, idle, calls, hint, home, tokens, layers } =
-      createRpcClient(options, ctx.replicas, startUs);
+    const { index, tenant, priority } = options;
     // List the fields explicitly. V8 gives each object created by a spread its own hidden class, which slows down the
     // handlers.
     const state: { -readonly [field in keyof ClientState]: ClientState[field] } = {
       options,
       startUs,
-      started,
-      resent,
-      readsSent,
-      timely,
-      late,
+      rpc: createRpcClient([options], ctx, { first: index, step: this.#workload.clients }),
+      context: (tenant ?? priority) === undefined ? undefined : { untilUs: Infinity, tenant, priority },
       drawn: 0,
       written: 0,
-      hasBackedOff: false,
-      hasNeededRetry: false,
-      processes,
-      idle,
-      calls,
-      hint,
-      home,
       seen: new PersistentMap(),
-      tokens,
       outcomes: { ok: 0, fail: 0, info: 0 },
-      requests: { started: 0, succeeded: 0, failed: 0, unknown: 0, attempts: 0 },
+      requests: { started: 0, succeeded: 0, failed: 0, unknown: 0, attempts: 0, degraded: 0 },
       time: createLatencyBreakdown(),
     };
-    if (layers !== undefined) state.layers = layers;
     if (this.#workload.generator.freshValue !== undefined) state.updates = new DenseMap();
     if (options.directory !== undefined) this.#subscribe(options.directory, ctx);
-    this.#workload.steps.forEach((step, index) => {
-      if (step.client === options.index) ctx.setTimer("step", step.atUs, index);
+    this.#workload.steps.forEach((step, position) => {
+      if (step.client === index) ctx.setTimer("step", step.atUs, position);
     });
     this.#armNext(state, this.#workload.fromUs, ctx);
     return state;
@@ -290,7 +280,8 @@ class Client {
     else if (name === "step") this.onOperation(state, this.#workload.steps[key]!, ctx);
     else if (name === "again") this.#beginUpdate(state, takeUpdate(state.updates!, key), ctx);
     else if (name === "renew") this.#subscribe(state.options.directory!, ctx);
-    else this.onEnd(state, onCallTimer(state, name, key, this.route(ctx)), ctx);
+    else onCallTimer({ rpc: state.rpc, ctx }, name, key);
+    this.takeResults(state, ctx);
   }
 
   #subscribe(directory: readonly NodeId[], ctx: Context): void {
@@ -307,10 +298,8 @@ class Client {
     if (this.hasFinished(state, ctx.monotonicTime())) return;
     state.drawn++;
     const operation = this.#chooseOperation(state, ctx);
-    const isReadOnly = this.#workload.generator.isReadOnly(operation);
-    const callOptions = { isReadOnly, isDrawn: true, node: ctx.random(), jitter: ctx.random() };
+    const [node, jitter] = [ctx.random(), ctx.random()];
     if (operation.isUpdate === true) {
-      const { node, jitter } = callOptions;
       const id = state.options.index + this.#workload.clients * state.drawn;
       const [startUs, latency] = [ctx.monotonicTime(), createLatencyBreakdown()];
       this.#beginUpdate(
@@ -318,7 +307,7 @@ class Client {
         { id, startUs, latency, key: operation.key, node, jitter, conflicts: 0, lastBackoffUs: 0 },
         ctx,
       );
-    } else this.#begin(state, operation, callOptions, ctx);
+    } else this.#begin(state, operation, GENERATED, node, jitter, ctx);
     if (arrivals.kind === "open") this.#armNext(state, 0, ctx);
   }
 
@@ -327,8 +316,7 @@ class Client {
    * numbers.
    */
   onOperation(state: ClientState, operation: Operation, ctx: Context): void {
-    const isReadOnly = this.#workload.generator.isReadOnly(operation);
-    this.#begin(state, operation, { isReadOnly, isDrawn: false, node: 0, jitter: 0.5 }, ctx);
+    this.#begin(state, operation, SCRIPTED, 0, 0.5, ctx);
   }
 
   /**
@@ -380,7 +368,7 @@ class Client {
 
   #chooseOperation(state: ClientState, ctx: Context): DrawnOperation {
     const memory = this.#memoryOf(state);
-    const chosen = this.#workload.generator.draw(this.route(ctx).random, memory);
+    const chosen = this.#workload.generator.draw(() => ctx.random(), memory);
     state.written = memory.written;
     return chosen;
   }
@@ -403,45 +391,55 @@ class Client {
   /** Sends the next request of a read-modify-write update, and stores the update under that request's ID. */
   #sendUpdateRequest(state: ClientState, update: Update, operation: Operation, ctx: Context): void {
     const { id, node, jitter, conflicts } = update;
-    const isReadOnly = operation.f === "read";
-    const position = isReadOnly && conflicts === 0 ? "first" : "inner";
-    this.#begin(state, operation, { isReadOnly, isDrawn: true, node, jitter }, ctx, { id, position });
-    state.updates!.set(state.started, update);
+    const position = operation.f === "read" && conflicts === 0 ? "first" : "inner";
+    this.#begin(state, operation, GENERATED, node, jitter, ctx, { id, position });
+    state.updates!.set(edgeOf(state).lastId, update);
   }
 
   #begin(
     state: ClientState,
-    { f, key, value }: Operation,
-    callOptions: CallOptions,
+    { f, key, value, endpoint }: Operation,
+    handle: typeof GENERATED | typeof SCRIPTED,
+    nodeDraw: number,
+    jitter: number,
     ctx: Context,
     step?: UpdateStep,
   ): void {
-    const operation = { f, key, value, operationId: ctx.nextOperationId() };
-    const entry = entryOf(
-      "invoke",
-      beginCall(state, operation, callOptions, this.route(ctx)),
-      operation,
-      value,
-    );
+    const operation = { f, key, value, operationId: ctx.nextOperationId(), endpoint };
+    const isReadOnly = this.#workload.generator.isReadOnly(operation);
+    const context = ctx.recordsSpans ? withRootSpan(state.context, operation, ctx) : state.context;
+    const options = { handle, isReadOnly, nodeDraw, jitter, context, pinned: undefined };
+    const { session } = beginCall({ rpc: state.rpc, ctx }, 0, operation, options);
+    const entry = entryOf("invoke", session, operation, value);
     if (step !== undefined) entry.update = step;
     if (step?.position !== "inner") state.requests.started++;
     ctx.record(entry);
   }
 
-  /** Records the result of a finished call, if there is one. */
-  onEnd(state: ClientState, ended: CallResult | undefined, ctx: Context): void {
-    if (ended === undefined) return;
-    const { session, call, type, value, error } = ended;
+  /** Records the results of the calls that have ended. */
+  takeResults(state: ClientState, ctx: Context): void {
+    for (let ended = takeResult(state.rpc); ended !== undefined; ended = takeResult(state.rpc))
+      this.#onEnd(state, ended, ctx);
+  }
+
+  #onEnd(state: ClientState, ended: CallResult, ctx: Context): void {
+    const { call, type, value, error, response } = ended;
+    const { session, operation } = call;
+    if (ctx.recordsSpans) ctx.endSpan(call.context!.span!, error);
     // A `fail` response without an `error` means that the comparison of a `cas` failed, and the metrics count it as a
     // successful request. For any other operation, such a response is a bug in the store and would inflate the success
     // count, so throw.
-    if (type === "fail" && hasDefiniteResult(ended) && call.f !== "cas")
+    if (type === "fail" && hasDefiniteResult(ended) && operation.f !== "cas")
       throw new BugError(
-        `a "fail" response to a ${call.f} requires an \`error\`; only a cas can fail without one`,
+        `a "fail" response to a ${operation.f} requires an \`error\`; only a cas can fail without one`,
       );
     state.outcomes[type]++;
-    if (type === "ok") state.seen.set(call.key, this.#workload.generator.resultOf(call, value));
-    const entry = entryOf(type, session, call, value);
+    if (type === "ok") state.seen.set(operation.key, this.#workload.generator.resultOf(operation, value));
+    const entry = entryOf(type, session, operation, value);
+    if (type === "ok" && response?.isDegraded === true) {
+      entry.isDegraded = true;
+      state.requests.degraded++;
+    }
     if (error !== undefined) entry.error = error;
     if (state.updates?.get(call.id) !== undefined) {
       this.#onUpdateStep(state, takeUpdate(state.updates, call.id), ended, entry, ctx);
@@ -449,7 +447,7 @@ class Client {
     }
     if (hasDefiniteResult(ended)) {
       const time = createLatencyBreakdown();
-      addCallLatency(time, call, ctx.monotonicTime());
+      addCallLatency(time, ended, ctx.monotonicTime());
       recordLatency(state, entry, time);
     }
     ctx.record(entry);
@@ -463,25 +461,23 @@ class Client {
   #onUpdateStep(state: ClientState, update: Update, ended: CallResult, entry: NewEntry, ctx: Context): void {
     const { call, type, value } = ended;
     const nowUs = ctx.monotonicTime();
-    const hasRead = type === "ok" && call.f === "read";
+    const hasRead = type === "ok" && call.operation.f === "read";
     const isConflict = type === "fail" && hasDefiniteResult(ended);
     if (isConflict) update.conflicts++;
-    state.hasNeededRetry ||= isConflict;
+    if (isConflict) edgeOf(state).layers.triggered.retry = true;
     const waitUs = isConflict ? conflictBackoffUs(state.options, update, call.id) : -1;
     entry.update = { id: update.id, position: hasRead || waitUs >= 0 ? "inner" : "last" };
-    if (hasDefiniteResult(ended)) addCallLatency(update.latency, call, nowUs);
+    if (hasDefiniteResult(ended)) addCallLatency(update.latency, ended, nowUs);
     if (type === "ok" && !hasRead) recordLatency(state, entry, updateLatency(update, nowUs));
     ctx.record(entry);
     if (hasRead) {
       this.#sendUpdateRequest(
         state,
         update,
-        { f: "cas", key: call.key, value: [value, this.#chooseValue(state)] },
+        { f: "cas", key: update.key, value: [value, this.#chooseValue(state)] },
         ctx,
       );
     } else if (waitUs >= 0) {
-      if (state.layers === undefined) state.hasBackedOff = true;
-      else state.layers.triggered.retry = true;
       update.lastBackoffUs = waitUs;
       state.updates!.set(call.id, update);
       ctx.setTimer("again", Math.round(waitUs), call.id);
@@ -495,7 +491,7 @@ class Client {
     if (isSuccess) state.requests.succeeded++;
     else if (type === "info") state.requests.unknown++;
     else state.requests.failed++;
-    if (call.isDrawn && this.#workload.arrivals.kind === "closed") this.#armNext(state, 0, ctx);
+    if (call.handle === GENERATED && this.#workload.arrivals.kind === "closed") this.#armNext(state, 0, ctx);
   }
 
   #armNext(state: ClientState, waitUs: number, ctx: Context): void {
@@ -613,12 +609,19 @@ function takeUpdate(updates: DenseMap<Update>, id: number): Update {
   return update;
 }
 
-interface ClientRoute extends Route {
-  readonly random: () => number;
+/** Adds the root span of an operation's trace to its context. */
+function withRootSpan(
+  context: RequestContext | undefined,
+  operation: Operation,
+  ctx: Context,
+): RequestContext {
+  const attributes = { operation: operation.operationId! };
+  const span = ctx.startSpan({ kind: "internal", name: "request", parent: NO_SPAN, attributes });
+  return { untilUs: Infinity, ...context, span };
 }
 
-function createRoute(ctx: Context, callers: number): ClientRoute {
-  return { ctx, replicas: ctx.replicas, callers, random: () => ctx.random() };
+function edgeOf({ rpc }: ClientState): Edge {
+  return rpc.edges[0]!;
 }
 
 /**
@@ -639,12 +642,20 @@ function steadyCurve(gap: Distribution): RateCurve {
 
 type NewEntry = Omit<HistoryEntry, "timeUs"> & {
   error?: string;
+  endpoint?: string;
+  isDegraded?: true;
   update?: UpdateStep;
   spent?: LatencyBreakdown;
 };
 
 /** Creates a history entry, omitting the key if the operation has none. */
-function entryOf(type: HistoryEntry["type"], process: number, { f, key }: Operation, value: Value): NewEntry {
+function entryOf(
+  type: HistoryEntry["type"],
+  process: number,
+  { f, key, endpoint }: Operation,
+  value: Value,
+): NewEntry {
+  if (endpoint !== undefined) return { type, process, f, key, value, endpoint };
   return key === "" ? { type, process, f, value } : { type, process, f, key, value };
 }
 
@@ -655,16 +666,16 @@ function describeClient(message: ClientRequest | ClientReply | DiscoveryUpdate):
 
 function describe(state: ClientState, names: NodeNames, nowUs: number): NodeDescription {
   const { ok, fail, info } = state.outcomes;
-  const calls = Array.from(state.calls.values(), (call): readonly [string, string] => [
-    describeOperation(call),
-    `waiting for ${names(call.node)} since ${call.sinceUs / 1e6} s${call.attempts > 1 ? `, attempt ${call.attempts}` : ""}`,
+  const calls = callsInFlight(state.rpc).map((call): readonly [string, string] => [
+    describeOperation(call.operation),
+    `waiting for ${call.node === NO_NODE ? "the bulkhead" : names(call.node)} since ${call.sinceUs / 1e6} s${call.attempts > 1 ? `, attempt ${call.attempts}` : ""}`,
   ]);
   return {
     rows: [
       ["target", formatTarget(state, names)],
       ...calls.slice(0, 8),
       ["completed", `${ok} ok, ${fail} fail, ${info} unknown`],
-      ...(state.layers === undefined ? [] : describeLayers(state, nowUs)),
+      ...describeLayers(edgeOf(state), nowUs),
     ],
   };
 }
@@ -673,5 +684,6 @@ function formatTarget(state: ClientState, names: NodeNames): string {
   const { target } = state.options;
   if (typeof target === "number") return names(target);
   const usesHint = target === "leader-hint" || target === "named";
-  return usesHint && state.hint !== undefined ? `${target}: ${names(state.hint)}` : target;
+  const { hint } = edgeOf(state);
+  return usesHint && hint !== undefined ? `${target}: ${names(hint)}` : target;
 }

@@ -16,8 +16,15 @@ export type KeyChooser = (random: number) => number;
  */
 export function createKeyChooser(count: number, distribution: KeyDistribution): KeyChooser {
   if (distribution.kind === "uniform" || count === 1) return (random) => Math.floor(random * count);
-  const sums = cumulativeWeights(count, distribution.alpha);
-  const total = sums[count - 1]!;
+  return createWeightedChooser(
+    new Float64Array(count).map((_, index) => 1 / pow(index + 1, distribution.alpha)),
+  );
+}
+
+/** Creates a sampler that selects an index with a probability proportional to its weight. At least one weight must be positive. */
+export function createWeightedChooser(weights: ArrayLike<number>): KeyChooser {
+  let total = 0;
+  const sums = Float64Array.from(weights, (weight) => (total += weight));
   const guideTable = buildGuideTable(sums);
   const intervalCount = guideTable.length - 1;
   return (random) => {
@@ -40,16 +47,6 @@ function buildGuideTable(sums: Float64Array): Int32Array {
     guideTable[interval] = key;
   }
   return guideTable;
-}
-
-function cumulativeWeights(count: number, alpha: number): Float64Array {
-  const sums = new Float64Array(count);
-  let sum = 0;
-  for (let rank = 1; rank <= count; rank++) {
-    sum += 1 / pow(rank, alpha);
-    sums[rank - 1] = sum;
-  }
-  return sums;
 }
 
 function firstAbove(sums: Float64Array, value: number, first: number, last: number): number {

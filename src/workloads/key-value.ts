@@ -8,8 +8,9 @@ import {
   clientProblems,
   keyNamesOf,
   stepFields,
+  type ScriptEntry,
 } from "./client-fields.ts";
-import { createKeyChooser, type KeyDistribution } from "./key-distribution.ts";
+import { createKeyChooser, createWeightedChooser, type KeyDistribution } from "./key-distribution.ts";
 import { keyArgument, name, keyDistributionSchema } from "./workload-fields.ts";
 import { freshNumber, type ClientMemory, type OperationGenerator, type WorkloadKind } from "./workload.ts";
 
@@ -37,6 +38,11 @@ const scriptSteps = {
   ...registerSteps,
   cas: z.strictObject({ ...stepFields, ...operations.cas.shape }),
   delete: z.strictObject({ ...stepFields, ...operations.delete.shape }),
+  call: z.strictObject({
+    ...stepFields,
+    call: name.describe("Endpoint to call."),
+    key: name.optional().describe("Key of the request. Default: x."),
+  }),
 };
 
 const weight = z.number().min(0).max(1_000_000);
@@ -49,7 +55,7 @@ const schema = z.strictObject({
   arrivals,
   thinkTime: thinkTime,
   mix: z
-    .strictObject({
+    .object({
       read: weight.default(0).describe("Relative weight of reads."),
       write: weight.default(0).describe("Relative weight of writes."),
       cas: weight.default(0).describe("Relative weight of compare-and-set operations."),
@@ -64,12 +70,10 @@ const schema = z.strictObject({
           "Relative weight of deletes. A deleted key reads as null, like one that was never written. Histories and metrics record deletes as writes of null.",
         ),
     })
-    .refine(
-      (mix) => mix.read + mix.write + mix.cas + (mix.update ?? 0) + (mix.delete ?? 0) > 0,
-      "at least one weight must be greater than 0",
-    )
+    .catchall(weight.describe("Relative weight of requests to the endpoint with this name."))
+    .refine((mix) => Object.values(mix).some(Boolean), "at least one weight must be greater than 0")
     .prefault({ read: 50, write: 40, cas: 10 })
-    .describe("Relative weights of the operation types."),
+    .describe("Relative weights of the operation types, or of a service's endpoints."),
   keys: z
     .union([wholeNumber(1, 1_000_000), z.array(name).min(1)])
     .prefault(1)
@@ -86,14 +90,28 @@ const schema = z.strictObject({
     .describe("Scripted operations, each issued by a given client at a given time."),
 });
 
-type Options = z.output<typeof schema>;
-type OperationForm = z.output<(typeof operations)[keyof typeof operations]>;
+/** The operation types that a `mix` can name. */
+export const KEY_VALUE_OPERATIONS: readonly string[] = ["read", "write", "cas", "update", "delete"];
+
+/** A `mix` that names endpoints, with the operation type of each. */
+export type EndpointMix = readonly {
+  readonly f: string;
+  readonly weight: number;
+  readonly endpoint?: string;
+}[];
+
+/** The options after endpoints have been resolved, which turns each scripted `call` into a read or a write. */
+type Options = Omit<z.output<typeof schema>, "script"> & {
+  readonly script: readonly (ScriptEntry & OperationForm)[];
+  readonly endpointMix?: EndpointMix;
+};
+type OperationForm = z.output<(typeof operations)[keyof typeof operations]> & { readonly endpoint?: string };
 
 /** A workload of reads, writes, compare-and-sets and deletes. A delete is a write of null. */
 export const keyValue: WorkloadKind<Options> = {
   name: "key-value",
   description: "Clients read, write, compare-and-set and delete the value of each key.",
-  schema,
+  schema: schema as z.ZodType<Options>,
   operations,
   toOperation: (form) => toOperation(form as OperationForm),
   clientNames: clientNamesOf,
@@ -107,17 +125,22 @@ export const keyValue: WorkloadKind<Options> = {
     ),
 };
 
-/** Operation weights. They are nonnegative, and at least one is positive. */
-interface Mix {
-  readonly read: number;
-  readonly write: number;
-  readonly cas: number;
-  readonly update?: number | undefined;
-  readonly delete?: number | undefined;
-}
-
-function choicesOf({ mix, keys, keyDistribution: distribution, script }: Options): OperationGenerator {
-  return createChoices(mix, keyNamesOf(keys), distribution, largestNumber(script.map(toOperation)));
+function choicesOf({
+  mix,
+  endpointMix,
+  keys,
+  keyDistribution: distribution,
+  script,
+}: Options): OperationGenerator {
+  const choices = endpointMix ?? KEY_VALUE_OPERATIONS.map((f) => ({ f, weight: mix[f] ?? 0 }));
+  const hasUpdates = mix.update !== undefined;
+  return createChoices(
+    choices,
+    hasUpdates,
+    keyNamesOf(keys),
+    distribution,
+    largestNumber(script.map(toOperation)),
+  );
 }
 
 /** Returns the largest number in the script. Generated values start above it to stay unique. */
@@ -127,38 +150,27 @@ function largestNumber(scripted: readonly Operation[]): number {
 }
 
 function createChoices(
-  mix: Mix,
+  mix: EndpointMix,
+  hasUpdates: boolean,
   keys: readonly string[],
   distribution: KeyDistribution,
   largestScripted: number,
 ): OperationGenerator {
   const chooseKey = createKeyChooser(keys.length, distribution);
+  const chooseType = createWeightedChooser(mix.map((choice) => choice.weight));
   return {
     draw(random, memory) {
       const typeDraw = random();
       const key = keys[chooseKey(random())]!;
-      const f = chooseOperationType(mix, typeDraw);
+      const { f, endpoint } = mix[chooseType(typeDraw)]!;
       if (f === "update") return { f: "read", key, value: null, isUpdate: true };
       if (f === "delete") return deletionOf(key);
-      return { f, key, value: inputOf(f, key, memory, largestScripted) };
+      return { f, key, value: inputOf(f, key, memory, largestScripted), endpoint };
     },
-    ...(mix.update === undefined
-      ? {}
-      : { freshValue: (memory: ClientMemory) => freshNumber(memory, largestScripted) }),
+    ...(hasUpdates && { freshValue: (memory: ClientMemory) => freshNumber(memory, largestScripted) }),
     isReadOnly: ({ f }) => f === "read",
     resultOf: ({ f, value: input }, result) => (f === "cas" ? (input as readonly Value[])[1]! : result),
   };
-}
-
-function chooseOperationType(
-  { read, write, cas, update = 0, delete: deletion = 0 }: Mix,
-  random: number,
-): keyof Mix {
-  const at = random * (read + write + cas + update + deletion);
-  if (at < read) return "read";
-  if (at < read + write) return "write";
-  if (at < read + write + cas) return "cas";
-  return at < read + write + cas + update ? "update" : "delete";
 }
 
 function inputOf(f: string, key: string, memory: ClientMemory, largestScripted: number): Value {
@@ -168,8 +180,9 @@ function inputOf(f: string, key: string, memory: ClientMemory, largestScripted: 
 }
 
 export function toOperation(form: OperationForm): Operation {
-  if ("read" in form) return { f: "read", key: form.read, value: null };
-  if ("write" in form) return { f: "write", key: form.write[0], value: form.write[1] };
+  const target = form.endpoint === undefined ? {} : { endpoint: form.endpoint };
+  if ("read" in form) return { f: "read", key: form.read, value: null, ...target };
+  if ("write" in form) return { f: "write", key: form.write[0], value: form.write[1], ...target };
   if ("delete" in form) return deletionOf(form.delete);
   return { f: "cas", key: form.cas[0], value: [form.cas[1], form.cas[2]] };
 }

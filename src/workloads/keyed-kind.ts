@@ -10,7 +10,7 @@ import {
   stepFields,
   type ScriptEntry,
 } from "./client-fields.ts";
-import { createKeyChooser, type KeyDistribution } from "./key-distribution.ts";
+import { createKeyChooser, createWeightedChooser, type KeyDistribution } from "./key-distribution.ts";
 import { name, keyDistributionSchema } from "./workload-fields.ts";
 import type { ClientMemory, OperationGenerator, WorkloadKind } from "./workload.ts";
 
@@ -133,24 +133,19 @@ function choicesOf<M extends string, Fields extends z.ZodRawShape>(
   const { mix, keys, keyDistribution: distribution, script } = options;
   const names = keyNamesOf(keys);
   const chooseKey = createKeyChooser(names.length, distribution);
+  const types = Object.keys(mix) as M[];
+  const chooseType = createWeightedChooser(Object.values(mix));
   const scripted = script.map((entry) => toOperation(entry, kind.forms));
   const draw = kind.createGenerator(options as unknown as z.output<z.ZodObject<Fields>>, scripted);
   return {
     draw(random, memory) {
-      const opType = chooseWeighted(mix, random()) as M;
+      const opType = types[chooseType(random())]!;
       const key = names[chooseKey(random())]!;
       return { key, ...draw(opType, key, random(), memory) };
     },
     isReadOnly: ({ f }) => f === "read",
     resultOf: (operation, result) => (operation.f === "read" ? result : kind.resultOf(operation, result)),
   };
-}
-
-/** Selects a name with probability proportional to its weight. */
-function chooseWeighted(mix: Readonly<Record<string, number>>, random: number): string {
-  let at = random * sumOf(mix);
-  const names = Object.keys(mix).filter((f) => mix[f]! > 0);
-  return names.find((f) => (at -= mix[f]!) < 0) ?? names.at(-1)!;
 }
 
 function sumOf(weights: Readonly<Record<string, number>>): number {

@@ -1,20 +1,15 @@
+import { identifier, NAME } from "../runtime/index.ts";
 import * as z from "zod";
 import { ok, type QuantityError, type Result } from "../base/index.ts";
 import type { KeyDistribution } from "./key-distribution.ts";
 
-/** The syntax of a node, client or key name in a scenario. */
-export const NAME = /^[A-Za-z][A-Za-z0-9_-]{0,63}$/;
-
-export const name = z
-  .string()
-  .regex(NAME, "a name must start with a letter and contain only letters, digits, _ and -")
-  .meta({ title: "a name", forms: ["n1"] });
+export { identifier as name, NAME };
 
 /**
  * Schema for the argument of an operation that takes only a key. All workload kinds must use this one schema, because
  * an operation in the scenario's `faults` list gives only its name, such as `read`, and not its workload kind.
  */
-export const keyArgument = name.describe("Key to operate on.");
+export const keyArgument = identifier.describe("Key to operate on.");
 
 const MAX_ALPHA = 10;
 
@@ -50,5 +45,5 @@ function parseKeyDistribution(text: string): Result<KeyDistribution, QuantityErr
  * one schema for `add`.
  */
 export const addArguments = z
-  .tuple([name, z.union([z.number(), z.string()])])
+  .tuple([identifier, z.union([z.number(), z.string()])])
   .describe("Key, and the element to add to a set or the amount to add to a counter.");

@@ -1,6 +1,6 @@
 import type * as z from "zod";
 import type { RateCurve } from "../base/index.ts";
-import { callRandom, retryBackoffUs, type LatencyBreakdown, type RpcClientOptions } from "../rpc/index.ts";
+import { callRandom, retryBackoffUs, type LatencyBreakdown, type EdgeOptions } from "../rpc/index.ts";
 import type { Distribution, NodeId, Operation, Program } from "../runtime/index.ts";
 import type { Value } from "../history/index.ts";
 
@@ -15,8 +15,6 @@ export interface Workload {
   readonly steps: readonly Step[];
   /** Whether clients subscribe to a service discovery system, which tells them which node to send requests to. */
   readonly hasDirectory?: boolean;
-  /** Whether servers accept `Cancel` messages from clients. */
-  readonly canCancel?: boolean;
 }
 
 /**
@@ -105,7 +103,14 @@ export interface Step extends Operation {
 }
 
 /** The settings of one client, which a scenario can override individually. */
-export interface ClientOptions extends RpcClientOptions {
+export interface ClientOptions extends EdgeOptions {
+  /** The index among all clients. It is also the ID of the client's first session. */
+  readonly index: number;
+  /** The service discovery nodes that announce which node to call. Used if `target` is `named`. */
+  readonly directory?: readonly NodeId[];
+  /** The tenant and priority sent with each request. */
+  readonly tenant?: string;
+  readonly priority?: number;
   /** The maximum number of generated operations. */
   readonly limit: number;
   /** The availability objective, as a fraction of operations. Used only by metrics. */
@@ -164,13 +169,11 @@ export interface Update {
  * `conflicts` must be at least 1.
  */
 export function conflictBackoffUs(
-  { policy, retry, backoffUs, ordinal }: ClientOptions,
+  { policy, ordinal }: ClientOptions,
   { conflicts, lastBackoffUs, jitter }: Update,
   id: number,
 ): number {
   const spread = callRandom(jitter, ordinal, id, 1);
-  if (policy === undefined)
-    return retry ? backoffUs * (1 << Math.min(conflicts - 1, 4)) * (0.5 + spread) : -1;
   if (policy.retry === undefined || conflicts >= policy.retry.maxAttempts) return -1;
   return retryBackoffUs(
     policy.retry,
@@ -234,8 +237,8 @@ export interface WorkloadContext {
    * pick a random replica by default instead of following leader hints. Default: false.
    */
   readonly areAlike?: boolean;
-  /** Whether the replicas accept `Cancel` messages. Default: false. */
-  readonly canCancel?: boolean;
+  /** The key under `services` of the system that the clients call. Undefined in a scenario with a single system. */
+  readonly system?: string | undefined;
   /**
    * Counts of the clients that belong to the scenario's other workloads. `count` is the number of those clients, and
    * `before` is how many of them precede this workload's clients. Both are needed to keep sessions and written values

@@ -3,6 +3,7 @@ import {
   Groups,
   issueSync,
   issueWrite,
+  NO_SPAN,
   type ClientResponse,
   type ClusterSpec,
   type Context,
@@ -30,6 +31,8 @@ export class RecordingContext implements Context {
   readonly peers: readonly NodeId[];
   readonly traced = false;
   readonly recordsHistory = true;
+  readonly recordsSpans = false;
+  readonly nodeCount: number;
   readonly disk: Disk;
   /** The value that `random` returns, in [0, 1). */
   randomValue = 0.5;
@@ -43,6 +46,7 @@ export class RecordingContext implements Context {
 
   constructor(self: NodeId, environment: NodeEnvironment) {
     this.self = self;
+    this.nodeCount = environment.nodes.length;
     this.#environment = environment;
     this.replicas = environment.groups.replicasOf(environment.nodes[self]!);
     this.index = environment.groups.indexOf(self);
@@ -68,8 +72,12 @@ export class RecordingContext implements Context {
     return this.#programOf(group)?.replication?.roleOf !== undefined;
   }
 
-  cancels(group: string): boolean {
-    return this.#programOf(group)?.server?.cancels === true;
+  isStore(group: string): boolean {
+    return this.#programOf(group)?.store !== undefined;
+  }
+
+  cancels(node: NodeId): boolean {
+    return this.#environment.nodes[node]?.program.server?.cancels === true;
   }
 
   /**
@@ -147,6 +155,11 @@ export class RecordingContext implements Context {
     return 0;
   }
 
+  startSpan(): number {
+    return NO_SPAN;
+  }
+
+  endSpan(): void {}
   annotate(): void {}
   noteDiscard(): void {}
   record(): void {}

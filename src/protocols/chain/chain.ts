@@ -69,6 +69,7 @@ export const chain: Program<ChainState, AnyMessage, ChainOptions> = {
         "no read reached a server other than the tail",
     }),
   },
+  server: { checksFences: true },
   store: {
     appliedLogs: (state) => (state.kind === "master" ? undefined : [appliedLog(state.log, state.applied)]),
     contents: (state) => (state.kind === "master" ? undefined : state.machine.store),

@@ -96,6 +96,7 @@ export const multiPaxos: Program<PaxosState, AnyMessage, PaxosOptions> = {
       };
     },
   },
+  server: { checksFences: true },
   store: { contents: ({ machine }) => machine.store, appliedLogs: ({ log }) => [{ length: log.length }] },
   replication: {
     roleOf,

@@ -145,6 +145,7 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
       };
     },
   },
+  server: { checksFences: true },
   store: {
     contents: ({ machine }) => machine.store,
     appliedLogs: ({ log, acknowledged }) => [appliedLog(log, acknowledged)],

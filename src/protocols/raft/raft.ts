@@ -98,6 +98,7 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
       };
     },
   },
+  server: { checksFences: true },
   store: {
     contents: ({ machine }) => machine.store,
     appliedLogs: ({ lastApplied }) => [{ length: lastApplied }],

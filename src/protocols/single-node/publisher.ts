@@ -1,17 +1,19 @@
 import { PersistentMap } from "../../base/index.ts";
 import {
   callDownstream,
-  createDownstream,
+  createRpcClient,
+  DEFAULT_POLICY,
+  edgeTo,
   RETRY_CONTEXT,
-  type DownstreamResult,
-  type Downstream,
+  type CallResult,
+  type RpcClient,
 } from "../../rpc/index.ts";
 import type { Context, Durable, Operation } from "../../runtime/index.ts";
 import { entryAt, flush, writeCell, type DurableLog } from "../replicated-log/log.ts";
 
 /** The state of a publisher, which forwards the log's changes to another system one at a time. Plain data. */
 export interface Publisher {
-  readonly downstream: readonly Downstream[];
+  readonly rpc: RpcClient;
   readonly pollIntervalUs: number | undefined;
   /**
    * The index of the last acknowledged change. It is persisted by the next fsync, so some changes may be published
@@ -48,7 +50,7 @@ export function createPublisher(
 ): Publisher {
   if (pollInterval !== undefined) ctx.setTimer("publish", pollInterval);
   const publisher: Publisher = {
-    downstream: [createDownstream({ to, index: 0 }, undefined, ctx)],
+    rpc: createRpcClient([edgeTo(to, DEFAULT_POLICY, ctx)], ctx),
     pollIntervalUs: pollInterval,
     published: 0,
     lastIds: new PersistentMap(),
@@ -85,22 +87,16 @@ export function publishNext(publisher: Publisher, log: DurableLog, applied: numb
     publisher.isOverdue = false;
     return;
   }
+  const { f, key, value, operationId, idempotencyKey } = entryAt(log, publisher.published + 1)!.command!;
   publisher.isCalling = true;
   const origin = publisher.firstSentUs === undefined ? undefined : RETRY_CONTEXT;
   publisher.firstSentUs ??= ctx.monotonicTime();
-  callDownstream(
-    publisher.downstream,
-    { index: 0 },
-    0,
-    entryAt(log, publisher.published + 1)!.command!,
-    origin,
-    ctx,
-  );
+  callDownstream({ rpc: publisher.rpc, ctx }, 0, 0, { f, key, value, operationId, idempotencyKey }, origin);
 }
 
 export function onPublished(
   publisher: Publisher,
-  { call }: DownstreamResult,
+  { type, error }: CallResult,
   log: DurableLog,
   applied: number,
   ctx: Context,
@@ -108,7 +104,7 @@ export function onPublished(
   publisher.isCalling = false;
   // Retry the change if the downstream system returned an error or the outcome is unknown. A compare-and-set whose
   // comparison failed there is not an error, so that change counts as published.
-  if (call.type === "info" || call.error !== undefined) {
+  if (type === "info" || error !== undefined) {
     publisher.isOverdue = true;
     ctx.setTimer("publish", RETRY_DELAY_US);
     return;

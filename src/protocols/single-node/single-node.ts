@@ -1,13 +1,13 @@
 import { clone, PersistentMap } from "../../base/index.ts";
 import {
-  RPC_TIMERS,
+  addIdempotencyKey,
   createWindow,
   findOriginal,
-  onDownstreamResponse,
-  onDownstreamDisconnect,
-  onDownstreamTimer,
-  addIdempotencyKey,
-  type DownstreamResult,
+  onCallTimer,
+  onDisconnect,
+  onResponse,
+  RPC_TIMERS,
+  takeResult,
   type DeduplicationWindow,
 } from "../../rpc/index.ts";
 import {
@@ -105,14 +105,17 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   onMessage(state, from, message, ctx) {
     if (isReplaying(state, ctx)) state.replaying!.ignoredUntilUs = ctx.monotonicTime() + 1;
     else if (message.kind === "Request") onRequest(state, from, message, ctx);
-    else if (state.publisher !== undefined)
-      onPublishResult(state, onDownstreamResponse(state.publisher.downstream, from, message, ctx), ctx);
+    else if (state.publisher !== undefined) {
+      onResponse({ rpc: state.publisher.rpc, ctx }, from, message);
+      takePublishResult(state, ctx);
+    }
   },
   onTimer(state, name, ctx, key) {
     const { publisher } = state;
     if (publisher === undefined) return;
     if (name !== "publish") {
-      onPublishResult(state, onDownstreamTimer(publisher.downstream, name, key, ctx), ctx);
+      onCallTimer({ rpc: publisher.rpc, ctx }, name, key);
+      takePublishResult(state, ctx);
       return;
     }
     if (publisher.pollIntervalUs !== undefined) ctx.setTimer("publish", publisher.pollIntervalUs);
@@ -126,9 +129,10 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
     },
   },
   network: {
-    onDisconnect(state, peer, _reason, ctx) {
-      for (const published of onDownstreamDisconnect(state.publisher?.downstream ?? [], peer, ctx))
-        onPublishResult(state, published, ctx);
+    onDisconnect(state, peer, reason, ctx) {
+      if (state.publisher === undefined) return;
+      onDisconnect({ rpc: state.publisher.rpc, ctx }, peer, reason);
+      takePublishResult(state, ctx);
     },
   },
   timing: { readsWallClock: ({ idempotency }) => idempotency !== undefined },
@@ -154,6 +158,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   },
   replication: { roleOf: (state) => ({ role: roleOf(state), term: 0 }), roles: ["primary", "spare"] },
   server: {
+    checksFences: true,
     deduplicatesOnlyWrites: ({ idempotency }) => (idempotency === undefined ? undefined : "idempotency"),
     readySince: (state, ctx) => (isReplaying(state, ctx) ? Infinity : (state.replaying?.ignoredUntilUs ?? 0)),
   },
@@ -182,8 +187,8 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
       publisher !== undefined && (publisher.pollIntervalUs === undefined || publisher.isOverdue)
         ? Math.max(0, log.durable - publisher.published)
         : 0,
-      publisher?.downstream[0]!.caller.timely ?? 0,
-      publisher?.downstream[0]!.caller.late ?? 0,
+      publisher?.rpc.timely ?? 0,
+      publisher?.rpc.late ?? 0,
     ],
     saveAccounting: ({ publisher }, durable) =>
       publisher === undefined ? 0 : Math.max(0, createLog(durable).durable - publishedOnDisk(durable)),
@@ -255,11 +260,8 @@ function isReplaying({ replaying }: SingleNodeState, ctx: Context): boolean {
 }
 
 /** Handles the completion of a call that publishes a change, whether or not it succeeded. */
-function onPublishResult(
-  { publisher, log, applied }: SingleNodeState,
-  published: DownstreamResult | undefined,
-  ctx: Context,
-): void {
+function takePublishResult({ publisher, log, applied }: SingleNodeState, ctx: Context): void {
+  const published = takeResult(publisher!.rpc);
   if (published !== undefined) onPublished(publisher!, published, log, applied, ctx);
 }
 

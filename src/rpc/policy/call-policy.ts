@@ -13,10 +13,14 @@ export interface CallPolicy {
   readonly timeoutMultipliers: readonly number[];
   /** The timeout of the whole call, in microseconds, or Infinity. */
   readonly deadlineUs: number;
-  /** Whether the server is notified when the caller abandons an attempt. */
-  readonly propagateCancellation: boolean;
-  /** Whether each request carries its remaining deadline. */
-  readonly propagateDeadline: boolean;
+  /**
+   * Whether the server is notified when the caller abandons an attempt, and whether each request carries its remaining
+   * deadline. If undefined, a call passes on only what the upstream request carries.
+   */
+  readonly propagateCancellation: boolean | undefined;
+  readonly propagateDeadline: boolean | undefined;
+  /** Whether a success completes the call even if its attempt has already timed out. */
+  readonly acceptLateResponses: boolean;
   readonly retry: RetryPolicy | undefined;
   readonly retryBudget: BudgetPolicy | undefined;
   readonly hedging: HedgePolicy | undefined;

@@ -3,7 +3,7 @@ import { err, ok, parseDuration, type QuantityError, type Result } from "../../b
 import { duration, field, positiveDuration, probability, wholeNumber } from "../../runtime/index.ts";
 import { LAYERS } from "./call-policy.ts";
 import { callRate, limitFields } from "./limit-fields.ts";
-import { FAILURES, type Jitter } from "./retry.ts";
+import { FAILURES, RETRY_TARGETS, type Jitter } from "./retry.ts";
 
 const amount = z.number().min(0);
 const flag = z.boolean();
@@ -43,9 +43,14 @@ export const policyFields = z
       .describe("Timeout multiplier for each attempt, such as `[1, 4, 5, 6]`. The last value repeats."),
     deadline: positiveDuration.describe("Timeout of the whole call, including retries. Default: none."),
     propagateCancellation: flag.describe(
-      "Whether to notify the server when the caller abandons a request. Default: false.",
+      "Whether to notify the server when the caller abandons a request. Default: only if the upstream caller does, and this component acts on cancellations.",
     ),
-    propagateDeadline: flag.describe("Whether each request carries its remaining deadline. Default: false."),
+    propagateDeadline: flag.describe(
+      "Whether each request carries its remaining deadline. Default: a request carries the deadline of the upstream request, if that has one, but not this policy's `timeout` or `deadline`.",
+    ),
+    acceptLateResponses: flag.describe(
+      "Whether a success completes the call even if its attempt has already timed out. Default: false.",
+    ),
     retry: z
       .strictObject({
         maxAttempts: wholeNumber(1).describe("Maximum number of attempts, including the first. Default: 3."),
@@ -76,11 +81,18 @@ export const policyFields = z
         retryOn: z
           .array(z.enum(FAILURES))
           .describe(
-            "Failures to retry. Server responses: `error`, `throttled`, `rejected`. Indeterminate outcomes: `timeout`, `disconnected`. Local rejections: `circuit-open`, `client-rate-limited`, `bulkhead-full`, `client-throttled`. Default: all except local rejections.",
+            "Failures to retry. Server responses: `error`, `throttled`, and `rejected`, which includes `no-leader`. No response: `timeout`, and `disconnected`, which includes `unreachable`. Local rejections: `circuit-open`, `client-rate-limited`, `bulkhead-full`, `client-throttled`. Default: all except local rejections.",
           ),
         retryMethods: z
-          .enum(["all", "safe"])
-          .describe("Requests that may be retried. `safe` retries only reads. Default: `all`."),
+          .enum(["all", "idempotent", "safe"])
+          .describe(
+            "Requests that may be retried. `safe` retries only reads. `idempotent` also retries plain writes of a key, and any request that definitely had no effect. Default: `all`.",
+          ),
+        target: z
+          .enum(RETRY_TARGETS)
+          .describe(
+            "Node of a retry. `algorithm` chooses like the first attempt, but avoids the node that just failed. `another` never tries a node twice. `same` stays on the node. `same-then-algorithm` stays on it except for the last retry, which has no backoff. `failover` moves to the next node in order, and backs off only if no leader is known or every node is unreachable, with one jitter factor per call. Default: algorithm.",
+          ),
         retryAfter: z
           .strictObject({
             max: duration.describe("Longest Retry-After to honor. 0 honors none. Default: unlimited."),

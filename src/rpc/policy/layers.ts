@@ -1,5 +1,6 @@
+import type { Call, Edge } from "../call.ts";
 import { createFifo, enqueue, pluralize, type Fifo } from "../../base/index.ts";
-import type { Saturation } from "../../runtime/index.ts";
+import type { CallId, ErrorCode, Saturation } from "../../runtime/index.ts";
 import {
   breakerFailureRate,
   createBreaker,
@@ -11,13 +12,12 @@ import {
   type Breaker,
   type BreakerPolicy,
 } from "./breaker.ts";
-import type { Budget, Failure } from "./retry.ts";
+import type { Budget } from "./retry.ts";
 import type { CallPolicy, Gate } from "./call-policy.ts";
 import { createRateLimitState, rateLimitAllows, type RateLimitState } from "./limit.ts";
 import { throttleAllows } from "./throttle.ts";
 import { createRollingCounts, type RollingCounts } from "./rolling-counts.ts";
 import type { Trigger } from "./untriggered-layers.ts";
-import type { RpcClient } from "../rpc-client.ts";
 
 /** The state of a policy, shared by all calls of a caller. Plain data. */
 export interface PolicyState {
@@ -66,10 +66,9 @@ export interface LayerCounts {
   retryBudget: number;
 }
 
-/** A call queued for the bulkhead, identified by its session slot and call id. */
-interface Waiter {
+/** A call queued for the bulkhead. */
+interface Waiter extends CallId {
   readonly slot: number;
-  readonly id: number;
   readonly queuedUs: number;
 }
 
@@ -84,7 +83,7 @@ export interface Permit {
 }
 
 /** The error with which each layer rejects a call. */
-const REJECTIONS: Readonly<Record<Gate, Failure>> = {
+const REJECTIONS: Readonly<Record<Gate, ErrorCode>> = {
   adaptiveThrottling: "client-throttled",
   circuitBreaker: "circuit-open",
   rateLimit: "client-rate-limited",
@@ -129,7 +128,6 @@ export function createPolicyState(policy: CallPolicy, nowUs: number): PolicyStat
  * Requests admission for a call or attempt from each entry of `gates`, starting at index `from`. A gate is a layer that
  * can reject a call: adaptive throttling, the circuit breaker, the rate limit or the bulkhead.
  *
- * @param id - The call's ID.
  * @param random - A random number in [0, 1), which decides whether adaptive throttling rejects the call.
  * @returns The error of the gate that rejected the call, `waits` if the bulkhead queued it, or undefined if every gate
  *   admitted it.
@@ -140,11 +138,10 @@ export function enterLayers(
   gates: readonly Gate[],
   from: number,
   permit: Permit,
-  slot: number,
-  id: number,
+  { slot, session, id }: Call,
   random: number,
   nowUs: number,
-): Failure | "waits" | undefined {
+): ErrorCode | "waits" | undefined {
   for (let at = from; at < gates.length; at++) {
     const gate = gates[at]!;
     if (gate === "bulkhead") {
@@ -158,7 +155,7 @@ export function enterLayers(
         layers.waiting++;
         layers.triggered.bulkhead = true;
         permit.bulkheadState = "waits";
-        enqueue(layers.queue, { slot, id, queuedUs: nowUs });
+        enqueue(layers.queue, { slot, session, id, queuedUs: nowUs });
         return "waits";
       }
     } else if (gate === "circuitBreaker") {
@@ -188,7 +185,7 @@ export function leaveLayers(
   layers: PolicyState,
   policy: CallPolicy,
   permit: Permit,
-  result: "ok" | "unused" | Failure,
+  result: "ok" | "unused" | ErrorCode,
   nowUs: number,
 ): void {
   if (permit.breakerPermit !== 0) {
@@ -286,11 +283,7 @@ function observeTrials(
 }
 
 /** Returns table rows that describe the state and counters of a caller's policy. */
-export function describeLayers(
-  { options: { policy }, layers }: RpcClient,
-  nowUs: number,
-): [string, string][] {
-  if (policy === undefined || layers === undefined) return [];
+export function describeLayers({ options: { policy }, layers }: Edge, nowUs: number): [string, string][] {
   const { counts, breaker, budget, inFlight, waiting } = layers;
   const rejectingLayers = (
     ["circuitBreaker", "rateLimit", "bulkhead", "adaptiveThrottling", "retryBudget"] as const
@@ -328,8 +321,8 @@ export function recordArrival(saturation: Saturation, waiting: number): void {
 
 /**
  * Returns two counts for a caller's bulkhead: all requests that arrived, and the requests that were rejected or had to
- * join a long queue. Returns undefined if the caller has no policy.
+ * join a long queue.
  */
-export function saturationOf({ layers }: RpcClient): Saturation | undefined {
-  return layers && { ...layers.saturation, heldBack: layers.saturation.heldBack + layers.counts.bulkhead };
+export function saturationOf({ layers }: Edge): Saturation {
+  return { ...layers.saturation, heldBack: layers.saturation.heldBack + layers.counts.bulkhead };
 }

@@ -1,78 +1,97 @@
-import type { RpcClient } from "../rpc-client.ts";
+import type { Call, Edge } from "../call.ts";
 import {
   applyRetryAfter,
+  matchesFailure,
   retryBackoffUs,
   retryCostOf,
   tryChargeRetry,
   type Failure,
   type RetryPolicy,
 } from "./retry.ts";
-import type { CallPolicy } from "./call-policy.ts";
-import type { GuardedCall } from "./guarded-call.ts";
 import type { PolicyState } from "./layers.ts";
 
-/** Decides whether to retry and charges the retry budget. Returns the backoff in microseconds, or -1 for no retry. */
+export const NO_RETRY = -1;
+export const IMMEDIATELY = -2;
+
+/**
+ * Decides whether to retry and charges the retry budget. Returns the backoff in microseconds, `NO_RETRY`, or
+ * `IMMEDIATELY` if `skipsBackoff` is set.
+ */
 export function planRetry(
-  { options }: RpcClient,
-  { retry, retryBudget }: CallPolicy,
-  layers: PolicyState,
-  call: GuardedCall,
+  edge: Edge,
+  call: Call,
   failure: Failure,
   retryAfterUs: number | undefined,
+  skipsBackoff: boolean,
 ): number {
-  if (retry === undefined || !retry.retryOn.includes(failure)) return -1;
+  const { layers } = edge;
+  const { retry, retryBudget } = edge.options.policy;
+  if (retry === undefined || !matchesFailure(retry.retryOn, failure)) return NO_RETRY;
   const { triggered } = layers;
-  if (call.rounds >= Math.min(2, retry.maxAttempts)) triggered["retry.maxAttempts"] = true;
-  if (call.rounds >= retry.maxAttempts) return -1;
-  if (retry.retryMethods === "safe" && !call.isReadOnly) {
+  if (call.rounds >= Math.min(2, retry.maxAttempts) || retry.target === "same-then-algorithm")
+    triggered["retry.maxAttempts"] = true;
+  if (call.rounds >= retry.maxAttempts) return NO_RETRY;
+  if (!isRetriedMethod(retry, call)) {
     triggered["retry.retryMethods"] = true;
-    return -1;
+    return NO_RETRY;
   }
   const wasThrottled = failure === "throttled";
-  const jitterRandom = callRandom(call.jitter, options.ordinal, call.id, 3 * call.rounds + 1);
-  const additiveRandom = callRandom(call.jitter, options.ordinal, call.id, 3 * call.rounds + 2);
-  const backoffUs = retryBackoffUs(
-    retry,
-    call.rounds,
-    wasThrottled,
-    call.lastBackoffUs,
-    jitterRandom,
-    additiveRandom,
-  );
-  if (wasThrottled) triggered["retry.throttledBackoff"] = triggered["retryBudget.throttledRetryCost"] = true;
-  if (retryAfterUs !== undefined) observeRetryAfter(layers, retry, backoffUs, retryAfterUs);
-  const waitUs =
-    retryAfterUs === undefined ? backoffUs : applyRetryAfter(retry.retryAfter, backoffUs, retryAfterUs);
-  if (waitUs >= 0 && retryBudget !== undefined) {
-    // Record that the `retryCost` setting affected the run if this retry costs that many tokens. Compare the costs
-    // instead of checking `wasThrottled`, because `throttledRetryCost` defaults to `retryCost`.
+  if (wasThrottled) triggered["retryBudget.throttledRetryCost"] = true;
+  const waitUs = skipsBackoff ? IMMEDIATELY : planBackoff(edge, retry, call, wasThrottled, retryAfterUs);
+  if (waitUs === NO_RETRY) return NO_RETRY;
+  if (retryBudget !== undefined) {
+    // Compare the costs instead of checking `wasThrottled`, because `throttledRetryCost` defaults to `retryCost`.
     triggered["retryBudget.retryCost"] ||= retryCostOf(retryBudget, wasThrottled) === retryBudget.retryCost;
     if (!tryChargeRetry(layers.budget, retryBudget, wasThrottled)) {
       layers.counts.retryBudget++;
       triggered["retryBudget.threshold"] ||= layers.budget.tokens >= retryCostOf(retryBudget, wasThrottled);
-      return -1;
+      return NO_RETRY;
     }
     call.lastRetryCost = retryCostOf(retryBudget, wasThrottled);
   }
-  const differs = (other: Partial<RetryPolicy>): boolean =>
-    retryBackoffUs(
-      { ...retry, ...other },
-      call.rounds,
-      wasThrottled,
-      call.lastBackoffUs,
-      jitterRandom,
-      additiveRandom,
-    ) !== backoffUs;
+  layers.counts.retries++;
+  return waitUs;
+}
+
+/** A write to an endpoint is not idempotent, like an HTTP POST. A plain write of a key is, like a PUT. */
+function isRetriedMethod(
+  { retryMethods }: RetryPolicy,
+  { isReadOnly, isUncertain, operation }: Call,
+): boolean {
+  if (isReadOnly || retryMethods === "all") return true;
+  return (
+    retryMethods === "idempotent" &&
+    (!isUncertain || (operation.f === "write" && operation.endpoint === undefined))
+  );
+}
+
+/** Returns the backoff before a call's next retry in microseconds, or `NO_RETRY` if Retry-After exceeds its cap. */
+function planBackoff(
+  { options: { ordinal }, layers }: Edge,
+  retry: RetryPolicy,
+  call: Call,
+  wasThrottled: boolean,
+  retryAfterUs: number | undefined,
+): number {
+  const { triggered } = layers;
+  const number = ++call.backoffs;
+  const jitterRandom =
+    retry.target === "failover" ? call.jitter : callRandom(call.jitter, ordinal, call.id, 3 * number + 1);
+  const additiveRandom = callRandom(call.jitter, ordinal, call.id, 3 * number + 2);
+  const previousUs = call.lastBackoffUs;
+  const backoffOf = (policy: RetryPolicy): number =>
+    retryBackoffUs(policy, number, wasThrottled, previousUs, jitterRandom, additiveRandom);
+  const backoffUs = (call.lastBackoffUs = backoffOf(retry));
+  const differs = (other: Partial<RetryPolicy>): boolean => backoffOf({ ...retry, ...other }) !== backoffUs;
+  triggered["retry.initialBackoff"] = true;
+  triggered["retry.throttledBackoff"] ||= wasThrottled;
   triggered["retry.maxBackoff"] ||= differs({ maxBackoffUs: Infinity });
   triggered["retry.capAfterJitter"] ||= retry.capAfterJitter && differs({ capAfterJitter: false });
   triggered["retry.compoundJitter"] ||= retry.compoundJitter && differs({ compoundJitter: false });
-  triggered["retry.multiplier"] ||= call.rounds > 1 || retry.jitter === "decorrelated";
-  if (waitUs < 0) return -1;
-  layers.counts.retries++;
-  call.lastBackoffUs = backoffUs;
-  call.backoffs++;
-  call.hops = 0;
-  return waitUs;
+  triggered["retry.multiplier"] ||= number > 1 || retry.jitter === "decorrelated";
+  if (retryAfterUs === undefined) return backoffUs;
+  observeRetryAfter(layers, retry, backoffUs, retryAfterUs);
+  return applyRetryAfter(retry.retryAfter, backoffUs, retryAfterUs);
 }
 
 /**

@@ -53,6 +53,23 @@ const cockatielVersions = ["3.2.1", "4.0.0"];
  * library. Settings for which a library has no default are omitted.
  */
 export const PRESETS: Readonly<Record<string, Preset>> = {
+  failover: {
+    library: "A client of a replicated store, and the default without a `policy`",
+    versions: [],
+    policy: {
+      timeout: "500ms",
+      deadline: "2s",
+      acceptLateResponses: true,
+      retry: {
+        maxAttempts: unlimited,
+        retryOn: ["no-leader", "timeout", "disconnected"],
+        target: "failover",
+        initialBackoff: "20ms",
+        maxBackoff: "320ms",
+        jitter: "50%..150%",
+      },
+    },
+  },
   "aws-sdk": {
     library: "AWS SDK for JavaScript v3 (@smithy/core)",
     versions: ["3.43.3", "3.43.2"],

@@ -1,3 +1,4 @@
+import { errorInfo, type ClientResponse, type ErrorCode } from "../../runtime/index.ts";
 import { ln } from "../../base/index.ts";
 
 /** A retry policy: the failures to retry, the number of attempts and the backoff. */
@@ -21,10 +22,12 @@ export interface RetryPolicy {
   /** Whether each backoff grows from the previous backoff including its jitter. */
   readonly compoundJitter: boolean;
   readonly retryOn: readonly Failure[];
-  /** Whether only read-only requests are retried. */
-  readonly retryMethods: "all" | "safe";
+  readonly retryMethods: "all" | "idempotent" | "safe";
+  readonly target: (typeof RETRY_TARGETS)[number];
   readonly retryAfter: RetryAfterPolicy;
 }
+
+export const RETRY_TARGETS = ["algorithm", "another", "same", "same-then-algorithm", "failover"] as const;
 
 /**
  * Backoff jitter.
@@ -50,26 +53,36 @@ export interface RetryAfterPolicy {
   readonly onExceeded: "clamp" | "fail";
 }
 
-/**
- * The ways in which an attempt can fail, as listed in `retry.retryOn`.
- *
- * - Server responses: `error`, `throttled` (the caller exceeded a rate limit) and `rejected` (the server is at
- *   capacity).
- * - Indeterminate outcomes: `timeout` and `disconnected`.
- * - Local rejections: `circuit-open`, `client-rate-limited`, `bulkhead-full` and `client-throttled`.
- */
+/** The classes of errors that `retry.retryOn` lists. `error` stands for every response error that is not listed. */
 export const FAILURES = [
   "error",
   "throttled",
   "rejected",
+  "no-leader",
   "timeout",
   "disconnected",
+  "unreachable",
   "circuit-open",
   "client-rate-limited",
   "bulkhead-full",
   "client-throttled",
 ] as const;
 export type Failure = (typeof FAILURES)[number];
+
+/** Returns the class of an attempt's error. `response` is undefined if the error arose in this caller. */
+export function failureOf(error: ErrorCode, response: ClientResponse | undefined): Failure {
+  const isRelayed = response !== undefined && errorInfo(error).source === "client";
+  return !isRelayed && (FAILURES as readonly string[]).includes(error) ? (error as Failure) : "error";
+}
+
+/** Returns whether a list includes a failure. `rejected` includes `no-leader`, and `disconnected` includes `unreachable`. */
+export function matchesFailure(list: readonly Failure[], failure: Failure): boolean {
+  return (
+    list.includes(failure) ||
+    (failure === "no-leader" && list.includes("rejected")) ||
+    (failure === "unreachable" && list.includes("disconnected"))
+  );
+}
 
 /**
  * Returns the unrounded backoff before retry number `retry` (starting at 1), in microseconds. `previousUs` is the
@@ -95,7 +108,10 @@ export function retryBackoffUs(
   const jitterFactor =
     jitter === "exponential" ? -ln(1 - jitterRandom) : jitter[0] + jitterRandom * (jitter[1] - jitter[0]);
   if (compoundJitter)
-    return Math.min((retry === 1 ? firstUs : previousUs * multiplier) * jitterFactor, maxBackoffUs);
+    return (
+      Math.min((retry === 1 ? firstUs : previousUs * multiplier) * jitterFactor, maxBackoffUs) +
+      additiveRandom * additiveJitterUs
+    );
   const grownUs = multiplier === 0 ? firstUs * retry : grow(firstUs, multiplier, retry - 1, maxBackoffUs);
   const waitUs = capAfterJitter
     ? Math.min(grownUs * jitterFactor, maxBackoffUs)

@@ -50,8 +50,9 @@ function resolvePolicy(config: PolicyConfig, preset: PolicyConfig = {}): CallPol
     timeoutUs: timeout ?? Infinity,
     timeoutMultipliers: timeoutMultipliers ?? [1],
     deadlineUs: deadline ?? Infinity,
-    propagateCancellation: propagateCancellation ?? false,
-    propagateDeadline: propagateDeadline ?? false,
+    propagateCancellation,
+    propagateDeadline,
+    acceptLateResponses: config.acceptLateResponses ?? false,
     retry: retry && resolveRetry(retry),
     retryBudget: retryBudget && resolveBudget(retryBudget),
     hedging: hedging && resolveHedging(hedging),
@@ -97,6 +98,7 @@ function resolveRetry(config: LayerConfig<"retry">): RetryPolicy {
     capAfterJitter: config.capAfterJitter ?? false,
     compoundJitter: config.compoundJitter ?? false,
     retryOn: config.retryOn ?? ["error", "throttled", "rejected", "timeout", "disconnected"],
+    target: config.target ?? "algorithm",
     retryMethods: config.retryMethods ?? "all",
     retryAfter: {
       maxUs: retryAfter?.max ?? Infinity,
@@ -306,3 +308,6 @@ export const callPolicy = policyFields.transform((own, context): CallPolicy => {
     context.addIssue({ code: "custom", message: problem, path: [...path] });
   return resolvePolicy(all, inherited);
 });
+
+/** The policy of clients, services and caches that set none. */
+export const DEFAULT_POLICY: CallPolicy = callPolicy.parse({ preset: "failover" });

@@ -16,7 +16,9 @@ const EVIDENCE = {
   "deadline.sent": "never sent",
   timeoutMultipliers: "every attempt had the initial timeout",
   propagateCancellation: "no cancellation sent",
+  acceptLateResponses: "no response arrived after its attempt had timed out",
   "retry.maxAttempts": "no call needed a second retry",
+  "retry.initialBackoff": "no call backed off",
   "retry.multiplier": "no second retry",
   "retry.throttledBackoff": NO_THROTTLED_RETRY,
   "retry.maxBackoff": "capped no backoff",
@@ -84,7 +86,12 @@ export function untriggeredLayers(path: string, all: readonly PolicyState[]): In
         isUntriggered(key) && (isUntriggered("retry") || !key.startsWith("retry.")) && text,
       ]),
     ),
-    retry: never("retries") && never("retryBudget") && isUntriggered("retry") && "no retry",
+    retry:
+      never("retries") &&
+      never("retryBudget") &&
+      isUntriggered("retry") &&
+      isUntriggered("retry.maxAttempts") &&
+      "no retry",
     retryBudget: never("retryBudget") && "no retry denied",
     hedging: never("hedges") && isUntriggered("hedging.delay") && "no hedge sent",
     circuitBreaker: never("circuitBreaker") && "rejected no call",

@@ -94,12 +94,33 @@ export interface Operation {
   readonly value: Value;
   /**
    * A unique ID for the operation: the number of operations that all clients invoked before it. It stays the same
-   * across retries and in every system that the operation reaches, so it also serves as the idempotency key.
+   * across retries and in every system that the operation reaches, so it also serves as the default idempotency key.
    *
    * The ID is assigned when a client invokes the operation, so it is undefined for one that is only planned, such as in
    * an `operation` fault. Health checks have no ID either.
    */
   readonly operationId?: number | undefined;
+  /** The endpoint to call. Components without endpoints pass it on, and stores ignore it. */
+  readonly endpoint?: string | undefined;
+  /**
+   * Replaces `operationId` as the idempotency key. An endpoint sets it, because it can make several different calls for
+   * one operation.
+   */
+  readonly idempotencyKey?: number | undefined;
+  /** For a compensation, the idempotency key of the call that it undoes. */
+  readonly compensates?: number | undefined;
+  /** The number of items in a batched call. Default: 1. */
+  readonly batchSize?: number | undefined;
+  /** The fencing token of a lease that the caller holds. A store rejects it if it has seen a higher one. */
+  readonly fence?: Fence | undefined;
+}
+
+/** The operation that reads a key under a fencing token. */
+export const FENCED_READ = "fenced-read";
+
+export interface Fence {
+  readonly lock: string;
+  readonly token: number;
 }
 
 /** A value, with the operation that wrote it. */

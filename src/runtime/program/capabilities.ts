@@ -244,6 +244,10 @@ export interface ServerCapability<S, O> {
    * Returns the kinds of client workload that the program can serve. Default: the workloads that read and write keys.
    */
   workloads?(options: O): readonly string[];
+  /** Returns the program's named endpoints, or undefined if it serves any request in the same way. */
+  endpoints?(options: O): ReadonlyMap<string, EndpointInfo> | undefined;
+  /** Whether the program rejects requests with a stale fencing token. Default: false. */
+  readonly checksFences?: true;
   /** Client operations to which the program always responds with `unsupported`. Default: none. */
   readonly unsupportedOperations?: readonly string[];
   /**
@@ -291,6 +295,14 @@ export interface ServerCapability<S, O> {
   requestPath?(options: O): RequestPath;
   /** True if the program responds to the heartbeats that a stream sends to detect failed consumers. */
   readonly answersHeartbeats?: true;
+}
+
+export interface EndpointInfo {
+  /** The endpoint's `readOnly` setting, if it has one. */
+  readonly readOnly: boolean | undefined;
+  /** Whether the endpoint has side effects of its own, apart from its calls. */
+  readonly writes: boolean;
+  readonly isIdempotent: boolean;
 }
 
 /** Passes requests on to other systems. */

@@ -29,6 +29,25 @@ export interface FieldParams {
 type Text = string | number;
 type Field<T> = z.ZodType<T, Text>;
 
+/** The syntax of a node, client or key name in a scenario. */
+export const NAME = /^[A-Za-z][A-Za-z0-9_-]{0,63}$/;
+
+export const identifier = z
+  .string()
+  .regex(NAME, "a name must start with a letter and contain only letters, digits, _ and -")
+  .meta({ title: "a name", forms: ["n1"] });
+
+/** A system, optionally followed by one of its endpoints: `stock` or `stock.reserve`. */
+export const target = z
+  .string()
+  .regex(/^[^.\s]+(\.[^.\s]+)?$/, "expected a system, or a system and an endpoint, such as stock.reserve")
+  .meta({ title: "a system or endpoint", forms: ["stock", "stock.reserve"] });
+
+/** Returns the name of one of `count` keys: x, y and z for up to three keys, and k1 to kN for more. */
+export function keyName(index: number, count: number): string {
+  return count <= 3 ? "xyz"[index]! : `k${index + 1}`;
+}
+
 /** A non-negative duration such as `150ms`, parsed to whole microseconds. */
 export const duration: Field<number> = field("a duration", ["150ms", "2s", "400us"], (text) => {
   const us = parseDuration(text);

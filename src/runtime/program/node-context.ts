@@ -1,3 +1,4 @@
+import { NO_SPAN, type SpanStart } from "../recording/spans.ts";
 import { BugError, foldList } from "../../base/index.ts";
 import { sampleUs, type Distribution } from "../../kernel/index.ts";
 import { readClock, readWorkClock } from "../node/clock.ts";
@@ -27,6 +28,8 @@ export class NodeContext implements Context {
   readonly #node: Node;
   readonly traced: boolean;
   readonly recordsHistory: boolean;
+  readonly recordsSpans: boolean;
+  readonly nodeCount: number;
   readonly replicas: readonly NodeId[];
   readonly index: number;
   readonly disk: Disk;
@@ -44,6 +47,8 @@ export class NodeContext implements Context {
     this.#groups = groups;
     this.traced = cluster.kernel.trace.level !== "off";
     this.recordsHistory = cluster.observer === undefined;
+    this.recordsSpans = cluster.recorder.spans !== undefined;
+    this.nodeCount = cluster.spec.nodes.length;
     this.disk = new NodeDisk(cluster, node);
   }
 
@@ -61,9 +66,13 @@ export class NodeContext implements Context {
     return first !== undefined && this.#cluster.nodes[first]!.program.replication?.roleOf !== undefined;
   }
 
-  cancels(group: string): boolean {
+  isStore(group: string): boolean {
     const [first] = this.resolve(group);
-    return first !== undefined && this.#cluster.nodes[first]!.program.server?.cancels === true;
+    return first !== undefined && this.#cluster.nodes[first]!.program.store !== undefined;
+  }
+
+  cancels(node: NodeId): boolean {
+    return this.#cluster.nodes[node]!.program.server?.cancels === true;
   }
 
   isStoppedSpare(id: NodeId): boolean {
@@ -141,6 +150,14 @@ export class NodeContext implements Context {
 
   noteDiscard(key: string, dropped: WrittenValue, kept: WrittenValue): void {
     this.#cluster.recorder.noteDiscard(this.self, { key, dropped, kept });
+  }
+
+  startSpan(fields: SpanStart): number {
+    return this.#cluster.recorder.spans?.start(this.self, fields) ?? NO_SPAN;
+  }
+
+  endSpan(id: number, error?: string): void {
+    this.#cluster.recorder.spans?.end(id, error);
   }
 
   nextOperationId(): number {

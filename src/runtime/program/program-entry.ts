@@ -22,6 +22,12 @@ export interface ProgramEntry {
   /** The named metrics that the program adds to those of every scenario. */
   readonly metrics?: readonly ProgramMetric[];
   /**
+   * Returns the options completed with what the program's calls refer to, which it stores under the key `linked`.
+   *
+   * @param written - The option keys that the scenario sets.
+   */
+  readonly link?: (options: unknown, linked: Linked, written: readonly string[]) => unknown;
+  /**
    * Whether the program is a service with flat configuration. In a scenario's `services` entry, its options are written
    * at the top level instead of under `options`, and the number of nodes is called `replicas`. The options schema must
    * then be a strict object.
@@ -31,11 +37,62 @@ export interface ProgramEntry {
   readonly hintFor?: (key: string) => string | undefined;
 }
 
+/** A path within a program's options. */
+export type OptionPath = readonly (string | number)[];
+
+/** The facts about endpoints that depend on the whole scenario. */
+export interface Linked {
+  /** The targets of the program's calls, as written, such as `stock.reserve`. */
+  readonly targets: Readonly<Record<string, LinkedTarget>>;
+  /** Whether each of the program's own endpoints reads or writes. Undefined for one that touches no data. */
+  readonly endpoints: Readonly<Record<string, "read" | "write" | undefined>>;
+}
+
+export interface LinkedTarget {
+  /** The endpoint to send. Undefined if the target has none, as with `db.read`. */
+  readonly endpoint?: string | undefined;
+  /** Whether a call to the target reads or writes. Undefined if it touches no data, or relays the caller's operation. */
+  readonly f?: "read" | "write" | undefined;
+  /** The name of the node that deduplicates all calls to the target, if there is exactly one. */
+  readonly deduplicatedBy?: string | undefined;
+}
+
+/** Splits a target such as `stock.reserve` or `stock`. */
+export function splitTarget(target: string): LinkedTarget & { readonly system: string } {
+  const [system = "", endpoint] = target.split(".");
+  return { system, endpoint };
+}
+
+/** Returns whether every request of the kind that `only` selects depends on a call. */
+export function isAlwaysCalled({
+  probability = 1,
+  isConditional,
+}: Pick<SystemCall, "probability" | "isConditional">): boolean {
+  return probability === 1 && isConditional !== true;
+}
+
 /** A call that a program makes to another system, as configured by one of the program's options. */
 export interface SystemCall {
   /** The path of the option that names the called system, relative to the program's options. */
   readonly at: readonly (string | number)[];
   readonly system: string;
+  /** The callee's endpoint, as written. If it is omitted and `from` is too, the call passes on the request's endpoint. */
+  readonly endpoint?: string | undefined;
+  /** The endpoint that makes the call. Default: the program makes it for any request. */
+  readonly from?: string;
+  /** What the call is for, if an endpoint makes it. */
+  readonly use?: "call" | "compensation" | "update" | "lease";
+  /** The kind of request that the call sends. Default: the kind that the program received. */
+  readonly sends?: "reads" | "writes" | "both" | undefined;
+  /** Set if a request can succeed without this call for a reason other than `probability`, such as a fallback. */
+  readonly isConditional?: boolean;
+  /**
+   * Set if the callee's data differs from what the clients' operations imply, for example because the call uses another
+   * key or value. The clients' history then cannot be checked against that data.
+   */
+  readonly changesOperation?: boolean;
+  /** Whether the call carries a fencing token. */
+  readonly isFenced?: boolean;
   /**
    * Set if the program makes this downstream call only when it serves reads, or only when it serves writes. By default,
    * it makes the call for both.
@@ -97,22 +154,25 @@ export interface InFlightBound {
 }
 
 export interface OptionProblem {
-  /** The name of the option that failed validation. */
-  readonly option: string;
+  /** The name or path of the option that failed validation. */
+  readonly option: string | OptionPath;
   /** If the value of the invalid option is a map, the key in that map that is invalid. */
   readonly key?: string;
   readonly problem: string;
   readonly found: string;
   readonly accepted: readonly string[];
+  /** The known names, of which the closest to `found` is suggested. */
+  readonly names?: readonly string[];
 }
 
 /** Creates a registry entry. The compiler checks that the program, the schema and the functions agree on the type of the options. */
 export function createProgramEntry<S, M extends Message, O>(
-  entry: Omit<ProgramEntry, "program" | "options" | "problems" | "calls"> & {
+  entry: Omit<ProgramEntry, "program" | "options" | "problems" | "calls" | "link"> & {
     readonly program: Program<S, M, O>;
     readonly options: z.ZodType<O>;
     readonly problems?: (options: O, replicas: readonly string[]) => readonly OptionProblem[];
     readonly calls?: (options: O) => readonly SystemCall[];
+    readonly link?: (options: O, linked: Linked, written: readonly string[]) => O;
   },
 ): ProgramEntry {
   return { problems: () => [], calls: () => [], ...entry } as ProgramEntry;

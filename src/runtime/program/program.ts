@@ -1,3 +1,5 @@
+import type { SpanStart } from "../recording/spans.ts";
+import type { ErrorCode } from "./errors.ts";
 import type { AppendList } from "../../base/index.ts";
 import type { Value } from "../../history/index.ts";
 import type { Distribution } from "../../kernel/index.ts";
@@ -137,6 +139,8 @@ export type DisconnectReason = (typeof DISCONNECT_REASONS)[number];
 /** A handler's only interface to the rest of the simulation. A node takes random numbers only from its own stream. */
 export interface Context {
   readonly self: NodeId;
+  /** The number of nodes in the scenario, including clients. */
+  readonly nodeCount: number;
   /** This node's position in its group, so that `replicas[index] === self`; −1 for a client. */
   readonly index: number;
   /** The replicas of this node's group, in order; for a client, those of the group that it calls. */
@@ -150,11 +154,10 @@ export interface Context {
    * must find the node that serves requests.
    */
   hasRoles(group: string): boolean;
-  /**
-   * Returns true if the nodes of the system named `group` accept `Cancel` messages, which tell them to stop working on
-   * a request that its caller has abandoned.
-   */
-  cancels(group: string): boolean;
+  /** Returns true if the named system stores data itself, as opposed to passing requests on. */
+  isStore(group: string): boolean;
+  /** Returns true if a node accepts `Cancel` messages, which tell it to stop working on an abandoned request. */
+  cancels(node: NodeId): boolean;
   /**
    * True for a spare (a replica that starts out down) that is not running, which a service registry would not list. Use
    * it only to build a member list at startup.
@@ -185,6 +188,8 @@ export interface Context {
    * program must behave the same for both values of this flag.
    */
   readonly recordsHistory: boolean;
+  /** Whether the run records spans. The program must behave the same for both values of this flag. */
+  readonly recordsSpans: boolean;
 
   // The type parameter allows a message literal in the call. With a plain `Message`, its fields would be rejected as
   // excess properties.
@@ -235,6 +240,10 @@ export interface Context {
    * (`dropped`). This annotates the current event with the kind `discard`.
    */
   noteDiscard(key: string, dropped: WrittenValue, kept: WrittenValue): void;
+  /** Starts a span of a distributed trace and returns its ID. Returns `NO_SPAN` unless `recordsSpans` is set. */
+  startSpan(fields: SpanStart): number;
+  /** Ends a span, with the reason if it failed. Does nothing if it has already ended. */
+  endSpan(id: number, error?: string): void;
   /** The `operationId` of the next invocation that is recorded; clients only. */
   nextOperationId(): number;
   /** Records one history entry. For clients only. */
@@ -282,14 +291,21 @@ export interface ReceiverTime {
   readonly cpuUs?: number;
 }
 
-/**
- * A client operation sent to a replica. All workloads and stores use this one protocol. `session` and `id` identify the
- * request permanently, so a store that remembers them can execute retries exactly once.
- */
-export interface ClientRequest extends Message, ReceiverTime, Pick<Operation, "operationId"> {
-  readonly kind: "Request";
+/** Identifies a call permanently, so a store that remembers the pair can execute retries exactly once. */
+export interface CallId {
   readonly session: number;
   readonly id: number;
+}
+
+/** Session tokens by the name of the store that issued them. The store of a single-system scenario has the name "". */
+export type SessionTokens = Readonly<Record<string, Value>>;
+
+/**
+ * One attempt of a call. All workloads, components and stores use this one protocol. A request consists of an operation
+ * (an endpoint and a payload) and a context, which is the other fields.
+ */
+export interface ClientRequest extends Message, ReceiverTime, CallId, Operation {
+  readonly kind: "Request";
   /**
    * The number of times that the client has sent the request to any node, including this time. The network may
    * duplicate each attempt. Default: 1.
@@ -297,18 +313,11 @@ export interface ClientRequest extends Message, ReceiverTime, Pick<Operation, "o
   readonly attempt?: number;
   /**
    * Marks a request as a retry, for senders that do not increment the `attempt` field. It is set on:
-   * - A load balancer's retry.
+   * - A retry that a load balancer relays.
    * - A queue's redelivery.
    * - A retried publish from an outbox, or a retried flush from a write-behind cache.
-   *
-   * A load balancer must pass `attempt` on unchanged, because its caller uses that number to match responses and
-   * cancellations.
    */
   readonly isResent?: true;
-  readonly f: string;
-  /** Empty for an operation that does not have a single key. */
-  readonly key: string;
-  readonly value: Value;
   /** The tenant, for servers that distinguish tenants. Default: the client. */
   readonly tenant?: string;
   /** From 0 (highest) to 9 (lowest). Default: 5. */
@@ -318,6 +327,14 @@ export interface ClientRequest extends Message, ReceiverTime, Pick<Operation, "o
    * state that the session has seen (see `ClientResponse.token`). Omitted if the client does not use session tokens.
    */
   readonly token?: Value;
+  /** The session's tokens for all stores, which an intermediary passes on. */
+  readonly tokens?: SessionTokens;
+  /** The call that a proxy relays with this write. The write reaches a store under that identity. */
+  readonly origin?: CallId;
+  /** Set if the caller sends `Cancel` when it abandons the request. */
+  readonly isCancelable?: true;
+  /** The ID of the attempt's client span, if the run records spans. */
+  readonly span?: number;
   /**
    * How long the caller will wait for the response, in microseconds from the send time. Unknown if omitted. Work that a
    * server starts after this deadline is wasted, because the caller has stopped waiting.
@@ -380,27 +397,19 @@ export interface ClientResponse extends ReceiverTime {
   readonly session: number;
   readonly id: number;
   readonly outcome: "ok" | "fail" | "info" | "redirect";
-  readonly value?: Value;
-  /**
-   * A one-word error code. Callers handle the following specially, and treat any other as a server error (HTTP 500):
-   *
-   * - `throttled`: this caller exceeded its rate limit (429).
-   * - `rejected`: the server has no capacity for any caller (503).
-   * - `deadline-exceeded`: the request's `deadlineUs` has passed (504).
-   * - `unsupported`: the operation is not supported, and is never retried.
-   */
-  readonly error?: string;
+  readonly value?: Value | undefined;
+  readonly error?: ErrorCode | undefined;
   /**
    * How long the caller should wait before a retry, in microseconds, like HTTP Retry-After. Set only if `error` is
    * `throttled` or `rejected`.
    */
-  readonly retryAfterUs?: number;
+  readonly retryAfterUs?: number | undefined;
   /**
    * The request's `attempt`, if the server echoes it. A caller can then distinguish a late response to an abandoned
    * attempt from the response to the next one. Stores omit it, so a store's response to any attempt counts as the
    * response to the whole request.
    */
-  readonly attempt?: number;
+  readonly attempt?: number | undefined;
   /**
    * The latency breakdown from the request's arrival to this response, in microseconds, indexed by `LATENCY_COMPONENT`. Set
    * only by servers that report one.
@@ -410,7 +419,7 @@ export interface ClientResponse extends ReceiverTime {
    * Set if the response does not come from a data store, for example because a service with no downstream calls handled
    * the request by itself. The response then has no value, and no data was changed.
    */
-  readonly isStateless?: true;
+  readonly isStateless?: true | undefined;
   /**
    * Set on the responses of a store that executes retries instead of deduplicating them. The response then describes
    * only one attempt. For example, this attempt may have failed although an earlier attempt succeeded.
@@ -429,6 +438,10 @@ export interface ClientResponse extends ReceiverTime {
    * The token in a response is never older than the token in the request. A redirect may also carry a token.
    */
   readonly token?: Value;
+  /** The tokens that the stores behind an intermediary returned for this request. */
+  readonly tokens?: SessionTokens | undefined;
+  /** Set if a fallback replaced a failed step, at this server or behind it. */
+  readonly isDegraded?: true | undefined;
 }
 
 export interface ClientReply extends Message, ClientResponse {

@@ -1,3 +1,4 @@
+import { SpanRecorder, type SpansCheckpoint } from "./spans.ts";
 import {
   clone,
   createAppendList,
@@ -49,6 +50,10 @@ export interface Observer {
 
 /** A history entry as a client records it. */
 export interface ClientEntry extends Omit<HistoryEntry, "timeUs"> {
+  /** The endpoint that the operation called, if any. */
+  readonly endpoint?: string;
+  /** Set on a successful completion if a fallback replaced part of the response. */
+  readonly isDegraded?: true;
   readonly update?: UpdateStep;
   /**
    * The latency breakdown of a successful request, in microseconds, indexed by `LATENCY_COMPONENT`. Set on the history
@@ -134,6 +139,7 @@ export interface RecorderCheckpoint {
    * observer.
    */
   readonly observed: unknown;
+  readonly spans: SpansCheckpoint | undefined;
 }
 
 const NO_ARRIVALS: readonly number[] = Array.from({ length: 16 }, () => 0);
@@ -163,12 +169,15 @@ export class Recorder {
   unusedFaults = new Map<number, string>();
   /** Aggregates metrics when the history is not recorded. Undefined if it is. */
   readonly observer: Observer | undefined;
+  /** Undefined if the run records no spans. */
+  readonly spans: SpanRecorder | undefined;
   #historyDigest: Digest = createDigest();
   readonly #kernel: Kernel;
   readonly #recordedNoteKinds: ReadonlySet<string> | undefined;
 
-  constructor(kernel: Kernel, recording?: Recording) {
+  constructor(kernel: Kernel, recording: Recording | undefined, recordsSpans: boolean) {
     this.#kernel = kernel;
+    this.spans = recordsSpans ? new SpanRecorder(kernel) : undefined;
     this.observer = recording?.observer;
     this.#recordedNoteKinds = recording?.notes;
   }
@@ -208,7 +217,7 @@ export class Recorder {
   }
 
   #appendToHistory(node: NodeId, entry: ClientEntry, timeUs: number): void {
-    const { type, process, f, key, value, error, update, spent } = entry;
+    const { type, process, f, key, value, error, update, spent, endpoint, isDegraded } = entry;
     const event = this.#kernel.current;
     // For speed, create the entry with its common fields in one object literal. Spreading `entry` and appending fields
     // is slow, and fields that are assigned after an object's creation need a separate allocation.
@@ -219,6 +228,8 @@ export class Recorder {
     if (error !== undefined) recorded.error = error;
     if (update !== undefined) recorded.update = update;
     if (spent !== undefined) recorded.spent = spent;
+    if (endpoint !== undefined) recorded.endpoint = endpoint;
+    if (isDegraded !== undefined) recorded.isDegraded = isDegraded;
     pushTo(this.history, recorded);
   }
 
@@ -238,6 +249,7 @@ export class Recorder {
       started: this.started,
       unusedFaults: new Map(this.unusedFaults),
       observed: this.observer?.checkpoint(),
+      spans: this.spans?.checkpoint(),
     };
   }
 
@@ -250,6 +262,7 @@ export class Recorder {
     started,
     unusedFaults,
     observed,
+    spans,
   }: RecorderCheckpoint): void {
     this.history = forkList(history);
     this.notes = forkList(notes);
@@ -259,6 +272,7 @@ export class Recorder {
     this.started = started;
     this.unusedFaults = new Map(unusedFaults);
     this.observer?.restore(observed);
+    if (spans !== undefined) this.spans?.restore(spans);
   }
 }
 

@@ -100,7 +100,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
       others,
       earlierCallers,
       ...(isService(system) ? { areAlike: true } : {}),
-      ...(system.program.server?.cancels === true ? { canCancel: true } : {}),
+      system: system.name,
       ...(group.discovery === undefined || directory === undefined
         ? {}
         : { discovery: [...idsOf(directory).values()] }),

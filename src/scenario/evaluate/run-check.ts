@@ -26,7 +26,7 @@ import { entrySystemLookup, type Store } from "./store-histories.ts";
 import { isStore, systemsBehind } from "./default-checks.ts";
 import type { Scenario } from "../scenario.ts";
 import { callersOf, clientGroupsOf, systemsOf } from "../topology/systems.ts";
-import type { RpcClientOptions } from "../../rpc/index.ts";
+import type { EdgeOptions } from "../../rpc/index.ts";
 import type { RunView } from "../metrics/metric.ts";
 
 /** The input to the checks. */
@@ -272,7 +272,7 @@ export function findSplitSessions(
   const split = new Set<string>();
   for (const { invokeEntry, completeEntry } of operations) {
     const { name, spec } = cluster.nodes[valueAt(cluster.history, invokeEntry)!.node]!;
-    if (!scripted.has(name) || !(isChecked || (spec.options as RpcClientOptions).hasToken === true)) continue;
+    if (!scripted.has(name) || !(isChecked || (spec.options as EdgeOptions).hasToken === true)) continue;
     if (invokeEntry < (lastEntries.get(name) ?? 0)) split.add(name);
     lastEntries.set(name, completeEntry < 0 ? Infinity : completeEntry);
   }

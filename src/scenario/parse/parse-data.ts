@@ -1,4 +1,5 @@
 /** Turns plain data into a scenario. This module does not import the YAML parser, so the web app can start without it. */
+import { linkSections } from "../compile/link.ts";
 import { pushAll } from "../../base/index.ts";
 import { expandRegions } from "../compile/regions.ts";
 import { isPlainValue } from "../edit/flow-text.ts";
@@ -35,9 +36,10 @@ export function validateScenarioData(
   parseValue: ValueParser,
 ): { readonly scenario?: Scenario; readonly problems: readonly Diagnostic[] } {
   const { values: written, problems } = parseSections(yaml.data as Record<string, unknown>);
-  const values = expandRegions(written);
+  const linked = linkSections(written, yaml.data);
+  const values = expandRegions(linked.values);
   const checked = checkNames(values, { ...yaml, parseValue }, options.readLesson);
-  const all = [...problems, ...checked.problems];
+  const all = [...problems, ...linked.problems, ...checked.problems];
   return all.length > 0
     ? { problems: all }
     : { problems: all, scenario: toScenario(yaml, values as ScenarioDocument, checked, options) };

@@ -9,6 +9,7 @@ import {
   positiveDuration,
   probability,
   signedDuration,
+  target,
   wholeNumber,
 } from "../../runtime/index.ts";
 import { NAME, name, workloads } from "../../workloads/index.ts";
@@ -266,7 +267,9 @@ type ClientsForm = z.ZodObject<{
 function clientsForm(schema: z.ZodType): ClientsForm {
   const { clients: _, ...shape } = (schema as z.ZodObject).shape;
   return z.strictObject({
-    calls: name.describe("The system that the clients call, by its key under `services`."),
+    calls: target.describe(
+      "The system that the clients call, by its key under `services`, or one of its endpoints, such as `shop.checkout`.",
+    ),
     discovery: name
       .optional()
       .describe(

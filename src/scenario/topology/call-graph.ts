@@ -2,7 +2,7 @@
 import { groupBy } from "../../base/index.ts";
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
 import { callsBetween, clientGroupsOf, systemsOf, type ClientGroup, type System } from "./systems.ts";
-import type { Node, NodeId, SystemCall } from "../../runtime/index.ts";
+import { isAlwaysCalled, type Node, type NodeId, type SystemCall } from "../../runtime/index.ts";
 import { calledSystems, downstreamSystems, membersOf, storesData, type Nodes } from "./stores.ts";
 
 /**
@@ -102,8 +102,7 @@ export function canReach(from: string, to: string, { nodes }: Nodes): boolean {
  * those of the downstream systems that writes are always forwarded to.
  */
 export function reachedByEveryWrite(group: string | undefined, { nodes }: Nodes): ReadonlySet<Node> {
-  const isMandatory = ({ only, probability = 1 }: SystemCall): boolean =>
-    only !== "reads" && probability === 1;
+  const isMandatory = (call: SystemCall): boolean => call.only !== "reads" && isAlwaysCalled(call);
   return new Set(
     [membersOf(group, nodes), ...downstreamSystems(group, nodes, () => false, isMandatory)].flat(),
   );

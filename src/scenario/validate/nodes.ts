@@ -1,6 +1,11 @@
 import { pushAll } from "../../base/index.ts";
 import type { ZodObject } from "zod";
-import { SELECTOR_KEYWORDS, type OptionProblem, type ProgramEntry } from "../../runtime/index.ts";
+import {
+  SELECTOR_KEYWORDS,
+  type Linked,
+  type OptionProblem,
+  type ProgramEntry,
+} from "../../runtime/index.ts";
 import { LINK_KEYWORDS } from "./network.ts";
 import { toProblems } from "../parse/schema-diagnostics.ts";
 import { valueAtPath, type Path } from "../parse/source-location.ts";
@@ -77,7 +82,10 @@ function checkOptionsOf(
         entry.problems(parsed.data, replicas).map((problem) => optionProblem(problem, path)),
       );
       pushAll(problems, checkSameCallees(entry, options, parsed.data, path));
-      return parsed.data;
+      const { linked } = options as { readonly linked?: Linked };
+      return linked === undefined
+        ? parsed.data
+        : entry.link!(parsed.data, linked, Object.keys({ ...common, ...own }));
     }
     const merged = { cluster: { program, options: { ...common, ...own } } };
     const found = toProblems(parsed.error.issues, OPTIONS_PATH, merged);
@@ -119,12 +127,12 @@ export function optionsIn(written: unknown, { isFlat, options }: ProgramEntry): 
 const OPTIONS_PATH: Path = ["cluster", "options"];
 
 export function optionProblem(
-  { option, key, problem, found, accepted }: OptionProblem,
+  { option, key, problem, found, accepted, names = accepted }: OptionProblem,
   path: Path,
 ): Diagnostic {
-  const location =
-    key === undefined ? { path: [...path, option] } : { path: [...path, option, key], atKey: true };
-  return { ...location, problem, found, accepted, names: accepted };
+  const at = path.concat(option);
+  const location = key === undefined ? { path: at } : { path: [...at, key], atKey: true };
+  return { ...location, problem, found, accepted, names };
 }
 
 /** Validates the node names in system settings and in `view`. */

@@ -61,9 +61,6 @@ function checkCalls({ systems, groups, areClientsKnown }: Nodes): Diagnostic[] {
   const problems = [
     ...groups.flatMap((group) => checkCall(group, systems, names)),
     ...calls.flatMap((call) => checkProgramsCall(call, systems)),
-    ...findCycle(
-      calls.filter(({ callerProgram }) => programs[callerProgram]!.program.forwarding?.isAsync !== true),
-    ),
   ];
   if (!areClientsKnown || problems.length > 0) return problems;
   problems.push(...systems.flatMap((system) => checkKinds(system, callersOf(system, groups))));
@@ -85,37 +82,6 @@ function checkCalls({ systems, groups, areClientsKnown }: Nodes): Diagnostic[] {
       accepted: [`clients with calls: ${name}`],
     })),
   ];
-}
-
-/** Reports a call cycle, in which no request would ever get a response. */
-function findCycle(calls: readonly CallEdge[]): Diagnostic[] {
-  const finished = new Set<string>();
-  const follow = (call: CallEdge, chain: readonly CallEdge[]): readonly CallEdge[] | undefined => {
-    const start = chain.findIndex(({ from }) => from === call.to);
-    if (call.from === call.to) return [call];
-    if (start >= 0) return [...chain.slice(start), call];
-    if (finished.has(call.to)) return undefined;
-    for (const next of calls) {
-      const cycle = next.from === call.to ? follow(next, [...chain, call]) : undefined;
-      if (cycle !== undefined) return cycle;
-    }
-    finished.add(call.to);
-    return undefined;
-  };
-  for (const call of calls) {
-    const cycle = follow(call, []);
-    if (cycle === undefined) continue;
-    const names = cycle.map(({ to }) => to).join(", which calls ");
-    const last = cycle.at(-1)!;
-    return [
-      {
-        path: last.path,
-        problem: `"${cycle[0]!.from}" calls ${names}: no request in this cycle would ever get a response`,
-        found: last.to,
-      },
-    ];
-  }
-  return [];
 }
 
 /** Checks that a program calls a system whose program supports its requests. */

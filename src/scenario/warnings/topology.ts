@@ -1,5 +1,5 @@
 import type { CallPolicy } from "../../rpc/index.ts";
-import { SELECTOR_KEYWORDS, type SystemCall } from "../../runtime/index.ts";
+import { isAlwaysCalled, SELECTOR_KEYWORDS, type SystemCall } from "../../runtime/index.ts";
 import { programServesClients } from "../validate/program.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
 import { formatPath, type Path } from "../parse/source-location.ts";
@@ -245,7 +245,7 @@ function forwardsTo({ program: { forwarding }, settings }: System, isRead: boole
   if (!isRead && forwarding.defersWrites?.(settings.options) === true) return [];
   const kind = isRead ? "reads" : "writes";
   return programs[settings.program]!.calls(settings.options)
-    .filter(({ probability = 1, only = kind }) => probability === 1 && only === kind)
+    .filter((call) => isAlwaysCalled(call) && (call.only ?? kind) === kind)
     .map(({ system }) => system);
 }
 

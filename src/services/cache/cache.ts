@@ -1,40 +1,38 @@
-import { toPercent } from "../../base/index.ts";
+import { slabInsert, slabRemove, toPercent } from "../../base/index.ts";
 import {
+  addCancelable,
   callsInProgress,
+  cancelCall,
   cooldownsOf,
   countdownsOf,
-  onDownstreamDisconnect,
-  onDownstreamResponse,
-  onDownstreamTimer,
+  dropCanceled,
+  findCanceled,
+  onCallTimer,
+  onDisconnect,
+  onResponse,
   outstandingOf,
   reactionsOf,
+  removeCancelable,
+  respond,
   RPC_TIMERS,
   saturationOf,
   spentReserveOf,
+  takeResult,
   untriggeredLayers,
-  type DownstreamResult,
+  type Incoming,
 } from "../../rpc/index.ts";
 import {
   CLIENT_MESSAGES,
   createProgramEntry,
   isProbe,
+  type Cancel,
   type ClientReply,
   type ClientRequest,
   type Context,
   type NodeDescription,
   type Program,
 } from "../../runtime/index.ts";
-import { respond } from "../requests.ts";
-import { slabInsert, slabRemove } from "../slab.ts";
-import {
-  callerOf,
-  createCache,
-  purge,
-  type CacheState,
-  type CrashLosses,
-  type PendingRequest,
-  type Task,
-} from "./state.ts";
+import { createCache, purge, type CacheState, type CrashLosses, type Task } from "./state.ts";
 import { cacheMeasures, countCrashLosses, measureCache, measureDownCache } from "./measures.ts";
 import { cacheMetrics } from "./metrics.ts";
 import {
@@ -53,36 +51,28 @@ import { onWrite, onWriteBehind, onWritten, onFlushResult } from "./writes.ts";
  * With `writePolicy: invalidate` and `leases: false`, a fetch that overlaps a write can restore the old value. This is
  * the stale set race of the cache-aside pattern.
  */
-export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOptions> = {
+export const cache: Program<CacheState, ClientRequest | ClientReply | Cancel, CacheOptions> = {
   name: "cache",
-  messages: CLIENT_MESSAGES,
+  messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" } },
   timers: ["work", "write-behind", ...RPC_TIMERS],
   init: createCache,
   onRestart: (_durable, ctx, options, saved) => createCache(options, ctx, saved as CrashLosses | undefined),
   onMessage(state, from, message, ctx) {
-    if (message.kind === "Response") {
-      onCallResult(state, onDownstreamResponse(state.downstream, from, message, ctx), ctx);
-      return;
-    }
-    const { serviceTime } = state.options;
-    const caller = { client: from, request: message, arrivedUs: ctx.monotonicTime() };
-    if (serviceTime === undefined) onRequest(state, caller, ctx);
-    else
-      ctx.setTimer(
-        "work",
-        ctx.sampleUs(serviceTime),
-        slabInsert<Task>(state.tasks, { kind: "request", caller }),
-      );
+    if (message.kind === "Response") onResponse({ rpc: state.rpc, ctx }, from, message);
+    else if (message.kind === "Cancel") onCancel(state, message, ctx);
+    else onArrival(state, { client: from, request: message, arrivedUs: ctx.monotonicTime() }, ctx);
+    takeResults(state, ctx);
   },
   onTimer(state, name, ctx, key) {
     if (name === "write-behind") onWriteBehind(state, ctx);
-    else if (name !== "work") onCallResult(state, onDownstreamTimer(state.downstream, name, key, ctx), ctx);
-    else onRequest(state, (slabRemove(state.tasks, key) as Extract<Task, { kind: "request" }>).caller, ctx);
+    else if (name === "work") onWorkDone(state, key, ctx);
+    else onCallTimer({ rpc: state.rpc, ctx }, name, key);
+    takeResults(state, ctx);
   },
   network: {
-    onDisconnect(state, peer, _reason, ctx) {
-      for (const ended of onDownstreamDisconnect(state.downstream, peer, ctx))
-        onCallResult(state, ended, ctx);
+    onDisconnect(state, peer, reason, ctx) {
+      onDisconnect({ rpc: state.rpc, ctx }, peer, reason);
+      takeResults(state, ctx);
     },
   },
   timing: { workTimers: ["work"], ignoresWallClock: true },
@@ -109,9 +99,8 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
       hasLeaseConflict,
       hasRenewedHit,
       hasLateNegativeHit,
-      downstream,
+      rpc,
     }) {
-      const { layers } = downstream[0]!.caller;
       const noExpiry = (option: "ttl" | "negativeTtl"): string | false =>
         expired[option] + refreshed[option] === 0 && "expired no entry that was read again";
       return {
@@ -126,7 +115,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
         singleFlight: joined === 0 && "no read joined a fetch",
         leases:
           joined + discardedFetches === 0 && !hasLeaseConflict && "no fetch shared and no value discarded",
-        ...(layers && untriggeredLayers("policy", [layers])),
+        ...untriggeredLayers("policy", [rpc.edges[0]!.layers]),
       };
     },
     ineffectiveOptions: ineffectiveCacheOptions,
@@ -134,8 +123,8 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
   forwarding: {
     cacheTtlUs: ({ ttl }) => ttl,
     isProxy: true,
-    pendingWrites: ({ unwritten, tasks, downstream }) => [
-      ...callsInProgress(downstream),
+    pendingWrites: ({ unwritten, tasks, rpc }) => [
+      ...callsInProgress(rpc),
       ...Array.from(unwritten, ([key, { value, operationId }]) => ({ f: "write", key, value, operationId })),
       ...tasks.items.flatMap((task) => (task !== undefined && "caller" in task ? task.caller.request : [])),
     ],
@@ -144,7 +133,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
       sinceUs: overdue.values().next().value ?? Infinity,
     }),
     defersWrites: ({ writePolicy }) => writePolicy === "write-behind",
-    forwards: ["tenant", "priority"],
+    forwards: ["tenant", "priority", "deadline", "cancellation"],
   },
   metrics: {
     saveAccounting: countCrashLosses,
@@ -153,17 +142,18 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     measureDown: (saved) => measureDownCache(saved as CrashLosses),
   },
   recovery: {
-    cooldowns: ({ downstream }, nowUs) => downstream.flatMap(({ caller }) => cooldownsOf(caller, nowUs)),
+    cooldowns: ({ rpc }, nowUs) => cooldownsOf(rpc.edges[0]!, nowUs),
     storedData: ({ refreshedUs, options: { ttl = Infinity, staleWhileRevalidate } }) =>
       refreshedUs === undefined ? undefined : { refreshedUs, lifetimeUs: ttl + staleWhileRevalidate },
     isAdaptive: () => true,
-    reactions: ({ downstream }) => downstream.flatMap(({ caller }) => reactionsOf(caller)),
-    countdowns: ({ downstream }) => downstream.flatMap(({ caller }) => countdownsOf(caller)),
-    spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
-    outstanding: ({ downstream }) => downstream.flatMap(({ caller }) => outstandingOf(caller)),
-    saturation: ({ downstream }) => [saturationOf(downstream[0]!.caller)],
+    reactions: ({ rpc }) => reactionsOf(rpc.edges[0]!),
+    countdowns: ({ rpc }) => countdownsOf(rpc.edges[0]!),
+    spentReserve: ({ rpc }) => spentReserveOf(rpc.edges[0]!),
+    outstanding: ({ rpc }) => outstandingOf(rpc),
+    saturation: ({ rpc }) => [saturationOf(rpc.edges[0]!)],
   },
   server: {
+    cancels: true,
     disabledOperations: ({ writePolicy }) =>
       writePolicy === "write-behind"
         ? { operations: ["cas"], setting: "writePolicy: write-behind" }
@@ -175,6 +165,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     describe,
     assumptions: [
       "A cache is empty after a restart, and its unflushed writes are lost.",
+      "A fetch that several requests can share, or that runs in the background, ignores their deadlines and cancellations.",
       "An application and its cache are one node: a cache access takes only `serviceTime`.",
     ],
   },
@@ -193,24 +184,51 @@ export const entry = createProgramEntry({
   hintFor: (key) => (/^(warm|pre-?(warm|load|fill))/i.test(key) ? WARM_UP_HINT : undefined),
 });
 
-function onRequest(
-  state: CacheState,
-  { client, request, arrivedUs }: Omit<PendingRequest, "readyUs">,
-  ctx: Context,
-): void {
+function onArrival(state: CacheState, caller: Incoming, ctx: Context): void {
+  const { serviceTime } = state.options;
+  if (serviceTime === undefined) {
+    onRequest(state, caller, ctx);
+    return;
+  }
+  const handle = slabInsert<Task>(state.tasks, { kind: "request", caller });
+  addCancelable(state.cancelable, caller.request, handle);
+  ctx.setTimer("work", ctx.sampleUs(serviceTime), handle);
+}
+
+function onWorkDone(state: CacheState, handle: number, ctx: Context): void {
+  const { caller } = slabRemove(state.tasks, handle) as Extract<Task, { kind: "request" }>;
+  removeCancelable(state.cancelable, caller.request);
+  onRequest(state, caller, ctx);
+}
+
+function onCancel(state: CacheState, cancel: Cancel, ctx: Context): void {
+  const handle = findCanceled(state.cancelable, cancel);
+  if (handle === undefined) return;
+  const task = state.tasks.items[handle] as Exclude<Task, { kind: "write-behind" }>;
+  dropCanceled(state.cancelable, (task.kind === "fetch" ? task.callers[0]! : task.caller).request, ctx);
+  if (task.kind !== "request") {
+    cancelCall({ rpc: state.rpc, ctx }, task.slot!, handle);
+    return;
+  }
+  slabRemove(state.tasks, handle);
+  ctx.cancelTimer("work", handle);
+}
+
+function onRequest(state: CacheState, { client, request, arrivedUs }: Incoming, ctx: Context): void {
   const pending = { client, request, arrivedUs, readyUs: ctx.monotonicTime() };
   if (request.f === "read") onRead(state, pending, ctx);
   else if (isProbe(request)) respond(client, request, { outcome: "ok" }, ctx);
   else onWrite(state, pending, ctx);
 }
 
-function onCallResult(state: CacheState, result: DownstreamResult | undefined, ctx: Context): void {
-  if (result === undefined) return;
-  const { handle, call: ended } = result;
-  const task = slabRemove(state.tasks, handle);
-  if (task.kind === "fetch") onFetched(state, handle, task, ended, ctx);
-  else if (task.kind === "write") onWritten(state, task.caller, ended, ctx);
-  else if (task.kind === "write-behind") onFlushResult(state, task.key, task.version, ended, ctx);
+function takeResults(state: CacheState, ctx: Context): void {
+  for (let ended = takeResult(state.rpc); ended !== undefined; ended = takeResult(state.rpc)) {
+    const { handle } = ended.call;
+    const task = slabRemove(state.tasks, handle);
+    if (task.kind === "fetch") onFetched(state, handle, task, ended, ctx);
+    else if (task.kind === "write") onWritten(state, task.caller, ended, ctx);
+    else if (task.kind === "write-behind") onFlushResult(state, task.key, task.version, ended, ctx);
+  }
 }
 
 function describe(state: CacheState): NodeDescription {
@@ -230,7 +248,7 @@ function describe(state: CacheState): NodeDescription {
     rows: [
       ["entries", `${entries.size} of ${options.capacity}`],
       ["reads", `${reads}: ${ratio}`],
-      ["origin fetches", String(callerOf(state).readsSent)],
+      ["origin fetches", String(state.rpc.edges[0]!.readsSent)],
       ["evictions", String(evicted)],
       ...extraRows.map(([label, count]) => [label, String(count)] as const),
     ],

@@ -1,5 +1,5 @@
 import type { Measure } from "../../runtime/index.ts";
-import { callerOf, type CacheState, type CrashLosses } from "./state.ts";
+import type { CacheState, CrashLosses } from "./state.ts";
 
 type Measured = Omit<Measure, "of"> & { of(state: CacheState, nowUs: number): number };
 
@@ -14,13 +14,10 @@ export const cacheMeasures = {
   stale: counter("reads served with an expired value", ({ stale }) => stale),
   fetched: counter(
     "reads sent to the backing store, including retries",
-    (state) => callerOf(state).readsSent,
+    (state) => state.rpc.edges[0]!.readsSent,
   ),
-  timely: counter("successful responses received in time", (state) => callerOf(state).timely),
-  late: counter(
-    "successful responses received after the request was abandoned",
-    (state) => callerOf(state).late,
-  ),
+  timely: counter("successful responses received in time", (state) => state.rpc.timely),
+  late: counter("successful responses received after the request was abandoned", (state) => state.rpc.late),
   evicted: counter("entries evicted", ({ evicted }) => evicted),
   writes: counter("write requests", ({ writes }) => writes),
   entries: { ...gauge("entries", ({ entries }) => entries.size), role: "warmth" },

@@ -1,7 +1,17 @@
-import { addCallLatency, callDownstream, LATENCY_COMPONENT, type CallResult } from "../../rpc/index.ts";
+import { slabInsert } from "../../base/index.ts";
+import {
+  addCallLatency,
+  addCancelable,
+  callDownstream,
+  contextOf,
+  LATENCY_COMPONENT,
+  relayed,
+  removeCancelable,
+  respond,
+  type CallResult,
+  type ServerResponse,
+} from "../../rpc/index.ts";
 import type { Context } from "../../runtime/index.ts";
-import { respond, type ServiceResponse } from "../requests.ts";
-import { slabInsert } from "../slab.ts";
 import {
   accessEntry,
   cacheLatency,
@@ -51,8 +61,7 @@ export function onRead(state: CacheState, pending: PendingRequest, ctx: Context)
     fetchAhead(state, pending, ctx);
   } else {
     state.misses++;
-    const { singleFlight, leases } = state.options;
-    const inFlight = singleFlight || leases ? state.fetches.get(key)?.at(-1) : undefined;
+    const inFlight = sharesFetches(state) ? state.fetches.get(key)?.at(-1) : undefined;
     if (inFlight === undefined) {
       fetch(state, pending, [pending], ctx);
     } else {
@@ -69,22 +78,29 @@ function fetchAhead(state: CacheState, pending: PendingRequest, ctx: Context): b
   return true;
 }
 
-function fetch(
-  state: CacheState,
-  { request }: PendingRequest,
-  callers: PendingRequest[],
-  ctx: Context,
-): void {
+function sharesFetches({ options }: CacheState): boolean {
+  return options.singleFlight || options.leases;
+}
+
+/**
+ * Fetches a key for `callers`. A fetch that serves only one request inherits its deadline and cancellation. A shared or
+ * background fetch does not, because other requests depend on it.
+ */
+function fetch(state: CacheState, cause: PendingRequest, callers: PendingRequest[], ctx: Context): void {
+  const { request } = cause;
   const { key } = request;
-  const handle = slabInsert<Task>(state.tasks, { kind: "fetch", key, callers, isInvalidated: false });
+  const task: Fetch = { kind: "fetch", key, callers, isInvalidated: false, slot: undefined };
+  const handle = slabInsert<Task>(state.tasks, task);
   const others = state.fetches.get(key);
   if (others === undefined) state.fetches.set(key, [handle]);
   else others.push(handle);
-  callDownstream(state.downstream, { index: 0 }, handle, request, requestContextOf(request), ctx);
-}
-
-export function requestContextOf({ tenant, priority }: PendingRequest["request"]) {
-  return tenant === undefined && priority === undefined ? undefined : { tenant, priority, untilUs: Infinity };
+  const isExclusive = callers.length > 0 && !sharesFetches(state);
+  const inherited = contextOf(cause, isExclusive);
+  const context = isExclusive || inherited === undefined ? inherited : { ...inherited, untilUs: Infinity };
+  const { slot } = callDownstream({ rpc: state.rpc, ctx }, 0, handle, request, context);
+  if (!isExclusive) return;
+  task.slot = slot;
+  addCancelable(state.cancelable, request, handle);
 }
 
 /** Handles the result of a fetch and responds to the requests waiting for it. */
@@ -97,7 +113,7 @@ export function onFetched(
 ): void {
   const { key, callers, isInvalidated } = fetched;
   const nowUs = ctx.monotonicTime();
-  const fetchedValue = callResult.call.isStateless ? undefined : callResult.value;
+  const fetchedValue = callResult.response?.isStateless === true ? undefined : callResult.value;
   if (callResult.type === "ok") state.refreshedUs = nowUs;
   if (!isInvalidated) endFetch(state, key, handle);
   if (callResult.type === "ok" && isInvalidated) state.discardedFetches++;
@@ -106,13 +122,11 @@ export function onFetched(
   callers.forEach((pending, index) => {
     const { client, request, readyUs } = pending;
     const time = cacheLatency(pending);
-    if (index === 0 && readyUs === callResult.call.sinceUs) addCallLatency(time, callResult.call, nowUs);
+    if (index === 0 && readyUs === callResult.call.sinceUs) addCallLatency(time, callResult, nowUs);
     // This request did not start the fetch, but shared one that was already in flight. Count its wait as queue time.
     else time[LATENCY_COMPONENT.queue] = nowUs - readyUs;
-    const { type: outcome, error } = callResult;
-    const result =
-      outcome === "ok" ? readResponse(fetchedValue) : { outcome, ...(error !== undefined && { error }) };
-    respond(client, request, result, ctx, time);
+    removeCancelable(state.cancelable, request);
+    if (callResult.error !== "canceled") respond(client, request, relayed(callResult), ctx, time);
   });
 }
 
@@ -136,6 +150,6 @@ function reply(pending: PendingRequest, value: Entry["value"], ctx: Context): vo
   respond(pending.client, pending.request, readResponse(value), ctx, cacheLatency(pending));
 }
 
-function readResponse(value: Entry["value"]): ServiceResponse {
+function readResponse(value: Entry["value"]): ServerResponse {
   return value === undefined ? { outcome: "ok", isStateless: true } : { outcome: "ok", value };
 }

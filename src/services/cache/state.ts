@@ -1,13 +1,16 @@
-import { PersistentMap } from "../../base/index.ts";
+import { createSlab, PersistentMap, type Slab } from "../../base/index.ts";
 import {
-  createDownstream,
   createLatencyBreakdown,
+  createRpcClient,
+  DEFAULT_POLICY,
+  edgeTo,
   LATENCY_COMPONENT,
-  type Downstream,
+  type Cancelable,
+  type Incoming,
   type LatencyBreakdown,
+  type RpcClient,
 } from "../../rpc/index.ts";
-import type { ClientRequest, Context, NodeId, Value, WrittenValue } from "../../runtime/index.ts";
-import { createSlab, type Slab } from "../slab.ts";
+import type { Context, Value, WrittenValue } from "../../runtime/index.ts";
 import type { CacheOptions } from "./options.ts";
 import type { Replacement } from "./policy.ts";
 import { accessKey, createReplacement, invalidateKey } from "./replacement.ts";
@@ -17,7 +20,10 @@ export interface CacheState {
   /** The eviction policy's state for the keys in `entries`. */
   readonly keys: Replacement<string>;
   readonly entries: PersistentMap<string, Entry>;
-  readonly downstream: readonly Downstream[];
+  /** An RPC client with one edge, to the backing system. */
+  readonly rpc: RpcClient;
+  /** Maps each request that its caller may cancel to the handle of the task that serves it. */
+  readonly cancelable: Cancelable;
   /** The work in progress: requests that are waiting out the cache's `serviceTime`, and calls to the backing system. */
   readonly tasks: Slab<Task>;
   /**
@@ -104,10 +110,7 @@ export interface Entry {
   readonly refreshFromUs: number;
 }
 
-export interface PendingRequest {
-  readonly client: NodeId;
-  readonly request: ClientRequest;
-  readonly arrivedUs: number;
+export interface PendingRequest extends Incoming {
   /**
    * The time at which the cache finished its own processing of the request (`serviceTime`). Any call to the backing
    * system starts after this time.
@@ -116,7 +119,7 @@ export interface PendingRequest {
 }
 
 export type Task =
-  | { readonly kind: "request"; readonly caller: Omit<PendingRequest, "readyUs"> }
+  | { readonly kind: "request"; readonly caller: Incoming }
   | {
       readonly kind: "fetch";
       readonly key: string;
@@ -124,8 +127,10 @@ export type Task =
       readonly callers: PendingRequest[];
       /** Whether the key was written during the fetch. */
       isInvalidated: boolean;
+      /** The slot of the call, if the fetch ends when its only caller cancels. */
+      slot: number | undefined;
     }
-  | { readonly kind: "write"; readonly caller: PendingRequest }
+  | { readonly kind: "write"; readonly caller: PendingRequest; slot: number }
   | { readonly kind: "write-behind"; readonly key: string; readonly version: number };
 
 export interface WritesInFlight {
@@ -162,7 +167,8 @@ export function createCache(
     options,
     keys: createReplacement(eviction, capacity),
     entries: new PersistentMap(),
-    downstream: [createDownstream({ to: calls, index: 0, policy }, undefined, ctx)],
+    rpc: createRpcClient([edgeTo(calls, policy ?? DEFAULT_POLICY, ctx)], ctx),
+    cancelable: new Map(),
     tasks: createSlab(),
     fetches: new Map(),
     writesInFlight: new Map(),
@@ -184,11 +190,6 @@ export function createCache(
     writes: 0,
     crashLosses,
   };
-}
-
-/** Returns the RPC client for the cache's backing system. */
-export function callerOf({ downstream }: CacheState): Downstream["caller"] {
-  return downstream[0]!.caller;
 }
 
 /** Stores a value, evicting another entry if the cache is full. */

@@ -1,7 +1,17 @@
-import { addCallLatency, callDownstream, RETRY_CONTEXT, type CallResult } from "../../rpc/index.ts";
+import { slabInsert } from "../../base/index.ts";
+import {
+  addCallLatency,
+  addCancelable,
+  callDownstream,
+  contextOf,
+  originOf,
+  relayed,
+  removeCancelable,
+  respond,
+  RETRY_CONTEXT,
+  type CallResult,
+} from "../../rpc/index.ts";
 import type { ClientRequest, Context, Value } from "../../runtime/index.ts";
-import { respond } from "../requests.ts";
-import { slabInsert } from "../slab.ts";
 import {
   cacheLatency,
   deleteEntry,
@@ -10,7 +20,6 @@ import {
   type PendingRequest,
   type Task,
 } from "./state.ts";
-import { requestContextOf } from "./reads.ts";
 
 export function onWrite(state: CacheState, caller: PendingRequest, ctx: Context): void {
   const { request } = caller;
@@ -20,8 +29,16 @@ export function onWrite(state: CacheState, caller: PendingRequest, ctx: Context)
     return;
   }
   if (state.options.leases) beginWriting(state, request.key);
-  const handle = slabInsert<Task>(state.tasks, { kind: "write", caller });
-  callDownstream(state.downstream, { index: 0 }, handle, request, requestContextOf(request), ctx);
+  const task: Extract<Task, { kind: "write" }> = { kind: "write", caller, slot: 0 };
+  const handle = slabInsert<Task>(state.tasks, task);
+  task.slot = callDownstream(
+    { rpc: state.rpc, ctx },
+    0,
+    handle,
+    request,
+    contextOf(caller, true, originOf(request)),
+  ).slot;
+  addCancelable(state.cancelable, request, handle);
 }
 
 /** Handles the result of a write to the store: success, failure or an indeterminate outcome. */
@@ -33,7 +50,7 @@ export function onWritten(
 ): void {
   const { client, request } = pending;
   const { key } = request;
-  const { type, value, error } = callResult;
+  const { type, error } = callResult;
   const isUnchanged = type === "fail" && error === undefined;
   const hadNoOverlap = !state.options.leases || endWriting(state, key);
   if (!isUnchanged && state.options.writePolicy !== "write-around") {
@@ -43,11 +60,13 @@ export function onWritten(
     else deleteEntry(state, key);
   }
   const time = cacheLatency(pending);
-  addCallLatency(time, callResult.call, ctx.monotonicTime());
-  const isStateless =
-    type === "ok" && callResult.call.isStateless && state.options.writePolicy !== "write-through";
-  const result = { outcome: type, value, ...(error !== undefined && { error }) };
-  respond(client, request, isStateless ? { outcome: type, isStateless } : result, ctx, time);
+  addCallLatency(time, callResult, ctx.monotonicTime());
+  removeCancelable(state.cancelable, request);
+  if (error === "canceled") return;
+  const result = relayed(callResult);
+  // A write-through cache holds the value itself, even if the system behind it does not.
+  const holdsValue = state.options.writePolicy === "write-through";
+  respond(client, request, holdsValue ? { ...result, isStateless: undefined } : result, ctx, time);
 }
 
 function beginWriting({ writesInFlight }: CacheState, key: string): void {
@@ -121,12 +140,11 @@ export function onWriteBehind(state: CacheState, ctx: Context): void {
     const handle = slabInsert<Task>(state.tasks, { kind: "write-behind", key, version });
     const requestContext = lastFlushVersion === version ? RETRY_CONTEXT : undefined;
     callDownstream(
-      state.downstream,
-      { index: 0 },
+      { rpc: state.rpc, ctx },
+      0,
       handle,
       { f: "write", key, value, operationId },
       requestContext,
-      ctx,
     );
   }
   if (state.unwritten.size > 0) scheduleFlush(state, ctx);

@@ -1,8 +1,9 @@
+import type { Incoming } from "../../rpc/index.ts";
 import { countLeading, hashText } from "../../base/index.ts";
 import type { Context } from "../../runtime/index.ts";
 import type { BalancerOptions } from "./options.ts";
 import type { Server, Servers } from "./servers.ts";
-import type { BalancerState, Pending } from "./state.ts";
+import type { BalancerState } from "./state.ts";
 
 /** A backend index, `none` if no backend is in rotation, or `full` if all are at their connection limit. */
 type Choice = number | "none" | "full";
@@ -178,21 +179,27 @@ function effectiveWeight(
   return weight * Math.min(1, Math.max(0.01, (nowUs - inRotationSinceUs) / slowStart));
 }
 
+/** A request that needs a backend. */
+export interface Routed {
+  readonly incoming: Incoming;
+  /** The indexes of the backends at which the request has failed, oldest first, and of those that have a copy of it. */
+  readonly failed: readonly number[];
+  readonly hedged: readonly number[];
+}
+
 /** Selects the backend for a request with the configured algorithm. */
-export function chooseBackend(state: BalancerState, pending: Pending, ctx: Context): Choice {
+export function chooseBackend(state: BalancerState, routed: Routed, ctx: Context): Choice {
   const { servers, options } = state;
-  const { key } = pending.request;
-  const shard = shardFor(state, pending, ctx);
-  if (shard === undefined && pending.failedBackends.length === 0) return choose(servers, options, key, ctx);
+  const { incoming, failed, hedged } = routed;
+  const { key } = incoming.request;
+  const shard = shardFor(state, incoming, ctx);
+  if (shard === undefined && failed.length + hedged.length === 0) return choose(servers, options, key, ctx);
   const rotation = shard ?? servers;
-  const candidates = { ...servers, alive: candidatesFor(state, pending, ctx), turn: rotation.turn };
+  const candidates = { ...servers, alive: candidatesFor(state, routed, ctx), turn: rotation.turn };
   // As in HAProxy's redispatch, a retry returns to the backend where it just failed only if no other is available.
-  const avoided = options.algorithm === "hash" ? undefined : pending.failedBackends.at(-1);
-  if (
-    avoided !== undefined &&
-    candidates.alive.some((server) => server !== avoided && !isFull(state, server))
-  )
-    candidates.alive = candidates.alive.filter((server) => server !== avoided);
+  const avoided = options.algorithm === "hash" ? [] : [...hedged, ...failed.slice(-1)];
+  const others = candidates.alive.filter((server) => !avoided.includes(server));
+  if (others.some((server) => !isFull(state, server))) candidates.alive = others;
   const chosen = choose(candidates, options, key, ctx);
   rotation.turn = candidates.turn;
   return chosen;
@@ -200,11 +207,11 @@ export function chooseBackend(state: BalancerState, pending: Pending, ctx: Conte
 
 /**
  * Returns the backends eligible for a request: those in rotation that are in its tenant's shard. With
- * `retries.to: another`, excludes the backends at which the request has failed.
+ * `retry.target: another`, excludes the backends at which the request has failed.
  */
-export function candidatesFor(state: BalancerState, pending: Pending, ctx: Context): number[] {
-  const shardBackends = shardFor(state, pending, ctx)?.backends;
-  const except = state.options.retries.to === "another" ? pending.failedBackends : [];
+export function candidatesFor(state: BalancerState, { incoming, failed }: Routed, ctx: Context): number[] {
+  const shardBackends = shardFor(state, incoming, ctx)?.backends;
+  const except = state.options.policy.retry?.target === "another" ? failed : [];
   return state.servers.alive.filter(
     (index) => shardBackends?.includes(index) !== false && !except.includes(index),
   );
@@ -216,12 +223,12 @@ export function isFull({ servers, options: { connections } }: BalancerState, ser
 
 function shardFor(
   { shards, servers, options }: BalancerState,
-  { client, request }: Pending,
+  { client, request }: Incoming,
   ctx: Context,
 ): Shard | undefined {
   if (options.shuffleShardSize === undefined) return undefined;
   // Hash the name, because node ids change when systems are added.
-  return shardOf(shards, request.tenant ?? ctx.nameOf(client!), options.shuffleShardSize, servers.all);
+  return shardOf(shards, request.tenant ?? ctx.nameOf(client), options.shuffleShardSize, servers.all);
 }
 
 /**

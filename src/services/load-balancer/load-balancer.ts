@@ -1,8 +1,24 @@
-import { limitCooldowns, limitReactions } from "../../rpc/index.ts";
+import { Backends } from "./backends.ts";
+import { forward, onCancel, onRequest, runHealthChecks, settle } from "./requests.ts";
+import {
+  cooldownsOf,
+  countdownsOf,
+  isAdaptiveCaller,
+  limitCooldowns,
+  limitReactions,
+  onCallTimer,
+  onDisconnect,
+  onResponse,
+  reactionsOf,
+  RPC_TIMERS,
+  saturationOf,
+  spentReserveOf,
+  untriggeredLayers,
+  type Edge,
+} from "../../rpc/index.ts";
 import {
   CLIENT_MESSAGES,
   createProgramEntry,
-  isLoad,
   type Cancel,
   type ClientReply,
   type ClientRequest,
@@ -12,17 +28,7 @@ import {
   type Program,
 } from "../../runtime/index.ts";
 import { burstInUse } from "../rate-limit.ts";
-import { drain, healthCountdowns, onEjectionEnd, runHealthChecks, type Server } from "./servers.ts";
-import {
-  admit,
-  onCancel,
-  onDisconnect,
-  onRequest,
-  onResponse,
-  onTimeout,
-  onWorkDone,
-  sendHealthCheck,
-} from "./requests.ts";
+import { drain, healthCountdowns, onEjectionEnd, type Server } from "./servers.ts";
 import {
   balancerCalls,
   balancerOptions,
@@ -31,32 +37,35 @@ import {
   resolveBalancerOptions,
   type BalancerConfig,
 } from "./schema.ts";
-import { createBalancer, EVIDENCE, type BalancerState } from "./state.ts";
+import { createBalancer, EDGES, EVIDENCE, type BalancerState } from "./state.ts";
 
 /** A load balancer. It distributes requests across the nodes of one system and relays their responses. */
 export const balancer: Program<BalancerState, ClientRequest | ClientReply | Cancel, BalancerConfig> = {
   name: "load-balancer",
   messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" } },
-  timers: ["work", "timeout", "check", "return"],
+  timers: ["work", "check", "return", ...RPC_TIMERS],
   init: (options, ctx) => createBalancer(options, ctx),
   onRestart: (_durable, ctx, options) => createBalancer(options, ctx),
   onMessage(state, from, message, ctx) {
-    if (message.kind === "Request") onRequest(state, from, message, ctx);
-    else if (message.kind === "Cancel") onCancel(state, message, ctx);
-    else onResponse(state, message, ctx);
-    if (state.waiting > 0) admit(state, ctx);
+    const backends = new Backends(state, ctx);
+    if (message.kind === "Request") onRequest(backends, from, message);
+    else if (message.kind === "Cancel") onCancel(backends, message);
+    else onResponse(backends, from, message);
+    settle(backends);
   },
   onTimer(state, name, ctx, key) {
-    if (name === "work") onWorkDone(state, key, ctx);
-    else if (name === "timeout") onTimeout(state, key, ctx);
+    const backends = new Backends(state, ctx);
+    if (name === "work") forward(backends, key);
     else if (name === "return") onEjectionEnd(state, key, ctx);
-    else runHealthChecks(state, ctx, sendHealthCheck);
-    if (state.waiting > 0) admit(state, ctx);
+    else if (name === "check") runHealthChecks(backends);
+    else onCallTimer(backends, name, key);
+    settle(backends);
   },
   network: {
     onDisconnect(state, peer, reason, ctx) {
-      onDisconnect(state, peer, reason, ctx);
-      if (state.waiting > 0) admit(state, ctx);
+      const backends = new Backends(state, ctx);
+      onDisconnect(backends, peer, reason);
+      settle(backends);
     },
   },
   timing: { workTimers: ["work"], ignoresWallClock: true },
@@ -66,7 +75,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     commandTargets: "many",
     onCommand(state, command, target, ctx) {
       const reason = drain(state, target, command === "drain", ctx);
-      if (state.waiting > 0) admit(state, ctx);
+      settle(new Backends(state, ctx));
       return reason;
     },
   },
@@ -76,7 +85,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       state.options = { ...state.options, ...to };
       if ("rateLimit" in to) state.limiter.clear();
     },
-    untriggeredOptions: ({ options, throttled, hadFailure, triggered }) => ({
+    untriggeredOptions: ({ options, throttled, hadFailure, triggered, rpc: { edges } }) => ({
       // Report `preset` as unused if the run would have been the same without it. A preset, such as `haproxy`, changes
       // the simulator's default behavior only in these situations:
       //
@@ -89,6 +98,8 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
         !(options.algorithm === "power-of-two-choices" && options.withReplacement) &&
         "no attempt failed",
       rateLimit: throttled === 0 && "no request throttled",
+      "healthCheck.timeout": edges[EDGES.healthChecks]!.layers.counts.timeouts === 0 && "never expired",
+      ...untriggeredLayers("policy", [edges[EDGES.requests]!.layers, edges[EDGES.relayedProbes]!.layers]),
       ...Object.fromEntries(
         Object.entries(EVIDENCE).map(([key, text]) => [key, !(key in triggered) && text]),
       ),
@@ -103,7 +114,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       shuffleShardSize !== undefined || rateLimit?.per === "tenant" ? ["tenant"] : [],
   },
   forwarding: {
-    pendingWrites: ({ pending }) => pending.flatMap((one) => one?.request ?? []),
+    pendingWrites: ({ pending }) => pending.items.flatMap((one) => one?.request ?? []),
     forwards: ["tenant", "priority", "deadline", "cancellation"],
   },
   metrics: {
@@ -126,7 +137,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       },
       "in-flight": {
         kind: "gauge",
-        description: "requests in flight at nodes, or waiting to be retried at the same node",
+        description: "requests in flight at backends, or waiting to be retried",
       },
       healthy: { kind: "gauge", description: "backends in rotation" },
       "burst-usage": {
@@ -139,14 +150,14 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       state.arrived,
       state.repeated,
       state.throttled,
-      state.retried,
+      requestEdge(state).layers.counts.retries,
       state.failed,
       state.responded,
-      state.timely,
-      state.late,
+      state.rpc.timely,
+      state.rpc.late,
       state.ejections,
       state.waitingLoad,
-      state.pending.filter((one) => one !== undefined && one.server >= 0 && isLoad(one.request)).length,
+      Math.max(0, requestEdge(state).inFlight - state.waitingLoad - requestEdge(state).layers.waiting),
       state.servers.alive.length,
       burstInUse(state.limiter, state.options.rateLimit, nowUs),
     ],
@@ -160,15 +171,25 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       ];
     },
     outstanding: ({ pending, options }) =>
-      options.connections === undefined
+      (options.connections ?? options.policy.bulkhead) === undefined
         ? []
-        : pending.flatMap((one) => (one?.client === undefined ? [] : one.arrivedUs)),
-    isAdaptive: ({ options }) =>
-      (options.passiveHealthCheck ?? options.healthCheck ?? options.rateLimit) !== undefined,
-    cooldowns: ({ limiter, options }, nowUs) => limitCooldowns(limiter.values(), options.rateLimit, nowUs),
-    reactions: ({ limiter, options }) => limitReactions(limiter.values(), options.rateLimit),
-    countdowns: (state, _, nowUs) => healthCountdowns(state, nowUs),
-    saturation: ({ saturation }) => [saturation],
+        : pending.items.flatMap((one) => one?.arrivedUs ?? []),
+    isAdaptive: (state) =>
+      (state.options.passiveHealthCheck ?? state.options.healthCheck ?? state.options.rateLimit) !==
+        undefined || isAdaptiveCaller(requestEdge(state)),
+    cooldowns: (state, nowUs) => [
+      ...limitCooldowns(state.limiter.values(), state.options.rateLimit, nowUs),
+      ...cooldownsOf(requestEdge(state), nowUs),
+    ],
+    reactions: (state) => [
+      ...limitReactions(state.limiter.values(), state.options.rateLimit),
+      ...reactionsOf(requestEdge(state)),
+    ],
+    countdowns: (state, _, nowUs) => [...healthCountdowns(state, nowUs), ...countdownsOf(requestEdge(state))],
+    spentReserve: (state) => spentReserveOf(requestEdge(state)),
+    saturation: (state) => [
+      state.options.policy.bulkhead === undefined ? state.saturation : saturationOf(requestEdge(state)),
+    ],
   },
   display: {
     kind: "load-balancer",
@@ -178,6 +199,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     assumptions: [
       "A load balancer accepts any number of requests, unless it has a rate limit.",
       "A load balancer follows a store's redirect to its leader.",
+      "A load balancer relays a write in its caller's session, so a store that deduplicates requests also recognizes retries through it.",
     ],
   },
 };
@@ -199,12 +221,16 @@ export const entry = createProgramEntry({
   isFlat: true,
 });
 
+function requestEdge({ rpc }: BalancerState): Edge {
+  return rpc.edges[EDGES.requests]!;
+}
+
 function counter(description: string): Measure {
   return { kind: "counter", description };
 }
 
 function describe(
-  { servers, arrived, responded, throttled, failed, retried, waiting }: BalancerState,
+  { servers, arrived, responded, throttled, failed, rpc, waiting }: BalancerState,
   names: NodeNames,
 ): NodeDescription {
   const { all, alive } = servers;
@@ -215,7 +241,7 @@ function describe(
       ["responses", String(responded)],
       ...(throttled > 0 ? [["rate-limited", String(throttled)] as const] : []),
       ["failed", String(failed)],
-      ["retried", String(retried)],
+      ["retried", String(rpc.edges[EDGES.requests]!.layers.counts.retries)],
       ...(waiting > 0 ? [["queued", String(waiting)] as const] : []),
       ...all
         .slice(0, 16)

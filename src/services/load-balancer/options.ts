@@ -1,5 +1,5 @@
 import * as z from "zod";
-import type { RateLimit } from "../../rpc/index.ts";
+import type { CallPolicy, RateLimit } from "../../rpc/index.ts";
 import { duration, positiveDuration, wholeNumber, type Distribution } from "../../runtime/index.ts";
 
 export const BALANCING_ALGORITHMS = [
@@ -31,6 +31,7 @@ export interface BalancerOptions {
   readonly weights: Readonly<Record<string, number>>;
   readonly timeout: number;
   readonly retries: Retries;
+  readonly policy: CallPolicy;
   readonly healthCheck: HealthChecks | undefined;
   readonly passiveHealthCheck: Ejection | undefined;
   readonly slowStart: number;

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { pluralize } from "../../base/index.ts";
-import { findPreset, override, rateLimitSchema, type Versioned } from "../../rpc/index.ts";
+import { callPolicy, findPreset, override, rateLimitSchema, type Versioned } from "../../rpc/index.ts";
 import {
   distribution,
   NEVER_APPLIES,
@@ -131,6 +131,20 @@ export function resolveBalancerOptions({ preset = {}, ...own }: BalancerConfig):
     ...(choiceCount === undefined ? {} : { choiceCount }),
     withReplacement: withReplacement ?? false,
     timeout,
+    policy: callPolicy.parse({
+      timeout: `${timeout}us`,
+      retry: {
+        maxAttempts: (retries?.most ?? 0) + 1,
+        target: retries?.to ?? "algorithm",
+        initialBackoff: retries?.to?.startsWith("same") === true ? `${retries.wait ?? 0}us` : 0,
+        multiplier: 1,
+        maxBackoff: "1h",
+        jitter: "100%",
+        retryAfter: { max: 0 },
+        retryOn: retries?.on ?? ["rejected", "disconnected", "timeout"],
+        retryMethods: retries?.onlyIdempotent === true ? "idempotent" : "all",
+      },
+    }),
     retries: {
       most: retries?.most ?? 0,
       to: retries?.to ?? "algorithm",

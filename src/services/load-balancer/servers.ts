@@ -1,6 +1,7 @@
+import { matchesFailure, type Failure } from "../../rpc/index.ts";
 import { hashText } from "../../base/index.ts";
 import type { Context, Countdown, NodeId } from "../../runtime/index.ts";
-import type { BalancerOptions, Failure } from "./options.ts";
+import type { BalancerOptions } from "./options.ts";
 import type { BalancerState } from "./state.ts";
 
 /** A load balancer's backends and selection state. Plain data. A backend is identified by its index in `all`. */
@@ -92,14 +93,10 @@ function isInRotation({ weight, isDown, isDraining, ejectedUntilUs }: Server): b
   return weight > 0 && !isDown && !isDraining && ejectedUntilUs === 0;
 }
 
-/** Sends a health check to every backend and schedules the next round. */
-export function runHealthChecks(
-  state: BalancerState,
-  ctx: Context,
-  send: (state: BalancerState, server: number, ctx: Context) => void,
-): void {
-  for (const index of state.servers.all.keys()) send(state, index, ctx);
-  ctx.setTimer("check", state.options.healthCheck!.interval);
+/** Returns the index of the backend that runs on a node, or undefined if none does. A system's node IDs are consecutive. */
+export function indexOf({ all }: Servers, node: NodeId): number | undefined {
+  const index = node - all[0]!.node;
+  return all[index]?.node === node ? index : undefined;
 }
 
 /**
@@ -138,7 +135,7 @@ export function onFailure(state: BalancerState, index: number, failure: Failure,
   const { servers, options, triggered } = state;
   const { passiveHealthCheck } = options;
   const server = servers.all[index]!;
-  if (passiveHealthCheck === undefined || !passiveHealthCheck.on.includes(failure)) return;
+  if (passiveHealthCheck === undefined || !matchesFailure(passiveHealthCheck.on, failure)) return;
   if (server.ejectedUntilUs > 0 || servers.all.length === 1) return;
   const nowUs = ctx.monotonicTime();
   server.failures.push(nowUs);

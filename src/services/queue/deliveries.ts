@@ -1,7 +1,6 @@
-import { createRequest, sessionSlot, sessionAt } from "../../rpc/index.ts";
+import { slabInsert, slabSize } from "../../base/index.ts";
+import { createRequest, isFinalResponse, sessionAt, sessionSlot } from "../../rpc/index.ts";
 import type { ClientReply, ClientRequest, Context, Cooldown, NodeId } from "../../runtime/index.ts";
-import { isFinalResponse } from "../requests.ts";
-import { slabInsert, slabSize } from "../slab.ts";
 import {
   expireAllDeliveries,
   findLeader,

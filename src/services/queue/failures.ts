@@ -1,5 +1,5 @@
+import { slabRemove, slabSize } from "../../base/index.ts";
 import type { Context, Durable } from "../../runtime/index.ts";
-import { slabRemove, slabSize } from "../slab.ts";
 import { releaseSlots } from "./free-slots.ts";
 import { remove, requeueMessage, scheduleFlush, store, type StoredMessage } from "./messages.ts";
 import type { Delivery, QueueState } from "./state.ts";

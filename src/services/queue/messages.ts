@@ -1,7 +1,16 @@
-import { createFifo, dequeue, enqueue, popFromHeap, pushOnHeap, type Fifo } from "../../base/index.ts";
+import {
+  createFifo,
+  dequeue,
+  enqueue,
+  popFromHeap,
+  pushOnHeap,
+  slabInsert,
+  slabRemove,
+  slabSize,
+  type Fifo,
+} from "../../base/index.ts";
 import { recordArrival } from "../../rpc/index.ts";
 import type { Context, Durable, Operation } from "../../runtime/index.ts";
-import { slabInsert, slabSize, slabRemove } from "../slab.ts";
 import type { RequeuePosition } from "./presets.ts";
 import type { Message, QueueState } from "./state.ts";
 

@@ -46,8 +46,7 @@ import {
 import { drop, onDue, restore, store } from "./messages.ts";
 import { queueCalls, queueOptions, queueProblems, type QueueConfig } from "./options.ts";
 import { createQueueState, type QueueState, type Sender } from "./state.ts";
-import { addIdempotencyKey, findOriginal } from "../../rpc/index.ts";
-import { respond } from "../requests.ts";
+import { addIdempotencyKey, findOriginal, respond } from "../../rpc/index.ts";
 
 /**
  * A message queue. Each write request is a message, which the queue acknowledges once it is stored and delivers to one

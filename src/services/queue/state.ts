@@ -1,4 +1,4 @@
-import { createFifo, type Fifo } from "../../base/index.ts";
+import { createFifo, createSlab, type Fifo, type Slab } from "../../base/index.ts";
 import type {
   ClientRequest,
   Context,
@@ -9,7 +9,6 @@ import type {
   Saturation,
 } from "../../runtime/index.ts";
 import { initialCallId, createWindow, type DeduplicationWindow } from "../../rpc/index.ts";
-import { createSlab, type Slab } from "../slab.ts";
 import { createFreeSlots, type FreeSlots } from "./free-slots.ts";
 import type { StoredMessage } from "./messages.ts";
 import { resolveQueueOptions, type QueueOptions, type QueueConfig } from "./options.ts";

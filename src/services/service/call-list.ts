@@ -1,10 +1,10 @@
 import * as z from "zod";
-import { callPolicy, MAX_DOWNSTREAM_SYSTEMS, type CallPolicy } from "../../rpc/index.ts";
-import { probability as probabilitySchema } from "../../runtime/index.ts";
+import { callPolicy, type CallPolicy } from "../../rpc/index.ts";
+import { probability as probabilitySchema, target } from "../../runtime/index.ts";
 
 /** A call to a downstream system. */
 export interface DownstreamCall {
-  /** The system's key under `services`. */
+  /** The system's key under `services`, optionally followed by an endpoint. */
   readonly to: string;
   /** The call's own policy. Default: the service's `policy`. */
   readonly policy?: CallPolicy | undefined;
@@ -12,8 +12,6 @@ export interface DownstreamCall {
   readonly probability?: number | undefined;
   /** Restricts the call to reads or to writes. Default: both. */
   readonly only?: "reads" | "writes" | undefined;
-  /** The index among all calls of the service. */
-  readonly index: number;
   /** The path within `calls` in the scenario, for error messages. */
   readonly at: readonly (string | number)[];
 }
@@ -21,9 +19,8 @@ export interface DownstreamCall {
 /** Calls made in parallel. The next step starts when all have completed. */
 export type CallStep = readonly DownstreamCall[];
 
-const system = z.string().min(1);
 const callSchema = z.union([
-  system.transform((to) => ({
+  target.transform((to) => ({
     to,
     isShort: true,
     policy: undefined,
@@ -32,7 +29,9 @@ const callSchema = z.union([
   })),
   z
     .strictObject({
-      to: system.describe("System to call, by its key under `services`."),
+      to: target.describe(
+        "System to call, by its key under `services`, or one of its endpoints, such as `stock.reserve`.",
+      ),
       probability: probabilitySchema
         .optional()
         .describe("Probability that a request makes this call, such as `10%`. Default: 100%."),
@@ -57,7 +56,6 @@ type CallConfig = z.output<typeof callSchema>;
 export const callList = z
   .union([callSchema, z.array(z.union([callSchema, z.array(callSchema).min(1)]))])
   .transform((config): readonly CallStep[] => {
-    let index = 0;
     const toCall = (
       { to, probability, only, policy, isShort }: CallConfig,
       ...at: number[]
@@ -66,7 +64,6 @@ export const callList = z
       ...(policy === undefined ? {} : { policy }),
       ...(probability === undefined ? {} : { probability }),
       ...(only === undefined ? {} : { only }),
-      index: index++,
       at: isShort ? at : [...at, "to"],
     });
     if (!Array.isArray(config)) return [[toCall(config)]];
@@ -75,8 +72,4 @@ export const callList = z
         ? step.map((call, callIndex) => toCall(call, stepIndex, callIndex))
         : [toCall(step, stepIndex)],
     );
-  })
-  .refine(
-    (steps) => steps.flat().length <= MAX_DOWNSTREAM_SYSTEMS,
-    `a service can make at most ${MAX_DOWNSTREAM_SYSTEMS} calls`,
-  );
+  });

@@ -1,5 +1,5 @@
+import { respond, type ServerResponse } from "../../rpc/index.ts";
 import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
-import { respond, type ServiceResponse } from "../requests.ts";
 import type { ServiceState } from "./state.ts";
 
 /**
@@ -9,7 +9,7 @@ import type { ServiceState } from "./state.ts";
  */
 export interface LastRequest {
   readonly id: number;
-  response: ServiceResponse | undefined;
+  response: ServerResponse | undefined;
 }
 
 /**
@@ -41,7 +41,7 @@ export function reply(
   { lastRequestBySession }: ServiceState,
   client: NodeId,
   request: ClientRequest,
-  result: ServiceResponse,
+  result: ServerResponse,
   ctx: Context,
   latency?: readonly number[],
 ): void {

@@ -1,3 +1,4 @@
+import type { ServiceOptions } from "./options.ts";
 import { callerBurst } from "../../rpc/index.ts";
 import type { Measure } from "../../runtime/index.ts";
 import { areaUntil } from "../occupancy.ts";
@@ -36,21 +37,46 @@ export const serviceMeasures = {
     ...counter("requests dropped because they expired or were canceled", ({ expired }) => expired),
     role: "dropped",
   },
-  failed: counter("requests that failed because a downstream call failed", ({ failed }) => failed),
+  failed: counter("requests that failed because of a call, a step or `errorRate`", ({ failed }) => failed),
   served: { ...counter("requests completed without an error", ({ served }) => served), role: "completed" },
   checked: counter("health checks completed", ({ checks }) => checks.served),
-  sent: counter("requests sent", ({ downstream }) =>
-    downstream.reduce(
-      (sum, { caller }) => sum + (caller.layers?.counts.attempts ?? caller.started + caller.resent),
-      0,
-    ),
+  degraded: counter(
+    "successful responses for which a fallback replaced a failed step",
+    ({ degraded }) => degraded,
   ),
-  timely: counter("successful responses received in time", ({ downstream }) =>
-    downstream.reduce((sum, { caller }) => sum + caller.timely, 0),
+  deduplicated: counter(
+    "steps skipped because their idempotency key was known",
+    ({ deduplicated }) => deduplicated,
   ),
-  late: counter("successful responses received after the request was abandoned", ({ downstream }) =>
-    downstream.reduce((sum, { caller }) => sum + caller.late, 0),
+  conflicts: counter("compare-and-sets of updates that found another value", ({ conflicts }) => conflicts),
+  "local-hits": counter("steps served from the node's cached results", ({ cacheHits }) => cacheHits),
+  "local-misses": counter("cached steps that had to run", ({ cacheMisses }) => cacheMisses),
+  "local-hit-age": counter(
+    "total age of the cached results that were served, µs",
+    ({ cachedAgeUs }) => cachedAgeUs,
   ),
+  "acquire-waits": counter("steps that had to wait for a pool or lock", ({ resourceWaits }) => resourceWaits),
+  "acquire-timeouts": counter(
+    "waits for a pool or lock that timed out",
+    (state) => state.acquireTimeoutCount,
+  ),
+  "sagas-completed": counter("sagas whose steps all succeeded", ({ completedSagas }) => completedSagas),
+  "sagas-compensated": counter(
+    "sagas that ended after a step failed",
+    ({ compensatedSagas }) => compensatedSagas,
+  ),
+  compensations: counter("compensations, without their retries", ({ compensations }) => compensations),
+  "compensations-failed": counter("compensation calls that failed", (state) => state.failedCompensations),
+  sent: counter("requests sent", ({ rpc }) =>
+    rpc.edges.reduce((sum, { layers }) => sum + layers.counts.attempts, 0),
+  ),
+  timely: counter("successful responses received in time", ({ rpc }) => rpc.timely),
+  late: counter("successful responses received after the request was abandoned", ({ rpc }) => rpc.late),
+  "acquire-queue-length": {
+    ...gauge("steps waiting for a pool or lock", ({ resourceWaiters }) => resourceWaiters),
+    role: "backlog",
+    canChange: (options) => (options as ServiceOptions).endpoints !== undefined,
+  },
   "queue-length": {
     ...gauge("requests waiting for a slot", ({ queue }) => queue.length - queue.checks),
     role: "backlog",
@@ -72,19 +98,17 @@ export const serviceMeasures = {
     role: "backlog",
   },
   "bulkhead-queue-length": {
-    ...gauge("calls queued at a bulkhead", ({ downstream }) =>
-      downstream.reduce((sum, { caller }) => sum + (caller.layers?.waiting ?? 0), 0),
+    ...gauge("calls queued at a bulkhead", ({ rpc }) =>
+      rpc.edges.reduce((sum, { layers }) => sum + layers.waiting, 0),
     ),
     role: "backlog",
   },
   "burst-usage": {
-    ...gauge(
-      "requests admitted in excess of the sustained rate limit",
-      ({ limiter, options, downstream }, nowUs) =>
-        downstream.reduce(
-          (sum, { caller }) => sum + callerBurst(caller, nowUs),
-          burstInUse(limiter, options.rateLimit, nowUs),
-        ),
+    ...gauge("requests admitted in excess of the sustained rate limit", ({ limiter, options, rpc }, nowUs) =>
+      rpc.edges.reduce(
+        (sum, edge) => sum + callerBurst(edge, nowUs),
+        burstInUse(limiter, options.rateLimit, nowUs),
+      ),
     ),
     role: "burst",
   },

@@ -23,6 +23,83 @@ export const serviceMetrics: readonly ProgramMetric[] = [
       "Requests that services completed successfully, whether or not the caller was still waiting, including a cas that found another value.",
   },
   {
+    name: "requests-failed",
+    kind: "counter",
+    measure: "failed",
+    description: "Requests that services admitted and then failed, because of a call, a step or `errorRate`.",
+  },
+  {
+    name: "requests-degraded",
+    kind: "counter",
+    measure: "degraded",
+    description:
+      "Successful responses of services in which an `optional` step or a `fallback` replaced a failed step, at that service or behind it.",
+  },
+  {
+    name: "requests-deduplicated",
+    kind: "counter",
+    measure: "deduplicated",
+    description:
+      "Times that services skipped an `idempotent` step or a saga because they had already run it for the same idempotency key.",
+  },
+  {
+    name: "update-conflicts",
+    kind: "counter",
+    measure: "conflicts",
+    description: "Attempts of `update` steps with `write: cas` that found a changed value.",
+  },
+  {
+    name: "local-cache-hits",
+    kind: "counter",
+    measure: "local-hits",
+    description: "Times that services reused the cached result of a step.",
+  },
+  {
+    name: "local-cache-misses",
+    kind: "counter",
+    measure: "local-misses",
+    description:
+      "Times that services ran a step with `cache` because they had no fresh result. Background refreshes are not counted.",
+  },
+  {
+    name: "acquire-waits",
+    kind: "counter",
+    measure: "acquire-waits",
+    description: "Times that a step had to wait for a pool or a lock.",
+  },
+  {
+    name: "acquire-timeouts",
+    kind: "counter",
+    measure: "acquire-timeouts",
+    description: "Waits for a pool or a lock that ended at their `acquireTimeout`.",
+  },
+  {
+    name: "sagas-completed",
+    kind: "counter",
+    measure: "sagas-completed",
+    description: "Orchestrated sagas whose steps all succeeded.",
+  },
+  {
+    name: "sagas-compensated",
+    kind: "counter",
+    measure: "sagas-compensated",
+    description:
+      "Orchestrated sagas that ended after a step failed, including those that gave up on a compensation.",
+  },
+  {
+    name: "compensations",
+    kind: "counter",
+    measure: "compensations",
+    description:
+      "Compensations that orchestrated sagas started, without their retries, plus the `sagaCompensation` steps that succeeded.",
+  },
+  {
+    name: "compensations-failed",
+    kind: "counter",
+    measure: "compensations-failed",
+    description: "Compensation calls of orchestrated sagas that failed.",
+  },
+  {
     name: "utilization",
     kind: "derived",
     isFraction: true,

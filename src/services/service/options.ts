@@ -1,7 +1,13 @@
+import { usesDisk } from "./steps/step.ts";
+import { allSteps, stepProblems } from "./steps/validate.ts";
+import { planOf } from "./steps/compile.ts";
+import { endpoints, locks, pools, type LockConfig, type PoolConfig, type Steps } from "./steps/schema.ts";
+import type { Weights } from "../tenants.ts";
 import * as z from "zod";
 import { pluralize } from "../../base/index.ts";
 import {
   distribution,
+  identifier,
   NEVER_APPLIES,
   positiveDistribution,
   positiveDuration,
@@ -10,12 +16,11 @@ import {
   type ContextField,
   type Distribution,
   type Ineffective,
+  type Linked,
   type OptionProblem,
-  type SystemCall,
   type Usage,
 } from "../../runtime/index.ts";
 import { callPolicy, rateLimitSchema, type CallPolicy, type RateLimit } from "../../rpc/index.ts";
-import type { Weights } from "../requests.ts";
 import { adaptiveLimitSchema, type AdaptiveLimitPolicy } from "./adaptive-limit.ts";
 import { callList, type CallStep } from "./call-list.ts";
 import { shedding, type Shedding } from "./shedding.ts";
@@ -32,6 +37,15 @@ export interface ServiceOptions {
   readonly concurrency: number;
   /** The service time of a request, excluding its downstream calls. */
   readonly serviceTime: Distribution;
+  /** The probability that a request fails after its service time. */
+  readonly errorRate?: number | undefined;
+  readonly endpoints?: Readonly<Record<string, Steps>> | undefined;
+  readonly pools: Readonly<Record<string, PoolConfig>>;
+  readonly locks: Readonly<Record<string, LockConfig>>;
+  readonly idempotencyTtl: number;
+  readonly forwardSession: boolean;
+  /** What the service's calls refer to. It is set once the other systems are known. */
+  readonly linked?: Linked | undefined;
   readonly queueDiscipline: QueueDiscipline;
   /** Tenant weights for fair queueing and CPU sharing. Default: 1. */
   readonly tenantWeights: Weights;
@@ -49,6 +63,7 @@ export interface ServiceOptions {
   readonly calls: readonly CallStep[];
   /** The policy for calls that do not have their own. */
   readonly policy?: CallPolicy | undefined;
+  readonly policies: Readonly<Record<string, CallPolicy>>;
   /** Whether a request holds its slot while it waits for downstream calls, as a thread does. */
   readonly blocking: boolean;
   /** Whether the service drops requests that their caller cancels. */
@@ -69,7 +84,28 @@ export const serviceOptions = z.strictObject({
     ),
   serviceTime: distribution
     .prefault("exponential(10ms)")
-    .describe("Service time of a request, excluding its downstream calls."),
+    .describe(
+      "Service time of a request, before its downstream calls. With `endpoints`, it precedes the steps of every endpoint, and its default is 0.",
+    ),
+  errorRate: probabilitySchema
+    .optional()
+    .describe(
+      "Probability that a request fails after its `serviceTime`. Health checks never do. Default: 0.",
+    ),
+  endpoints: endpoints
+    .optional()
+    .describe(
+      "Endpoints by name, each a step or a list of steps. They share the service's slots, and replace `calls`. See [Endpoints](endpoints.md).",
+    ),
+  pools: pools
+    .default({})
+    .describe(
+      "Connection pools that steps can hold, by name. A number, such as `10`, is shorthand for `size`.",
+    ),
+  locks: locks.default({}).describe("Locks that steps can hold, by name."),
+  idempotencyTtl: positiveDuration
+    .prefault("24h")
+    .describe("Time for which `idempotent` steps and sagas remember an idempotency key."),
   queueDiscipline: z
     .enum(QUEUE_DISCIPLINES)
     .default("fifo")
@@ -112,19 +148,29 @@ export const serviceOptions = z.strictObject({
   policy: callPolicy
     .optional()
     .describe(
-      "Timeouts, retries, retry budget, circuit breaker, limits and hedging for downstream calls. By default, an attempt times out after 500 ms and is retried for up to 2 s. Calls to the same system with the same policy share one bulkhead, rate limit, retry budget and circuit breaker.",
+      "Timeouts, retries, retry budget, circuit breaker, limits and hedging for downstream calls. Calls to the same system share one bulkhead, rate limit, retry budget and circuit breaker. Default: the preset `failover`, with which an attempt times out after 500 ms and is retried for up to 2 s.",
+    ),
+  policies: z
+    .record(identifier, callPolicy)
+    .default({})
+    .describe("Policies that replace `policy` for the calls to some systems, by the name of the system."),
+  forwardSession: z
+    .boolean()
+    .default(false)
+    .describe(
+      "Whether `calls` relay a write in its caller's session, as a proxy does. A store that deduplicates requests then applies the write once even if the caller retries it. If false, each retry is a new write.",
     ),
   blocking: z
     .boolean()
     .default(true)
     .describe(
-      "Whether a request holds its slot while it waits for downstream calls, as a thread does. If false, the slot is released to the next request.",
+      "Whether a request holds its slot while it waits for downstream calls, as a thread does. If false, the slot is released to the next request, and later steps get a slot before new requests do.",
     ),
   cancellable: z
     .boolean()
     .default(false)
     .describe(
-      "Whether the service drops a request when its caller cancels it. If false, the request runs to completion.",
+      "Whether the service drops a request when its caller cancels it, and cancels the request's own calls. If false, the request runs to completion.",
     ),
   cores: wholeNumber(1, 100_000)
     .optional()
@@ -171,27 +217,18 @@ export const serviceOptions = z.strictObject({
     ),
 }) satisfies z.ZodType<ServiceOptions>;
 
-/** Returns the service's downstream calls, for scenario validation. */
-export function serviceCalls({ calls, policy: common }: ServiceOptions): readonly SystemCall[] {
-  return calls.flat().map(({ probability, to, at, only, policy }) => ({
-    at: ["calls", ...at],
-    system: to,
-    only,
-    probability,
-    retriesByDefault: true,
-    policy: policy ?? common,
-    policyAt: policy === undefined ? ["policy"] : ["calls", ...at.slice(0, -1), "policy"],
-  }));
-}
-
 export function serviceHonors({
   queueDiscipline,
   rateLimit,
   tenantWeights,
   cancellable,
+  endpoints: all,
 }: ServiceOptions): readonly ContextField[] {
   const hasTenants =
-    queueDiscipline === "fair" || rateLimit?.per === "tenant" || Object.keys(tenantWeights).length > 0;
+    queueDiscipline === "fair" ||
+    rateLimit?.per === "tenant" ||
+    Object.keys(tenantWeights).length > 0 ||
+    allSteps({ endpoints: all }).some(({ step }) => step.cache?.per === "tenant");
   return [
     "deadline",
     ...(hasTenants ? (["tenant"] as const) : []),
@@ -215,14 +252,21 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
     warmUp,
     pauses,
   } = options;
-  const calls = options.calls.flat();
+  const plan = planOf(options);
+  const steps = allSteps(options).map(({ step }) => step);
+  const unusedResources = (["pool", "lock"] as const).flatMap((kind) =>
+    Object.keys(options[`${kind}s`]).map((name) => [
+      `${kind}s.${name}`,
+      !steps.some((step) => step[kind] === name) && `no step has \`${kind}: ${name}\``,
+    ]),
+  );
   const bounded = `its callers keep at most ${pluralize(usage.maxInFlight, "request")} in flight per node unless one times out`;
   const neverQueues =
     (queueSize === 0 && "no request ever waits, because `queueSize` is 0") ||
     (typeof maxInFlight === "number" &&
       maxInFlight <= concurrency &&
       "no request ever waits, because `maxInFlight` does not exceed `concurrency`");
-  const unused = calls.map(({ at, only, probability }) => [
+  const unused = options.calls.flat().map(({ at, only, probability }) => [
     ["calls", ...at.slice(0, -1)].join("."),
     // The warning for a downstream call that the service can never make. Skipping the call still draws a random number,
     // which changes the rest of the run. So the warning uses the weaker wording "never applies" instead of "has no
@@ -254,7 +298,10 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
       typeof maxInFlight === "object" &&
       maxInFlight.algorithm !== "aimd" &&
       "it applies only to `algorithm: aimd`",
-    cores: cores >= concurrency && "`cores` is at least `concurrency`, so requests never share a core",
+    cores:
+      cores >= concurrency &&
+      !plan.hasParallelWork &&
+      "`cores` is at least `concurrency`, so requests never share a core",
     warmUp:
       (!usage.restarts &&
         coldStart === undefined &&
@@ -263,8 +310,14 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
     pauses:
       pauses?.duration.kind === "constant" && pauses.duration.us === 0 && `${NEVER_APPLIES}\`duration\` is 0`,
     cancellable: usage.cancellationProblem,
-    blocking: !blocking && calls.length === 0 && "the service makes no calls",
-    policy: calls.every(({ policy }) => policy !== undefined) && "no call of this service uses it",
+    blocking: !blocking && plan.sites.length + steps.length === 0 && "the service makes no calls",
+    policy: plan.edges.every(({ policyAt }) => policyAt.length > 1) && "no call of this service uses it",
+    idempotencyTtl: !usesDisk(plan) && "no step is `idempotent` or a `saga`",
+    forwardSession:
+      (options.calls.length === 0 && "the service has no `calls`") ||
+      (!usage.hasWrites && "no writes arrive"),
+    errorRate: options.errorRate === 0 && "it is 0",
+    ...(Object.fromEntries(unusedResources) as Ineffective),
     "rateLimit.per": rateLimit?.per === "tenant" && usage.tenantProblem,
     "rateLimit.burst":
       rateLimit?.algorithm !== "token-bucket" && "it applies only to `algorithm: token-bucket`",
@@ -279,7 +332,11 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
 }
 
 /** Validates combinations of options. */
-export function serviceProblems({
+export function serviceProblems(options: ServiceOptions): readonly OptionProblem[] {
+  return [...queueProblems(options), ...stepProblems(options)];
+}
+
+function queueProblems({
   loadShedding,
   queueDiscipline,
   tenantWeights,

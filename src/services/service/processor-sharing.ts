@@ -1,3 +1,4 @@
+import type { Plan } from "./steps/step.ts";
 import { countBetween, popFromHeap, pushOnHeap, timeUntilCount, type RateCurve } from "../../base/index.ts";
 import type { Context } from "../../runtime/index.ts";
 import type { ServiceOptions } from "./options.ts";
@@ -53,13 +54,12 @@ interface RunningJob {
  * enough and the service needs processor sharing. The `pauses` option is not checked here, because `onPause` enables
  * processor sharing when the first pause begins.
  */
-export function needsProcessorSharing({
-  concurrency,
-  cores = concurrency,
-  contention,
-  coldStart,
-}: ServiceOptions): boolean {
-  return cores < concurrency || contention !== undefined || coldStart !== undefined;
+export function needsProcessorSharing(
+  { concurrency, cores, contention, coldStart }: ServiceOptions,
+  plan: Plan,
+): boolean {
+  const sharesCores = cores !== undefined && (cores < concurrency || plan.hasParallelWork);
+  return sharesCores || contention !== undefined || coldStart !== undefined;
 }
 
 export function createProcessorSharing({ tenantWeights }: ServiceOptions, ctx: Context): ProcessorSharing {

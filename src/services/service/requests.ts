@@ -1,81 +1,81 @@
-import { recordValue } from "../../base/index.ts";
+/** Admits requests, gives them worker slots and responds to them. */
+import { dequeue, enqueue, fifoLength, recordValue, slabInsert, slabRemove } from "../../base/index.ts";
 import {
-  addCallLatency,
-  callDownstream,
-  createLatencyBreakdown,
-  MAX_DOWNSTREAM_SYSTEMS,
+  addCancelable,
+  deadlineOf,
+  dropCanceled,
+  findCanceled,
   LATENCY_COMPONENT,
-  type DownstreamResult,
-  type RequestContext,
+  removeCancelable,
+  type ServerResponse,
 } from "../../rpc/index.ts";
 import {
-  isProbe,
   isRetry,
+  NO_NODE,
+  NO_SPAN,
   type Cancel,
   type ClientRequest,
   type Context,
   type NodeId,
 } from "../../runtime/index.ts";
-import { attemptKey, deadlineOf, type ServiceResponse } from "../requests.ts";
 import { changeOccupancy } from "../occupancy.ts";
-import { slabInsert, slabRemove } from "../slab.ts";
 import { checkRate } from "../rate-limit.ts";
 import { updateAdaptiveLimit } from "./adaptive-limit.ts";
-import { onEmptyQueue, shouldShed, trackCpuBacklog, type Shedding } from "./shedding.ts";
-import type { CallStep, DownstreamCall } from "./call-list.ts";
-import { beginWork, remainingWaitUs, stopWork, waitOf, type Job } from "./work.ts";
-import type { ServiceOptions } from "./options.ts";
 import { handleDuplicate, reply } from "./deduplication.ts";
+import { createJob, remainingWaitUs, waitOf, type Job } from "./job.ts";
+import type { ServiceOptions } from "./options.ts";
+import { onEmptyQueue, shouldShed, trackCpuBacklog, type Shedding } from "./shedding.ts";
 import { countsOf, inFlightCount, inFlightLimit, type ServiceState } from "./state.ts";
+import { advance } from "./steps/run.ts";
+import { COMMON_STEP, DEFAULT_ENDPOINT } from "./steps/step.ts";
+import {
+  abort,
+  createTask,
+  jobOf,
+  recordLatency,
+  wake,
+  type Execution,
+  type StepError,
+  type Task,
+  type Workers,
+} from "./steps/task.ts";
 import { joinQueue, leaveQueue, takeNext } from "./waiting-queue.ts";
+import { beginWork, changeRunning, stopWork } from "./work.ts";
 
-const DONE: ServiceResponse = { outcome: "ok", isStateless: true };
-const REJECTED: ServiceResponse = { outcome: "fail", error: "rejected" };
+const DONE: ServerResponse = { outcome: "ok", isStateless: true };
+const UNSUPPORTED: ServerResponse = { outcome: "fail", error: "unsupported" };
+const REJECTED: ServerResponse = { outcome: "fail", error: "rejected" };
 /**
  * The response to a request whose deadline has passed. It is sent so that intermediaries, such as load balancers, can
  * release the request.
  */
-const DEADLINE_EXCEEDED: ServiceResponse = { outcome: "fail", error: "deadline-exceeded" };
+const DEADLINE_EXCEEDED: ServerResponse = { outcome: "fail", error: "deadline-exceeded" };
 
 /** The reason for dropping a request before service: its deadline, `queueTimeout` or `loadShedding`. */
 type DropReason = "deadline-exceeded" | "expired" | "shed";
 
+const WORKERS: Workers = { work, stopWork: abandonWork, yieldSlot, onTaskEnded };
+
+export function executionOf(state: ServiceState, ctx: Context): Execution {
+  return { rpc: state.rpc, ctx, state, workers: WORKERS };
+}
+
 /** Starts, queues or rejects a request. It may already have waited for the CPU or for a pause to end. */
-export function onRequest(state: ServiceState, client: NodeId, request: ClientRequest, ctx: Context): void {
+export function onRequest(execution: Execution, client: NodeId, request: ClientRequest): void {
+  const { state, ctx } = execution;
   const { options, occupancy } = state;
   if (handleDuplicate(state, client, request, ctx)) return;
-  const counts = countsOf(state, request);
+  const nowUs = ctx.monotonicTime();
+  const job = createJob(client, request, nowUs);
+  const counts = countsOf(state, job);
   counts.arrived++;
   if (isRetry(request)) counts.repeated++;
-  const nowUs = ctx.monotonicTime();
   if (options.loadShedding !== undefined) trackCpuBacklog(state.cpuBacklog, request, nowUs);
-  if (options.rateLimit !== undefined) {
-    const retryAfterUs = checkRate(state.limiter, options.rateLimit, client, request, nowUs);
-    if (retryAfterUs !== undefined) {
-      counts.throttled++;
-      reply(state, client, request, { outcome: "fail", error: "throttled", retryAfterUs }, ctx);
-      return;
-    }
-  }
-  if (isFull(state)) {
-    counts.refused++;
-    reply(state, client, request, REJECTED, ctx);
+  const rejection = rejectionOf(state, job, nowUs);
+  if (rejection !== undefined) {
+    reply(state, client, request, rejection, ctx);
     return;
   }
-  const job: Job = {
-    client,
-    request,
-    arrivedUs: nowUs,
-    step: -1,
-    callsInFlight: 0,
-    hasLeft: false,
-    latency: undefined,
-    queueTimeoutUs: Infinity,
-    maxWaitUs: Infinity,
-    workEndUs: 0,
-    results: undefined,
-    lane: 0,
-  };
   const hasSlot = state.inUse.count < options.concurrency;
   if (!hasSlot || waitOf(job, nowUs) > 0) limitWait(state, job, nowUs, ctx);
   const reason = hasSlot ? dropReasonAtSlot(state, job, nowUs) : overdueReason(job, nowUs);
@@ -84,24 +84,55 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
     return;
   }
   const handle = slabInsert(state.jobs, job);
-  if (options.cancellable) state.handleByAttempt.set(attemptKey(request), handle);
+  if (options.cancellable) addCancelable(state.cancelable, request, handle);
   const inSystem = inFlightCount(state);
   if (inSystem > 0) state.hadOverlap = true;
   if (inSystem >= options.concurrency) state.hadExcess = true;
-  if (isProbe(request)) {
+  if (job.isProbe) {
     state.checks.inSystem++;
   } else {
     changeOccupancy(occupancy, 1, nowUs);
     state.arrivalTimeSumUs = (state.arrivalTimeSumUs + nowUs) | 0;
   }
   if (hasSlot) {
-    startService(state, handle, job, nowUs, ctx);
+    startService(execution, handle, job, nowUs);
     return;
   }
   counts.waited++;
   if (state.queue.length > 0) state.hadBacklog = true;
   joinQueue(state.queue, options.queueDiscipline, state.jobs, handle);
+  if (job.span !== NO_SPAN)
+    job.queueSpan = ctx.startSpan({ kind: "internal", name: "queue", parent: job.span });
   if (hasQueueTimeout(options)) ctx.setTimer("wait-timeout", remainingWaitUs(job, nowUs), handle);
+}
+
+/** Returns the response to a request that is not admitted, and counts it. */
+function rejectionOf(state: ServiceState, job: Job, nowUs: number): ServerResponse | undefined {
+  const { rateLimit } = state.options;
+  const counts = countsOf(state, job);
+  if (rootStepOf(state, job) === undefined) {
+    counts.failed++;
+    return UNSUPPORTED;
+  }
+  const retryAfterUs = rateLimit && checkRate(state.limiter, rateLimit, job.client, job.request, nowUs);
+  if (retryAfterUs !== undefined) {
+    counts.throttled++;
+    return { outcome: "fail", error: "throttled", retryAfterUs };
+  }
+  if (!isFull(state)) return undefined;
+  counts.refused++;
+  return REJECTED;
+}
+
+/** Returns the step that serves a request. A health check runs only the service's own `serviceTime`. */
+function rootStepOf(
+  { plan: { endpoints }, options }: ServiceState,
+  { request, isProbe }: Job,
+): number | undefined {
+  if (isProbe) return COMMON_STEP;
+  if (options.endpoints === undefined) return endpoints.get(DEFAULT_ENDPOINT);
+  if (request.endpoint !== undefined) return endpoints.get(request.endpoint);
+  return endpoints.size === 1 ? endpoints.values().next().value : endpoints.get(request.f);
 }
 
 function limitWait(state: ServiceState, job: Job, nowUs: number, ctx: Context): void {
@@ -151,8 +182,10 @@ function dropReasonAtSlot(state: ServiceState, job: Job, nowUs: number): DropRea
     : undefined;
 }
 
-function drop(state: ServiceState, { client, request }: Job, reason: DropReason, ctx: Context): void {
-  countsOf(state, request)[reason === "shed" ? "shed" : "expired"]++;
+function drop(state: ServiceState, job: Job, reason: DropReason, ctx: Context): void {
+  const { client, request } = job;
+  ctx.endSpan(job.queueSpan, reason);
+  countsOf(state, job)[reason === "shed" ? "shed" : "expired"]++;
   reply(state, client, request, reason === "deadline-exceeded" ? DEADLINE_EXCEEDED : REJECTED, ctx);
 }
 
@@ -175,217 +208,171 @@ export function onQueueTimeout(state: ServiceState, handle: number, ctx: Context
   drop(state, job, timeoutReason(job), ctx);
 }
 
-/**
- * Drops a canceled request that is queued or in service. A request that has started its downstream calls runs to
- * completion instead.
- */
-export function onCancel(state: ServiceState, message: Cancel, ctx: Context): void {
-  const handle = state.handleByAttempt.get(attemptKey(message));
+/** Drops a canceled request, and cancels its work and calls. */
+export function onCancel(execution: Execution, cancel: Cancel): void {
+  const { state, ctx } = execution;
+  const handle = findCanceled(state.cancelable, cancel);
   if (handle === undefined) return;
   const job = state.jobs.items[handle]!;
-  if (job.request.id !== message.id || job.step >= 0) return;
-  countsOf(state, job.request).expired++;
-  const nowUs = ctx.monotonicTime();
-  depart(state, job, nowUs);
-  if (job.latency === undefined) {
-    leaveQueue(state.queue, state.jobs, handle);
-    if (hasQueueTimeout(state.options)) ctx.cancelTimer("wait-timeout", handle);
-  } else {
-    stopWork(state, handle, ctx);
-    changeRunning(state, -1, nowUs);
-    slabRemove(state.jobs, handle);
-    freeSlot(state, nowUs, ctx);
+  if (job.root !== undefined) {
+    abort(execution, state.tasks.items[job.root]!);
+    return;
   }
+  countsOf(state, job).expired++;
+  ctx.endSpan(job.queueSpan, "canceled");
+  dropCanceled(state.cancelable, job.request, ctx);
+  depart(state, job, ctx.monotonicTime());
+  leaveQueue(state.queue, state.jobs, handle);
+  if (hasQueueTimeout(state.options)) ctx.cancelTimer("wait-timeout", handle);
 }
 
-/** Starts a request's downstream calls after its service time ends. */
-export function onWorkDone(state: ServiceState, handle: number, ctx: Context): void {
-  const job = state.jobs.items[handle]!;
-  const { arrivedUs } = job;
-  const time = job.latency!;
+function startService(execution: Execution, handle: number, job: Job, nowUs: number): void {
+  const { state, ctx } = execution;
+  const waitedUs = nowUs - job.arrivedUs;
+  const task = createTask(execution, handle, rootStepOf(state, job)!);
+  job.root = task.handle;
+  task.latency[LATENCY_COMPONENT.queue] = waitedUs;
+  takeSlot(state, task, nowUs);
+  if (job.isProbe) changeOccupancy(state.checks.inUse, 1, nowUs);
+  else recordValue(state.wait, waitedUs);
+  if (job.queueSpan !== NO_SPAN) ctx.endSpan(job.queueSpan);
+  // An endpoint can end without waiting and start the next request, so running it here could overflow the stack. The
+  // short form always waits for its service time first.
+  if (state.options.endpoints === undefined) advance(execution, task);
+  else wake(state, task);
+}
+
+/** Resumes the sagas that a crash interrupted. Their callers are gone, so they run in the background. */
+export function resumeSagas(execution: Execution): void {
+  const { state, ctx } = execution;
+  state.sagas.items.forEach((record, resumedSaga) => {
+    if (record === undefined) return;
+    const job = { ...createJob(NO_NODE, record.request, ctx.monotonicTime()), hasLeft: true, resumedSaga };
+    const task = createTask(execution, slabInsert(state.jobs, job), record.entry);
+    task.key = record.key;
+    wake(state, task);
+  });
+}
+
+/**
+ * Starts a task's work. A blocking service's request holds its slot throughout, for all of its tasks. Otherwise, a task
+ * needs a slot of its own, and gets one before any new request does.
+ */
+function work(execution: Execution, task: Task): void {
+  const { state, ctx } = execution;
+  const { blocking, concurrency } = state.options;
+  if (!blocking && !task.holdsSlot) {
+    if (state.inUse.count >= concurrency) {
+      task.waitsFor = "slot";
+      enqueue(state.resuming, task.handle);
+      return;
+    }
+    takeSlot(state, task, ctx.monotonicTime());
+  }
+  beginWork(execution, task);
+}
+
+function abandonWork({ state, ctx }: Execution, task: Task): void {
+  if (task.waitsFor === "work") stopWork(state, task, ctx);
+}
+
+/** Continues a task after its work ends. */
+export function onWorkDone(execution: Execution, handle: number): void {
+  const { state, ctx } = execution;
+  const task = state.tasks.items[handle]!;
   const nowUs = ctx.monotonicTime();
   changeRunning(state, -1, nowUs);
-  time[LATENCY_COMPONENT.service] = nowUs - arrivedUs - time[LATENCY_COMPONENT.queue]!;
-  if (!state.options.blocking && state.options.calls.length > 0) freeSlot(state, nowUs, ctx);
-  nextStep(state, handle, job, nowUs, ctx);
+  recordLatency(task, LATENCY_COMPONENT.service, nowUs);
+  advance(execution, task);
 }
 
-/** Handles the result of a downstream call. */
-export function onCallEnded(
-  state: ServiceState,
-  { handle: tag, call: ended }: DownstreamResult,
-  ctx: Context,
-): void {
-  // The call's tag encodes the request's handle and the call's index. See `nextStep`.
-  const index = tag % MAX_DOWNSTREAM_SYSTEMS;
-  const handle = (tag - index) / MAX_DOWNSTREAM_SYSTEMS;
-  const job = state.jobs.items[handle]!;
-  const nowUs = ctx.monotonicTime();
-  job.callsInFlight--;
-  if (job.hasLeft) {
-    if (job.callsInFlight === 0) slabRemove(state.jobs, handle);
-    return;
-  }
-  const { type, value, error, call } = ended;
-  if (type !== "ok" && error !== undefined) {
-    finish(state, handle, job, { outcome: mayHaveEffect(job) ? "info" : type, value, error }, nowUs, ctx);
-    return;
-  }
-  const results = (job.results ??= { hasSuccess: false, hasMismatch: false, valueIndex: -1, value: null });
-  if (type === "ok") results.hasSuccess = true;
-  else results.hasMismatch = true;
-  if (type === "ok" && !call.isStateless && index > results.valueIndex) {
-    results.valueIndex = index;
-    results.value = value;
-  }
-  if (job.callsInFlight > 0) return;
-  addCallLatency(job.latency!, call, nowUs);
-  nextStep(state, handle, job, nowUs, ctx);
-}
-
-function startService(state: ServiceState, handle: number, job: Job, nowUs: number, ctx: Context): void {
-  const waitedUs = nowUs - job.arrivedUs;
+function takeSlot(state: ServiceState, task: Task, nowUs: number): void {
+  task.holdsSlot = true;
   changeOccupancy(state.inUse, 1, nowUs);
   if (state.inUse.count >= state.options.concurrency) state.hadAllSlotsInUse = true;
-  if (isProbe(job.request)) changeOccupancy(state.checks.inUse, 1, nowUs);
-  else recordValue(state.wait, waitedUs);
-  job.latency = createLatencyBreakdown(waitedUs);
-  changeRunning(state, 1, nowUs);
-  beginWork(state, handle, job, ctx);
 }
 
-function changeRunning(state: ServiceState, by: 1 | -1, nowUs: number): void {
-  const { busyCores, options } = state;
-  state.running += by;
-  changeOccupancy(
-    busyCores,
-    Math.min(state.running, options.cores ?? state.running) - busyCores.count,
-    nowUs,
-  );
+function yieldSlot(execution: Execution, task: Task): void {
+  if (!execution.state.options.blocking) freeSlot(execution, task);
 }
 
-function nextStep(state: ServiceState, handle: number, job: Job, nowUs: number, ctx: Context): void {
-  // A health check makes no downstream calls.
-  const step = isProbe(job.request) ? undefined : state.options.calls[++job.step];
-  if (step === undefined || job.results?.hasMismatch === true) {
-    if (step !== undefined)
-      for (const { to, only } of state.options.calls.slice(job.step).flat())
-        if (only !== "reads") ctx.annotate("skipped-call", to, job.request.operationId);
-    finish(state, handle, job, resultOf(job), nowUs, ctx);
-    return;
-  }
-  const needed = step.some(isConditional) ? drawCalls(step, job.request, ctx) : step;
-  if (needed.length === 0) {
-    nextStep(state, handle, job, nowUs, ctx);
-    return;
-  }
-  if (isPastDeadline(job, nowUs)) {
-    finish(
-      state,
-      handle,
-      job,
-      mayHaveEffect(job) ? { ...DEADLINE_EXCEEDED, outcome: "info" } : DEADLINE_EXCEEDED,
-      nowUs,
-      ctx,
-    );
-    return;
-  }
-  job.callsInFlight = needed.length;
-  const requestContext = requestContextOf(job);
-  for (const { index } of needed)
-    callDownstream(
-      state.downstream,
-      { index: state.downstreamIndexByCall[index]! },
-      handle * MAX_DOWNSTREAM_SYSTEMS + index,
-      job.request,
-      requestContext,
-      ctx,
-    );
+/** Releases a task's slot and gives it to the next in line. */
+function freeSlot(execution: Execution, task: Task): void {
+  const { state, ctx } = execution;
+  const nowUs = ctx.monotonicTime();
+  task.holdsSlot = false;
+  changeOccupancy(state.inUse, -1, nowUs);
+  if (state.capacity.count > state.options.concurrency) changeOccupancy(state.capacity, -1, nowUs);
+  if (state.inUse.count < state.options.concurrency) startNext(execution, nowUs);
 }
 
-/**
- * Returns whether a write may have taken effect, because one of its calls has succeeded or is still in flight. A
- * failure of the write is then indeterminate.
- */
-function mayHaveEffect({ request, callsInFlight, results }: Job): boolean {
-  return request.f !== "read" && (callsInFlight > 0 || results?.hasSuccess === true);
+function onTaskEnded(execution: Execution, task: Task, error: StepError | undefined): void {
+  const { state, ctx } = execution;
+  const job = jobOf(state, task);
+  job.tasks--;
+  if (task.isRoot && !job.hasLeft) finish(state, job, task, error, ctx);
+  if (job.tasks === 0) slabRemove(state.jobs, task.job);
+  if (task.holdsSlot) freeSlot(execution, task);
 }
 
-/** Returns the response to a request whose calls have all ended without an error. */
-function resultOf({ results }: Job): ServiceResponse {
-  if (results === undefined) return DONE;
-  const { hasMismatch, valueIndex, value } = results;
-  if (!hasMismatch) return valueIndex < 0 ? DONE : { outcome: "ok", value };
-  // At least one downstream system rejected the compare-and-set because the value did not match. The outcome is a
-  // definite failure if no other system applied the write. Otherwise, the write is partial, so the outcome is
-  // indeterminate.
-  return valueIndex < 0 ? { outcome: "fail" } : { outcome: "info", error: "partial" };
-}
-
-function isConditional({ probability, only }: DownstreamCall): boolean {
-  return probability !== undefined || only !== undefined;
-}
-
-/**
- * Selects the calls of a step that a request makes, according to `probability` and `only`. Always draws one random
- * number per call, even for a call that `only` excludes.
- */
-function drawCalls(step: CallStep, { f }: ClientRequest, ctx: Context): CallStep {
-  const kind = f === "read" ? "reads" : "writes";
-  return step.filter(({ probability = 1, only = kind }) => ctx.random() < probability && only === kind);
-}
-
-/** Returns the context to propagate to downstream calls, or undefined if there is none. */
-function requestContextOf({ request, arrivedUs }: Job): RequestContext | undefined {
-  const { tenant, priority, deadlineUs } = request;
-  if (tenant === undefined && priority === undefined && deadlineUs === undefined) return undefined;
-  return { tenant, priority, untilUs: deadlineOf(request, arrivedUs) };
-}
-
-/** Responds to a request that has been in service and releases its resources. */
-function finish(
-  state: ServiceState,
-  handle: number,
-  job: Job,
-  result: ServiceResponse,
-  nowUs: number,
-  ctx: Context,
-): void {
+/** Responds to a request whose root task has ended. Other tasks of the request may still be running. */
+function finish(state: ServiceState, job: Job, task: Task, error: StepError | undefined, ctx: Context): void {
   const { maxInFlight } = state.options;
-  if (typeof maxInFlight === "object")
+  const counts = countsOf(state, job);
+  const nowUs = ctx.monotonicTime();
+  const result = responseTo(job, error);
+  const isFailure = result.error !== undefined;
+  if (typeof maxInFlight === "object" && !task.isAborted)
     updateAdaptiveLimit(
       state.adaptiveLimit!,
       maxInFlight,
       nowUs - job.arrivedUs,
       inFlightCount(state),
-      result.error !== undefined,
+      isFailure,
     );
+  job.hasLeft = true;
   depart(state, job, nowUs);
-  reply(state, job.client, job.request, result, ctx, result.error === undefined ? job.latency : undefined);
-  if (result.error === undefined) countsOf(state, job.request).served++;
-  else if (result.error === "deadline-exceeded" && isPastDeadline(job, nowUs))
-    countsOf(state, job.request).expired++;
-  else countsOf(state, job.request).failed++;
-  const hadSlot = state.options.blocking || state.options.calls.length === 0;
-  if (job.callsInFlight === 0) slabRemove(state.jobs, handle);
-  else job.hasLeft = true;
-  if (hadSlot) freeSlot(state, nowUs, ctx);
+  if (task.isAborted) dropCanceled(state.cancelable, job.request, ctx);
+  else reply(state, job.client, job.request, result, ctx, isFailure ? undefined : task.latency);
+  if (task.isAborted || (result.error === "deadline-exceeded" && isPastDeadline(job, nowUs)))
+    counts.expired++;
+  else if (isFailure) counts.failed++;
+  else counts.served++;
+  if (result.isDegraded === true) state.degraded++;
 }
 
-/** Releases a slot and starts the next queued request that is neither expired nor shed. */
-function freeSlot(state: ServiceState, nowUs: number, ctx: Context): void {
-  changeOccupancy(state.inUse, -1, nowUs);
-  if (state.capacity.count > state.options.concurrency) changeOccupancy(state.capacity, -1, nowUs);
-  if (state.inUse.count < state.options.concurrency) startNext(state, nowUs, ctx);
+/** Combines the outcomes of a request's steps. After any possible side effect, a failure is indeterminate. */
+function responseTo(job: Job, error: StepError | undefined): ServerResponse {
+  const { request, effects, tasks, hasMismatch, valueStep, value, tokens } = job;
+  if (error !== undefined && error !== "announced") {
+    const mayHaveEffect = effects > 0 || (tasks > 0 && request.f !== "read");
+    return { outcome: mayHaveEffect ? "info" : "fail", error, tokens };
+  }
+  // A compare-and-set whose comparison failed in one system is partial if another system applied it.
+  if (hasMismatch)
+    return valueStep < 0 ? { outcome: "fail", tokens } : { outcome: "info", error: "partial", tokens };
+  const isDegraded = job.isDegraded || undefined;
+  if (valueStep >= 0) return { outcome: "ok", value, tokens, isDegraded };
+  return (tokens ?? isDegraded) === undefined ? DONE : { ...DONE, tokens, isDegraded };
 }
 
-/** Fills all free slots from the queue, for example after `concurrency` increases. */
-export function fillFreeSlots(state: ServiceState, ctx: Context): void {
-  while (state.queue.length > 0 && state.inUse.count < state.options.concurrency)
-    startNext(state, ctx.monotonicTime(), ctx);
+/** Fills all free slots, for example after `concurrency` increases. */
+export function fillFreeSlots(execution: Execution): void {
+  const { state, ctx } = execution;
+  while (state.queue.length + fifoLength(state.resuming) > 0 && state.inUse.count < state.options.concurrency)
+    startNext(execution, ctx.monotonicTime());
 }
 
-function startNext(state: ServiceState, nowUs: number, ctx: Context): void {
+/** Gives a free slot to a task that waits for one, or else to the next queued request that is neither expired nor shed. */
+function startNext(execution: Execution, nowUs: number): void {
+  const { state, ctx } = execution;
+  while (fifoLength(state.resuming) > 0) {
+    const task = state.tasks.items[dequeue(state.resuming)!];
+    if (task?.waitsFor !== "slot") continue;
+    recordLatency(task, LATENCY_COMPONENT.queue, nowUs);
+    work(execution, task);
+    return;
+  }
   const { queue, jobs, options, codel } = state;
   const { loadShedding } = options;
   const isNewestNext =
@@ -403,7 +390,7 @@ function startNext(state: ServiceState, nowUs: number, ctx: Context): void {
     if (hasQueueTimeout(options)) ctx.cancelTimer("wait-timeout", handle);
     const reason = dropReasonAtSlot(state, job, nowUs);
     if (reason === undefined) {
-      startService(state, handle, job, nowUs, ctx);
+      startService(execution, handle, job, nowUs);
       return;
     }
     depart(state, job, nowUs);
@@ -418,11 +405,11 @@ function isPastDeadline({ request, arrivedUs }: Job, nowUs: number): boolean {
   return nowUs >= deadlineOf(request, arrivedUs);
 }
 
-function depart(state: ServiceState, { arrivedUs, request, latency }: Job, nowUs: number): void {
-  if (state.options.cancellable) state.handleByAttempt.delete(attemptKey(request));
-  if (isProbe(request)) {
+function depart(state: ServiceState, { arrivedUs, request, root, isProbe }: Job, nowUs: number): void {
+  removeCancelable(state.cancelable, request);
+  if (isProbe) {
     state.checks.inSystem--;
-    if (latency !== undefined) changeOccupancy(state.checks.inUse, -1, nowUs);
+    if (root !== undefined) changeOccupancy(state.checks.inUse, -1, nowUs);
   } else {
     const pausedUs = request.pausedUs ?? 0;
     recordValue(state.sojourn, nowUs - arrivedUs + pausedUs);

@@ -1,13 +1,29 @@
+import { planOf } from "./steps/compile.ts";
+import { usesDisk } from "./steps/step.ts";
+import { onConnected } from "./steps/resources.ts";
+import { wake, type Execution } from "./steps/task.ts";
+import { settle } from "./steps/run.ts";
+import { linkService, pendingCalls, requestPathOf, serviceCalls, serviceEndpoints } from "./calls.ts";
+import { enableProcessorSharing, onPause, resampleServiceTimes, startProcess } from "./work.ts";
 import {
-  callsInProgress,
+  executionOf,
+  fillFreeSlots,
+  onCancel,
+  onQueueTimeout,
+  onRequest,
+  onWorkDone,
+  resumeSagas,
+} from "./requests.ts";
+import { remainingWaitUs } from "./job.ts";
+import {
   cooldownsOf,
   countdownsOf,
   isAdaptiveCaller,
   limitCooldowns,
   limitReactions,
-  onDownstreamDisconnect,
-  onDownstreamResponse,
-  onDownstreamTimer,
+  onCallTimer,
+  onDisconnect,
+  onResponse,
   outstandingOf,
   reactionsOf,
   RPC_TIMERS,
@@ -25,31 +41,20 @@ import {
   type Ineffective,
   type Invariant,
   type NodeDescription,
-  type PendingUpdate,
   type Program,
 } from "../../runtime/index.ts";
-import {
-  enableProcessorSharing,
-  onPause,
-  remainingWaitUs,
-  resampleServiceTimes,
-  startProcess,
-  type Job,
-} from "./work.ts";
 import { measureService, serviceMeasures } from "./measures.ts";
 import { serviceMetrics } from "./metrics.ts";
 import {
   ineffectiveServiceOptions,
-  serviceCalls,
   serviceHonors,
   serviceOptions,
   serviceProblems,
   type ServiceOptions,
 } from "./options.ts";
 import { needsProcessorSharing, takeCompleted } from "./processor-sharing.ts";
-import { fillFreeSlots, onCallEnded, onCancel, onQueueTimeout, onRequest, onWorkDone } from "./requests.ts";
 import { createService, type ServiceState } from "./state.ts";
-import { meanValue, quantileValue } from "../../base/index.ts";
+import { groupBy, meanValue, PersistentMap, quantileValue } from "../../base/index.ts";
 import { changeOccupancy } from "../occupancy.ts";
 import { reorderQueue, waitingHandles } from "./waiting-queue.ts";
 
@@ -57,6 +62,7 @@ import { reorderQueue, waitingHandles } from "./waiting-queue.ts";
 const RECONFIGURABLE_OPTIONS: readonly (keyof ServiceOptions)[] = [
   "concurrency",
   "serviceTime",
+  "errorRate",
   "queueDiscipline",
   "maxInFlight",
   "queueSize",
@@ -71,7 +77,7 @@ function reconfigureService(state: ServiceState, to: Partial<ServiceOptions>, ct
   const options = { ...before, ...to };
   state.options = options;
   changeOccupancy(capacity, Math.max(options.concurrency, inUse.count) - capacity.count, nowUs);
-  if (needsProcessorSharing(options)) enableProcessorSharing(state, ctx);
+  if (needsProcessorSharing(options, state.plan)) enableProcessorSharing(state, ctx);
   if (options.queueDiscipline !== before.queueDiscipline)
     state.queue = reorderQueue(state.queue, options.queueDiscipline, jobs);
   if (to.maxInFlight !== undefined) state.adaptiveLimit = undefined;
@@ -83,7 +89,9 @@ function reconfigureService(state: ServiceState, to: Partial<ServiceOptions>, ct
       ctx.setTimer("wait-timeout", remainingWaitUs(job, nowUs), handle);
     }
   }
-  fillFreeSlots(state, ctx);
+  const execution = executionOf(state, ctx);
+  fillFreeSlots(execution);
+  settle(execution);
 }
 
 /**
@@ -121,8 +129,8 @@ const littlesLaw: Invariant<ServiceState> = {
 };
 
 /**
- * A stateless service. A request takes a slot or queues for one, runs for its service time, and may then call other
- * systems. The response has the value of the last call that reached a stateful system.
+ * A service. A request takes a slot or queues for one, and then runs the steps of its endpoint, which work and call
+ * other systems. The response has the value of the last call that reached a stateful system.
  *
  * Unless a request is canceled, the service keeps working on it after its caller times out, and each retry adds more
  * work. This wasted work is what lets a retry storm outlast its trigger.
@@ -130,69 +138,87 @@ const littlesLaw: Invariant<ServiceState> = {
 export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel, ServiceOptions> = {
   name: "service",
   messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" } },
-  timers: ["work", "progress", "pause", "wait-timeout", ...RPC_TIMERS],
+  timers: ["work", "progress", "pause", "wait-timeout", "step", "connect", ...RPC_TIMERS],
   init: (options, ctx) => createService(options, ctx),
-  onRestart(_durable, ctx, options) {
-    const state = createService(options, ctx);
+  onRestart(durable, ctx, options) {
+    const state = createService(options, ctx, durable);
     startProcess(state, ctx.workTime(), ctx);
+    const execution = executionOf(state, ctx);
+    resumeSagas(execution);
+    settle(execution);
     return state;
   },
   onMessage(state, from, message, ctx) {
-    if (message.kind === "Request") {
-      onRequest(state, from, message, ctx);
-      return;
-    }
-    if (message.kind === "Cancel") {
-      onCancel(state, message, ctx);
-      return;
-    }
-    const result = onDownstreamResponse(state.downstream, from, message, ctx);
-    if (result !== undefined) onCallEnded(state, result, ctx);
+    const execution = executionOf(state, ctx);
+    if (message.kind === "Request") onRequest(execution, from, message);
+    else if (message.kind === "Response") onResponse(execution, from, message);
+    else onCancel(execution, message);
+    settle(execution);
   },
   onTimer(state, name, ctx, key) {
-    if (name === "work") onWorkDone(state, key, ctx);
+    const execution = executionOf(state, ctx);
+    if (name === "work") onWorkDone(execution, key);
     else if (name === "wait-timeout") onQueueTimeout(state, key, ctx);
-    else if (name === "progress") onProgress(state, ctx);
+    else if (name === "progress") onProgress(execution);
     else if (name === "pause") onPause(state, ctx);
-    else {
-      const result = onDownstreamTimer(state.downstream, name, key, ctx);
-      if (result !== undefined) onCallEnded(state, result, ctx);
-    }
+    else if (name === "step") wake(state, state.tasks.items[key]!);
+    else if (name === "connect") onConnected(execution, key);
+    else onCallTimer(execution, name, key);
+    settle(execution);
+  },
+  disk: {
+    onDisk(state, token, ctx) {
+      wake(state, state.tasks.items[token]!);
+      settle(executionOf(state, ctx));
+    },
+    usesDisk: (options) => usesDisk(planOf(options)),
   },
   network: {
-    onDisconnect(state, peer, _reason, ctx) {
-      for (const result of onDownstreamDisconnect(state.downstream, peer, ctx))
-        onCallEnded(state, result, ctx);
+    onDisconnect(state, peer, reason, ctx) {
+      const execution = executionOf(state, ctx);
+      onDisconnect(execution, peer, reason);
+      settle(execution);
+    },
+  },
+  admin: {
+    commands: ["purge"],
+    onCommand(state) {
+      if (state.cachedResults.size === 0) return "the service has no cached results";
+      state.cachedResults = new PersistentMap();
+      return undefined;
     },
   },
   timing: {
     workTimers: ["work", "progress", "pause"],
     ignoresWallClock: true,
-    onReseed: resampleServiceTimes,
+    onReseed: (state, ctx) => resampleServiceTimes(executionOf(state, ctx)),
   },
   config: {
     reconfigurable: RECONFIGURABLE_OPTIONS,
     onReconfigure: reconfigureService,
+    sharedOptions: ["endpoints"],
     untriggeredOptions,
     timerlessOptions: ["queueDiscipline", "loadShedding.target", "loadShedding.adaptiveLifo"],
     ineffectiveOptions: ineffectiveServiceOptions,
   },
   server: {
     answersHeartbeats: true,
-    requestPath: ({ serviceTime, calls }) => ({ serviceTime, steps: calls }),
+    endpoints: serviceEndpoints,
+    requestPath: requestPathOf,
     cancels: true,
-    hasOtherBottleneck: ({ concurrency, cores, contention, maxInFlight, rateLimit }) =>
+    hasOtherBottleneck: ({ concurrency, cores, contention, maxInFlight, rateLimit, pools, locks }) =>
       (cores ?? contention ?? rateLimit) !== undefined ||
+      Object.keys({ ...pools, ...locks }).length > 0 ||
       (typeof maxInFlight === "number" && maxInFlight < concurrency),
     honors: serviceHonors,
   },
-  forwarding: { pendingWrites: pendingCalls, forwards: ["tenant", "priority", "deadline"] },
+  forwarding: { pendingWrites: pendingCalls, forwards: ["tenant", "priority", "deadline", "cancellation"] },
   metrics: { measures: serviceMeasures, measure: measureService },
   recovery: {
     feedback: ({ contention }) => (contention === undefined ? [] : ["contention in"]),
-    cooldowns: ({ downstream, limiter, options, startedUs, coldStartUs }, nowUs, workUs) => [
+    cooldowns: ({ rpc, limiter, options, startedUs, coldStartUs }, nowUs, workUs) => [
       ...(workUs < startedUs ? [{ name: "cold start", durationUs: coldStartUs }] : []),
-      ...downstream.flatMap(({ caller }) => cooldownsOf(caller, nowUs)),
+      ...rpc.edges.flatMap((edge) => cooldownsOf(edge, nowUs)),
       ...limitCooldowns(limiter.values(), options.rateLimit, nowUs),
       ...(options.warmUp !== undefined && workUs < startedUs + options.warmUp.duration
         ? [{ name: "warm-up", durationUs: options.warmUp.duration }]
@@ -204,19 +230,18 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     // - A mechanism such as an adaptive limit, a rate limit or a circuit breaker can end the overload.
     // - With `cores` or `contention`, the running requests slow each other down. Few may have finished so far, while
     //   many are about to finish.
-    isAdaptive: ({ options, adaptiveLimit, downstream }) =>
+    isAdaptive: ({ options, adaptiveLimit, rpc }) =>
       (adaptiveLimit ?? options.rateLimit ?? options.cores ?? options.contention) !== undefined ||
-      downstream.some(({ caller }) => isAdaptiveCaller(caller)),
-    reactions: ({ coldStarts, downstream, limiter, options }) => [
+      rpc.edges.some((edge) => isAdaptiveCaller(edge)),
+    reactions: ({ coldStarts, rpc, limiter, options }) => [
       { name: "a cold start", count: coldStarts },
-      ...downstream.flatMap(({ caller }) => reactionsOf(caller)),
+      ...rpc.edges.flatMap((edge) => reactionsOf(edge)),
       ...limitReactions(limiter.values(), options.rateLimit),
     ],
-    countdowns: ({ downstream }) => downstream.flatMap(({ caller }) => countdownsOf(caller)),
-    spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
-    outstanding: ({ downstream }) => downstream.flatMap(({ caller }) => outstandingOf(caller)),
-    saturation: ({ downstreamIndexByCall, downstream }) =>
-      downstreamIndexByCall.map((index) => saturationOf(downstream[index]!.caller)),
+    countdowns: ({ rpc }) => rpc.edges.flatMap((edge) => countdownsOf(edge)),
+    spentReserve: ({ rpc }) => rpc.edges.map((edge) => spentReserveOf(edge)).find(Boolean),
+    outstanding: ({ rpc }) => outstandingOf(rpc),
+    saturation: ({ plan, rpc }) => plan.sites.map(({ edge }) => saturationOf(rpc.edges[edge]!)),
   },
   safety: { invariants: [littlesLaw] },
   display: {
@@ -224,7 +249,8 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     notes: ["skipped-call"],
     describe: describeService,
     assumptions: [
-      "A service's requests are lost when it crashes.",
+      "A service's requests, locks and cached results are lost when it crashes. Its idempotency keys and durable sagas are on its disk.",
+      "Without `cores`, the parallel branches of one request do not slow each other down.",
       "Accepting a request and sending its response take no time.",
       "A service keeps processing a request that its caller has abandoned. It executes a duplicate request again, unless a stream sent it.",
     ],
@@ -236,24 +262,36 @@ export const entry = createProgramEntry({
   options: serviceOptions,
   problems: serviceProblems,
   calls: serviceCalls,
+  link: linkService,
   metrics: serviceMetrics,
   isFlat: true,
 });
 
 function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => string | false): Ineffective {
-  const { options, adaptiveLimit, checks, hadWork, downstream, downstreamIndexByCall } = state;
+  const { options, adaptiveLimit, checks, hadWork, plan, rpc } = state;
   const [refused, throttled] = [state.refused + checks.refused, state.throttled + checks.throttled];
   const [shed, expired] = [state.shed + checks.shed, state.expired + checks.expired];
-  const calls = options.calls.flat();
-  const paths = calls.map(({ policy, at }) =>
-    policy === undefined ? "policy" : ["calls", ...at.slice(0, -1), "policy"].join("."),
+  const byPolicy = groupBy(plan.edges.keys(), (edge) => plan.edges[edge]!.policyAt.join("."));
+  const policies = Array.from(byPolicy).flatMap(([path, edges]) =>
+    Object.entries(
+      untriggeredLayers(
+        path,
+        edges.map((edge) => rpc.edges[edge]!.layers),
+      ),
+    ),
   );
-  const policies = Array.from(new Set(paths)).flatMap((path) => {
-    const layers = downstreamIndexByCall.flatMap(
-      (caller, index) => (paths[index] === path && downstream[caller]!.caller.layers) || [],
-    );
-    return layers.length === 0 ? [] : Object.entries(untriggeredLayers(path, layers));
-  });
+  const resources = (["pools", "locks"] as const).flatMap((kind) =>
+    Object.keys(options[kind]).flatMap((name) => [
+      [
+        `${kind}.${name}.acquireTimeout`,
+        !state.acquireTimeouts.has(`${kind}.${name}`) && "never expired",
+      ] as const,
+      [
+        `${kind}.${name}.size`,
+        !state.contended.has(`${kind}.${name}`) && "no step waited for a connection",
+      ] as const,
+    ]),
+  );
   const noWork = !hadWork && "no request had any service time";
   return {
     concurrency: options.concurrency > 1 && !state.hadOverlap && "never two concurrent requests",
@@ -280,7 +318,7 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     cores: (!state.hadSharedCore && "never more requests in service than cores") || noWork,
     contention: noWork,
     warmUp: !state.hadWarmUpWork && "no request had any service time during a warm-up",
-    ...Object.fromEntries(policies),
+    ...Object.fromEntries([...policies, ...resources]),
     // Not a scenario option: this entry reports whether the service ever used all of its `concurrency` slots. The value
     // is false if it did, and an explanation if it did not. The report of unused settings needs this to tell the user
     // when a caller's bulkhead or similar limit kept the service from reaching its `concurrency`.
@@ -290,40 +328,21 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     // needs this to decide whether the callers' `propagateDeadline` option was used.
     inheritedDeadline:
       expired === 0 &&
-      downstream.every(({ caller }) => caller.layers?.triggered.propagateDeadline !== true) &&
+      rpc.edges.every((edge) => edge.layers.triggered.propagateDeadline !== true) &&
       "never expired",
   };
 }
 
 /** Handles all requests whose service time ends now. */
-function onProgress(state: ServiceState, ctx: Context): void {
+function onProgress(execution: Execution): void {
+  const { state, ctx } = execution;
   const { processorSharing, options } = state;
   for (
     let handle = takeCompleted(processorSharing!, options, ctx);
     handle !== undefined;
     handle = takeCompleted(processorSharing!, options, ctx)
   )
-    onWorkDone(state, handle, ctx);
-}
-
-/**
- * Returns the service's unfinished work: each request with the calls that it has yet to make, and each call in flight.
- * Finished calls are omitted, because they are not retried.
- */
-function pendingCalls({ jobs, downstream, options: { calls } }: ServiceState): PendingUpdate[] {
-  const calledFrom = calls.map((_, step) =>
-    calls
-      .slice(step)
-      .flat()
-      .flatMap(({ to, only }) => (only === "reads" ? [] : to)),
-  );
-  const requests = jobs.items
-    .filter((job): job is Job => job !== undefined && (!job.hasLeft || job.callsInFlight > 0))
-    .map(({ request: { session, id, f, key, value, operationId }, step, hasLeft }) => {
-      const to = hasLeft ? [] : (calledFrom[step + 1] ?? []);
-      return { session, id, f, key, value, operationId, to };
-    });
-  return [...requests, ...callsInProgress(downstream)];
+    onWorkDone(execution, handle);
 }
 
 function describeService(state: ServiceState): NodeDescription {
@@ -344,10 +363,17 @@ function describeService(state: ServiceState): NodeDescription {
       ...(throttled > 0 ? [["rate-limited", String(throttled)] as const] : []),
       ...(shed > 0 ? [["shed", String(shed)] as const] : []),
       ...(expired > 0 ? [["expired or canceled", String(expired)] as const] : []),
-      ...(failed > 0 ? [["failed downstream", String(failed)] as const] : []),
+      ...(failed > 0 ? [["failed", String(failed)] as const] : []),
       ["mean time in system", formatMs(meanValue(sojourn))],
       ["p99 time in system", formatMs(quantileValue(sojourn, 0.99))],
-      ...state.downstream.map(({ to, caller }) => [`calls to ${to}`, String(caller.calls.size)] as const),
+      ...(state.degraded > 0 ? [["degraded", String(state.degraded)] as const] : []),
+      ...Object.entries(options.pools).map(([name, { size }]) => {
+        const { held = 0, waiting: waiters = 0 } = state.semaphores.get(`pool ${name}`) ?? {};
+        return [`pool ${name}`, `${held} of ${size} in use, ${waiters} waiting`] as const;
+      }),
+      ...state.rpc.edges.map(
+        ({ options: { to }, inFlight }) => [`calls to ${to}`, String(inFlight)] as const,
+      ),
     ],
   };
 }

@@ -1,23 +1,62 @@
-import { createHistogram, type Histogram } from "../../base/index.ts";
-import { createDownstream, type Downstream } from "../../rpc/index.ts";
-import { isProbe, type ClientRequest, type Context } from "../../runtime/index.ts";
+import type { Task } from "./steps/task.ts";
+import { usesDisk, type Plan } from "./steps/step.ts";
+import { restoreSagas, type SagaRecord } from "./steps/saga.ts";
+import type { CachedResult } from "./steps/reuse.ts";
+import type { Semaphore } from "./steps/resources.ts";
+import { planOf } from "./steps/compile.ts";
+import type { Job, Jobs } from "./job.ts";
+import {
+  createFifo,
+  createHistogram,
+  createSlab,
+  PersistentMap,
+  type Fifo,
+  type Histogram,
+  type Slab,
+} from "../../base/index.ts";
+import {
+  createRpcClient,
+  createWindow,
+  DEFAULT_POLICY,
+  edgeTo,
+  type Cancelable,
+  type DeduplicationWindow,
+  type RpcClient,
+} from "../../rpc/index.ts";
+import type { Context, Durable } from "../../runtime/index.ts";
 import { createOccupancy, type Occupancy } from "../occupancy.ts";
-import { createSlab } from "../slab.ts";
 import type { RateLimiter } from "../rate-limit.ts";
 import { createAdaptiveLimit, type AdaptiveLimit } from "./adaptive-limit.ts";
 import { createCodel, type Codel, type CpuBacklog } from "./shedding.ts";
-import type { Jobs } from "./work.ts";
 import type { ServiceOptions } from "./options.ts";
 import { createProcessorSharing, needsProcessorSharing, type ProcessorSharing } from "./processor-sharing.ts";
 import type { LastRequest } from "./deduplication.ts";
 import { createQueue, type WaitingQueue } from "./waiting-queue.ts";
 
-export interface ServiceState {
+export interface ServiceState extends StepCounts {
   options: ServiceOptions;
+  readonly plan: Plan;
   /** All requests in flight. */
   readonly jobs: Jobs;
-  /** With `cancellable`: the handle of each request, by attempt key. */
-  readonly handleByAttempt: Map<number, number>;
+  readonly tasks: Slab<Task>;
+  /** The handles of the tasks to run during the current event. */
+  readonly ready: Fifo<number>;
+  /** With `blocking: false`, the handles of the tasks that need a slot again. Entries are removed lazily. */
+  readonly resuming: Fifo<number>;
+  /** The pools, locks and idempotency keys in use, by name. */
+  readonly semaphores: Map<string, Semaphore>;
+  lastTicket: number;
+  /** The results of steps with `cache`, by step and key. */
+  cachedResults: PersistentMap<string, CachedResult>;
+  /** Set if the service has an idempotent step or a saga. */
+  readonly idempotencyKeys: DeduplicationWindow | undefined;
+  /** The orchestrated sagas in progress. */
+  readonly sagas: Slab<SagaRecord>;
+  /** The paths of the pools and locks that a request has had to wait for, and of those whose wait has timed out. */
+  readonly contended: Set<string>;
+  readonly acquireTimeouts: Set<string>;
+  /** Filled only with `cancellable`. */
+  readonly cancelable: Cancelable;
   /** For each session whose requests are deduplicated, its latest request. */
   readonly lastRequestBySession: Map<number, LastRequest>;
   queue: WaitingQueue;
@@ -28,7 +67,7 @@ export interface ServiceState {
   readonly inUse: Occupancy;
   /** The number of slots over time. After a reduction, a busy slot remains until its request completes. */
   readonly capacity: Occupancy;
-  /** The number of requests whose own service time is in progress. */
+  /** The number of tasks whose work is in progress. */
   running: number;
   /** The number of cores in use over time: one per running request, up to `cores`. */
   readonly busyCores: Occupancy;
@@ -57,10 +96,8 @@ export interface ServiceState {
   /** The CPU backlog, which load shedding treats as part of the queue. Updated only with `loadShedding`. */
   readonly cpuBacklog: CpuBacklog;
   adaptiveLimit: AdaptiveLimit | undefined;
-  /** The RPC clients for downstream calls, one for each combination of system and policy. */
-  readonly downstream: readonly Downstream[];
-  /** Maps a `DownstreamCall.index` to the index of its RPC client in `downstream`. */
-  readonly downstreamIndexByCall: readonly number[];
+  /** An RPC client with the edges of `plan`. */
+  readonly rpc: RpcClient;
   /**
    * Separate counters for health checks. Health checks use slots and count toward `maxInFlight` like other requests,
    * but are left out of the request counts.
@@ -79,7 +116,7 @@ export interface ServiceState {
   shed: number;
   /** Requests dropped because of a cancellation, a deadline or a queue timeout. */
   expired: number;
-  /** Requests that failed because a downstream call failed. */
+  /** Requests that failed in one of their steps. */
   failed: number;
   served: number;
   /** Requests that found no free slot. */
@@ -130,6 +167,25 @@ type Counts = Pick<
   "arrived" | "repeated" | "refused" | "throttled" | "shed" | "expired" | "failed" | "served" | "waited"
 >;
 
+/** Counters of what the steps have done. `measures.ts` describes them. */
+const NO_STEP_COUNTS = {
+  degraded: 0,
+  deduplicated: 0,
+  conflicts: 0,
+  cacheHits: 0,
+  cacheMisses: 0,
+  cachedAgeUs: 0,
+  resourceWaiters: 0,
+  resourceWaits: 0,
+  acquireTimeoutCount: 0,
+  completedSagas: 0,
+  compensatedSagas: 0,
+  compensations: 0,
+  failedCompensations: 0,
+};
+
+type StepCounts = typeof NO_STEP_COUNTS;
+
 const NO_COUNTS: Counts = {
   arrived: 0,
   repeated: 0,
@@ -142,24 +198,32 @@ const NO_COUNTS: Counts = {
   waited: 0,
 };
 
-export function createService(options: ServiceOptions, ctx: Context): ServiceState {
+export function createService(options: ServiceOptions, ctx: Context, durable?: Durable): ServiceState {
   if (options.pauses !== undefined) ctx.setTimer("pause", ctx.sampleUs(options.pauses.interval));
-  const calls = options.calls.flat();
-  // Calls to the same system share one RPC client, and therefore one circuit breaker, retry budget, bulkhead and rate
-  // limit. A call that specifies its own policy gets a separate client.
-  const names = calls.map(({ to, policy, index }) => (policy === undefined ? to : index));
-  const distinct = Array.from(new Set(names));
+  const plan = planOf(options);
   return {
     options,
+    plan,
     jobs: createSlab(),
-    handleByAttempt: new Map(),
+    tasks: createSlab(),
+    ready: createFifo(),
+    resuming: createFifo(),
+    semaphores: new Map(),
+    lastTicket: 0,
+    cachedResults: new PersistentMap(),
+    idempotencyKeys: usesDisk(plan) ? createWindow(options.idempotencyTtl, durable) : undefined,
+    sagas: restoreSagas(durable),
+    contended: new Set(),
+    acquireTimeouts: new Set(),
+    cancelable: new Map(),
+    ...NO_STEP_COUNTS,
     lastRequestBySession: new Map(),
     queue: createQueue(options.tenantWeights),
     inUse: createOccupancy(ctx.monotonicTime()),
     capacity: { ...createOccupancy(ctx.monotonicTime()), count: options.concurrency },
     running: 0,
     busyCores: createOccupancy(ctx.monotonicTime()),
-    processorSharing: needsProcessorSharing(options) ? createProcessorSharing(options, ctx) : undefined,
+    processorSharing: needsProcessorSharing(options, plan) ? createProcessorSharing(options, ctx) : undefined,
     startedUs: -Infinity,
     coldStartUs: 0,
     coldStarts: 0,
@@ -169,10 +233,10 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     cpuBacklog: { sinceUs: 0, untilUs: -Infinity },
     adaptiveLimit:
       typeof options.maxInFlight === "object" ? createAdaptiveLimit(options.maxInFlight) : undefined,
-    downstream: distinct.map((name, index) =>
-      createDownstream({ ...calls[names.indexOf(name)]!, index }, options.policy, ctx),
+    rpc: createRpcClient(
+      plan.edges.map(({ to, policy = DEFAULT_POLICY }) => edgeTo(to, policy, ctx)),
+      ctx,
     ),
-    downstreamIndexByCall: names.map((name) => distinct.indexOf(name)),
     checks: { ...NO_COUNTS, inSystem: 0, inUse: createOccupancy(ctx.monotonicTime()) },
     ...NO_COUNTS,
     hadOverlap: false,
@@ -196,8 +260,8 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
  * Returns the counters to update for a request: the separate `checks` counters for a health check or heartbeat, and the
  * service's main counters otherwise.
  */
-export function countsOf(state: ServiceState, request: ClientRequest): Counts {
-  return isProbe(request) ? state.checks : state;
+export function countsOf(state: ServiceState, job: Job): Counts {
+  return job.isProbe ? state.checks : state;
 }
 
 /** Returns the number of requests that count toward `maxInFlight`, including health checks. */

@@ -1,8 +1,7 @@
-import { createFifo, dequeue, enqueue, type Fifo } from "../../base/index.ts";
+import type { Job, Jobs } from "./job.ts";
+import { tenantOf, weightOf, type Weights } from "../tenants.ts";
+import { createFifo, dequeue, enqueue, slabRemove, type Fifo } from "../../base/index.ts";
 import { isProbe } from "../../runtime/index.ts";
-import { tenantOf, weightOf, type Weights } from "../requests.ts";
-import { slabRemove } from "../slab.ts";
-import type { Job, Jobs } from "./work.ts";
 import type { QueueDiscipline } from "./options.ts";
 
 /**

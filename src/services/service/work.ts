@@ -1,8 +1,9 @@
-// Models the time that a service itself spends on a request, excluding downstream calls. As long as requests do not
-// affect each other's speed, each request has a timer, named `work`, that fires when this time is over. Otherwise, the
-// service uses processor sharing.
-import type { ClientRequest, Context, NodeId, Value } from "../../runtime/index.ts";
-import { tenantOf, weightOf } from "../requests.ts";
+// Models the time that a service itself spends on a request, excluding downstream calls. As long as tasks do not affect
+// each other's speed, each has a timer, named `work`, that fires when this time is over. Otherwise, the service uses
+// processor sharing.
+import type { Context } from "../../runtime/index.ts";
+import { changeOccupancy } from "../occupancy.ts";
+import { tenantOf, weightOf } from "../tenants.ts";
 import {
   addWork,
   cancelWork,
@@ -11,12 +12,16 @@ import {
   type ProcessorSharing,
 } from "./processor-sharing.ts";
 import type { ServiceState } from "./state.ts";
-import type { LatencyBreakdown } from "../../rpc/index.ts";
-import type { Slab } from "../slab.ts";
+import { drawWorkUs } from "./steps/actions.ts";
+import type { StepOf } from "./steps/step.ts";
+import { jobOf, type Execution, type Task } from "./steps/task.ts";
 
-/** Samples and starts the service time of a request that has acquired a slot. */
-export function beginWork(state: ServiceState, handle: number, job: Job, ctx: Context): void {
+/** Samples and starts the service time of the work step that a task has reached. */
+export function beginWork(execution: Execution, task: Task): void {
+  const { state, ctx } = execution;
   const { options, processorSharing } = state;
+  task.waitsFor = "work";
+  changeRunning(state, 1, ctx.monotonicTime());
   if (state.isScaledToZero) {
     state.isScaledToZero = false;
     state.coldStarts++;
@@ -24,38 +29,54 @@ export function beginWork(state: ServiceState, handle: number, job: Job, ctx: Co
     stallUntil(processorSharing!, options, ctx.workTime() + state.coldStartUs, ctx);
     startProcess(state, processorSharing!.stalledUntilUs, ctx);
   }
-  const workUs = ctx.sampleUs(options.serviceTime);
+  const workUs = drawWorkUs(execution, task, workStepOf(state, task));
   if (workUs > 0) state.hadWork = true;
   if (processorSharing !== undefined) {
     if (workUs > 0 && ctx.workTime() < (processorSharing.warmUp?.at(-1)?.[0] ?? 0))
       state.hadWarmUpWork = true;
-    addWork(processorSharing, options, handle, weightOfJob(state, job), workUs, ctx);
-    state.hadSharedCore ||=
-      options.cores !== undefined &&
-      processorSharing.weightClasses.reduce((sum, { count }) => sum + count, 0) > options.cores;
+    addWork(processorSharing, options, task.handle, weightOfTask(state, task), workUs, ctx);
+    state.hadSharedCore ||= options.cores !== undefined && state.running > options.cores;
     return;
   }
-  if (options.cores !== undefined || options.pauses !== undefined) job.workEndUs = ctx.workTime() + workUs;
-  ctx.setTimer("work", workUs, handle);
+  if (options.cores !== undefined || options.pauses !== undefined) task.workEndUs = ctx.workTime() + workUs;
+  ctx.setTimer("work", workUs, task.handle);
 }
 
-/** Abandons the work on a request that is in service. */
-export function stopWork({ processorSharing, options }: ServiceState, handle: number, ctx: Context): void {
+function workStepOf({ plan }: ServiceState, { frames }: Task): StepOf<"work"> {
+  return plan.steps[frames[frames.length - 1]!.step] as StepOf<"work">;
+}
+
+export function changeRunning(state: ServiceState, by: 1 | -1, nowUs: number): void {
+  const { busyCores, options, capacity } = state;
+  state.running += by;
+  changeOccupancy(
+    busyCores,
+    Math.min(state.running, options.cores ?? capacity.count) - busyCores.count,
+    nowUs,
+  );
+}
+
+/** Abandons the work of a task. */
+export function stopWork(state: ServiceState, { handle }: Task, ctx: Context): void {
+  const { processorSharing, options } = state;
   if (processorSharing === undefined) ctx.cancelTimer("work", handle);
   else cancelWork(processorSharing, options, handle, ctx);
+  changeRunning(state, -1, ctx.monotonicTime());
 }
 
 /**
- * Resamples the remaining service times if they are exponential, and therefore memoryless. Called when a run is
- * reseeded, so that copies with different seeds diverge immediately.
+ * Resamples the remaining service times that are exponential, and therefore memoryless. Called when a run is reseeded,
+ * so that copies with different seeds diverge immediately.
  */
-export function resampleServiceTimes(state: ServiceState, ctx: Context): void {
-  const { options, processorSharing, jobs } = state;
-  if (options.serviceTime.kind !== "exponential") return;
-  for (const [handle, job] of jobs.items.entries()) {
-    if (processorSharing?.active[handle] !== undefined) cancelWork(processorSharing, options, handle, ctx);
-    else if (!ctx.cancelTimer("work", handle)) continue;
-    beginWork(state, handle, job!, ctx);
+export function resampleServiceTimes(execution: Execution): void {
+  const { state, ctx } = execution;
+  for (const task of state.tasks.items) {
+    if (task?.waitsFor !== "work") continue;
+    const step = workStepOf(state, task);
+    const { serviceTime } = step.isCommon ? state.options : step;
+    if (serviceTime?.kind !== "exponential" || step.serviceTimePerItem !== undefined) continue;
+    stopWork(state, task, ctx);
+    beginWork(execution, task);
   }
 }
 
@@ -79,15 +100,22 @@ export function enableProcessorSharing(state: ServiceState, ctx: Context): Proce
   if (state.processorSharing !== undefined) return state.processorSharing;
   const sharing = createProcessorSharing(state.options, ctx);
   state.processorSharing = sharing;
-  state.jobs.items.forEach((job, handle) => {
-    if (job === undefined || !ctx.cancelTimer("work", handle)) return;
-    addWork(sharing, state.options, handle, weightOfJob(state, job), job.workEndUs - ctx.workTime(), ctx);
-  });
+  for (const task of state.tasks.items)
+    if (task !== undefined && ctx.cancelTimer("work", task.handle))
+      addWork(
+        sharing,
+        state.options,
+        task.handle,
+        weightOfTask(state, task),
+        task.workEndUs - ctx.workTime(),
+        ctx,
+      );
   return sharing;
 }
 
-function weightOfJob({ options }: ServiceState, { client, request }: Job): number {
-  return weightOf(options.tenantWeights, tenantOf(client, request));
+function weightOfTask(state: ServiceState, task: Task): number {
+  const { client, request } = jobOf(state, task);
+  return weightOf(state.options.tenantWeights, tenantOf(client, request));
 }
 
 /**
@@ -103,79 +131,4 @@ export function startProcess(state: ServiceState, startedUs: number, ctx: Contex
     [startedUs, warmUp.initialSpeed],
     [startedUs + warmUp.duration, 1],
   ];
-}
-
-/** A request in a service, and its progress. */
-export interface Job {
-  readonly client: NodeId;
-  readonly request: ClientRequest;
-  /**
-   * The time at which the request reached the service's handler, in microseconds. Before that, the request may have
-   * waited at the node for the CPU or for a pause to end. See `waitOf`.
-   */
-  readonly arrivedUs: number;
-  /**
-   * The request's progress through its downstream calls, as an index into the service's `calls` option. It is -1 while
-   * the request is queued or the service is doing its own work on it.
-   */
-  step: number;
-  /** The number of calls in flight in the current step. */
-  callsInFlight: number;
-  /**
-   * Whether the request has left the service. Its handle stays allocated until the queue and its calls no longer refer
-   * to it.
-   */
-  hasLeft: boolean;
-  /** The latency breakdown. Undefined until service starts. */
-  latency: LatencyBreakdown | undefined;
-  /** The longest wait that `queueTimeout` allows, in microseconds, or Infinity. */
-  queueTimeoutUs: number;
-  /** The longest wait that load shedding allows, in microseconds, or Infinity. */
-  maxWaitUs: number;
-  /**
-   * The time at which the request's `work` timer is due, in microseconds on the node's work clock (`Context.workTime`).
-   * If the service switches from timers to processor sharing, this tells it how much work the request has left. Set
-   * only with the `cores` or `pauses` option, which can cause that switch.
-   */
-  workEndUs: number;
-  /** The results of the request's calls so far. Undefined until the first call ends. */
-  results: CallResults | undefined;
-  /** The queue lane in which the request waits. */
-  lane: number;
-}
-
-/**
- * A summary of the downstream calls that a request has completed so far, from which the service builds its response.
- * Calls that end with an error are not recorded, because they end the request immediately.
- */
-export interface CallResults {
-  /** Whether any of the request's downstream calls has succeeded. */
-  hasSuccess: boolean;
-  /** Whether the comparison of a `cas` has failed. */
-  hasMismatch: boolean;
-  /**
-   * The value that the service will return to its caller (`value`), and the position in the `calls` option of the
-   * downstream call that returned it (`valueIndex`).
-   *
-   * Only a successful call that reaches a system with data, such as a store, provides a value. If there are several,
-   * the service uses the one that comes last in `calls`. `valueIndex` is -1 while there is none.
-   */
-  valueIndex: number;
-  value: Value;
-}
-
-/** Requests by handle. Queues, timers and calls refer to requests by their handles. */
-export type Jobs = Slab<Job>;
-
-/**
- * Returns how long a queued request has waited in total, in microseconds. This includes waiting for the node's CPU, for
- * a paused node to resume, and in the service's queue.
- */
-export function waitOf({ request, arrivedUs }: Job, nowUs: number): number {
-  return (request.queuedUs ?? 0) + nowUs - arrivedUs;
-}
-
-/** Returns how much longer a request may wait for a slot, in microseconds. Negative if it has waited too long. */
-export function remainingWaitUs(job: Job, nowUs: number): number {
-  return Math.min(job.queueTimeoutUs, job.maxWaitUs) - waitOf(job, nowUs);
 }

@@ -1,6 +1,5 @@
-import { DenseMap } from "../../base/index.ts";
+import { createSlab, DenseMap, type Slab } from "../../base/index.ts";
 import type { ClientRequest, Context, Durable, NodeId, Saturation } from "../../runtime/index.ts";
-import { createSlab, type Slab } from "../slab.ts";
 import type { GroupOptions } from "./options.ts";
 
 /**

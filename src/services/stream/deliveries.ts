@@ -1,7 +1,6 @@
-import { valueAt } from "../../base/index.ts";
+import { slabInsert, slabRemove, valueAt } from "../../base/index.ts";
 import { createRequest, MAX_DOWNSTREAM_SYSTEMS, sessionAt } from "../../rpc/index.ts";
 import type { ClientRequest, Context } from "../../runtime/index.ts";
-import { slabInsert, slabRemove } from "../slab.ts";
 import { commit } from "./commits.ts";
 import { countUnsettled, seek, setDone, type ConsumerGroup, type Delivery } from "./consumer-group.ts";
 import { applyRetention } from "./partition-log.ts";

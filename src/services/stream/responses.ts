@@ -1,6 +1,5 @@
 import type { ClientReply, Context } from "../../runtime/index.ts";
-import { MAX_DOWNSTREAM_SYSTEMS, sessionSlot } from "../../rpc/index.ts";
-import { isFinalResponse } from "../requests.ts";
+import { isFinalResponse, MAX_DOWNSTREAM_SYSTEMS, sessionSlot } from "../../rpc/index.ts";
 import { commit, scheduleCommit, persistPosition } from "./commits.ts";
 import {
   addUnconfirmed,

@@ -16,7 +16,7 @@ import {
   type PendingUpdate,
   type Program,
 } from "../../runtime/index.ts";
-import { MAX_DOWNSTREAM_SYSTEMS, recordArrival } from "../../rpc/index.ts";
+import { MAX_DOWNSTREAM_SYSTEMS, recordArrival, respond } from "../../rpc/index.ts";
 import { onPoll, onReply, onRetry, replay } from "./responses.ts";
 import { setCommitTimer } from "./commits.ts";
 import { measureStream, streamMeasures, undeliveredOf } from "./measures.ts";
@@ -43,7 +43,6 @@ import {
   type StreamState,
 } from "./state.ts";
 import type { ConsumerGroup } from "./consumer-group.ts";
-import { respond } from "../requests.ts";
 import { deliver } from "./deliveries.ts";
 import { addMessage } from "./partition-log.ts";
 

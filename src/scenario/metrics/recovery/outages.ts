@@ -1,5 +1,5 @@
 /** Determines which client groups and systems are connected by calls, and which depend on a system that is down. */
-import type { Node, SystemCall } from "../../../runtime/index.ts";
+import { isAlwaysCalled, type Node, type SystemCall } from "../../../runtime/index.ts";
 import type { ClientGroupEvidence, Outage, RecoveryEvidence } from "../../../metrics/index.ts";
 import type { ClientOptions } from "../../../workloads/index.ts";
 import { callsOf } from "../../topology/stores.ts";
@@ -10,7 +10,7 @@ import { callsOf } from "../../topology/stores.ts";
  */
 export const UNGROUPED_CLIENTS = "workload";
 
-type Call = Pick<SystemCall, "system" | "only" | "probability">;
+type Call = Pick<SystemCall, "system" | "only" | "probability" | "isConditional">;
 
 /**
  * Finds the client groups and systems that depend, directly or indirectly, on a system whose replicas are all currently
@@ -52,7 +52,7 @@ export function findOutages(
   };
   const searchFor = (kind: Call["only"]) => {
     const applies = ({ only = kind }: Call): boolean => only === kind;
-    const isCertain = (call: Call): boolean => applies(call) && (call.probability ?? 1) === 1;
+    const isCertain = (call: Call): boolean => applies(call) && isAlwaysCalled(call);
     return {
       reachable: search(true, applies),
       uncached: search(false, applies),

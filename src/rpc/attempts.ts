@@ -1,0 +1,398 @@
+/**
+ * The life cycle of a call. Each attempt passes through the policy's layers, gets a node, is sent, and then gets a
+ * response, times out or loses its connection. The call then ends or makes another attempt. Each step takes constant
+ * time, regardless of the number of calls in flight.
+ */
+import { dequeue, enqueue, slabRemove } from "../base/index.ts";
+import {
+  errorInfo,
+  NO_NODE,
+  NO_SPAN,
+  type ClientResponse,
+  type ErrorCode,
+  type NodeId,
+  type Value,
+} from "../runtime/index.ts";
+import {
+  edgeOf,
+  selectorOf,
+  type Attempt,
+  type Call,
+  type Caller,
+  type CallResult,
+  type Edge,
+} from "./call.ts";
+import type { CallPolicy } from "./policy/call-policy.ts";
+import { enterLayers, leaveLayers } from "./policy/layers.ts";
+import { callRandom, IMMEDIATELY, NO_RETRY, planRetry } from "./policy/plan-retry.ts";
+import { failureOf, matchesFailure, recordFailure, type Failure } from "./policy/retry.ts";
+import { recordThrottleResult } from "./policy/throttle.ts";
+import { chooseNode, forgetNode, nextNode, replicasOf } from "./target.ts";
+import { sendCancel, sendRequest } from "./wire.ts";
+
+/**
+ * Passes a call through the layers outside the retry loop, and starts its first attempt if they admit it.
+ *
+ * @param from - The index of the first layer. It is 0 unless the call resumes after waiting for the bulkhead.
+ */
+export function startCall(caller: Caller, call: Call, from = 0): void {
+  const { options, layers } = edgeOf(caller, call);
+  const { policy } = options;
+  if (from < policy.outerGates.length) {
+    const nowUs = caller.ctx.monotonicTime();
+    const permit = (call.permit ??= { breakerPermit: 0, bulkheadState: "outside" });
+    const random = callRandom(call.jitter, options.ordinal, call.id, 0);
+    const entered = enterLayers(layers, policy, policy.outerGates, from, permit, call, random, nowUs);
+    if (entered === "waits") {
+      call.queueDeadlineUs = nowUs + policy.bulkhead!.queueTimeoutUs;
+      armTimer(caller, call);
+    } else if (entered !== undefined) failCall(caller, call, entered);
+    if (entered !== undefined) return;
+  }
+  beginRound(caller, call);
+}
+
+/** Starts a round: one attempt and any hedges that follow it. */
+export function beginRound(caller: Caller, call: Call): void {
+  const { options, layers } = edgeOf(caller, call);
+  const { policy } = options;
+  const nowUs = caller.ctx.monotonicTime();
+  // Only a bulkhead can delay the first round, and only a backoff can delay the others.
+  if (call.rounds === 0) call.poolWaitUs = nowUs - call.sinceUs;
+  else call.pausedUs += nowUs - call.pausedSinceUs;
+  call.rounds++;
+  if (attemptTimeoutUs(policy, call) !== policy.timeoutUs) layers.triggered.timeoutMultipliers = true;
+  call.copies = 1;
+  call.hedgedNodes = undefined;
+  if (policy.hedging !== undefined) call.hedgeUs = nowUs + policy.hedging.delayUs;
+  beginAttempt(caller, call);
+}
+
+/** Sends a hedged copy of the request, preferably to a node that has not yet received it. */
+export function sendHedge(caller: Caller, call: Call): void {
+  const { options, layers } = edgeOf(caller, call);
+  const { delayUs, maxAttempts } = options.policy.hedging!;
+  call.copies++;
+  layers.counts.hedges++;
+  // Merely reaching `maxAttempts` counts as an effect, because a higher limit might have allowed another hedge.
+  layers.triggered["hedging.maxAttempts"] ||= call.copies > 2 || call.copies === maxAttempts;
+  call.hedgeUs = call.copies < maxAttempts ? caller.ctx.monotonicTime() + delayUs : Infinity;
+  (call.hedgedNodes ??= []).push(call.node);
+  beginAttempt(caller, call);
+}
+
+function beginAttempt(caller: Caller, call: Call): void {
+  const { policy } = edgeOf(caller, call).options;
+  const nowUs = caller.ctx.monotonicTime();
+  call.open = {
+    breakerPermit: 0,
+    bulkheadState: "outside",
+    number: 0,
+    node: NO_NODE,
+    awaitsConnection: false,
+    dueUs: policy.timeoutIncludesQueue ? nowUs + attemptTimeoutUs(policy, call) : Infinity,
+    startedUs: nowUs,
+    sentUs: nowUs,
+    span: NO_SPAN,
+    next: call.open,
+  };
+  advanceAttempt(caller, call, call.open, 0);
+}
+
+/**
+ * Passes an attempt through the layers inside the retry loop, and sends it if they admit it and a node is available.
+ *
+ * @param from - The index of the first layer. It is 0 unless the attempt resumes after waiting for the bulkhead.
+ */
+export function advanceAttempt(caller: Caller, call: Call, attempt: Attempt, from: number): void {
+  const edge = edgeOf(caller, call);
+  const { policy, ordinal } = edge.options;
+  const nowUs = caller.ctx.monotonicTime();
+  if (from < policy.innerGates.length) {
+    const random = callRandom(call.jitter, ordinal, call.id, 3 * (call.rounds + call.copies));
+    const entered = enterLayers(edge.layers, policy, policy.innerGates, from, attempt, call, random, nowUs);
+    if (entered === "waits") waitUntil(caller, call, attempt, nowUs + policy.bulkhead!.queueTimeoutUs);
+    else if (entered !== undefined) failAttempt(caller, call, attempt, entered);
+    if (entered !== undefined) return;
+  }
+  const selector = selectorOf(caller, call);
+  const node = call.staysOnNode ? call.node : (selector?.acquire(call) ?? chooseNode(edge, call, caller.ctx));
+  call.staysOnNode = false;
+  if (node === "none") {
+    dropAttempt(caller, call, attempt);
+  } else if (node === "wait") {
+    attempt.awaitsConnection = true;
+    if (!policy.timeoutIncludesQueue) attempt.dueUs = Infinity;
+    waitUntil(caller, call, attempt, nowUs + selector!.queueTimeoutUs);
+  } else {
+    sendAttempt(caller, call, attempt, node);
+  }
+}
+
+function waitUntil(caller: Caller, call: Call, attempt: Attempt, untilUs: number): void {
+  attempt.dueUs = Math.min(attempt.dueUs, untilUs);
+  armTimer(caller, call);
+}
+
+/** Sends an attempt to a node and starts its timeout. */
+export function sendAttempt(caller: Caller, call: Call, attempt: Attempt, node: NodeId): void {
+  const edge = edgeOf(caller, call);
+  const { policy } = edge.options;
+  const nowUs = caller.ctx.monotonicTime();
+  edge.layers.counts.attempts++;
+  attempt.number = ++call.attempts;
+  if (attempt.number > 1) edge.resent++;
+  if (call.isReadOnly) edge.readsSent++;
+  call.node = attempt.node = node;
+  attempt.sentUs = nowUs;
+  attempt.dueUs = (policy.timeoutIncludesQueue ? attempt.startedUs : nowUs) + attemptTimeoutUs(policy, call);
+  sendRequest(edge, call, attempt, caller.ctx);
+  armTimer(caller, call);
+}
+
+/** Returns the timeout of the attempts in a call's current round, in microseconds. */
+export function attemptTimeoutUs({ timeoutUs, timeoutMultipliers }: CallPolicy, { rounds }: Call): number {
+  return timeoutUs * timeoutMultipliers[Math.min(rounds, timeoutMultipliers.length) - 1]!;
+}
+
+/** Ends an attempt for which the selector has no node. It is not retried, because the next would fare no better. */
+export function dropAttempt(caller: Caller, call: Call, attempt: Attempt): void {
+  closeAttempt(caller, call, attempt, "rejected");
+  if (call.open === undefined) failCall(caller, call, "rejected");
+  else armTimer(caller, call);
+}
+
+/** Removes an attempt from its call and releases what it holds. `unused` counts as neither a success nor a failure. */
+export function closeAttempt(
+  caller: Caller,
+  call: Call,
+  attempt: Attempt,
+  result: "ok" | "unused" | ErrorCode,
+): void {
+  const { ctx } = caller;
+  const { options, layers } = edgeOf(caller, call);
+  unlink(call, attempt);
+  leaveLayers(layers, options.policy, attempt, result, ctx.monotonicTime());
+  if (attempt.awaitsConnection) caller.selector!.onWaitEnded(call, result === "rejected");
+  if (attempt.number > 0) selectorOf(caller, call)?.release(attempt.node);
+  if (attempt.span !== NO_SPAN)
+    ctx.endSpan(attempt.span, result === "ok" ? undefined : result === "unused" ? "canceled" : result);
+}
+
+function unlink(call: Call, attempt: Attempt): void {
+  if (call.open === attempt) {
+    call.open = attempt.next;
+    return;
+  }
+  for (let previous = call.open; previous !== undefined; previous = previous.next)
+    if (previous.next === attempt) previous.next = attempt.next;
+}
+
+/** Remembers the timing of an attempt that has ended, in case its response arrives late. */
+export function saveTiming(call: Call, { number, sentUs }: Attempt): void {
+  (call.earlierAttempts ??= []).push({ number, sentUs, pausedUs: call.pausedUs });
+}
+
+/** Handles a failed attempt by sending the next hedge, retrying or ending the call. */
+export function failAttempt(
+  caller: Caller,
+  call: Call,
+  attempt: Attempt,
+  error: ErrorCode,
+  response?: ClientResponse,
+): void {
+  const { options, layers } = edgeOf(caller, call);
+  const { hedging } = options.policy;
+  closeAttempt(caller, call, attempt, error);
+  call.lastError = error;
+  if (attempt.number > 0) recordFailedRequest(caller, call, attempt, error, response);
+  if (hedging !== undefined && call.copies < hedging.maxAttempts) {
+    layers.triggered["hedging.onFailure"] = true;
+    if (hedging.onFailure) {
+      sendHedge(caller, call);
+      return;
+    }
+  }
+  if (call.open === undefined) retryOrFail(caller, call, attempt, error, response);
+  else armTimer(caller, call);
+}
+
+function recordFailedRequest(
+  caller: Caller,
+  call: Call,
+  attempt: Attempt,
+  error: ErrorCode,
+  response: ClientResponse | undefined,
+): void {
+  const edge = edgeOf(caller, call);
+  const { layers } = edge;
+  const { retryBudget, adaptiveThrottling } = edge.options.policy;
+  saveTiming(call, attempt);
+  if (call.failedNodes.at(-1) !== attempt.node)
+    call.failedNodes = [...call.failedNodes.filter((node) => node !== attempt.node), attempt.node];
+  call.isUncertain ||= response === undefined ? !errorInfo(error).definite : response.outcome !== "fail";
+  if (retryBudget !== undefined) {
+    recordFailure(layers.budget, retryBudget);
+    layers.triggered["retryBudget.failureCost"] = true;
+  }
+  if (error !== "no-leader" && error !== "deadline-exceeded")
+    selectorOf(caller, call)?.onFailure(attempt.node, failureOf(error, response));
+  if (response !== undefined) return;
+  forgetNode(edge, attempt.node, caller.ctx);
+  if (adaptiveThrottling !== undefined)
+    recordThrottleResult(layers.throttle!, adaptiveThrottling, false, caller.ctx.monotonicTime());
+}
+
+function retryOrFail(
+  caller: Caller,
+  call: Call,
+  attempt: Attempt,
+  error: ErrorCode,
+  response: ClientResponse | undefined,
+): void {
+  const { ctx } = caller;
+  const edge = edgeOf(caller, call);
+  const { retry } = edge.options.policy;
+  const failure = failureOf(error, response);
+  const wasSent = attempt.number > 0;
+  const isRedispatch = retry?.target === "same-then-algorithm" && call.rounds + 1 === retry.maxAttempts;
+  call.hedgeUs = Infinity;
+  const canRetry =
+    errorInfo(error).retryable && (retry?.target !== "another" || hasUntriedNode(caller, edge, call));
+  const skipsBackoff =
+    wasSent && (isRedispatch || (retry?.target === "failover" && canFailOver(caller, edge, call, failure)));
+  const waitUs = canRetry ? planRetry(edge, call, failure, response?.retryAfterUs, skipsBackoff) : NO_RETRY;
+  if (waitUs === NO_RETRY) {
+    failCall(caller, call, error, response);
+    return;
+  }
+  // As in HAProxy, a call that waits to retry on the same node counts as in flight there. Otherwise, a dead node would
+  // always be the least loaded.
+  if (wasSent && !isRedispatch && retry!.target.startsWith("same"))
+    call.staysOnNode = selectorOf(caller, call)?.acquireNode(call.node) ?? true;
+  call.hops = waitUs === IMMEDIATELY && failure !== "timeout" ? call.hops + 1 : 0;
+  call.pausedSinceUs = ctx.monotonicTime();
+  if (waitUs === IMMEDIATELY) {
+    beginRound(caller, call);
+    return;
+  }
+  call.isBackingOff = true;
+  ctx.setTimer("backoff", Math.max(1, Math.round(waitUs)), call.slot);
+  armTimer(caller, call);
+}
+
+function hasUntriedNode(caller: Caller, edge: Edge, call: Call): boolean {
+  return (
+    selectorOf(caller, call)?.hasUntriedNode(call) ??
+    !call.failedNodes.includes(nextNode(edge, call, replicasOf(edge, caller.ctx), 0, call.failedNodes))
+  );
+}
+
+/** Returns whether a call can move to the next node without a backoff. It backs off once it has tried every node. */
+function canFailOver({ ctx }: Caller, edge: Edge, call: Call, failure: Failure): boolean {
+  const replicas = replicasOf(edge, ctx);
+  return (
+    failure === "timeout" ||
+    (matchesFailure(["disconnected"], failure) &&
+      call.hops + 1 < replicas.length &&
+      nextNode(edge, call, replicas) !== call.node)
+  );
+}
+
+/** Ends a call with an error. The outcome of a write is indeterminate if any attempt may have taken effect. */
+export function failCall(caller: Caller, call: Call, error: ErrorCode, response?: ClientResponse): void {
+  const type = !call.isReadOnly && mayHaveEffect(call) ? "info" : "fail";
+  endCall(caller, call, type, call.operation.value, error, response, error === "canceled" ? "unused" : error);
+}
+
+/** Returns whether an attempt of the call may have taken effect, or still may. */
+export function mayHaveEffect(call: Call): boolean {
+  for (let attempt = call.open; attempt !== undefined; attempt = attempt.next)
+    if (attempt.number > 0) return true;
+  return call.isUncertain;
+}
+
+/**
+ * Removes a call, abandons its unfinished attempts and queues its result.
+ *
+ * @param reported - The result that a circuit breaker outside the retry loop sees.
+ */
+export function endCall(
+  caller: Caller,
+  call: Call,
+  type: CallResult["type"],
+  value: Value,
+  error: ErrorCode | undefined,
+  response: ClientResponse | undefined,
+  reported: "ok" | "unused" | ErrorCode,
+): void {
+  const { rpc, ctx } = caller;
+  const edge = edgeOf(caller, call);
+  while (call.open !== undefined) {
+    sendCancel(edge, call, call.open, ctx);
+    closeAttempt(caller, call, call.open, "unused");
+  }
+  if (call.permit !== undefined)
+    leaveLayers(edge.layers, edge.options.policy, call.permit, reported, ctx.monotonicTime());
+  if (call.staysOnNode) selectorOf(caller, call)?.release(call.node);
+  if (call.armedUs < Infinity) ctx.cancelTimer("timeout", call.slot);
+  if (call.isBackingOff) ctx.cancelTimer("backoff", call.slot);
+  call.hasEnded = true;
+  edge.inFlight--;
+  slabRemove(rpc.calls, call.slot);
+  releaseSession(caller, edge, call, type);
+  enqueue(rpc.results, { call, type, value, error, response });
+}
+
+function releaseSession({ rpc }: Caller, edge: Edge, call: Call, type: CallResult["type"]): void {
+  const session = rpc.sessions.get(call.session)!;
+  const { slots } = session;
+  const last = slots.pop()!;
+  if (last !== call.slot) slots[slots.indexOf(call.slot)] = last;
+  if (slots.length > 0) return;
+  if (session.isForwarded || type === "info") {
+    rpc.sessions.delete(call.session);
+    return;
+  }
+  if (edge.options.hasToken === true) session.tokens = call.tokens;
+  edge.idle.push(call.session);
+}
+
+/** Sets the call's single timer to the earliest of its deadline, queue timeout, attempt timeouts and next hedge. */
+export function armTimer({ ctx }: Caller, call: Call): void {
+  let dueUs = Math.min(call.untilUs, call.hedgeUs, call.queueDeadlineUs);
+  for (let attempt = call.open; attempt !== undefined; attempt = attempt.next)
+    if (attempt.dueUs < dueUs) dueUs = attempt.dueUs;
+  if (dueUs === call.armedUs) return;
+  call.armedUs = dueUs;
+  if (dueUs === Infinity) ctx.cancelTimer("timeout", call.slot);
+  else ctx.setTimer("timeout", Math.max(1, dueUs - ctx.monotonicTime()), call.slot);
+}
+
+/** Admits queued calls while an edge's bulkhead has capacity. */
+export function admit(caller: Caller, { options: { policy }, layers }: Edge): void {
+  while (layers.waiting > 0 && layers.inFlight < policy.bulkhead!.maxConcurrent) {
+    const { slot, session, id, queuedUs } = dequeue(layers.queue)!;
+    const call = caller.rpc.calls.items[slot];
+    if (call?.id !== id || call.session !== session) continue;
+    const attempt = findWaiting(call, queuedUs);
+    const permit = attempt ?? call.permit;
+    if (permit?.bulkheadState !== "waits") continue;
+    layers.waiting--;
+    layers.inFlight++;
+    permit.bulkheadState = "inside";
+    call.queueDeadlineUs = Infinity;
+    if (attempt === undefined) startCall(caller, call, policy.outerGates.indexOf("bulkhead") + 1);
+    else advanceAttempt(caller, call, attempt, policy.innerGates.indexOf("bulkhead") + 1);
+  }
+}
+
+/**
+ * Finds the call's attempt that joined the bulkhead queue at `queuedUs`, if it is still waiting. An attempt that times
+ * out leaves a stale entry in the queue. Later attempts are skipped, so that a retry cannot use it to jump the queue.
+ */
+function findWaiting({ open }: Call, queuedUs: number): Attempt | undefined {
+  for (let attempt = open; attempt !== undefined; attempt = attempt.next)
+    if (attempt.bulkheadState === "waits" && attempt.startedUs <= queuedUs) return attempt;
+  return undefined;
+}

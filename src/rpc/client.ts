@@ -1,0 +1,261 @@
+/**
+ * The RPC client that every workload and component uses.
+ *
+ * A program starts calls with `beginCall`, and passes responses, `RPC_TIMERS` and disconnects to the client. After any
+ * of these, it takes the results of the calls that have ended with `takeResult`.
+ */
+import { createFifo, createSlab, dequeue, slabInsert } from "../base/index.ts";
+import {
+  NO_NODE,
+  type CallId,
+  type Context,
+  type NodeId,
+  type Operation,
+  type PendingUpdate,
+} from "../runtime/index.ts";
+import {
+  admit,
+  advanceAttempt,
+  armTimer,
+  attemptTimeoutUs,
+  failCall,
+  sendAttempt,
+  startCall,
+} from "./attempts.ts";
+import {
+  callsInFlight,
+  edgeOf,
+  openAttempts,
+  type Call,
+  type Caller,
+  type CallOptions,
+  type CallResult,
+  type Edge,
+  type EdgeOptions,
+  type RequestContext,
+  type RpcClient,
+  type Session,
+} from "./call.ts";
+import type { CallPolicy } from "./policy/call-policy.ts";
+import { createPolicyState } from "./policy/layers.ts";
+import { replicasOf } from "./target.ts";
+
+const NO_NODES: readonly NodeId[] = [];
+const NO_TOKENS = {};
+
+/**
+ * Creates a node's RPC client.
+ *
+ * @param sessions - The ID of the first session, and the step between IDs. A workload passes these, because its
+ *   sessions are the processes of the history. By default, IDs are negative and unique to the node.
+ */
+export function createRpcClient(
+  edges: readonly EdgeOptions[],
+  ctx: Context,
+  sessions = { first: -1 - ctx.self, step: -ctx.nodeCount },
+): RpcClient {
+  const nowUs = ctx.monotonicTime();
+  return {
+    edges: edges.map((options): Edge => ({
+      options,
+      layers: createPolicyState(options.policy, nowUs),
+      // A store remembers call IDs across the caller's restarts and drops any ID that is not higher than the last. The
+      // current time exceeds all earlier IDs, because an edge starts less than one call per microsecond on average.
+      lastId: nowUs,
+      inFlight: 0,
+      resent: 0,
+      readsSent: 0,
+      idle: [],
+      hint: undefined,
+      configuration: 0,
+      home: options.ordinal % replicasOf({ options }, ctx).length,
+    })),
+    calls: createSlab(),
+    sessions: new Map(),
+    nextSession: sessions.first,
+    sessionStep: sessions.step,
+    results: createFifo(),
+    timely: 0,
+    late: 0,
+  };
+}
+
+/** Returns the options of an edge that finds the leader of a replicated store, and otherwise picks a random replica. */
+export function edgeTo(to: string, policy: CallPolicy, ctx: Context): EdgeOptions {
+  return { to, policy, ordinal: ctx.index, target: ctx.hasRoles(to) ? "leader-hint" : "random" };
+}
+
+/** Starts a call on the edge with the given index. It can end immediately, for example at an open circuit breaker. */
+export function beginCall(
+  caller: Caller,
+  edgeIndex: number,
+  operation: Operation,
+  options: CallOptions,
+): Call {
+  const { rpc, ctx } = caller;
+  const edge = rpc.edges[edgeIndex]!;
+  const { policy, to, hasToken } = edge.options;
+  const { handle, isReadOnly, nodeDraw, jitter, context, pinned } = options;
+  const nowUs = ctx.monotonicTime();
+  const origin = context?.origin !== undefined && ctx.isStore(to!) ? context.origin : undefined;
+  const sessionId = origin?.session ?? edge.idle.pop() ?? newSessionId(rpc);
+  const session = rpc.sessions.get(sessionId) ?? addSession(rpc, sessionId, edgeIndex, origin);
+  const inheritedUs = policy.propagateDeadline === false ? Infinity : (context?.untilUs ?? Infinity);
+  edge.lastId++;
+  // This is a hot path. Listing the fields is about 100 times faster than an object spread.
+  const call: { -readonly [field in keyof Call]: Call[field] } = {
+    slot: 0,
+    edge: edgeIndex,
+    session: sessionId,
+    id: origin?.id ?? edge.lastId,
+    operation,
+    handle,
+    isReadOnly,
+    nodeDraw,
+    jitter,
+    context,
+    pinned,
+    sinceUs: nowUs,
+    untilUs: Math.min(nowUs + policy.deadlineUs, inheritedUs),
+    node: NO_NODE,
+    staysOnNode: false,
+    failedNodes: NO_NODES,
+    tokens: hasToken === true ? (session.tokens ?? NO_TOKENS) : context?.tokens,
+    newTokens: undefined,
+    open: undefined,
+    permit: undefined,
+    queueDeadlineUs: Infinity,
+    attempts: 0,
+    rounds: 0,
+    hops: 0,
+    copies: 0,
+    hedgedNodes: undefined,
+    hedgeUs: Infinity,
+    backoffs: 0,
+    isBackingOff: false,
+    lastBackoffUs: 0,
+    lastRetryCost: 0,
+    lastError: undefined,
+    isUncertain: false,
+    armedUs: Infinity,
+    hasEnded: false,
+    sentUs: nowUs,
+    pausedUs: 0,
+    pausedSinceUs: 0,
+    poolWaitUs: 0,
+    earlierAttempts: undefined,
+  };
+  call.slot = slabInsert(rpc.calls, call);
+  session.slots.push(call.slot);
+  edge.inFlight++;
+  startCall(caller, call);
+  return call;
+}
+
+function newSessionId(rpc: RpcClient): number {
+  rpc.nextSession += rpc.sessionStep;
+  return rpc.nextSession - rpc.sessionStep;
+}
+
+function addSession(rpc: RpcClient, id: number, edge: number, origin: CallId | undefined): Session {
+  const session: Session = { edge, isForwarded: origin !== undefined, slots: [], tokens: undefined };
+  rpc.sessions.set(id, session);
+  return session;
+}
+
+/** Starts a call for a component, and draws its random numbers. `handle` identifies the call's result. */
+export function callDownstream(
+  caller: Caller,
+  edgeIndex: number,
+  handle: number,
+  operation: Operation,
+  context: RequestContext | undefined,
+): Call {
+  const { ctx } = caller;
+  const isReadOnly = operation.f === "read";
+  return beginCall(caller, edgeIndex, operation, {
+    handle,
+    isReadOnly,
+    nodeDraw: ctx.random(),
+    jitter: ctx.random(),
+    context,
+    pinned: undefined,
+  });
+}
+
+/** Returns the result of the next call that has ended, or undefined if there is none. */
+export function takeResult({ results }: RpcClient): CallResult | undefined {
+  return dequeue(results);
+}
+
+/** Ends the call in `slot` with the error `canceled`. Does nothing if the call with that `handle` has already ended. */
+export function cancelCall(caller: Caller, slot: number, handle: number): void {
+  const call = caller.rpc.calls.items[slot];
+  if (call?.handle !== handle) return;
+  failCall(caller, call, "canceled");
+  admit(caller, edgeOf(caller, call));
+}
+
+/** Sends the oldest attempt of a call that waits for a connection. The program has taken a place at `node` for it. */
+export function resumeCall(caller: Caller, call: Call, node: NodeId): void {
+  const attempt = openAttempts(call).find(({ awaitsConnection }) => awaitsConnection)!;
+  attempt.awaitsConnection = false;
+  sendAttempt(caller, call, attempt, node);
+}
+
+/** Returns the operation of each call in flight, which may still be retried. */
+export function callsInProgress(rpc: RpcClient): PendingUpdate[] {
+  return callsInFlight(rpc).map(({ edge, operation: { f, key, value, operationId } }) => ({
+    f,
+    key,
+    value,
+    operationId,
+    to: [rpc.edges[edge]!.options.to!],
+  }));
+}
+
+/**
+ * Replaces the policy of an edge and resets its circuit breaker, rate limit and retry budget. For work in progress:
+ * - Calls keep their deadlines.
+ * - Attempts already sent keep their timeouts and count toward the new bulkhead.
+ * - Calls and attempts queued for the old bulkhead pass through the new layers, oldest first.
+ */
+export function changePolicy(caller: Caller, edgeIndex: number, policy: CallPolicy): void {
+  const edge = caller.rpc.edges[edgeIndex]!;
+  const { counts, triggered } = edge.layers;
+  const layers = { ...createPolicyState(policy, caller.ctx.monotonicTime()), counts, triggered };
+  edge.options = { ...edge.options, policy };
+  edge.layers = layers;
+  const calls = callsInFlight(caller.rpc).filter((call) => call.edge === edgeIndex);
+  for (const call of calls) {
+    const holdsBulkhead = policy.outerGates.includes("bulkhead") && call.attempts > 0;
+    call.permit = holdsBulkhead ? { breakerPermit: 0, bulkheadState: "inside" } : undefined;
+    call.queueDeadlineUs = Infinity;
+    if (holdsBulkhead) layers.inFlight++;
+    if (call.copies >= (policy.hedging?.maxAttempts ?? 0)) call.hedgeUs = Infinity;
+    for (const attempt of openAttempts(call)) {
+      attempt.breakerPermit = 0;
+      attempt.bulkheadState =
+        policy.innerGates.includes("bulkhead") && attempt.number > 0 ? "inside" : "outside";
+      if (attempt.bulkheadState === "inside") layers.inFlight++;
+    }
+  }
+  for (const call of calls) reenter(caller, call, policy);
+}
+
+/** Moves a call to a new policy. A call that has sent nothing starts over. */
+function reenter(caller: Caller, call: Call, policy: CallPolicy): void {
+  if (call.attempts === 0) {
+    if (call.isBackingOff) caller.ctx.cancelTimer("backoff", call.slot);
+    Object.assign(call, { open: undefined, rounds: 0, pausedUs: 0, hedgeUs: Infinity, isBackingOff: false });
+    startCall(caller, call);
+    return;
+  }
+  armTimer(caller, call);
+  for (const attempt of openAttempts(call).filter(({ number }) => number === 0)) {
+    attempt.dueUs = policy.timeoutIncludesQueue
+      ? attempt.startedUs + attemptTimeoutUs(policy, call)
+      : Infinity;
+    advanceAttempt(caller, call, attempt, 0);
+  }
+}

@@ -1,0 +1,186 @@
+/** Matches responses to attempts, and follows redirects. */
+import { errorInfo, NO_SPAN, type ClientResponse, type NodeId } from "../runtime/index.ts";
+import {
+  admit,
+  closeAttempt,
+  endCall,
+  failAttempt,
+  mayHaveEffect,
+  saveTiming,
+  sendAttempt,
+} from "./attempts.ts";
+import { edgeOf, openAttempts, selectorOf, type Attempt, type Call, type Caller, type Edge } from "./call.ts";
+import { recordSuccess } from "./policy/retry.ts";
+import { recordThrottleResult } from "./policy/throttle.ts";
+import { setLeaderHint } from "./target.ts";
+import { isSuccess } from "./wire.ts";
+
+/** The number of redirects that a call follows in a row. The limit breaks redirect loops. */
+const MAX_HOPS = 2;
+
+/** Handles a response. Returns false if no call was waiting for it, because it is late or a duplicate. */
+export function onResponse(caller: Caller, from: NodeId, response: ClientResponse): boolean {
+  const { rpc } = caller;
+  const session = rpc.sessions.get(response.session);
+  const edge = session && rpc.edges[session.edge]!;
+  let isAwaited = false;
+  // Iterate backward, because a call that ends is replaced by the last one.
+  for (let index = (session?.slots.length ?? 0) - 1; index >= 0; index--) {
+    const call = rpc.calls.items[session!.slots[index]!]!;
+    if (call.id === response.id && onCallResponse(caller, edge!, call, from, response)) isAwaited = true;
+  }
+  if (isSuccess(response) && edge?.options.isProbe !== true) {
+    if (isAwaited) rpc.timely++;
+    else rpc.late++;
+  }
+  if (isAwaited) admit(caller, edge!);
+  return isAwaited;
+}
+
+function onCallResponse(
+  caller: Caller,
+  edge: Edge,
+  call: Call,
+  from: NodeId,
+  response: ClientResponse,
+): boolean {
+  const { policy, to = "" } = edge.options;
+  const { outcome, error, token, tokens } = response;
+  const attempt = findAttempt(call, from, response);
+  if (attempt === undefined) {
+    if (!isSuccess(response) || call.attempts === 0) return false;
+    edge.layers.triggered.acceptLateResponses = true;
+    if (!policy.acceptLateResponses) return false;
+  }
+  if (call.tokens !== undefined && (token !== undefined || tokens !== undefined)) {
+    call.newTokens = { ...call.newTokens, ...tokens, ...(token !== undefined && { [to]: token }) };
+    call.tokens = { ...call.tokens, ...call.newTokens };
+  }
+  if (policy.adaptiveThrottling !== undefined) {
+    const isAccepted = error !== "throttled" && error !== "rejected";
+    recordThrottleResult(
+      edge.layers.throttle!,
+      policy.adaptiveThrottling,
+      isAccepted,
+      caller.ctx.monotonicTime(),
+    );
+  }
+  if (outcome === "redirect") onRedirect(caller, call, attempt!, response);
+  else if (outcome === "ok" || (outcome === "fail" && (error === undefined || !errorInfo(error).retryable))) {
+    setLeaderHint(edge, from);
+    complete(caller, call, attempt, response);
+  } else failAttempt(caller, call, attempt!, error ?? "unknown", response);
+  return true;
+}
+
+/**
+ * Returns the unfinished attempt that a response answers, if any:
+ * 1. A service's response has an attempt number, which must match.
+ * 2. A store's response has none. It answers the newest attempt that was sent to the responding node.
+ * 3. If there is none and the response is `ok`, it answers the newest attempt. A store executes a call at most once, so
+ *    any `ok` from it completes the call.
+ */
+function findAttempt(
+  { open }: Call,
+  from: NodeId,
+  { attempt: number, outcome }: ClientResponse,
+): Attempt | undefined {
+  let newest: Attempt | undefined;
+  for (let attempt = open; attempt !== undefined; attempt = attempt.next) {
+    if (attempt.number === 0) continue;
+    if (number === undefined ? attempt.node === from : attempt.number === number) return attempt;
+    newest ??= attempt;
+  }
+  return number === undefined && outcome === "ok" ? newest : undefined;
+}
+
+/**
+ * Resends a request immediately if the redirect names another node, or names the same node and carries a new session
+ * token. This is not a retry. Any other redirect fails the attempt.
+ */
+function onRedirect(caller: Caller, call: Call, attempt: Attempt, response: ClientResponse): void {
+  const edge = edgeOf(caller, call);
+  const selector = selectorOf(caller, call);
+  const { leader, token } = response;
+  const { node } = attempt;
+  setLeaderHint(edge, leader);
+  if (
+    leader === undefined ||
+    (leader === node && token === undefined) ||
+    call.hops >= MAX_HOPS ||
+    edge.options.target === "named" ||
+    (leader !== node && selector?.acquireNode(leader) === false)
+  ) {
+    failAttempt(caller, call, attempt, "no-leader", response);
+    return;
+  }
+  if (leader !== node) selector?.release(node);
+  if (attempt.span !== NO_SPAN) caller.ctx.endSpan(attempt.span, "redirected");
+  // The network may have duplicated the request, and the other copy may already be in the node's log.
+  call.isUncertain = true;
+  call.hops++;
+  saveTiming(call, attempt);
+  attempt.startedUs += caller.ctx.monotonicTime() - attempt.sentUs;
+  sendAttempt(caller, call, attempt, leader);
+}
+
+/** Completes a call with its first definite response. `attempt` is undefined if the response is late. */
+function complete(caller: Caller, call: Call, attempt: Attempt | undefined, response: ClientResponse): void {
+  const { options, layers } = edgeOf(caller, call);
+  const { retryBudget } = options.policy;
+  const { outcome, value, error, spent, executesRetries } = response;
+  if (retryBudget !== undefined) {
+    layers.triggered["retryBudget.successCredit"] ||=
+      layers.budget.tokens < retryBudget.maxTokens && !(retryBudget.refund && call.lastRetryCost > 0);
+    recordSuccess(layers.budget, retryBudget, call.lastRetryCost);
+    layers.triggered["retryBudget.refund"] ||= call.rounds > 1;
+  }
+  attributeResponse(call, attempt, response, caller.ctx.monotonicTime());
+  if (attempt !== undefined) {
+    // The circuit breaker sees a permanent error as a success, because the server is healthy.
+    if (error !== undefined && attempt.span !== NO_SPAN) caller.ctx.endSpan(attempt.span, error);
+    closeAttempt(caller, call, attempt, "ok");
+  }
+  // A service, or a store that does not deduplicate, executes every attempt. A `cas` may then have failed only because
+  // another attempt of the same call changed the value.
+  const executesEveryAttempt =
+    spent !== undefined || executesRetries === true || response.attempt !== undefined;
+  const isAmbiguous =
+    outcome === "fail" &&
+    executesEveryAttempt &&
+    error !== "unsupported" &&
+    !call.isReadOnly &&
+    mayHaveEffect(call);
+  const input = call.operation.value;
+  if (isAmbiguous) endCall(caller, call, "info", input, error ?? "unknown", response, "ok");
+  else if (outcome === "ok") endCall(caller, call, "ok", value ?? input, undefined, response, "ok");
+  else endCall(caller, call, "fail", input, error, response, "ok");
+}
+
+/**
+ * Copies the timing of the answered attempt into the call, for the latency breakdown. For a store, whose responses have
+ * no attempt number, `matched` is a guess. The guess is wrong if that attempt was sent after the response reached this
+ * node, for example during a pause.
+ */
+function attributeResponse(
+  call: Call,
+  matched: Attempt | undefined,
+  response: ClientResponse,
+  nowUs: number,
+): void {
+  const arrivedUs = nowUs - (response.queuedUs ?? 0) - (response.cpuUs ?? 0);
+  let attempt = matched;
+  if (attempt === undefined || attempt.sentUs > arrivedUs) {
+    const isAnswered = ({ number, sentUs }: Pick<Attempt, "number" | "sentUs">): boolean =>
+      number > 0 && sentUs <= arrivedUs && number === (response.attempt ?? number);
+    attempt = openAttempts(call).findLast(isAnswered);
+    if (attempt === undefined) {
+      const earlier = call.earlierAttempts?.findLast(isAnswered);
+      call.sentUs = earlier?.sentUs ?? arrivedUs;
+      call.pausedUs = earlier?.pausedUs ?? call.pausedUs;
+      return;
+    }
+  }
+  call.sentUs = attempt.sentUs;
+  call.poolWaitUs += attempt.sentUs - attempt.startedUs;
+}

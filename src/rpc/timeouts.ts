@@ -1,0 +1,134 @@
+/** Handles the attempts that get no response: timeouts, deadlines and lost connections. */
+import type { DisconnectReason, NodeId } from "../runtime/index.ts";
+import {
+  admit,
+  armTimer,
+  attemptTimeoutUs,
+  beginRound,
+  closeAttempt,
+  dropAttempt,
+  endCall,
+  failAttempt,
+  failCall,
+  sendHedge,
+} from "./attempts.ts";
+import {
+  callsInFlight,
+  edgeOf,
+  openAttempts,
+  selectorOf,
+  type Attempt,
+  type Call,
+  type Caller,
+} from "./call.ts";
+import { recordThrottleResult } from "./policy/throttle.ts";
+import { forgetNode } from "./target.ts";
+import { hasInheritedDeadline, sendCancel } from "./wire.ts";
+
+/** The timers of an RPC client. Its program must declare them and pass them to `onCallTimer`. */
+export const RPC_TIMERS: readonly string[] = ["timeout", "backoff"];
+
+/** Handles one of `RPC_TIMERS`. `slot` is the timer's key. */
+export function onCallTimer(caller: Caller, name: string, slot: number): void {
+  const call = caller.rpc.calls.items[slot];
+  if (call === undefined) return;
+  if (name === "timeout") {
+    call.armedUs = Infinity;
+    onDue(caller, call);
+  } else {
+    call.isBackingOff = false;
+    // The deadline's timer can be due too, if both expire in the same instant or during a pause.
+    if (caller.ctx.monotonicTime() >= call.untilUs) onDeadline(caller, call);
+    else beginRound(caller, call);
+  }
+  admit(caller, edgeOf(caller, call));
+}
+
+/** Handles everything that is due for a call. After a pause of the node, that can be several timeouts and a hedge. */
+function onDue(caller: Caller, call: Call): void {
+  const { layers } = edgeOf(caller, call);
+  const nowUs = caller.ctx.monotonicTime();
+  if (nowUs >= call.hedgeUs) {
+    layers.triggered["hedging.delay"] = true;
+    layers.triggered["hedging.maxAttempts"] ||= call.copies > 1;
+  }
+  if (nowUs >= call.queueDeadlineUs) layers.triggered["bulkhead.queueTimeout"] = true;
+  if (nowUs >= call.untilUs) {
+    onDeadline(caller, call);
+  } else if (nowUs >= call.queueDeadlineUs) {
+    layers.counts.bulkhead++;
+    failCall(caller, call, "bulkhead-full");
+  } else {
+    for (let due = findDue(call, nowUs); due !== undefined; due = findDue(call, nowUs))
+      onAttemptTimeout(caller, call, due);
+    if (!call.hasEnded && nowUs >= call.hedgeUs) sendHedge(caller, call);
+    if (!call.hasEnded) armTimer(caller, call);
+  }
+}
+
+function findDue({ open }: Call, nowUs: number): Attempt | undefined {
+  for (let attempt = open; attempt !== undefined; attempt = attempt.next)
+    if (attempt.dueUs <= nowUs) return attempt;
+  return undefined;
+}
+
+function onAttemptTimeout(caller: Caller, call: Call, attempt: Attempt): void {
+  const edge = edgeOf(caller, call);
+  const { policy } = edge.options;
+  const { counts, triggered } = edge.layers;
+  const isQueueTimeout =
+    attempt.number === 0 &&
+    (!policy.timeoutIncludesQueue || attempt.dueUs < attempt.startedUs + attemptTimeoutUs(policy, call));
+  if (isQueueTimeout && attempt.awaitsConnection) {
+    dropAttempt(caller, call, attempt);
+    return;
+  }
+  counts[isQueueTimeout ? "bulkhead" : "timeouts"]++;
+  triggered[isQueueTimeout ? "bulkhead.queueTimeout" : "timeout"] = true;
+  sendCancel(edge, call, attempt, caller.ctx);
+  failAttempt(caller, call, attempt, isQueueTimeout ? "bulkhead-full" : "timeout");
+}
+
+function onDeadline(caller: Caller, call: Call): void {
+  const { ctx } = caller;
+  const edge = edgeOf(caller, call);
+  const { layers } = edge;
+  const { adaptiveThrottling } = edge.options.policy;
+  const nowUs = ctx.monotonicTime();
+  const isInherited = hasInheritedDeadline(call);
+  const isLeaderless = call.open === undefined && call.lastError === "no-leader";
+  layers.triggered[isInherited ? "propagateDeadline" : "deadline"] = true;
+  for (const attempt of openAttempts(call).reverse()) {
+    if (attempt.dueUs < call.untilUs) layers.triggered.timeout = true;
+    if (attempt.number === 0) {
+      layers.triggered["bulkhead.queueTimeout"] ||= attempt.dueUs <= nowUs;
+      continue;
+    }
+    call.isUncertain = true;
+    layers.counts.timeouts++;
+    sendCancel(edge, call, attempt, ctx);
+    closeAttempt(caller, call, attempt, "timeout");
+    if (adaptiveThrottling !== undefined)
+      recordThrottleResult(layers.throttle!, adaptiveThrottling, false, nowUs);
+    forgetNode(edge, attempt.node, ctx);
+    // An inherited deadline may have left the node no time at all, so it says nothing about the node's health.
+    if (!isInherited) selectorOf(caller, call)?.onFailure(attempt.node, "timeout");
+  }
+  const error = isInherited ? "deadline-exceeded" : isLeaderless ? "no-leader" : "timeout";
+  const type = call.isUncertain && !call.isReadOnly ? "info" : "fail";
+  endCall(caller, call, type, call.operation.value, error, undefined, error);
+}
+
+/** Fails the attempts in flight to a node whose connection was lost. */
+export function onDisconnect(caller: Caller, node: NodeId, reason: DisconnectReason): void {
+  const { rpc, ctx } = caller;
+  const error = reason === "refused" ? "unreachable" : "disconnected";
+  for (const edge of rpc.edges) forgetNode(edge, node, ctx);
+  const affected = callsInFlight(rpc).flatMap((call) =>
+    openAttempts(call)
+      .filter((attempt) => attempt.node === node)
+      .map((attempt) => [call, attempt] as const),
+  );
+  for (const [call, attempt] of affected) if (!call.hasEnded) failAttempt(caller, call, attempt, error);
+  for (const edge of rpc.edges) admit(caller, edge);
+}

@@ -1,0 +1,152 @@
+/** Records the spans of distributed traces, in the sense of OpenTelemetry. Spans never affect a run. */
+import { createAppendList, forkList, pushTo, valuesOf, type AppendList } from "../../base/index.ts";
+import type { Kernel } from "../../kernel/index.ts";
+import type { ClientReply, ClientRequest, NodeId } from "../program/program.ts";
+
+/** The parent of a root span, and the span of any request in a run that records none. */
+export const NO_SPAN = 0;
+
+export type SpanAttributes = Readonly<Record<string, string | number>>;
+
+/** The fields of a span that its creator sets. */
+export interface SpanStart {
+  /**
+   * - `client`: one attempt of a call, from its send until its response, timeout or cancellation.
+   * - `server`: a request at the node that receives it, from its arrival until its response.
+   * - `internal`: anything else, such as a client's whole request or a step of an endpoint.
+   */
+  readonly kind: "client" | "server" | "internal";
+  /** For a client or server span, the endpoint or else the operation. For an internal span, its type, such as `lock`. */
+  readonly name: string;
+  readonly parent: number;
+  /** The receiver of a client span's request, or the sender of a server span's. */
+  readonly peer?: NodeId;
+  readonly attributes?: SpanAttributes;
+}
+
+export interface Span extends SpanStart {
+  readonly id: number;
+  readonly node: NodeId;
+  readonly startUs: number;
+  /** The position of the span's start among the starts and ends of all spans. It orders those of the same instant. */
+  readonly startOrder: number;
+  /** Undefined while the span is open. */
+  readonly end?: SpanEnd;
+}
+
+export interface SpanEnd {
+  readonly timeUs: number;
+  readonly order: number;
+  /** An error code, or `crashed` if the span's node crashed. Undefined for a success. */
+  readonly error: string | undefined;
+}
+
+export interface SpansCheckpoint {
+  readonly ended: AppendList<Span>;
+  readonly open: ReadonlyMap<number, Span>;
+  readonly unanswered: ReadonlyMap<string, readonly Unanswered[]>;
+  readonly order: number;
+}
+
+interface Unanswered {
+  readonly span: number;
+  readonly attempt: number | undefined;
+}
+
+/** A span's ID is followed by two reserved IDs, for the server spans of a request that the network duplicates. */
+const ID_STEP = 3;
+
+/** Returns the ID of the server span of a request, which is the parent of everything that its server does for it. */
+export function serverSpanOf({ span, copy = 1 }: ClientRequest): number {
+  return span === undefined ? NO_SPAN : span + copy;
+}
+
+/** Programs start and end client and internal spans. The simulator records the server spans of all programs. */
+export class SpanRecorder {
+  #ended: AppendList<Span> = createAppendList();
+  #open = new Map<number, Span>();
+  /** The open server spans, by node, session and call ID. */
+  #unanswered = new Map<string, readonly Unanswered[]>();
+  #order = 0;
+  readonly #kernel: Kernel;
+
+  constructor(kernel: Kernel) {
+    this.#kernel = kernel;
+  }
+
+  get count(): number {
+    return this.#ended.length + this.#open.size;
+  }
+
+  /** Returns all spans so far, in order of their start. */
+  all(): Span[] {
+    return [...valuesOf(this.#ended), ...this.#open.values()].sort((a, b) => a.startOrder - b.startOrder);
+  }
+
+  /** Starts a span and returns its ID. */
+  start(node: NodeId, fields: SpanStart): number {
+    const id = ID_STEP * ++this.#order;
+    this.#open.set(id, { ...fields, id, node, startUs: this.#kernel.queue.nowUs, startOrder: this.#order });
+    return id;
+  }
+
+  /** Ends a span. Does nothing if it has already ended. */
+  end(id: number, error?: string): void {
+    const span = this.#open.get(id);
+    if (span === undefined) return;
+    this.#open.delete(id);
+    pushTo(this.#ended, { ...span, end: { timeUs: this.#kernel.queue.nowUs, order: ++this.#order, error } });
+  }
+
+  /** Starts the server span of a request that is being delivered. The span includes the request's wait at the node. */
+  onRequest(node: NodeId, from: NodeId, request: ClientRequest): void {
+    const { span: parent, session, attempt, endpoint, f, queuedUs = 0, cpuUs = 0 } = request;
+    if (parent === undefined || request.isRetransmission === true) return;
+    const id = serverSpanOf(request);
+    const startUs = this.#kernel.queue.nowUs - queuedUs - cpuUs;
+    const name = endpoint ?? f;
+    this.#open.set(id, {
+      kind: "server",
+      name,
+      parent,
+      peer: from,
+      id,
+      node,
+      startUs,
+      startOrder: ++this.#order,
+    });
+    const key = `${node} ${session} ${request.id}`;
+    this.#unanswered.set(key, [...(this.#unanswered.get(key) ?? []), { span: id, attempt }]);
+  }
+
+  /** Ends the server span that a response answers. A response without an attempt number answers all attempts. */
+  onResponse(node: NodeId, { session, id, attempt, outcome, error }: ClientReply): void {
+    const key = `${node} ${session} ${id}`;
+    const waiting = (this.#unanswered.get(key) ?? []).filter(({ span }) => this.#open.has(span));
+    const answered =
+      attempt === undefined ? waiting : waiting.filter((one) => one.attempt === attempt).slice(0, 1);
+    for (const { span } of answered) this.end(span, outcome === "redirect" ? "redirected" : error);
+    if (answered.length === waiting.length) this.#unanswered.delete(key);
+  }
+
+  onCrash(node: NodeId): void {
+    for (const span of this.#open.values()) if (span.node === node) this.end(span.id, "crashed");
+    for (const key of this.#unanswered.keys()) if (key.startsWith(`${node} `)) this.#unanswered.delete(key);
+  }
+
+  checkpoint(): SpansCheckpoint {
+    return {
+      ended: forkList(this.#ended),
+      open: new Map(this.#open),
+      unanswered: new Map(this.#unanswered),
+      order: this.#order,
+    };
+  }
+
+  restore({ ended, open, unanswered, order }: SpansCheckpoint): void {
+    this.#ended = forkList(ended);
+    this.#open = new Map(open);
+    this.#unanswered = new Map(unanswered);
+    this.#order = order;
+  }
+}

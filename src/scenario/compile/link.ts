@@ -1,0 +1,305 @@
+/** Resolves the endpoints that systems and clients call, and reports the calls that no endpoint can serve. */
+import { formatList } from "../../base/index.ts";
+import { splitTarget, type Linked, type SystemCall } from "../../runtime/index.ts";
+import { KEY_VALUE_OPERATIONS, type EndpointMix } from "../../workloads/index.ts";
+import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
+import type { Sections } from "../parse/parsed-sections.ts";
+import { valueAtPath, type Path } from "../parse/source-location.ts";
+import { programs } from "../programs.ts";
+import { EndpointGraph, formatSite, isAccess, isAsync } from "../topology/endpoints.ts";
+import { systemsOf, type System } from "../topology/systems.ts";
+import { workloadOf } from "./workload.ts";
+
+/** The keys of a client group or workload that can name endpoints. */
+interface Caller {
+  readonly calls?: string;
+  readonly rate?: unknown;
+  readonly thinkTime?: unknown;
+  readonly mix?: Readonly<Record<string, number | undefined>>;
+  readonly script?: readonly { readonly client: string; readonly call?: string; readonly key?: string }[];
+}
+
+/**
+ * Returns the sections with each system's options linked (see `ProgramEntry.link`), and with each client's endpoints
+ * converted to reads and writes.
+ *
+ * @param data - The scenario as written, which shows the keys that have no default applied.
+ */
+export function linkSections(
+  sections: Sections,
+  data: unknown,
+): { readonly values: Sections; readonly problems: readonly Diagnostic[] } {
+  const systems = systemsOf(sections);
+  const linker = new Linker(new EndpointGraph(systems), data);
+  const { cluster, services, workload, clients } = sections;
+  const settings = systems.map((system) => [system.name, linker.linkSystem(system)] as const);
+  const values = {
+    ...sections,
+    ...(cluster && { cluster: settings[0]![1] }),
+    ...(services && { services: Object.fromEntries(settings.filter(([name]) => name !== undefined)) }),
+    ...(workload && { workload: linker.linkClients(workload, ["workload"]) }),
+    ...(clients && {
+      clients: Object.fromEntries(
+        Object.entries(clients).map(([name, group]) => [name, linker.linkClients(group, ["clients", name])]),
+      ),
+    }),
+  };
+  return { values, problems: [...linker.problems, ...linker.checkRecursion(systems)] };
+}
+
+class Linker {
+  readonly problems: Diagnostic[] = [];
+  readonly #graph: EndpointGraph;
+  readonly #data: unknown;
+
+  constructor(graph: EndpointGraph, data: unknown) {
+    this.#graph = graph;
+    this.#data = data;
+  }
+
+  linkSystem(system: System): System["settings"] {
+    const graph = this.#graph;
+    const { settings, optionsAt } = system;
+    const calls = graph.callsOf(system);
+    for (const call of calls) this.#checkCall(system, call);
+    const { link } = programs[settings.program]!;
+    if (link === undefined) return settings;
+    const linked: Linked = {
+      targets: Object.fromEntries(
+        calls.map(({ system: name, endpoint }) => {
+          const callee = graph.system(name)!;
+          return [formatSite({ system: callee, endpoint }), graph.resolve(callee, endpoint)];
+        }),
+      ),
+      endpoints: Object.fromEntries(
+        Array.from(graph.endpointsOf(system)?.keys() ?? [], (endpoint) => [
+          endpoint,
+          graph.accessOf({ system, endpoint }),
+        ]),
+      ),
+    };
+    return { ...settings, options: link(settings.options, linked, this.#keysAt(optionsAt)) };
+  }
+
+  /** Reports a cycle of synchronous calls, in which no request would ever get a response. */
+  checkRecursion(systems: readonly System[]): Diagnostic[] {
+    const graph = this.#graph;
+    for (const system of systems)
+      for (const endpoint of graph.endpointsOf(system)?.keys() ?? [undefined])
+        graph.accessOf({ system, endpoint });
+    if (graph.cycle === undefined) return [];
+    const { from, call } = graph.cycle.at(-1)!;
+    const callees = graph.cycle.map(({ to }) => formatSite(to));
+    const chain = callees.length > 10 ? [...callees.slice(0, 5), "…", callees.at(-1)!] : callees;
+    const effect = graph.cycle.some((hop) => hop.call.from !== undefined)
+      ? "the recursion is unbounded"
+      : "no request in this cycle would ever get a response";
+    return [
+      {
+        path: [...from.system.optionsAt, ...call.at],
+        problem: `"${callees.at(-1)}" calls ${chain.join(", which calls ")}: ${effect}`,
+        found: formatSite({ system: graph.system(call.system)!, endpoint: call.endpoint }),
+      },
+    ];
+  }
+
+  linkClients<T extends object>(group: T, path: Path): T {
+    const { calls, rate, thinkTime, script = [] } = group as Caller;
+    const { system: name, endpoint } =
+      calls === undefined ? { system: undefined, endpoint: undefined } : splitTarget(calls);
+    const system = this.#graph.system(name);
+    const renamed = name === undefined ? group : { ...group, calls: name };
+    if (system === undefined) return renamed;
+    const kind = workloadOf(group).name;
+    const isGenerated = (rate ?? thinkTime) !== undefined;
+    if (kind !== "key-value") {
+      if (endpoint !== undefined)
+        this.problems.push({
+          path: [...path, "calls"],
+          problem: `the workload "${kind}" cannot call an endpoint`,
+          found: calls!,
+          accepted: [name!],
+        });
+      else if (kind === "write-then-read")
+        for (const f of ["write", "read"]) this.#checkOperation(system, f, [...path, "kind"]);
+      else
+        for (const service of this.#graph.servicesBehind(system))
+          this.problems.push({
+            path: [...path, "kind"],
+            problem: `the workload "${kind}" cannot pass through "${service.name ?? "cluster"}", because that service has endpoints`,
+            found: kind,
+            accepted: ["key-value", "write-then-read"],
+          });
+      return renamed;
+    }
+    return {
+      ...renamed,
+      ...this.#linkMix(group, system, endpoint, path, isGenerated),
+      script: script.map((entry, index) =>
+        this.#linkScriptEntry(entry, system, index, [...path, "script", index]),
+      ),
+    };
+  }
+
+  /** Splits a mix into the weights of its endpoints and the total weight of each operation. */
+  #linkMix(
+    { mix = {} }: Caller,
+    system: System,
+    called: string | undefined,
+    path: Path,
+    isGenerated: boolean,
+  ) {
+    const graph = this.#graph;
+    const written = this.#keysAt([...path, "mix"]);
+    const [service] = graph.servicesBehind(system);
+    if (called !== undefined && written.length > 0)
+      this.problems.push({
+        path: [...path, "mix"],
+        atKey: true,
+        problem: `"mix" cannot be combined with an endpoint in "calls"`,
+        found: "mix",
+        accepted: [`calls: ${system.name}`],
+      });
+    const names = Array.from(service === undefined ? [] : graph.endpointsOf(service)!.keys());
+    const only = called ?? (written.length === 0 && names.length === 1 ? names[0] : undefined);
+    if (only === undefined && written.length === 0) {
+      if (service !== undefined && isGenerated)
+        this.problems.push({
+          path,
+          atKey: true,
+          problem: `"${service.name ?? "cluster"}" has several endpoints, so its clients need a "mix" that names them`,
+          accepted: [
+            `mix: { ${names
+              .slice(0, 3)
+              .map((one) => `${one}: 1`)
+              .join(", ")} }`,
+          ],
+        });
+      return {};
+    }
+    const totals: Record<string, number> = { read: 0, write: 0, cas: 0 };
+    const endpointMix: EndpointMix[number][] = [];
+    for (const [key, weight] of only === undefined
+      ? written.map((one) => [one, mix[one]!] as const)
+      : [[only, 1] as const]) {
+      const at = only === undefined ? [...path, "mix", key] : [...path, "calls"];
+      const isOperation = !graph.hasEndpoint(system, key) && KEY_VALUE_OPERATIONS.includes(key);
+      if (!isOperation) this.#checkEndpoint(system, key, at, only === undefined, KEY_VALUE_OPERATIONS);
+      else if (weight > 0) this.#checkOperation(system, key, at, only === undefined);
+      const f = isOperation ? key : (graph.resolve(system, key).f ?? (key === "read" ? key : "write"));
+      totals[f] = (totals[f] ?? 0) + weight;
+      endpointMix.push({ f, weight, ...(!isOperation && { endpoint: key }) });
+    }
+    return endpointMix.some(({ endpoint }) => endpoint !== undefined) || only !== undefined
+      ? { mix: totals, endpointMix }
+      : {};
+  }
+
+  #linkScriptEntry(
+    entry: NonNullable<Caller["script"]>[number],
+    system: System,
+    index: number,
+    path: Path,
+  ): object {
+    const { call, key = "x", ...rest } = entry;
+    if (call === undefined) {
+      const f = KEY_VALUE_OPERATIONS.find((one) => one in entry)!;
+      this.#checkOperation(system, f, [...path, f], true);
+      return entry;
+    }
+    this.#checkEndpoint(system, call, [...path, "call"], false, []);
+    const isRead = this.#graph.resolve(system, call).f === "read";
+    return {
+      ...rest,
+      endpoint: call,
+      ...(isRead ? { read: key } : { write: [key, `${entry.client}-${index + 1}`] }),
+    };
+  }
+
+  #checkCall(caller: System, call: SystemCall): void {
+    const graph = this.#graph;
+    const { endpoint, from, use } = call;
+    const callee = graph.system(call.system)!;
+    const path = [...caller.optionsAt, ...call.at];
+    const found = formatSite({ system: callee, endpoint });
+    const report = (problem: string, accepted: readonly string[]): void =>
+      void this.problems.push({ path, problem, found, accepted });
+    const reached = graph.reachedBy(callee);
+    const stores = reached.filter(({ program }) => program.store?.contents !== undefined);
+    if (use === "update" || use === "lease") {
+      if (stores.length === 0 || reached.some((one) => isAsync(one) || graph.endpointsOf(one) !== undefined))
+        report(
+          `${use === "lease" ? "a lease" : "an update"} requires a store, but "${found}" is neither a store nor a proxy for one`,
+          [],
+        );
+    } else if (isAccess(endpoint) && !graph.hasEndpoint(callee, endpoint)) {
+      if (endpoint === "read" && isAsync(callee))
+        report(`"${callee.name}" accepts only messages, so it cannot be read`, [callee.name!]);
+      else this.#checkOperation(callee, endpoint, path);
+    } else if (endpoint !== undefined) {
+      this.#checkEndpoint(callee, endpoint, path, false, stores.length > 0 ? ["read", "write"] : []);
+    } else if (from !== undefined) {
+      const ambiguous = graph.servicesBehind(callee).find((service) => graph.endpointsOf(service)!.size > 1);
+      if (ambiguous !== undefined)
+        report(
+          `"${ambiguous.name}" has several endpoints, so this call must name one`,
+          Array.from(graph.endpointsOf(ambiguous)!.keys(), (name) => `${found}.${name}`),
+        );
+      else if (stores.length > 0 && graph.resolve(callee, undefined).f === undefined)
+        report(`a call to "${found}" must state whether it reads or writes`, [
+          `${found}.read`,
+          `${found}.write`,
+        ]);
+    }
+    const access = graph.accessOfCall(call);
+    if (from !== undefined && access === "write" && graph.endpointsOf(caller)!.get(from)!.readOnly === true)
+      report(`the endpoint "${from}" is \`readOnly\`, but this step writes`, []);
+    const unfenced = stores.find(({ program }) => program.server?.checksFences !== true);
+    if (call.isFenced === true && unfenced !== undefined)
+      report(
+        `this call carries a fencing token, but the program "${unfenced.program.name}" of "${unfenced.name}" does not check tokens`,
+        ["fencing: false", "a store with one order of writes, such as single-node or raft"],
+      );
+  }
+
+  /** Checks that every service behind `system` has an endpoint. `others` are the names that are valid in its place. */
+  #checkEndpoint(system: System, name: string, path: Path, atKey: boolean, others: readonly string[]): void {
+    const services = this.#graph.servicesBehind(system);
+    const lacking =
+      services.length === 0 ? system : services.find((one) => !this.#graph.endpointsOf(one)!.has(name));
+    if (lacking === undefined) return;
+    const known = this.#graph.endpointsOf(lacking)?.keys();
+    const noun = known === undefined ? "operation" : "endpoint";
+    const unknown = unknownAt(path, noun, name, known ?? others);
+    const where =
+      lacking.name === undefined
+        ? ""
+        : known === undefined
+          ? `: "${lacking.name}" has no endpoints`
+          : ` of "${lacking.name}"`;
+    this.problems.push({ ...unknown, atKey, problem: unknown.problem + where });
+  }
+
+  /**
+   * Checks that every service behind `system` can serve an operation that names no endpoint. Such a request goes to the
+   * endpoint with the operation's name, or to the service's only endpoint.
+   */
+  #checkOperation(system: System, f: string, path: Path, atKey = false): void {
+    for (const service of this.#graph.servicesBehind(system)) {
+      const names = Array.from(this.#graph.endpointsOf(service)!.keys());
+      const endpoint = names.length === 1 ? names[0] : names.find((name) => name === f);
+      if (
+        endpoint !== undefined &&
+        (this.#graph.accessOf({ system: service, endpoint }) ?? f) === f &&
+        isAccess(f)
+      )
+        continue;
+      const problem = `"${service.name ?? "cluster"}" has no endpoint for "${f}"; it has ${formatList(names)}`;
+      this.problems.push({ path, atKey, problem, found: f, accepted: names, names });
+    }
+  }
+
+  #keysAt(path: Path): string[] {
+    return Object.keys(valueAtPath(this.#data, path) ?? {});
+  }
+}

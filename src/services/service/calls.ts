@@ -1,0 +1,132 @@
+/** Describes a service's endpoints and calls to the rest of the simulator, for validation and analysis. */
+import { groupBy } from "../../base/index.ts";
+import { callsInProgress } from "../../rpc/index.ts";
+import {
+  splitTarget,
+  type EndpointInfo,
+  type Linked,
+  type PendingUpdate,
+  type RequestPath,
+  type SystemCall,
+} from "../../runtime/index.ts";
+import type { ServiceOptions } from "./options.ts";
+import type { ServiceState } from "./state.ts";
+import { listSteps, planOf } from "./steps/compile.ts";
+import { DEFAULT_ENDPOINT, type CallSite } from "./steps/step.ts";
+import { visitSteps } from "./steps/validate.ts";
+
+export function serviceEndpoints({
+  endpoints,
+}: ServiceOptions): ReadonlyMap<string, EndpointInfo> | undefined {
+  if (endpoints === undefined) return undefined;
+  return new Map(
+    Object.entries(endpoints).map(([name, steps]) => {
+      const [[first] = [], ...others] = listSteps(steps, []);
+      const whole = others.length === 0 ? first : undefined;
+      const hasSaga = visitSteps(steps, []).some(
+        ({ step }) => (step.saga ?? step.sagaStep ?? step.sagaCompensation) !== undefined,
+      );
+      return [name, { readOnly: whole?.readOnly, writes: hasSaga, isIdempotent: whole?.idempotent === true }];
+    }),
+  );
+}
+
+/** Completes the options once the targets of the calls are known. `written` are the keys that the scenario sets. */
+export function linkService(
+  options: ServiceOptions,
+  linked: Linked,
+  written: readonly string[],
+): ServiceOptions {
+  const hasNoCommonWork = options.endpoints !== undefined && !written.includes("serviceTime");
+  return { ...options, linked, ...(hasNoCommonWork && { serviceTime: { kind: "constant", us: 0 } }) };
+}
+
+export function serviceCalls(options: ServiceOptions): readonly SystemCall[] {
+  const { sites, edges } = planOf(options);
+  const bySystem = groupBy(sites, ({ edge }) => edges[edge]!.to);
+  return sites.map((site): SystemCall => {
+    const { at, from, target, use, probability, only, isFenced } = site;
+    const { to: system, policy, policyAt } = edges[site.edge]!;
+    const call = {
+      at,
+      system,
+      endpoint: splitTarget(target).endpoint,
+      probability,
+      only,
+      retriesByDefault: true as const,
+      policy,
+      policyAt,
+    };
+    const sends = kindSent(options, site);
+    if (from === DEFAULT_ENDPOINT) return { ...call, sends, only: sends === "reads" ? sends : only };
+    const kind = kindOf(options, from);
+    // A call is certain for a kind of request only if every endpoint of that kind makes one like it.
+    const isCertain = Object.keys(options.endpoints!).every(
+      (name) =>
+        kindOf(options, name) !== kind ||
+        bySystem
+          .get(system)!
+          .some((other) => other.from === name && kindSent(options, other) === sends && isAlwaysMade(other)),
+    );
+    const isReplaced =
+      use !== "call" ||
+      site.hasOwnKey ||
+      (sends === "reads" && site.isSkippable && hasFallback(options, from));
+    return {
+      ...call,
+      from,
+      use,
+      isFenced,
+      sends,
+      only: sends === "reads" ? sends : kind,
+      isConditional: !isCertain || !isAlwaysMade(site) || (sends === "reads" && kind !== "reads"),
+      changesOperation: isReplaced && (sends !== "reads" || kind === "reads"),
+    };
+  });
+}
+
+function isAlwaysMade({ probability = 1, isSkippable }: CallSite): boolean {
+  return probability === 1 && !isSkippable;
+}
+
+function hasFallback({ endpoints }: ServiceOptions, name: string): boolean {
+  return visitSteps(endpoints![name]!, []).some(
+    ({ step }) => step.optional === true || step.fallback !== undefined,
+  );
+}
+
+function kindOf({ linked }: ServiceOptions, endpoint: string): SystemCall["only"] {
+  const f = linked?.endpoints[endpoint];
+  return f && `${f}s`;
+}
+
+function kindSent({ linked }: ServiceOptions, { use, target }: CallSite): SystemCall["sends"] {
+  if (use === "update" || use === "lease") return "both";
+  const f = linked?.targets[target]?.f;
+  return f && `${f}s`;
+}
+
+/** Returns what every request does. Endpoints differ, so for them it is only the service's own service time. */
+export function requestPathOf({ serviceTime, calls }: ServiceOptions): RequestPath {
+  return {
+    serviceTime,
+    steps: calls.map((step) => step.map((call) => ({ ...call, to: splitTarget(call.to).system }))),
+  };
+}
+
+/**
+ * Returns the service's unfinished work: each request with the systems that it may still write to, and each call in
+ * flight. Finished calls are omitted, because they are not retried.
+ */
+export function pendingCalls({ jobs, rpc, plan, options }: ServiceState): PendingUpdate[] {
+  const writes = plan.sites.filter((site) => site.only !== "reads" && kindSent(options, site) !== "reads");
+  const requests = jobs.items.flatMap((job) => {
+    if (job === undefined || (job.hasLeft && job.tasks === 0)) return [];
+    const { session, id, f, key, value, operationId, endpoint } = job.request;
+    const remaining = writes.filter(({ from, step }) =>
+      from === DEFAULT_ENDPOINT ? !job.hasLeft && step > job.lastCall : from === (endpoint ?? from),
+    );
+    return { session, id, f, key, value, operationId, to: remaining.map(({ edge }) => plan.edges[edge]!.to) };
+  });
+  return [...requests, ...callsInProgress(rpc)];
+}

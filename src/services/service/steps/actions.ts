@@ -1,0 +1,152 @@
+/** The steps that work, call other systems and update a value. */
+import { deadlineOf, originOf } from "../../../rpc/index.ts";
+import { FENCED_READ, type Operation } from "../../../runtime/index.ts";
+import type { Job } from "../job.ts";
+import { isZero, type StepOf } from "./step.ts";
+import {
+  closeSpan,
+  deriveKey,
+  DONE,
+  jobOf,
+  openSpan,
+  provideValue,
+  startCall,
+  stepKey,
+  WAIT,
+  type Execution,
+  type Handler,
+  type Next,
+  type Task,
+} from "./task.ts";
+
+export const onWork: Handler<StepOf<"work">> = (execution, task, frame, step, error) => {
+  const { state, ctx } = execution;
+  const { serviceTime, errorRate = 0 } = step.isCommon ? state.options : step;
+  if (frame.phase++ === 0) {
+    // With endpoints, the service's own `serviceTime` is usually 0, and an event for it would be wasted.
+    const hasWork = step.isCommon
+      ? state.options.endpoints === undefined || state.isScaledToZero || !isZero(serviceTime!)
+      : (serviceTime ?? step.serviceTimePerItem) !== undefined;
+    if (hasWork) {
+      openSpan(execution, task, frame, "work");
+      execution.workers.work(execution, task);
+      return WAIT;
+    }
+  }
+  if (error !== undefined || errorRate === 0 || jobOf(state, task).isProbe) return error ?? DONE;
+  return ctx.random() < errorRate ? "internal" : DONE;
+};
+
+/** Samples the duration of a work step, in microseconds. */
+export function drawWorkUs({ state, ctx }: Execution, { batchSize = 1 }: Task, step: StepOf<"work">): number {
+  const { serviceTime } = step.isCommon ? state.options : step;
+  let workUs = serviceTime === undefined ? 0 : ctx.sampleUs(serviceTime);
+  if (step.serviceTimePerItem !== undefined)
+    for (let item = 0; item < batchSize; item++) workUs += ctx.sampleUs(step.serviceTimePerItem);
+  return workUs;
+}
+
+export const onCall: Handler<StepOf<"call">> = (execution, task, frame, step, error) => {
+  const { state, ctx, rpc } = execution;
+  const job = jobOf(state, task);
+  if (frame.phase++ > 0) {
+    const { type, value, call, response } = task.result!;
+    if (type === "fail" && !call.isReadOnly) job.effects--;
+    if (error !== undefined) return error;
+    if (type === "fail") job.hasMismatch = true;
+    else if (
+      response!.isStateless !== true &&
+      step.returnsValue &&
+      (step.f ?? job.request.f) === job.request.f
+    )
+      provideValue(job, frame.step, value);
+    return DONE;
+  }
+  job.lastCall = Math.max(job.lastCall, frame.step);
+  if (job.hasMismatch) {
+    ctx.annotate("skipped-call", rpc.edges[step.edge]!.options.to!, job.request.operationId);
+    return DONE;
+  }
+  if (isPastDeadline(execution, task, job)) return "deadline-exceeded";
+  const operation = operationOf(job, task, step);
+  if (operation.f !== "read") job.effects++;
+  const origin = step.relays && state.options.forwardSession ? originOf(job.request) : undefined;
+  // Each call has its own session, so that a store does not mistake two calls for one request as duplicates.
+  return startCall(
+    execution,
+    task,
+    step.edge,
+    operation,
+    origin && { ...origin, session: deriveKey(origin.session, step.salt) },
+  );
+};
+
+function isPastDeadline({ ctx }: Execution, { isShielded }: Task, { request, arrivedUs }: Job): boolean {
+  return (
+    request.deadlineUs !== undefined && !isShielded && ctx.monotonicTime() >= deadlineOf(request, arrivedUs)
+  );
+}
+
+function operationOf(job: Job, task: Task, step: StepOf<"call">): Operation {
+  const { request } = job;
+  if (step.relays && step.endpoint === undefined && step.f === undefined) return request;
+  const f = step.f ?? request.f;
+  return {
+    f,
+    key: task.key,
+    // A write needs a value even if the request has none, because a write of null is a delete.
+    value: f === request.f ? request.value : f === "read" ? null : (request.operationId ?? 0),
+    operationId: request.operationId,
+    endpoint: step.endpoint,
+    idempotencyKey: stepKey(job, task, step.salt),
+    compensates: step.undoes === undefined ? undefined : stepKey(job, task, step.undoes),
+    batchSize: task.batchSize,
+    fence: task.fence,
+  };
+}
+
+const UPDATE = { read: 0, modify: 1, write: 2, written: 3 };
+
+/**
+ * A read-modify-write. With `write: cas`, it is optimistic concurrency control (Kung & Robinson 1981). The `write` span
+ * ends with `not-applied` or `unknown` unless the store has applied the write.
+ */
+export const onUpdate: Handler<StepOf<"update">> = (execution, task, frame, step, error) => {
+  const job = jobOf(execution.state, task);
+  const { key, fence } = task;
+  if (frame.phase === UPDATE.written) {
+    const { type } = task.result!;
+    closeSpan(execution, task, frame, { ok: undefined, fail: "not-applied", info: "unknown" }[type]);
+    if (type === "fail") job.effects--;
+    if (error !== undefined || type === "ok") return error ?? DONE;
+    execution.state.conflicts++;
+    if (++frame.count === step.maxAttempts) return "conflict";
+    frame.phase = UPDATE.read;
+  }
+  if (error !== undefined) return error;
+  const send = (operation: Operation): Next =>
+    isPastDeadline(execution, task, job)
+      ? "deadline-exceeded"
+      : startCall(execution, task, step.edge, operation);
+  if (frame.phase === UPDATE.read) {
+    frame.phase = UPDATE.modify;
+    return send({ f: fence === undefined ? "read" : FENCED_READ, key, value: null, fence });
+  }
+  if (frame.phase === UPDATE.modify) {
+    frame.data = task.result!.value;
+    frame.phase = UPDATE.write;
+    if (step.body !== undefined) return step.body;
+  }
+  if (isPastDeadline(execution, task, job)) return "deadline-exceeded";
+  const before = frame.data as Operation["value"];
+  const after = (typeof before === "number" ? before : 0) + step.amount;
+  const system = execution.rpc.edges[step.edge]!.options.to!;
+  frame.phase = UPDATE.written;
+  job.effects++;
+  openSpan(execution, task, frame, "write", { system, key, amount: step.amount });
+  return send(
+    step.usesCas
+      ? { f: "cas", key, value: [before, after], fence }
+      : { f: "write", key, value: after, fence },
+  );
+};

@@ -1,0 +1,287 @@
+/** Compiles a service's endpoints, or its short form, into a `Plan`. The options must have passed `stepProblems`. */
+import { hashText } from "../../../base/index.ts";
+import type { CallPolicy } from "../../../rpc/index.ts";
+import { splitTarget, type OptionPath } from "../../../runtime/index.ts";
+import type { DownstreamCall } from "../call-list.ts";
+import type { ServiceOptions } from "../options.ts";
+import type { StepConfig, Steps } from "./schema.ts";
+import { DEFAULT_ENDPOINT, type CallSite, type Plan, type Step, type StepOf } from "./step.ts";
+
+const plans = new WeakMap<ServiceOptions, Plan>();
+
+export function planOf(options: ServiceOptions): Plan {
+  const plan = plans.get(options) ?? new Compiler(options).compile();
+  plans.set(options, plan);
+  return plan;
+}
+
+/** Returns the steps of a list, or a single step as a list, each with its path. */
+export function listSteps(steps: Steps, at: OptionPath): (readonly [step: StepConfig, at: OptionPath])[] {
+  const expand = (step: string | StepConfig): StepConfig =>
+    typeof step === "string" ? { call: step } : step;
+  return Array.isArray(steps)
+    ? steps.map((step: string | StepConfig, index) => [expand(step), [...at, index]])
+    : [[expand(steps as string | StepConfig), at]];
+}
+
+/** What the enclosing steps imply for a step. */
+interface Scope extends Pick<
+  CallSite,
+  "from" | "probability" | "only" | "isSkippable" | "hasOwnKey" | "isFenced"
+> {
+  readonly isConcurrent: boolean;
+}
+
+class Compiler {
+  readonly #options: ServiceOptions;
+  readonly #steps: Step[] = [];
+  readonly #edges = new Map<unknown, Plan["edges"][number] & { readonly index: number }>();
+  readonly #sites: CallSite[] = [];
+  #hasParallelWork = false;
+
+  constructor(options: ServiceOptions) {
+    this.#options = options;
+  }
+
+  compile(): Plan {
+    const { endpoints, calls } = this.#options;
+    const common = this.#add({ kind: "work", isCommon: true });
+    const root = (steps: readonly number[]): number =>
+      this.#add({ kind: "sequence", steps: [common, ...steps] });
+    const roots =
+      endpoints === undefined
+        ? [[DEFAULT_ENDPOINT, root(calls.map((group) => this.#shortForm(group)))] as const]
+        : Object.entries(endpoints).map(([name, steps]) => {
+            const listed = listSteps(steps, ["endpoints", name]);
+            const isWhole = listed.length === 1;
+            return [
+              name,
+              root(listed.map(([step, at]) => this.#step(step, at, scopeOf(name), isWhole))),
+            ] as const;
+          });
+    return {
+      steps: this.#steps,
+      endpoints: new Map(roots),
+      edges: Array.from(this.#edges.values()),
+      sites: this.#sites,
+      hasParallelWork: this.#hasParallelWork,
+    };
+  }
+
+  #add(step: Step): number {
+    return this.#steps.push(step) - 1;
+  }
+
+  #shortForm(group: readonly DownstreamCall[]): number {
+    const branches = group.map(({ to, policy, probability, only, at }) => {
+      const scope = { ...scopeOf(DEFAULT_ENDPOINT), probability, only };
+      const body = this.#call(to, policy, ["calls", ...at], scope, "call");
+      const isConditional = probability !== undefined || only !== undefined;
+      return isConditional ? this.#add({ kind: "chance", probability: probability ?? 1, only, body }) : body;
+    });
+    return branches.length === 1 ? branches[0]! : this.#add({ kind: "parallel", branches });
+  }
+
+  #sequence(steps: Steps, at: OptionPath, scope: Scope): number {
+    const compiled = listSteps(steps, at).map(([step, path]) => this.#step(step, path, scope));
+    return compiled.length === 1 ? compiled[0]! : this.#add({ kind: "sequence", steps: compiled });
+  }
+
+  /** Compiles a step's action and wraps it in its modifiers, innermost first. */
+  #step(config: StepConfig, at: OptionPath, outer: Scope, isWholeEndpoint = false): number {
+    const { probability, optional, fallback, repeat, cache, sagaStep, sagaCompensation, onFailure } = config;
+    const scope = this.#scopeInside(config, outer);
+    const lock = config.lock === undefined ? undefined : this.#options.locks[config.lock];
+    let body = this.#action(config, at, { ...scope, isFenced: scope.isFenced || lock?.fencing === true });
+    if (config.pool !== undefined)
+      body = this.#add({ kind: "hold", resource: "pool", name: config.pool, body });
+    if (config.lock !== undefined) body = this.#lock(config.lock, body, scope);
+    if (sagaStep !== undefined) body = this.#add({ kind: "span", name: "saga-step", saga: sagaStep, body });
+    if (sagaCompensation !== undefined)
+      body = this.#add({ kind: "span", name: "saga-compensation", saga: sagaCompensation, body });
+    if (config.idempotent === true || config.saga !== undefined) {
+      const storesFailure = (config.saga ?? sagaStep) !== undefined;
+      body = this.#add({ kind: "idempotent", salt: isWholeEndpoint ? 0 : saltOf(at), storesFailure, body });
+    }
+    const alternative = (steps: Steps | undefined, key: string): number | undefined =>
+      steps === undefined
+        ? undefined
+        : this.#sequence(steps, [...at, key], { ...outer, hasOwnKey: scope.hasOwnKey, isSkippable: true });
+    if (sagaStep !== undefined)
+      body = this.#add({ kind: "announce", body, onFailure: alternative(onFailure, "onFailure") });
+    if (cache !== undefined) body = this.#add({ kind: "cache", ...cache, body });
+    if (repeat !== undefined) {
+      const { batch = 1, concurrency = 1 } = config;
+      body = this.#add({ kind: "repeat", items: repeat, batch, concurrency, body });
+    }
+    if (optional === true || fallback !== undefined)
+      body = this.#add({ kind: "fallback", body, fallback: alternative(fallback, "fallback") });
+    body = this.#withKey(config, at, body);
+    return probability === undefined
+      ? body
+      : this.#add({ kind: "chance", probability, only: undefined, body });
+  }
+
+  #scopeInside(config: StepConfig, outer: Scope): Scope {
+    const { probability, optional, fallback, cache, sagaStep, key, keys, repeat, concurrency = 1 } = config;
+    return {
+      ...outer,
+      probability: probability === undefined ? outer.probability : probability * (outer.probability ?? 1),
+      isSkippable: outer.isSkippable || optional === true || (fallback ?? cache ?? sagaStep) !== undefined,
+      hasOwnKey: outer.hasOwnKey || (key ?? keys ?? repeat) !== undefined,
+      isConcurrent: outer.isConcurrent || concurrency > 1 || cache?.refreshAhead !== undefined,
+    };
+  }
+
+  #withKey({ key, keys }: StepConfig, at: OptionPath, body: number): number {
+    const chosen = key ?? keys;
+    return chosen === undefined ? body : this.#add({ kind: "key", key: chosen, salt: saltOf(at), body });
+  }
+
+  #action(config: StepConfig, at: OptionPath, scope: Scope): number {
+    const { call, update, saga, steps, parallel, policy, serviceTime, serviceTimePerItem, errorRate } =
+      config;
+    if (call !== undefined) return this.#call(call, policy, [...at, "call"], scope, "call");
+    if (update !== undefined) return this.#update(config, at, scope);
+    if (saga !== undefined) return this.#saga(config, at, scope);
+    if (steps !== undefined) return this.#sequence(steps, [...at, "steps"], scope);
+    if (parallel !== undefined) {
+      const inner = { ...scope, isConcurrent: true };
+      const branches = parallel.map((branch, index) =>
+        this.#sequence(branch, [...at, "parallel", index], inner),
+      );
+      return this.#add({ kind: "parallel", branches });
+    }
+    this.#hasParallelWork ||= scope.isConcurrent;
+    return this.#add({ kind: "work", isCommon: false, serviceTime, serviceTimePerItem, errorRate });
+  }
+
+  #call(
+    target: string,
+    policy: CallPolicy | undefined,
+    at: OptionPath,
+    scope: Scope,
+    use: CallSite["use"],
+    undoes?: number,
+  ): number {
+    const { endpoint, f } = this.#options.linked?.targets[target] ?? splitTarget(target);
+    const edge = this.#site(target, policy, at, scope, use);
+    const relays = scope.from === DEFAULT_ENDPOINT;
+    return this.#add({
+      kind: "call",
+      edge,
+      endpoint,
+      f,
+      relays,
+      returnsValue: !scope.hasOwnKey,
+      salt: saltOf(at),
+      undoes,
+    });
+  }
+
+  /**
+   * Records that the next step calls a system, and returns the edge to use. Calls to the same system share an edge, and
+   * therefore a circuit breaker, retry budget, bulkhead and rate limit, unless they have their own policy.
+   */
+  #site(
+    target: string,
+    own: CallPolicy | undefined,
+    at: OptionPath,
+    scope: Scope,
+    use: CallSite["use"],
+  ): number {
+    const { policies, policy: common } = this.#options;
+    const to = splitTarget(target).system;
+    const [policy, policyAt] =
+      own !== undefined
+        ? [own, [...at.slice(0, -1), "policy"]]
+        : Object.hasOwn(policies, to)
+          ? [policies[to], ["policies", to]]
+          : [common, ["policy"]];
+    const name = own === undefined ? to : `${to} ${policyAt.join(".")}`;
+    if (!this.#edges.has(name)) this.#edges.set(name, { to, policy, policyAt, index: this.#edges.size });
+    const edge = this.#edges.get(name)!.index;
+    const { isConcurrent: _, ...inherited } = scope;
+    this.#sites.push({ ...inherited, step: this.#steps.length, edge, at, target, use });
+    return edge;
+  }
+
+  #update(
+    { update, policy, steps, add = 1, write, maxAttempts = 1 }: StepConfig,
+    at: OptionPath,
+    scope: Scope,
+  ): number {
+    const body = steps === undefined ? undefined : this.#sequence(steps, [...at, "steps"], scope);
+    const edge = this.#site(update!, policy, [...at, "update"], scope, "update");
+    return this.#add({ kind: "update", edge, amount: add, usesCas: write === "cas", maxAttempts, body });
+  }
+
+  #lock(name: string, body: number, scope: Scope): number {
+    const lock = this.#options.locks[name];
+    if (lock?.store === undefined) return this.#add({ kind: "hold", resource: "lock", name, body });
+    const edge = this.#site(
+      lock.store,
+      undefined,
+      ["locks", name, "store"],
+      { ...scope, isFenced: false },
+      "lease",
+    );
+    const lease = this.#steps.length;
+    const renew = lock.renewInterval === undefined ? undefined : lease + 1;
+    this.#add({ kind: "lease", name, edge, lock, renew, body });
+    if (renew !== undefined) this.#add({ kind: "renew", lease });
+    return lease;
+  }
+
+  #saga(config: StepConfig, at: OptionPath, scope: Scope): number {
+    const steps = listSteps(config.steps ?? [], [...at, "steps"]).map(
+      ([step, path], index): StepOf<"saga">["steps"][number] => ({
+        action: this.#step(step, path, scope),
+        compensation: this.#compensation(step, path, scope),
+        label: step.call ?? step.update ?? `step ${index + 1}`,
+      }),
+    );
+    return this.#add({
+      kind: "saga",
+      name: config.saga!,
+      steps,
+      isDurable: config.durable ?? true,
+      compensateFailedStep: config.compensateFailedStep ?? "if-indeterminate",
+      onCompensationFailure: config.onCompensationFailure ?? "retry",
+      retryIntervalUs: config.retryInterval ?? 1_000_000,
+    });
+  }
+
+  #compensation(step: StepConfig, at: OptionPath, outer: Scope): number | undefined {
+    const { call, compensate, policy } = step;
+    if (compensate === undefined) return undefined;
+    const scope = { ...this.#scopeInside(step, outer), isSkippable: true };
+    const [forward, backward] = [call, compensate].map(
+      (target) => this.#options.linked?.targets[target ?? ""],
+    );
+    const sharesKeys =
+      forward?.deduplicatedBy !== undefined && forward.deduplicatedBy === backward?.deduplicatedBy;
+    const undoes = sharesKeys ? saltOf([...at, "call"]) : undefined;
+    return this.#withKey(
+      step,
+      at,
+      this.#call(compensate, policy, [...at, "compensate"], scope, "compensation", undoes),
+    );
+  }
+}
+
+function scopeOf(from: string): Scope {
+  return {
+    from,
+    probability: undefined,
+    only: undefined,
+    isSkippable: false,
+    hasOwnKey: false,
+    isFenced: false,
+    isConcurrent: false,
+  };
+}
+
+function saltOf(at: OptionPath): number {
+  return hashText(at.join(".")) || 1;
+}

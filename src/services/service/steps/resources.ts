@@ -1,0 +1,156 @@
+/** Connection pools and locks: counting semaphores with a first-in, first-out queue. */
+import { createFifo, dequeue, enqueue, type Fifo } from "../../../base/index.ts";
+import { LATENCY_COMPONENT } from "../../../rpc/index.ts";
+import type { ServiceState } from "../state.ts";
+import type { StepOf } from "./step.ts";
+import {
+  closeSpan,
+  DONE,
+  openSpan,
+  recordLatency,
+  waitFor,
+  wake,
+  type Execution,
+  type Frame,
+  type Handler,
+  type StepError,
+  type Task,
+} from "./task.ts";
+
+export interface Semaphore {
+  held: number;
+  /** The number of permits that exist. A pool with a `connectTime` starts with none. */
+  open: number;
+  connecting: number;
+  waiting: number;
+  /** Entries are removed lazily. One is stale unless its task still waits with the same ticket. */
+  readonly queue: Fifo<{ readonly task: number; readonly ticket: number }>;
+}
+
+/** The part of a frame's data that tracks a semaphore. */
+export interface Claim {
+  readonly resource: string;
+  /** The ticket with which the task waits, or 0. */
+  ticket: number;
+  isHeld: boolean;
+}
+
+/** Takes a permit if one is free. Otherwise, queues the task, which must then wait for `resource`. */
+export function acquire(state: ServiceState, task: Task, resource: string, permits: number): Claim {
+  let semaphore = state.semaphores.get(resource);
+  if (semaphore === undefined) {
+    semaphore = { held: 0, open: permits, connecting: 0, waiting: 0, queue: createFifo() };
+    state.semaphores.set(resource, semaphore);
+  }
+  if (semaphore.held < semaphore.open) {
+    semaphore.held++;
+    return { resource, ticket: 0, isHeld: true };
+  }
+  semaphore.waiting++;
+  state.resourceWaiters++;
+  enqueue(semaphore.queue, { task: task.handle, ticket: ++state.lastTicket });
+  return { resource, ticket: state.lastTicket, isHeld: false };
+}
+
+/** Gives up a permit, or a place in the queue. */
+export function release(execution: Execution, claim: Claim, isPool = false): void {
+  const { state } = execution;
+  const semaphore = state.semaphores.get(claim.resource)!;
+  if (claim.isHeld) {
+    semaphore.held--;
+    grant(execution, semaphore);
+  } else {
+    semaphore.waiting--;
+    state.resourceWaiters--;
+  }
+  // A lock can exist for each of a million keys, so remove the idle ones. A pool keeps its open connections.
+  if (!isPool && semaphore.held + semaphore.waiting === 0) state.semaphores.delete(claim.resource);
+}
+
+function grant({ state, ctx }: Execution, semaphore: Semaphore): void {
+  while (semaphore.held < semaphore.open) {
+    const next = dequeue(semaphore.queue);
+    if (next === undefined) return;
+    const task = state.tasks.items[next.task];
+    const claim = task?.frames.at(-1)!.data as Claim | undefined;
+    if (task?.waitsFor !== "resource" || claim!.ticket !== next.ticket) continue;
+    semaphore.held++;
+    semaphore.waiting--;
+    state.resourceWaiters--;
+    claim!.isHeld = true;
+    ctx.cancelTimer("step", task.handle);
+    wake(state, task);
+  }
+}
+
+const HOLD = { acquire: 0, waiting: 1, holding: 2 };
+
+export const onHold: Handler<StepOf<"hold">> = (execution, task, frame, step, error) => {
+  const { state, ctx } = execution;
+  const isPool = step.resource === "pool";
+  if (frame.phase === HOLD.acquire && !tryAcquire(execution, task, frame, step))
+    return waitFor(execution, task, "resource");
+  const claim = frame.data as Claim;
+  if (frame.phase === HOLD.waiting) {
+    recordLatency(task, LATENCY_COMPONENT["pool-wait"], ctx.monotonicTime());
+    // The `step` timer wakes the task without a permit.
+    const failure: StepError | undefined = error ?? (claim.isHeld ? undefined : `${step.resource}-timeout`);
+    closeSpan(execution, task, frame, failure);
+    if (failure !== undefined) {
+      if (error === undefined) state.acquireTimeouts.add(`${step.resource}s.${step.name}`);
+      if (error === undefined) state.acquireTimeoutCount++;
+      release(execution, claim, isPool);
+      return failure;
+    }
+  }
+  if (frame.phase === HOLD.holding) {
+    release(execution, claim, isPool);
+    return error ?? DONE;
+  }
+  frame.phase = HOLD.holding;
+  openSpan(execution, task, frame, "hold", { resource: claim.resource });
+  return step.body;
+};
+
+/** Claims a pool's connection or a lock. Returns false if the task must wait. */
+function tryAcquire(
+  execution: Execution,
+  task: Task,
+  frame: Frame,
+  { resource: kind, name }: StepOf<"hold">,
+): boolean {
+  const { state, ctx } = execution;
+  const pool = kind === "pool" ? state.options.pools[name]! : undefined;
+  const lock = kind === "lock" ? state.options.locks[name]! : undefined;
+  const size = pool?.size ?? 1;
+  const resource = lock?.perKey === true ? `lock ${name}/${task.key}` : `${kind} ${name}`;
+  const claim = (frame.data = acquire(state, task, resource, pool?.connectTime === undefined ? size : 0));
+  if (claim.isHeld) return true;
+  state.resourceWaits++;
+  state.contended.add(`${kind}s.${name}`);
+  const semaphore = state.semaphores.get(resource)!;
+  const { open, connecting, waiting } = semaphore;
+  if (pool?.connectTime !== undefined && open + connecting < size && connecting < waiting) {
+    semaphore.connecting++;
+    const index = Object.keys(state.options.pools).indexOf(name);
+    ctx.setTimer("connect", ctx.sampleUs(pool.connectTime), index * CONNECTIONS_PER_POOL + open + connecting);
+  }
+  const { acquireTimeout } = (pool ?? lock)!;
+  if (acquireTimeout !== undefined) ctx.setTimer("step", acquireTimeout, task.handle);
+  frame.phase = HOLD.waiting;
+  openSpan(execution, task, frame, "wait", { resource, size });
+  return false;
+}
+
+/** The key of a `connect` timer is the pool's index times this number, plus the connection's index. */
+const CONNECTIONS_PER_POOL = 100_000;
+
+export function onConnected(execution: Execution, timerKey: number): void {
+  const { options, semaphores } = execution.state;
+  const semaphore = semaphores.get(
+    `pool ${Object.keys(options.pools)[Math.floor(timerKey / CONNECTIONS_PER_POOL)]!}`,
+  )!;
+  semaphore.connecting--;
+  semaphore.open++;
+  grant(execution, semaphore);
+}

@@ -1,0 +1,130 @@
+/** The steps that reuse an earlier result: locally cached steps and idempotent steps. */
+import { addIdempotencyKey, findOriginal, LATENCY_COMPONENT } from "../../../rpc/index.ts";
+import type { Value } from "../../../runtime/index.ts";
+import { tenantOf } from "../../tenants.ts";
+import { acquire, release, type Claim } from "./resources.ts";
+import type { StepOf } from "./step.ts";
+import {
+  createTask,
+  deriveKey,
+  DONE,
+  jobOf,
+  openSpan,
+  provideValue,
+  recordLatency,
+  stepKey,
+  syncDisk,
+  waitFor,
+  wake,
+  type Execution,
+  type Frame,
+  type Handler,
+  type Next,
+  type StepError,
+  type Task,
+} from "./task.ts";
+
+export interface CachedResult {
+  readonly storedUs: number;
+  /** The value that the step provided for the response, if any. */
+  readonly value: Value | undefined;
+  readonly isRefreshing: boolean;
+}
+
+const CACHE = { lookUp: 0, refresh: 1, running: 2 };
+
+export const onCache: Handler<StepOf<"cache">> = (execution, task, frame, step, error) => {
+  const { state, ctx } = execution;
+  const job = jobOf(state, task);
+  const nowUs = ctx.monotonicTime();
+  const owner = step.per === "all" ? "" : step.per === "key" ? task.key : tenantOf(job.client, job.request);
+  const name = `${frame.step} ${owner}`;
+  const entry = state.cachedResults.get(name);
+  if (frame.phase === CACHE.running) {
+    // The steps inside this one come after `frame.count` and before this step.
+    const value = job.valueStep !== frame.count && job.valueStep < frame.step ? job.value : undefined;
+    if (error === undefined) state.cachedResults.set(name, { storedUs: nowUs, value, isRefreshing: false });
+    else if (entry !== undefined) state.cachedResults.set(name, { ...entry, isRefreshing: false });
+    return error ?? DONE;
+  }
+  const ageUs = nowUs - (entry?.storedUs ?? -Infinity);
+  if (frame.phase === CACHE.refresh || ageUs >= step.ttl) {
+    if (frame.phase === CACHE.lookUp) state.cacheMisses++;
+    frame.phase = CACHE.running;
+    frame.count = job.valueStep;
+    return step.body;
+  }
+  state.cacheHits++;
+  state.cachedAgeUs += ageUs;
+  if (entry!.value !== undefined) provideValue(job, step.body, entry!.value);
+  if (ageUs >= (step.refreshAhead ?? 1) * step.ttl && !entry!.isRefreshing) {
+    state.cachedResults.set(name, { ...entry!, isRefreshing: true });
+    const refresh = createTask(execution, task.job, frame.step, task);
+    refresh.isShielded = true;
+    refresh.frames[0]!.phase = CACHE.refresh;
+    wake(state, refresh);
+  }
+  return DONE;
+};
+
+const IDEMPOTENT = { start: 0, claimed: 1, running: 2, syncing: 3 };
+
+/** Derives the key under which a failure is stored. */
+const FAILURE_SALT = 1;
+
+/**
+ * Runs a step once per idempotency key (Helland, "Idempotence is not a medical condition", 2012).
+ *
+ * A compensation can overtake the call that it undoes, if that call timed out. The compensation then has nothing to
+ * undo, and stores the call's key so that the call does nothing when it arrives.
+ */
+export const onIdempotent: Handler<StepOf<"idempotent">> = (execution, task, frame, step, error) => {
+  const { state, ctx } = execution;
+  const job = jobOf(state, task);
+  const key = stepKey(job, task, step.salt);
+  const undone = step.salt === 0 ? job.request.compensates : undefined;
+  if (frame.phase === IDEMPOTENT.start) {
+    frame.phase = IDEMPOTENT.claimed;
+    frame.data = acquire(state, task, `key ${undone ?? key}`, 1);
+    if (!(frame.data as Claim).isHeld) return waitFor(execution, task, "resource");
+  }
+  if (frame.phase === IDEMPOTENT.running) {
+    const isFinal =
+      error === undefined || (step.storesFailure && (error === "compensated" || job.effects === frame.count));
+    if (!isFinal || task.isAborted) return finish(execution, frame, error);
+    frame.error = error;
+    return remember(execution, task, frame, error === undefined ? [key] : [deriveKey(key, FAILURE_SALT)]);
+  }
+  const isSyncing = frame.phase === IDEMPOTENT.syncing;
+  recordLatency(task, LATENCY_COMPONENT[isSyncing ? "store" : "pool-wait"], ctx.monotonicTime());
+  if (isSyncing || error !== undefined) return finish(execution, frame, frame.error ?? error);
+  const isKnown = (idempotencyKey: number): boolean =>
+    findOriginal(state.idempotencyKeys!, { idempotencyKey }, ctx.monotonicTime()) !== undefined;
+  const hasFailed = step.storesFailure && isKnown(deriveKey(key, FAILURE_SALT));
+  const hasNothingToUndo = undone !== undefined && !isKnown(undone);
+  if (!isKnown(key) && !hasFailed && !hasNothingToUndo) {
+    frame.phase = IDEMPOTENT.running;
+    frame.count = job.effects;
+    return step.body;
+  }
+  openSpan(execution, task, frame, "deduplicated");
+  if (hasNothingToUndo && !isKnown(key)) return remember(execution, task, frame, [undone, key]);
+  state.deduplicated++;
+  // The original request had its effects, so a later failure of this one is indeterminate.
+  if (!hasFailed || state.plan.steps[step.body]!.kind === "saga") job.effects++;
+  return finish(execution, frame, hasFailed ? "compensated" : undefined);
+};
+
+function remember(execution: Execution, task: Task, frame: Frame, keys: readonly number[]): Next {
+  const { state, ctx } = execution;
+  const { session, id } = jobOf(state, task).request;
+  for (const idempotencyKey of keys)
+    addIdempotencyKey(state.idempotencyKeys!, { idempotencyKey, session, id }, ctx.monotonicTime(), ctx.disk);
+  frame.phase = IDEMPOTENT.syncing;
+  return syncDisk(execution, task);
+}
+
+function finish(execution: Execution, frame: Frame, error: StepError | undefined): Next {
+  release(execution, frame.data as Claim);
+  return error ?? DONE;
+}

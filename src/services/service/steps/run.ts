@@ -1,0 +1,122 @@
+/** The interpreter of steps. */
+import { dequeue, slabRemove } from "../../../base/index.ts";
+import { addCallLatency, LATENCY_COMPONENT, takeResult, type CallResult } from "../../../rpc/index.ts";
+import { onCall, onUpdate, onWork } from "./actions.ts";
+import { onChance, onChildEnded, onFallback, onKey, onParallel, onRepeat, onSequence } from "./control.ts";
+import { onLease, onRenew } from "./lease.ts";
+import { onHold } from "./resources.ts";
+import { onCache, onIdempotent } from "./reuse.ts";
+import { onAnnounce, onSaga, onSagaSpan } from "./saga.ts";
+import type { Step } from "./step.ts";
+import {
+  closeSpan,
+  createFrame,
+  jobOf,
+  recordLatency,
+  WAIT,
+  type Execution,
+  type Frame,
+  type Next,
+  type StepError,
+  type Task,
+} from "./task.ts";
+
+/** Resumes the tasks whose calls have ended or that are ready. Must be called after every event. */
+export function settle(execution: Execution): void {
+  const { state, rpc } = execution;
+  for (;;) {
+    const handle = dequeue(state.ready);
+    if (handle !== undefined) {
+      const task = state.tasks.items[handle]!;
+      advance(execution, task, task.error);
+      continue;
+    }
+    const result = takeResult(rpc);
+    if (result === undefined) return;
+    onCallEnded(execution, state.tasks.items[result.call.handle]!, result);
+  }
+}
+
+function onCallEnded(execution: Execution, task: Task, result: CallResult): void {
+  const { call, error, response } = result;
+  const job = jobOf(execution.state, task);
+  const nowUs = execution.ctx.monotonicTime();
+  if (error === undefined) {
+    addCallLatency(task.latency, result, nowUs);
+    task.recordedUs = nowUs;
+  } else recordLatency(task, LATENCY_COMPONENT.retry, nowUs);
+  if (call.newTokens !== undefined) job.tokens = { ...job.tokens, ...call.newTokens };
+  if (response?.isDegraded === true) job.isDegraded = true;
+  task.result = result;
+  advance(execution, task, error);
+}
+
+/** Runs a task until it waits or ends. `error` is the outcome of the wait that has ended. */
+export function advance(execution: Execution, task: Task, error?: StepError): void {
+  const { frames } = task;
+  const { steps } = execution.state.plan;
+  task.waitsFor = undefined;
+  let input = error;
+  while (frames.length > 0) {
+    const frame = frames[frames.length - 1]!;
+    if (task.isAborted) input ??= "canceled";
+    const isSkipped = task.isAborted && frame.phase === 0 && frame.count === 0;
+    const next = isSkipped ? "canceled" : handle(execution, task, frame, steps[frame.step]!, input);
+    if (next === WAIT) return;
+    input = typeof next === "string" ? next : undefined;
+    if (typeof next === "number" && next >= 0) {
+      frames.push(createFrame(next));
+    } else {
+      if (frame.outerSpan !== undefined) closeSpan(execution, task, frame, input);
+      frames.pop();
+    }
+  }
+  slabRemove(execution.state.tasks, task.handle);
+  if (task.parent !== undefined) onChildEnded(execution, task, input);
+  execution.workers.onTaskEnded(execution, task, input);
+}
+
+function handle(
+  execution: Execution,
+  task: Task,
+  frame: Frame,
+  step: Step,
+  error: StepError | undefined,
+): Next {
+  switch (step.kind) {
+    case "sequence":
+      return onSequence(execution, task, frame, step, error);
+    case "work":
+      return onWork(execution, task, frame, step, error);
+    case "call":
+      return onCall(execution, task, frame, step, error);
+    case "chance":
+      return onChance(execution, task, frame, step, error);
+    case "parallel":
+      return onParallel(execution, task, frame, step, error);
+    case "repeat":
+      return onRepeat(execution, task, frame, step, error);
+    case "key":
+      return onKey(execution, task, frame, step, error);
+    case "fallback":
+      return onFallback(execution, task, frame, step, error);
+    case "update":
+      return onUpdate(execution, task, frame, step, error);
+    case "cache":
+      return onCache(execution, task, frame, step, error);
+    case "idempotent":
+      return onIdempotent(execution, task, frame, step, error);
+    case "hold":
+      return onHold(execution, task, frame, step, error);
+    case "lease":
+      return onLease(execution, task, frame, step, error);
+    case "renew":
+      return onRenew(execution, task, frame, step, error);
+    case "saga":
+      return onSaga(execution, task, frame, step, error);
+    case "span":
+      return onSagaSpan(execution, task, frame, step, error);
+    case "announce":
+      return onAnnounce(execution, task, frame, step, error);
+  }
+}

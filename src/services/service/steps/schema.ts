@@ -1,0 +1,224 @@
+/** The scenario keys of endpoints, steps, pools and locks. */
+import * as z from "zod";
+import { callPolicy, type CallPolicy } from "../../../rpc/index.ts";
+import {
+  distribution,
+  identifier,
+  positiveDuration,
+  probability,
+  target,
+  wholeNumber,
+  type Distribution,
+} from "../../../runtime/index.ts";
+
+const MAX_REPEAT = 100_000;
+
+const cache = z.strictObject({
+  ttl: positiveDuration.describe("Time for which a result is reused."),
+  per: z
+    .enum(["key", "tenant", "all"])
+    .default("key")
+    .describe(
+      "What has its own entry: each `key`, each `tenant` (by default, each client), or `all` requests together.",
+    ),
+  refreshAhead: probability
+    .optional()
+    .describe(
+      "Fraction of the TTL after which a hit also refreshes the entry in the background. Default: never.",
+    ),
+});
+
+/** A step as written in a scenario, with quantities parsed. */
+export interface StepConfig {
+  readonly serviceTime?: Distribution | undefined;
+  readonly serviceTimePerItem?: Distribution | undefined;
+  readonly errorRate?: number | undefined;
+  readonly call?: string | undefined;
+  readonly policy?: CallPolicy | undefined;
+  readonly compensate?: string | undefined;
+  readonly update?: string | undefined;
+  readonly add?: number | undefined;
+  readonly write?: "plain" | "cas" | undefined;
+  readonly maxAttempts?: number | undefined;
+  readonly steps?: Steps | undefined;
+  readonly parallel?: readonly Steps[] | undefined;
+  readonly saga?: string | undefined;
+  readonly durable?: boolean | undefined;
+  readonly compensateFailedStep?: "if-indeterminate" | "always" | "never" | undefined;
+  readonly onCompensationFailure?: "retry" | "continue" | "stop" | undefined;
+  readonly retryInterval?: number | undefined;
+  readonly sagaStep?: string | undefined;
+  readonly onFailure?: Steps | undefined;
+  readonly sagaCompensation?: string | undefined;
+  readonly probability?: number | undefined;
+  readonly key?: string | undefined;
+  readonly keys?: number | undefined;
+  readonly optional?: boolean | undefined;
+  readonly fallback?: Steps | undefined;
+  readonly repeat?: number | undefined;
+  readonly concurrency?: number | undefined;
+  readonly batch?: number | undefined;
+  readonly cache?: z.output<typeof cache> | undefined;
+  readonly idempotent?: boolean | undefined;
+  readonly lock?: string | undefined;
+  readonly pool?: string | undefined;
+  readonly readOnly?: boolean | undefined;
+}
+
+/** A step, or a list of steps that run in sequence. A string is short for `{ call: … }`. */
+export type Steps = string | StepConfig | readonly (string | StepConfig)[];
+
+const steps: z.ZodType<Steps> = z.lazy(() => z.union([target, step, z.array(z.union([target, step]))]));
+
+const step: z.ZodType<StepConfig> = z
+  .strictObject({
+    serviceTime: distribution.describe("Action: works on the request for this long."),
+    serviceTimePerItem: distribution.describe(
+      "Action: works for this long for each item of a batched call, in addition to `serviceTime`.",
+    ),
+    errorRate: probability.describe("Action: fails with this probability, after the step's `serviceTime`."),
+    call: target.describe(
+      "Action: calls a system or one of its endpoints, such as `mail` or `stock.reserve`. Stores and caches have the endpoints `read` and `write`, which use the request's key. A call to a queue or stream publishes a message.",
+    ),
+    update: identifier.describe(
+      "Action: a read-modify-write on this store or cache. It reads the request's key, runs its `steps` if there are any, and writes the value plus `add`. A key that was never written is 0.",
+    ),
+    steps: steps.describe("Action: runs steps in sequence."),
+    parallel: z
+      .array(steps)
+      .min(1)
+      .describe(
+        "Action: runs branches in parallel, each a step or a list of steps. It fails as soon as one branch fails. The others continue unless the service is `cancellable`.",
+      ),
+    saga: identifier.describe(
+      "Action: runs `steps` as an orchestrated saga with this name. If a step fails, the `compensate` calls of the earlier steps run in reverse order. A saga ignores the request's deadline and cancellation, and runs once per idempotency key.",
+    ),
+    policy: callPolicy.describe(
+      "With `call` or `update`: a policy that replaces the service's, with its own circuit breaker, retry budget, rate limit and bulkhead.",
+    ),
+    compensate: target.describe("With a step of a `saga`: the endpoint that undoes the step."),
+    add: z.number().int().describe("With `update`: the amount to add. It may be negative. Default: 1."),
+    write: z
+      .enum(["plain", "cas"])
+      .describe(
+        "With `update`: `plain` overwrites the value, and `cas` fails with `conflict` if it has changed since the read. Default: plain.",
+      ),
+    maxAttempts: wholeNumber(1, 1_000).describe(
+      "With `write: cas`: the number of times that the update is tried, without backoff. Default: 1.",
+    ),
+    durable: z
+      .boolean()
+      .describe(
+        "With `saga`: whether progress is synced to the node's disk before each step, so that the saga resumes after a crash. Default: true.",
+      ),
+    compensateFailedStep: z
+      .enum(["if-indeterminate", "always", "never"])
+      .describe(
+        "With `saga`: whether the step that failed is compensated too. Default: if-indeterminate, which does so if the step may have taken effect.",
+      ),
+    onCompensationFailure: z
+      .enum(["retry", "continue", "stop"])
+      .describe(
+        "With `saga`: whether to `retry` a failed compensation until it succeeds, `continue` with the next one, or `stop`. Default: retry.",
+      ),
+    retryInterval: positiveDuration.describe(
+      "With `saga`: the delay before a compensation is retried. Default: 1s.",
+    ),
+    sagaStep: identifier.describe(
+      "Makes this step the service's part in the choreographed saga with this name. If the step definitely fails, `onFailure` runs instead of the endpoint's remaining steps, and the request succeeds.",
+    ),
+    onFailure: steps.describe(
+      "With `sagaStep`: the steps that announce the failure, usually a call to a queue.",
+    ),
+    sagaCompensation: identifier.describe(
+      "Makes this step the compensation of this service's `sagaStep` with this name.",
+    ),
+    probability: probability.describe("Probability that a request runs this step. Default: 100%."),
+    key: identifier.describe("Key that this step uses instead of the request's."),
+    keys: wholeNumber(1, 1_000_000).describe(
+      "Makes this step use a random one of this many keys, named like those of a workload. A retried request uses the same one.",
+    ),
+    optional: z
+      .boolean()
+      .describe("Whether the request continues if this step fails. Its response then counts as degraded."),
+    fallback: steps.describe("Steps that run if this step fails. The response then counts as degraded."),
+    repeat: wholeNumber(1, MAX_REPEAT).describe(
+      "Number of items for which this step runs. Each item has its own key, derived from the request's.",
+    ),
+    concurrency: wholeNumber(1, MAX_REPEAT).describe(
+      "With `repeat`: the number of runs in parallel. Default: 1.",
+    ),
+    batch: wholeNumber(1, MAX_REPEAT).describe(
+      "With `repeat`: the number of items that one run handles. Default: 1.",
+    ),
+    cache: cache.describe(
+      "Reuses the step's last success instead of running it. Each node has its own entries.",
+    ),
+    idempotent: z
+      .boolean()
+      .describe(
+        "Whether the step runs only once for all retries and redeliveries of a request. Each node keeps the idempotency keys on its disk for `idempotencyTtl`. A duplicate waits for the original to finish.",
+      ),
+    lock: identifier.describe("Lock to hold during this step, by its key under `locks`."),
+    pool: identifier.describe(
+      "Pool from which to hold a connection during this step, by its key under `pools`.",
+    ),
+    readOnly: z
+      .boolean()
+      .describe(
+        "For an endpoint: whether it has no side effects, so that its failures are definite and `retryMethods: safe` retries it. Default: true if it reads data and writes none.",
+      ),
+  })
+  .partial()
+  .meta({ id: "step", title: "a step" });
+
+export const endpoints = z
+  .record(identifier, steps)
+  .refine((all) => Object.keys(all).length > 0, "at least one endpoint is required");
+
+const acquireTimeout = positiveDuration.optional().describe("Maximum time to wait. Default: unlimited.");
+
+const pool = z.strictObject({
+  size: wholeNumber(1, 100_000).describe("Number of connections on each node."),
+  acquireTimeout,
+  connectTime: distribution
+    .optional()
+    .describe(
+      "Time to open a connection. Connections are then opened on demand, and a new one goes to the first waiter. Default: all are open from the start.",
+    ),
+});
+
+export const pools = z.record(
+  identifier,
+  z.union([wholeNumber(1, 100_000).transform((size): z.output<typeof pool> => ({ size })), pool]),
+);
+
+const lock = z.strictObject({
+  perKey: z.boolean().default(false).describe("Whether each key has its own lock."),
+  acquireTimeout,
+  store: identifier
+    .optional()
+    .describe(
+      "Store that holds the lock as a lease, so that all nodes and services share it. Default: each node has its own mutex.",
+    ),
+  ttl: positiveDuration
+    .optional()
+    .describe("With `store`: the time after which the lease expires. Default: 10s."),
+  renewInterval: positiveDuration
+    .optional()
+    .describe("With `store`: the interval at which the holder renews the lease. Default: never."),
+  retryInterval: positiveDuration
+    .optional()
+    .describe("With `store`: the interval at which a waiter tries again. Default: 100ms."),
+  fencing: z
+    .boolean()
+    .optional()
+    .describe(
+      "With `store`: whether the holder's calls carry a fencing token, so that stores reject them once a later holder has used them. Default: false.",
+    ),
+});
+
+export const locks = z.record(identifier, lock);
+
+export type PoolConfig = z.output<typeof pool>;
+export type LockConfig = z.output<typeof lock>;

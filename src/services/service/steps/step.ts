@@ -1,0 +1,158 @@
+/** The compiled form of a service's endpoints. Plain data. A step refers to another by its index in `Plan.steps`. */
+import type { CallPolicy } from "../../../rpc/index.ts";
+import type { Distribution, OptionPath } from "../../../runtime/index.ts";
+import type { LockConfig, StepConfig } from "./schema.ts";
+
+export interface Plan {
+  readonly steps: readonly Step[];
+  /** The root step of each endpoint. The short form has one endpoint, `DEFAULT_ENDPOINT`. */
+  readonly endpoints: ReadonlyMap<string, number>;
+  /** The edges of the service's RPC client. `policyAt` is the path of the policy in the options. */
+  readonly edges: readonly {
+    readonly to: string;
+    readonly policy: CallPolicy | undefined;
+    readonly policyAt: OptionPath;
+  }[];
+  /** The steps that make calls, in the order in which they are written. */
+  readonly sites: readonly CallSite[];
+  /** Whether one request can work in several branches at the same time. */
+  readonly hasParallelWork: boolean;
+}
+
+export const DEFAULT_ENDPOINT = "";
+
+/** The index of the step that every request begins with: the service's own `serviceTime` and `errorRate`. */
+export const COMMON_STEP = 0;
+
+/** A place in the options that causes calls, as far as it matters to validation and analysis. */
+export interface CallSite {
+  readonly step: number;
+  readonly edge: number;
+  readonly at: OptionPath;
+  /** The endpoint that contains the step. */
+  readonly from: string;
+  /** The target as written, such as `stock.reserve`. */
+  readonly target: string;
+  readonly use: "call" | "compensation" | "update" | "lease";
+  readonly probability: number | undefined;
+  readonly only: "reads" | "writes" | undefined;
+  /** Whether a request can succeed without this call succeeding, for a reason other than `probability` or `only`. */
+  readonly isSkippable: boolean;
+  /** Whether the call uses a key other than the request's. */
+  readonly hasOwnKey: boolean;
+  readonly isFenced: boolean;
+}
+
+export type Step =
+  | { readonly kind: "sequence"; readonly steps: readonly number[] }
+  | { readonly kind: "parallel"; readonly branches: readonly number[] }
+  | RepeatStep
+  | {
+      readonly kind: "chance";
+      readonly probability: number;
+      readonly only: "reads" | "writes" | undefined;
+      readonly body: number;
+    }
+  | { readonly kind: "key"; readonly key: string | number; readonly salt: number; readonly body: number }
+  | { readonly kind: "fallback"; readonly body: number; readonly fallback: number | undefined }
+  | WorkStep
+  | CallStep
+  | UpdateStep
+  | CacheStep
+  | IdempotentStep
+  | {
+      readonly kind: "hold";
+      readonly resource: "pool" | "lock";
+      readonly name: string;
+      readonly body: number;
+    }
+  | LeaseStep
+  | { readonly kind: "renew"; readonly lease: number }
+  | SagaStep
+  | { readonly kind: "span"; readonly name: string; readonly saga: string; readonly body: number }
+  | { readonly kind: "announce"; readonly body: number; readonly onFailure: number | undefined };
+
+export type StepOf<Kind extends Step["kind"]> = Extract<Step, { readonly kind: Kind }>;
+
+interface RepeatStep {
+  readonly kind: "repeat";
+  readonly items: number;
+  readonly batch: number;
+  readonly concurrency: number;
+  readonly body: number;
+}
+
+/** `isCommon` marks `COMMON_STEP`, which takes its values from the service's options because they can be reconfigured. */
+type WorkStep = { readonly kind: "work"; readonly isCommon: boolean } & Pick<
+  StepConfig,
+  "serviceTime" | "serviceTimePerItem" | "errorRate"
+>;
+
+interface CallStep {
+  readonly kind: "call";
+  readonly edge: number;
+  /** The endpoint to call. If undefined, the short form passes on the request's endpoint. */
+  readonly endpoint: string | undefined;
+  /** The operation to send. If undefined, it is the request's. */
+  readonly f: "read" | "write" | undefined;
+  /** Whether the step relays the request unchanged, as the short form does. */
+  readonly relays: boolean;
+  /** Whether a value that the call returns belongs to the request's key. */
+  readonly returnsValue: boolean;
+  /** Distinguishes the idempotency key of this call from those of other calls for the same request. */
+  readonly salt: number;
+  /** For a compensation, the salt of the call that it undoes, if the callee can cancel that call in advance. */
+  readonly undoes: number | undefined;
+}
+
+interface UpdateStep {
+  readonly kind: "update";
+  readonly edge: number;
+  readonly amount: number;
+  readonly usesCas: boolean;
+  readonly maxAttempts: number;
+  readonly body: number | undefined;
+}
+
+type CacheStep = { readonly kind: "cache"; readonly body: number } & NonNullable<StepConfig["cache"]>;
+
+interface IdempotentStep {
+  readonly kind: "idempotent";
+  /** 0 for a whole endpoint, whose key is that of the request. */
+  readonly salt: number;
+  /** Whether a duplicate also gets the failure of the original, instead of running again. */
+  readonly storesFailure: boolean;
+  readonly body: number;
+}
+
+interface LeaseStep {
+  readonly kind: "lease";
+  readonly name: string;
+  readonly edge: number;
+  readonly lock: LockConfig;
+  readonly renew: number | undefined;
+  readonly body: number;
+}
+
+interface SagaStep {
+  readonly kind: "saga";
+  readonly name: string;
+  readonly steps: readonly {
+    readonly action: number;
+    readonly compensation: number | undefined;
+    readonly label: string;
+  }[];
+  readonly isDurable: boolean;
+  readonly compensateFailedStep: NonNullable<StepConfig["compensateFailedStep"]>;
+  readonly onCompensationFailure: NonNullable<StepConfig["onCompensationFailure"]>;
+  readonly retryIntervalUs: number;
+}
+
+export function isZero(time: Distribution): boolean {
+  return time.kind === "constant" && time.us === 0;
+}
+
+/** Returns whether a service stores idempotency keys or sagas on its disk. */
+export function usesDisk({ steps }: Plan): boolean {
+  return steps.some(({ kind }) => kind === "idempotent");
+}

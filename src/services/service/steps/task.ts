@@ -1,0 +1,295 @@
+/**
+ * The state of running steps. A request runs as a root task, and parallel branches run as its child tasks. A task is a
+ * stack of frames, one for each step that it has entered and not yet left.
+ */
+import { createDigest, enqueue, mix, slabInsert } from "../../../base/index.ts";
+import {
+  callDownstream,
+  cancelCall,
+  contextOf,
+  createLatencyBreakdown,
+  type Caller,
+  type CallResult,
+  type LatencyBreakdown,
+  type RequestContext,
+} from "../../../rpc/index.ts";
+import {
+  NO_SPAN,
+  type CallId,
+  type ErrorCode,
+  type Fence,
+  type Operation,
+  type SpanAttributes,
+  type Value,
+} from "../../../runtime/index.ts";
+import type { Job } from "../job.ts";
+import type { ServiceState } from "../state.ts";
+import type { Step } from "./step.ts";
+
+export interface Task {
+  readonly handle: number;
+  /** The handle of the request. */
+  readonly job: number;
+  /** The handle of the task that waits for this one. Undefined for a root task, and for one that runs in the background. */
+  parent: number | undefined;
+  readonly isRoot: boolean;
+  readonly frames: Frame[];
+  /** What the task waits for. `ready` means that it is in the service's queue of tasks to run. */
+  waitsFor: "ready" | "work" | "slot" | "call" | "timer" | "resource" | "children" | "disk" | undefined;
+  /** The slot of the call in flight. */
+  call: number;
+  /** The input for the top frame when the task resumes. */
+  error: StepError | undefined;
+  result: CallResult | undefined;
+  /** Whether the task is unwinding because it was canceled. */
+  isAborted: boolean;
+  /** Whether the task is in a saga, which outlives the request's deadline and cancellation. */
+  isShielded: boolean;
+  /** Whether the task holds one of the service's worker slots. */
+  holdsSlot: boolean;
+  /** What the task's calls send: the key, the number of items, the fencing token and the parent span. */
+  key: string;
+  batchSize: number | undefined;
+  fence: Fence | undefined;
+  span: number;
+  /** Distinguishes the idempotency keys of the runs of repeated steps. */
+  iteration: number;
+  readonly latency: LatencyBreakdown;
+  /** The end of the time that `latency` covers, in microseconds. */
+  recordedUs: number;
+  /** See `enableProcessorSharing`. The time on the node's work clock at which the `work` timer is due. */
+  workEndUs: number;
+}
+
+/** An error code, or `announced` for a failed saga step whose `onFailure` has run, which ends the request successfully. */
+export type StepError = ErrorCode | "announced";
+
+/** A step in progress. Each kind of step defines its own phases and uses only some of the fields. */
+export interface Frame {
+  readonly step: number;
+  /** 0 when the step is entered. */
+  phase: number;
+  /** A position or count, such as the next item of a `repeat`. */
+  count: number;
+  /** The task's span before the step opened its own, or undefined if the step has none. */
+  outerSpan: number | undefined;
+  /** An error to return after cleaning up. */
+  error: StepError | undefined;
+  data: unknown;
+}
+
+/** What a handler needs while the service handles one event. */
+export interface Execution extends Caller {
+  readonly state: ServiceState;
+  readonly workers: Workers;
+}
+
+/** The service's worker slots and requests, which the steps cannot import without a cycle. */
+export interface Workers {
+  /** Starts the work of the task's current step. The task first waits for a slot if it needs one. */
+  work(execution: Execution, task: Task): void;
+  stopWork(execution: Execution, task: Task): void;
+  /** Releases the slot of a task that is about to wait, unless the service is `blocking`. */
+  yieldSlot(execution: Execution, task: Task): void;
+  /** Called when a task has ended. For a root task, responds to the request. */
+  onTaskEnded(execution: Execution, task: Task, error: StepError | undefined): void;
+}
+
+/** The step has succeeded. */
+export const DONE = -1;
+/** The step waits, and `wake` resumes it. */
+export const WAIT = -2;
+
+/** What a handler asks for next: `DONE`, `WAIT`, an error, or the index of a step to run inside this one. */
+export type Next = number | StepError;
+
+/**
+ * Advances a step. It is called when the step is entered, and again whenever a wait or an inner step ends.
+ *
+ * @param error - The error with which the wait or inner step ended, if any.
+ */
+export type Handler<S extends Step> = (
+  execution: Execution,
+  task: Task,
+  frame: Frame,
+  step: S,
+  error: StepError | undefined,
+) => Next;
+
+export function createFrame(step: number): Frame {
+  return { step, phase: 0, count: 0, outerSpan: undefined, error: undefined, data: undefined };
+}
+
+/** Creates a task that will run a step. It inherits the settings of `from`, or else starts from the request. */
+export function createTask({ state, ctx }: Execution, job: number, step: number, from?: Task): Task {
+  const owner = state.jobs.items[job]!;
+  const { key, batchSize, fence } = from ?? owner.request;
+  const task: { -readonly [field in keyof Task]: Task[field] } = {
+    handle: 0,
+    job,
+    parent: undefined,
+    isRoot: from === undefined,
+    frames: [createFrame(step)],
+    waitsFor: undefined,
+    call: 0,
+    error: undefined,
+    result: undefined,
+    isAborted: false,
+    isShielded: from?.isShielded ?? false,
+    holdsSlot: false,
+    key,
+    batchSize,
+    fence,
+    span: from?.span ?? owner.span,
+    iteration: from?.iteration ?? 0,
+    latency: createLatencyBreakdown(),
+    recordedUs: ctx.monotonicTime(),
+    workEndUs: 0,
+  };
+  task.handle = slabInsert(state.tasks, task);
+  owner.tasks++;
+  return task;
+}
+
+/** Schedules a task to continue during the current event. */
+export function wake({ ready }: ServiceState, task: Task, error?: StepError): void {
+  task.error = error;
+  task.waitsFor = "ready";
+  enqueue(ready, task.handle);
+}
+
+export function jobOf({ jobs }: ServiceState, task: Task): Job {
+  return jobs.items[task.job]!;
+}
+
+/** Suspends a task for something other than its own work. */
+export function waitFor(execution: Execution, task: Task, reason: Task["waitsFor"]): typeof WAIT {
+  task.waitsFor = reason;
+  if (task.holdsSlot) execution.workers.yieldSlot(execution, task);
+  return WAIT;
+}
+
+export function sleep(execution: Execution, task: Task, durationUs: number): typeof WAIT {
+  execution.ctx.setTimer("step", durationUs, task.handle);
+  return waitFor(execution, task, "timer");
+}
+
+/** Waits until everything that the node has written is durable. */
+export function syncDisk(execution: Execution, task: Task): typeof WAIT {
+  execution.ctx.disk.sync(task.handle);
+  return waitFor(execution, task, "disk");
+}
+
+/** Starts a call and waits for it. The handler finds its result in `task.result`. */
+export function startCall(
+  execution: Execution,
+  task: Task,
+  edge: number,
+  operation: Operation,
+  origin?: CallId,
+): typeof WAIT {
+  const { state } = execution;
+  const job = jobOf(state, task);
+  waitFor(execution, task, "call");
+  task.call = callDownstream(
+    execution,
+    edge,
+    task.handle,
+    operation,
+    callContext(state, task, job, origin),
+  ).slot;
+  return WAIT;
+}
+
+function callContext(
+  { options }: ServiceState,
+  task: Task,
+  job: Job,
+  origin?: CallId,
+): RequestContext | undefined {
+  const context = contextOf(job, options.cancellable, origin);
+  if (task.span === job.span && !task.isShielded && job.tokens === undefined) return context;
+  return {
+    ...context,
+    untilUs: task.isShielded ? Infinity : (context?.untilUs ?? Infinity),
+    span: task.span,
+    tokens: context?.tokens && { ...context.tokens, ...job.tokens },
+  };
+}
+
+/**
+ * Cancels a task and its children. Each of their steps resumes with the error `canceled` and releases what it holds. A
+ * saga runs to completion instead, and a wait for the disk is not interrupted.
+ */
+export function abort(execution: Execution, task: Task): void {
+  const { state, ctx } = execution;
+  if (task.isShielded || task.isAborted) return;
+  task.isAborted = true;
+  const { waitsFor, handle } = task;
+  if (waitsFor === "call") cancelCall(execution, task.call, handle);
+  else if (waitsFor === "children")
+    for (const child of childrenOf(task)) abort(execution, state.tasks.items[child]!);
+  else if (waitsFor !== "ready" && waitsFor !== "disk") {
+    if (waitsFor === "work" || waitsFor === "slot") execution.workers.stopWork(execution, task);
+    ctx.cancelTimer("step", handle);
+    wake(state, task, "canceled");
+  }
+}
+
+/** Returns the handles of the running children of a task whose top frame is a `parallel` or a concurrent `repeat`. */
+export function childrenOf({ frames }: Task): Set<number> {
+  return frames.at(-1)!.data as Set<number>;
+}
+
+/** Opens a span that encloses the rest of a step. It ends when the step does, unless `closeSpan` ends it earlier. */
+export function openSpan(
+  { ctx }: Execution,
+  task: Task,
+  frame: Frame,
+  name: string,
+  attributes: SpanAttributes = {},
+): void {
+  if (task.span === NO_SPAN) return;
+  frame.outerSpan = task.span;
+  task.span = ctx.startSpan({ kind: "internal", name, parent: task.span, attributes });
+}
+
+export function closeSpan({ ctx }: Execution, task: Task, frame: Frame, error?: string): void {
+  if (frame.outerSpan === undefined) return;
+  ctx.endSpan(task.span, error);
+  task.span = frame.outerSpan;
+  frame.outerSpan = undefined;
+}
+
+/** Attributes the time since the last call of this function to one `LATENCY_COMPONENT` of the task's latency. */
+export function recordLatency(task: Task, component: number, nowUs: number): void {
+  task.latency[component]! += nowUs - task.recordedUs;
+  task.recordedUs = nowUs;
+}
+
+/**
+ * Returns the idempotency key of a step. It is the same for all retries and redeliveries of a request, and differs
+ * between steps and between the runs of a repeated step.
+ */
+export function stepKey({ request }: Job, { iteration }: Task, salt: number): number {
+  const key = request.idempotencyKey ?? request.operationId ?? deriveKey(request.session, request.id);
+  return salt === 0 && iteration === 0 ? key : deriveKey(deriveKey(key, salt), iteration);
+}
+
+/** Hashes two integers to a negative integer of 52 bits, which collides neither with an operation ID nor with a session. */
+export function deriveKey(key: number, salt: number): number {
+  const digest = createDigest();
+  for (const number of [key, salt]) {
+    mix(digest, number | 0);
+    mix(digest, Math.floor(number / 4_294_967_296));
+  }
+  mix(digest, digest.high);
+  return -(((digest.high >>> 13) + 0x80000) * 4_294_967_296 + (digest.low >>> 0));
+}
+
+/** Sets the value that the request returns, unless a step that is written later has already provided one. */
+export function provideValue(job: Job, step: number, value: Value): void {
+  if (step < job.valueStep) return;
+  job.valueStep = step;
+  job.value = value;
+}
