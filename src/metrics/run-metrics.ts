@@ -12,6 +12,8 @@ export interface TallyScope {
   readonly fromUs: number;
   readonly toUs: number;
   readonly clients?: ReadonlySet<NodeId>;
+  /** Selects only the operations that call this endpoint. */
+  readonly endpoint?: string | undefined;
 }
 
 /**
@@ -28,6 +30,8 @@ export interface Tally {
 interface RequestCounts {
   started: number;
   failed: number;
+  /** The successes for which a fallback replaced part of the response. */
+  degraded: number;
   /**
    * The latencies of the successful requests among those counted in `started`, µs. A request that is in `started` but
    * neither here nor in `failed` is still in flight.
@@ -53,7 +57,10 @@ interface RequestCounts {
   ended: number;
 }
 
-type Entry = Pick<RecordedEntry, "type" | "process" | "f" | "error" | "update" | "spent">;
+type Entry = Pick<
+  RecordedEntry,
+  "type" | "process" | "f" | "error" | "update" | "spent" | "endpoint" | "isDegraded"
+>;
 
 /**
  * The operation name for read-modify-write requests in the request log. Each one is logged as a single request,
@@ -119,6 +126,7 @@ export class RunMetrics implements Observer {
         requests: {
           started: 0,
           failed: 0,
+          degraded: 0,
           latency: createHistogram(),
           spentUs: [],
           storeOnlyUs: 0,
@@ -166,7 +174,7 @@ export class RunMetrics implements Observer {
     // An indexed loop, because an iterator would cost as much as the counting itself.
     for (let index = 0; index < this.tallies.length; index++) {
       const { scope, counts } = this.tallies[index]!;
-      if (invokedUs <= this.#lastStartUs && includes(scope, client, invokedUs))
+      if (invokedUs <= this.#lastStartUs && includes(scope, client, entry, invokedUs))
         countEntry(counts, entry, latencyUs);
     }
     const { update } = entry;
@@ -194,11 +202,11 @@ export class RunMetrics implements Observer {
     if (startUs > this.#lastStartUs) return;
     for (let index = 0; index < this.tallies.length; index++) {
       const { scope, requests } = this.tallies[index]!;
-      if (!isStart && includes(scope, client, timeUs)) {
+      if (!isStart && includes(scope, client, entry, timeUs)) {
         requests.ended++;
         if (hasSucceeded) requests.completed++;
       }
-      if (!includes(scope, client, startUs)) continue;
+      if (!includes(scope, client, entry, startUs)) continue;
       if (isStart) requests.started++;
       else if (hasSucceeded) countSuccess(requests, timeUs - startUs, entry);
       else requests.failed++;
@@ -251,18 +259,22 @@ export class RunMetrics implements Observer {
   }
 }
 
-function countSuccess(requests: RequestCounts, latencyUs: number, { spent }: Entry): void {
+function countSuccess(requests: RequestCounts, latencyUs: number, { spent, isDegraded }: Entry): void {
   const { latency, spentUs } = requests;
   recordValue(latency, latencyUs);
+  if (isDegraded === true) requests.degraded++;
   if (spent === undefined) requests.storeOnlyUs += latencyUs;
   else for (let part = 0; part < spent.length; part++) spentUs[part] = (spentUs[part] ?? 0) + spent[part]!;
 }
 
-function includes({ fromUs, toUs, clients }: TallyScope, client: NodeId, timeUs: number): boolean {
+function includes(scope: TallyScope, client: NodeId, entry: Entry, timeUs: number): boolean {
+  const { fromUs, toUs, clients, endpoint } = scope;
+  if (endpoint !== undefined && endpoint !== entry.endpoint) return false;
   return timeUs >= fromUs && timeUs < toUs && clients?.has(client) !== false;
 }
 
 function isSameScope(one: TallyScope, other: TallyScope): boolean {
+  if (one.endpoint !== other.endpoint) return false;
   const [ours, theirs] = [one.clients, other.clients];
   if (one.fromUs !== other.fromUs || one.toUs !== other.toUs || ours?.size !== theirs?.size) return false;
   return ours === undefined || Array.from(ours).every((id) => theirs!.has(id));

@@ -28,7 +28,7 @@ import { callRandom, IMMEDIATELY, NO_RETRY, planRetry } from "./policy/plan-retr
 import { failureOf, matchesFailure, recordFailure, type Failure } from "./policy/retry.ts";
 import { recordThrottleResult } from "./policy/throttle.ts";
 import { chooseNode, forgetNode, nextNode, replicasOf } from "./target.ts";
-import { sendCancel, sendRequest } from "./wire.ts";
+import { outcomeOf, sendCancel, sendRequest } from "./wire.ts";
 
 /**
  * Passes a call through the layers outside the retry loop, and starts its first attempt if they admit it.
@@ -341,6 +341,10 @@ export function endCall(
   edge.inFlight--;
   slabRemove(rpc.calls, call.slot);
   releaseSession(caller, edge, call, type);
+  if (ctx.recordsCalls && edge.options.isProbe !== true) {
+    const outcome = outcomeOf(error, response);
+    ctx.recordCall(edge.options.to, outcome, ctx.monotonicTime() - call.sinceUs, call.attempts);
+  }
   enqueue(rpc.results, { call, type, value, error, response });
 }
 

@@ -1,6 +1,7 @@
 /** The server side of a call, which every component uses: the request's context, cancellation and the response. */
 import {
   failureOutcome,
+  isProbe,
   serverSpanOf,
   type CallId,
   type Cancel,
@@ -12,6 +13,7 @@ import {
 } from "../runtime/index.ts";
 import type { CallResult, RequestContext } from "./call.ts";
 import { withReceiverTime } from "./latency-breakdown.ts";
+import { outcomeOf } from "./wire.ts";
 
 /** The fields of a response that a server chooses. The rest are copied from the request. */
 export type ServerResponse = Pick<
@@ -58,6 +60,18 @@ export function respond(
   if (tokens !== undefined) reply.tokens = tokens;
   if (outcome !== "ok" && request.copy !== undefined) reply.copy = request.copy;
   ctx.send<ClientReply>(client, reply);
+}
+
+/** Counts a request that has ended in the metrics of its endpoint. Its duration includes its wait at the node. */
+export function recordServed(
+  { request, arrivedUs }: Incoming,
+  endpoint: string,
+  result: Pick<ServerResponse, "error" | "isDegraded">,
+  ctx: Context,
+): void {
+  if (isProbe(request)) return;
+  const durationUs = ctx.monotonicTime() - arrivedUs + (request.queuedUs ?? 0) + (request.cpuUs ?? 0);
+  ctx.recordServed(endpoint, outcomeOf(result.error, result), durationUs);
 }
 
 /** Returns the response with which an intermediary relays the result of its call. */

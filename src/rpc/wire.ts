@@ -1,6 +1,7 @@
 /** Builds the messages that a client sends. */
 import {
   NO_SPAN,
+  type CallOutcome,
   type Cancel,
   type ClientRequest,
   type ClientResponse,
@@ -77,6 +78,15 @@ export function sendCancel(edge: Edge, call: Call, { node, number }: Attempt, ct
   if (number === 0 || !cancelsAttempts(edge, call) || !ctx.cancels(node)) return;
   edge.layers.triggered.propagateCancellation = true;
   ctx.send<Cancel>(node, { kind: "Cancel", session: call.session, id: call.id, attempt: number });
+}
+
+/** Classifies the end of a call or request for the metrics of edges and endpoints. */
+export function outcomeOf(
+  error: string | undefined,
+  response: Pick<ClientResponse, "isDegraded"> | undefined,
+): CallOutcome {
+  if (error !== undefined) return "error";
+  return response?.isDegraded === true ? "degraded" : "ok";
 }
 
 /** Returns true for a response without an error, including a `cas` whose comparison failed. */

@@ -19,6 +19,7 @@ import { EventKind } from "./event-kind.ts";
 import type { PlannedFault } from "./faults/fault.ts";
 import { FAULT_SEQUENCES, planFaults, replanFaults, scheduleFault } from "./faults/fault-schedule.ts";
 import { Groups } from "./groups.ts";
+import type { CallWindow } from "./recording/calls.ts";
 import type { TrackedGauge } from "./recording/gauges.ts";
 import { restart } from "./node/lifecycle.ts";
 import { Monitors, type Violation } from "./monitors.ts";
@@ -66,6 +67,11 @@ export interface ClusterSpec {
   readonly trackedGauges?: readonly TrackedGauge[];
   /** Whether to record the spans of distributed traces. Does not affect the run. */
   readonly recordsSpans?: boolean;
+  /**
+   * If set, the run counts requests by endpoint and edge, in total and for each of these time spans. Does not affect
+   * the run.
+   */
+  readonly callWindows?: readonly CallWindow[] | undefined;
 }
 
 /**
@@ -132,7 +138,7 @@ export class Cluster {
     this.kernel = kernel;
     this.connections = hasConnections(spec.network) ? new ConnectionTable() : undefined;
     this.tags = template?.tags ?? new TagTable(spec.nodes, this.connections !== undefined);
-    this.recorder = new Recorder(kernel, recording, spec.recordsSpans === true);
+    this.recorder = new Recorder(kernel, recording, spec);
     this.arrivals = this.recorder.arrivals;
     this.observer = this.recorder.observer;
     this.#groups = template === undefined ? new Groups(spec.nodes) : template.#groups;

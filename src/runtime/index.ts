@@ -48,6 +48,13 @@ export {
   stepAt,
   type Sample,
 } from "./recording/samples.ts";
+export {
+  sumCallCounts,
+  UNNAMED,
+  type CallCounts,
+  type CallOutcome,
+  type CallWindow,
+} from "./recording/calls.ts";
 export { NO_SPAN, serverSpanOf, type Span, type SpanAttributes, type SpanStart } from "./recording/spans.ts";
 export { isRandom, resolveNodes } from "./faults/select-nodes.ts";
 export { stateBytes } from "./recording/state-size.ts";

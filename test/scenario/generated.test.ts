@@ -29,7 +29,7 @@ test("src/scenario/metrics/known-metrics.ts is up to date", async () => {
           ? "samples"
           : readsRecovery
             ? "recovery"
-            : undefined;
+            : metric.side;
     const isTallied = metric.fromCounts !== undefined || metric.coverage !== undefined;
     const tally = metric.isEstimated === true ? "estimate" : isTallied ? "exact" : undefined;
     const facts = [unit, hasWindow, scope, needs, tally]
@@ -44,13 +44,13 @@ test("src/scenario/metrics/known-metrics.ts is up to date", async () => {
   const fractions = allMetrics()
     .filter(({ isFraction }) => isFraction)
     .map(({ name }) => JSON.stringify(name));
-  const text = `import type { Scope, Unit } from "./metric.ts";
+  const text = `import type { CallSide, Scope, Unit } from "./metric.ts";
 
 type KnownMetrics = readonly [
   unit: Unit,
   hasWindow: boolean,
   scope: Scope | undefined,
-  needs: "history" | "samples" | "level" | "recovery" | undefined,
+  needs: "history" | "samples" | "level" | "recovery" | CallSide | undefined,
   tally: "exact" | "estimate" | undefined,
   names: readonly string[],
 ];

@@ -32,6 +32,7 @@ export class RecordingContext implements Context {
   readonly traced = false;
   readonly recordsHistory = true;
   readonly recordsSpans = false;
+  readonly recordsCalls = false;
   readonly nodeCount: number;
   readonly disk: Disk;
   /** The value that `random` returns, in [0, 1). */
@@ -160,6 +161,8 @@ export class RecordingContext implements Context {
   }
 
   endSpan(): void {}
+  recordServed(): void {}
+  recordCall(): void {}
   annotate(): void {}
   noteDiscard(): void {}
   record(): void {}

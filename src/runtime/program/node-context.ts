@@ -1,3 +1,4 @@
+import { UNNAMED, type CallOutcome } from "../recording/calls.ts";
 import { NO_SPAN, type SpanStart } from "../recording/spans.ts";
 import { BugError, foldList } from "../../base/index.ts";
 import { sampleUs, type Distribution } from "../../kernel/index.ts";
@@ -29,6 +30,7 @@ export class NodeContext implements Context {
   readonly traced: boolean;
   readonly recordsHistory: boolean;
   readonly recordsSpans: boolean;
+  readonly recordsCalls: boolean;
   readonly nodeCount: number;
   readonly replicas: readonly NodeId[];
   readonly index: number;
@@ -48,6 +50,7 @@ export class NodeContext implements Context {
     this.traced = cluster.kernel.trace.level !== "off";
     this.recordsHistory = cluster.observer === undefined;
     this.recordsSpans = cluster.recorder.spans !== undefined;
+    this.recordsCalls = cluster.recorder.calls !== undefined;
     this.nodeCount = cluster.spec.nodes.length;
     this.disk = new NodeDisk(cluster, node);
   }
@@ -158,6 +161,16 @@ export class NodeContext implements Context {
 
   endSpan(id: number, error?: string): void {
     this.#cluster.recorder.spans?.end(id, error);
+  }
+
+  recordServed(endpoint: string, outcome: CallOutcome, durationUs: number): void {
+    const { recorder, nowUs } = this.#cluster;
+    recorder.calls?.onServed(nowUs, this.self, endpoint, outcome, durationUs);
+  }
+
+  recordCall(callee: string | undefined, outcome: CallOutcome, durationUs: number, attempts: number): void {
+    const { recorder, nowUs } = this.#cluster;
+    recorder.calls?.onCall(nowUs, this.self, callee ?? UNNAMED.replica, outcome, durationUs, attempts);
   }
 
   nextOperationId(): number {

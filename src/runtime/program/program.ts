@@ -1,3 +1,4 @@
+import type { CallOutcome } from "../recording/calls.ts";
 import type { SpanStart } from "../recording/spans.ts";
 import type { ErrorCode } from "./errors.ts";
 import type { AppendList } from "../../base/index.ts";
@@ -190,6 +191,8 @@ export interface Context {
   readonly recordsHistory: boolean;
   /** Whether the run records spans. The program must behave the same for both values of this flag. */
   readonly recordsSpans: boolean;
+  /** Whether the run counts requests by endpoint and edge. The program must behave the same for both values. */
+  readonly recordsCalls: boolean;
 
   // The type parameter allows a message literal in the call. With a plain `Message`, its fields would be rejected as
   // excess properties.
@@ -244,6 +247,10 @@ export interface Context {
   startSpan(fields: SpanStart): number;
   /** Ends a span, with the reason if it failed. Does nothing if it has already ended. */
   endSpan(id: number, error?: string): void;
+  /** Counts a request that has ended at this server. `endpoint` is empty if the server has no named endpoints. */
+  recordServed(endpoint: string, outcome: CallOutcome, durationUs: number): void;
+  /** Counts a call that this node has completed. `callee` is undefined in a scenario with a single system. */
+  recordCall(callee: string | undefined, outcome: CallOutcome, durationUs: number, attempts: number): void;
   /** The `operationId` of the next invocation that is recorded; clients only. */
   nextOperationId(): number;
   /** Records one history entry. For clients only. */

@@ -1,3 +1,4 @@
+import { CallRecorder, type CallsCheckpoint, type CallWindow } from "./calls.ts";
 import { SpanRecorder, type SpansCheckpoint } from "./spans.ts";
 import {
   clone,
@@ -14,6 +15,7 @@ import {
 import { toCanonicalJson, type HistoryEntry, type Value } from "../../history/index.ts";
 import { NO_NODE, type Kernel } from "../../kernel/index.ts";
 import type { Fault, WrittenValue } from "../faults/fault.ts";
+import type { NodeSpec } from "../node/node.ts";
 import type { NodeId } from "../program/program.ts";
 
 /**
@@ -140,6 +142,14 @@ export interface RecorderCheckpoint {
    */
   readonly observed: unknown;
   readonly spans: SpansCheckpoint | undefined;
+  readonly calls: CallsCheckpoint | undefined;
+}
+
+/** The fields of `ClusterSpec` that select the optional recorders. */
+interface RecorderSpec {
+  readonly nodes: readonly NodeSpec[];
+  readonly recordsSpans?: boolean;
+  readonly callWindows?: readonly CallWindow[] | undefined;
 }
 
 const NO_ARRIVALS: readonly number[] = Array.from({ length: 16 }, () => 0);
@@ -171,13 +181,20 @@ export class Recorder {
   readonly observer: Observer | undefined;
   /** Undefined if the run records no spans. */
   readonly spans: SpanRecorder | undefined;
+  /** Undefined if the run does not count requests by endpoint and edge. */
+  readonly calls: CallRecorder | undefined;
   #historyDigest: Digest = createDigest();
   readonly #kernel: Kernel;
   readonly #recordedNoteKinds: ReadonlySet<string> | undefined;
 
-  constructor(kernel: Kernel, recording: Recording | undefined, recordsSpans: boolean) {
+  constructor(
+    kernel: Kernel,
+    recording: Recording | undefined,
+    { nodes, recordsSpans, callWindows }: RecorderSpec,
+  ) {
     this.#kernel = kernel;
-    this.spans = recordsSpans ? new SpanRecorder(kernel) : undefined;
+    this.spans = recordsSpans === true ? new SpanRecorder(kernel) : undefined;
+    this.calls = callWindows && new CallRecorder(nodes, callWindows);
     this.observer = recording?.observer;
     this.#recordedNoteKinds = recording?.notes;
   }
@@ -250,6 +267,7 @@ export class Recorder {
       unusedFaults: new Map(this.unusedFaults),
       observed: this.observer?.checkpoint(),
       spans: this.spans?.checkpoint(),
+      calls: this.calls?.checkpoint(),
     };
   }
 
@@ -263,6 +281,7 @@ export class Recorder {
     unusedFaults,
     observed,
     spans,
+    calls,
   }: RecorderCheckpoint): void {
     this.history = forkList(history);
     this.notes = forkList(notes);
@@ -273,6 +292,7 @@ export class Recorder {
     this.unusedFaults = new Map(unusedFaults);
     this.observer?.restore(observed);
     if (spans !== undefined) this.spans?.restore(spans);
+    if (calls !== undefined) this.calls?.restore(calls);
   }
 }
 

@@ -118,7 +118,7 @@ function parseCall(token: CallToken, known: KnownNames): { type: ValueType; targ
  */
 function parseMetricCall(token: CallToken, known: KnownNames): Pick<Call, "args" | "times" | "metric"> {
   const text = argumentsToClauses(token);
-  if (/^\s*((of|from|to|number)\b|$)/.test(text))
+  if (/^\s*((of|endpoint|edge|from|to|number)\b|$)/.test(text))
     throw parseError("metric requires a metric name", token, [claimFunctions["metric"]!.form]);
   const request = parseMetric(text, known);
   if (!request.ok) {

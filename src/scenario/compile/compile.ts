@@ -1,7 +1,7 @@
 import type { CallPolicy } from "../../rpc/index.ts";
 import type { ClusterSpec, DiskSpec, NodeSpec } from "../../runtime/index.ts";
 import { checksReferencedBy } from "../claims/claim.ts";
-import { samplingOf, trackedGaugesOf } from "./recording.ts";
+import { callWindowsOf, samplingOf, trackedGaugesOf } from "./recording.ts";
 import { networkOf } from "./network.ts";
 import { enabledFaults, planOf } from "./plan.ts";
 import type { Scenario } from "../scenario.ts";
@@ -52,6 +52,7 @@ function withoutPlan(scenario: Scenario): Omit<ClusterSpec, "faults" | "drawnFau
     untilUs,
     sampling: samplingOf(scenario),
     trackedGauges: trackedGaugesOf(scenario),
+    callWindows: callWindowsOf(scenario),
   };
   return document.run.scheduling === "manual" ? withManualScheduling(spec) : spec;
 }

@@ -1,4 +1,4 @@
-import type { ClusterSpec, Recording, TrackedGauge } from "../../runtime/index.ts";
+import type { CallWindow, ClusterSpec, Recording, TrackedGauge } from "../../runtime/index.ts";
 import { RunMetrics } from "../../metrics/index.ts";
 import { CONVERGENCE } from "../evaluate/checks.ts";
 import { referencesIn } from "../expressions/expression.ts";
@@ -105,6 +105,19 @@ export function trackedGaugesOf(scenario: Scenario): readonly TrackedGauge[] {
     gauges.set(JSON.stringify(gauge), gauge);
   }
   return Array.from(gauges.values());
+}
+
+/**
+ * Returns the distinct time spans, other than the whole run, of the metrics of endpoints and edges. Returns undefined
+ * if the scenario has no such metrics.
+ */
+export function callWindowsOf(scenario: Scenario): readonly CallWindow[] | undefined {
+  const requests = requestedMetrics(scenario).filter(({ name }) => knownMetric(name)!.side !== undefined);
+  if (requests.length === 0) return undefined;
+  const windows = new Map(
+    requests.map(({ fromUs = 0, toUs = Infinity }) => [`${fromUs} ${toUs}`, { fromUs, toUs }]),
+  );
+  return Array.from(windows.values()).filter(({ fromUs, toUs }) => fromUs > 0 || toUs < Infinity);
 }
 
 /** Returns whether a metric or a claim depends on the recovery verdict. */

@@ -60,9 +60,9 @@ function keyEventTimeUs(request: MetricRequest, view: RunView): number | undefin
 }
 
 function slowestUs(request: MetricRequest, view: RunView, kind: string | undefined): number | undefined {
-  const { fromUs, toUs } = request;
+  const { fromUs, toUs, endpoint } = request;
   const latencyUs = ({ completeUs = 0, invokeUs = completeUs }: Operation): number => completeUs - invokeUs;
-  const counted = partOf(view, { fromUs, toUs }).operations.filter(
+  const counted = partOf(view, { fromUs, toUs, endpoint }).operations.filter(
     ({ type, f }) => type === "ok" && (kind === undefined || f === kind),
   );
   return counted.toSorted((a, b) => latencyUs(b) - latencyUs(a))[0]?.completeUs;

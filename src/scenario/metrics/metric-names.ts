@@ -1,7 +1,7 @@
 import type { ProgramMetric, TrackedGauge } from "../../runtime/index.ts";
 import { programs } from "../programs.ts";
 import { FRACTION_METRICS, KNOWN_METRICS, PROGRAM_METRIC_UNITS } from "./known-metrics.ts";
-import type { GaugeRange, Scope, Unit } from "./metric.ts";
+import type { CallSide, GaugeRange, Scope, Unit } from "./metric.ts";
 
 /** The metadata that the parser needs about a metric, without its implementation. */
 interface KnownMetric {
@@ -30,6 +30,8 @@ interface KnownMetric {
    * (`run.record: metrics`). For example, such a run estimates percentiles from a histogram.
    */
   readonly isEstimated: boolean;
+  /** See `Metric.side`. */
+  readonly side?: CallSide | undefined;
 }
 
 const byName = new Map<string, KnownMetric>(
@@ -44,6 +46,7 @@ const byName = new Map<string, KnownMetric>(
       hasLevel: needs === "level",
       usesTally: tally !== undefined,
       isEstimated: tally === "estimate",
+      side: needs === "server" || needs === "caller" ? needs : undefined,
     };
     return names.map((name) => [name, { ...known, isFraction: FRACTION_METRICS.includes(name) }] as const);
   }),

@@ -20,6 +20,10 @@ export interface MetricRequest {
   readonly name: string;
   /** The names of clients or replicas, depending on the metric's scope. */
   readonly of?: readonly string[];
+  /** The endpoint that clients call or that services serve, depending on the metric's scope. */
+  readonly endpoint?: string;
+  /** A caller and a callee, as in `shop->stock`. */
+  readonly edge?: string;
   readonly fromUs?: number;
   /** The exclusive end of the time span that the metric covers, in microseconds. */
   readonly toUs?: number;
@@ -47,17 +51,23 @@ export interface MetricNames extends Readonly<Record<Scope, readonly string[]>> 
    * metric's scope.
    */
   readonly regions?: ReadonlyMap<string, readonly string[]>;
+  /** The endpoints that each replica serves and that each client calls, by node name. */
+  readonly endpoints?: ReadonlyMap<string, readonly string[]>;
+  /** The edges of the call graph. See `formatEdge`. */
+  readonly edges?: readonly string[];
   /** The end of the run. */
   readonly untilUs: number;
 }
 
 /** The text that describes metric clauses (`of`, `from`, `to` and so on) in the reference documentation. */
 export const METRIC_CLAUSES =
-  "A metric limited to some clients or replicas, a time span or one operation: latency p99 of c1 c2 from 2s to 6s, latency mean number 100. A time-until metric takes a threshold: time-until queue-length >= 100";
+  "A metric limited to some clients or replicas, an endpoint, an edge, a time span or one operation: latency p99 of c1 c2 from 2s to 6s, availability endpoint checkout, call-error-rate edge shop->stock, latency mean number 100. A time-until metric takes a threshold: time-until queue-length >= 100";
 
 /** Maps each clause keyword to the request field that it sets. */
 const KEYS = {
   of: "of",
+  endpoint: "endpoint",
+  edge: "edge",
   from: "fromUs",
   to: "toUs",
   number: "number",
@@ -67,6 +77,8 @@ const KEYS = {
 const CLAUSES: readonly string[] = Object.keys(KEYS);
 const KEYWORDS = {
   of: "a node",
+  endpoint: "an endpoint",
+  edge: "a caller and a callee, such as shop->stock",
   from: "a time",
   to: "a time",
   number: "a number",
@@ -92,6 +104,9 @@ export function parseMetric(text: string, names: MetricNames): Result<MetricRequ
     const problem = parseClause(request, clause, names);
     if (problem !== undefined) return err(problem);
   }
+  const endpoint = clauses.find(({ keyword }) => keyword.text === "endpoint")?.values[0];
+  const unknownEndpoint = endpoint && checkEndpoint(request, endpoint, names);
+  if (unknownEndpoint !== undefined) return err(unknownEndpoint);
   const problem = checkRequest(request, names.untilUs);
   if (problem !== undefined) return err({ problem, offset: 0 });
   // Spans exclude their end, but events also occur at the last instant of a run. Extend a span that ends there to
@@ -158,6 +173,8 @@ export function metricNameOf(text: string): string {
 const CLAUSE_OF: Readonly<Record<string, string>> = {
   client: "of",
   node: "of",
+  endpoint: "endpoint",
+  edge: "edge",
   from: "from",
   to: "to",
   number: "number",
@@ -195,8 +212,16 @@ function parseClause(
     request.of = values.flatMap(({ text }) => resolveNodes(text, knownMetric(request.name)!.scope, names));
     return checkNodes(request.name, values, names);
   }
+  if (key === "edge") {
+    request.edge = values.map(({ text }) => text).join("");
+    return checkEdge(request.name, { text: request.edge, offset: first.offset }, names);
+  }
   if (second !== undefined)
     return { problem: `"${second.text}" is not expected here`, offset: second.offset, accepted: CLAUSES };
+  if (key === "endpoint") {
+    request.endpoint = first.text;
+    return undefined;
+  }
   if (key !== "fromUs" && key !== "toUs") {
     request[key] = Number(first.text);
     return key === "number" ? checkNumber(request.name, first) : checkLevel(request.name, first);
@@ -206,6 +231,52 @@ function parseClause(
   if (us.value < 0) return { problem: `the time ${first.text} is negative`, offset: first.offset };
   request[key] = us.value;
   return undefined;
+}
+
+/** Returns the name of an edge in metrics. */
+export function formatEdge(caller: string, callee: string): string {
+  return `${caller}->${callee}`;
+}
+
+function checkEdge(
+  name: string,
+  { text, offset }: Word,
+  { edges = [] }: MetricNames,
+): TextDiagnostic | undefined {
+  if (knownMetric(name)!.side !== "caller")
+    return {
+      problem: `${name} cannot be limited to an edge`,
+      offset,
+      accepted: ["calls", "call-error-rate", "call-latency p99"],
+    };
+  return edges.includes(text)
+    ? undefined
+    : { problem: `unknown edge "${text}"`, offset, found: text, accepted: edges };
+}
+
+/** Checks that at least one of the nodes that a metric selects calls or serves an endpoint. */
+function checkEndpoint(
+  { name, of }: MetricRequest,
+  { text, offset }: Word,
+  names: MetricNames,
+): TextDiagnostic | undefined {
+  const { scope, side, isSampled } = knownMetric(name)!;
+  if (scope === undefined || isSampled || (scope === "replicas" && side === undefined))
+    return {
+      problem: `${name} cannot be limited to an endpoint`,
+      offset,
+      accepted: ["request-rate", "latency p99", "server-request-rate", "server-latency p99"],
+    };
+  const endpointsOf = (nodes: readonly string[]): string[] =>
+    Array.from(new Set(nodes.flatMap((node) => names.endpoints?.get(node) ?? [])));
+  const accepted = endpointsOf(of ?? names[scope]);
+  if (accepted.includes(text)) return undefined;
+  if (!endpointsOf(names.replicas).includes(text))
+    return { problem: `unknown endpoint "${text}"`, offset, found: text, accepted };
+  const subject = `${of === undefined ? "no" : "no selected"} ${scope === "clients" ? "client calls" : "service has"}`;
+  const hint =
+    scope === "clients" ? "; to measure it at its service, use a metric such as server-latency p99" : "";
+  return { problem: `${subject} the endpoint "${text}"${hint}`, offset, accepted };
 }
 
 /** Validates a clause such as `number 100`, which limits a metric to a single operation. */
@@ -303,12 +374,12 @@ export function validateTimeSpan(fromUs = 0, toUs: number | undefined, untilUs: 
     : undefined;
 }
 
-/** Returns the time span and clients that a metric's clauses select. */
+/** Returns the time span, clients and endpoint that a metric's clauses select. */
 export function partOfRequest(
-  { of, fromUs = 0, toUs = Infinity }: MetricRequest,
+  { of, fromUs = 0, toUs = Infinity, endpoint }: MetricRequest,
   nodes: NamedNodes,
 ): TallyScope {
-  return of === undefined ? { fromUs, toUs } : { fromUs, toUs, clients: idsOf(of, nodes) };
+  return { fromUs, toUs, endpoint, ...(of !== undefined && { clients: idsOf(of, nodes) }) };
 }
 
 type NamedNodes = readonly { readonly name: string }[];

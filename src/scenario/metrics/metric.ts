@@ -16,6 +16,9 @@ export type Unit = "ms" | "per s" | "" | "1 or 0";
  */
 export type Scope = "clients" | "replicas";
 
+/** Where requests are counted: at the endpoints of services, or on the edges of the call graph by their callers. */
+export type CallSide = "server" | "caller";
+
 /**
  * A number computed from a run. It is null if the run produces no value, for example if no leader was elected or
  * nothing was read.
@@ -91,6 +94,8 @@ export interface Metric {
   readonly isSampled?: true;
   /** Whether the metric is the time until a gauge, such as a queue length, reaches a threshold, such as `>= 40`. */
   readonly hasLevel?: true;
+  /** Set if the metric requires the run to count requests by endpoint and edge. */
+  readonly side?: CallSide;
 }
 
 /**
@@ -181,22 +186,26 @@ export interface GaugeRange {
   readonly atMost: number;
 }
 
-/** A filter that restricts a metric to part of a run: a time span, a set of nodes, or the nth client operation. */
+/** A filter that restricts a metric to part of a run: a time span, nodes, an endpoint, an edge or one operation. */
 export interface Part {
   readonly fromUs?: number | undefined;
   readonly toUs?: number | undefined;
   readonly clients?: ReadonlySet<NodeId>;
   readonly replicas?: ReadonlySet<NodeId>;
+  readonly endpoint?: string | undefined;
+  /** A caller and a callee, as in `shop->stock`. */
+  readonly edge?: string | undefined;
   /** The single operation to select among the matching ones, numbered from 1. */
   readonly number?: number | undefined;
 }
 
 export function partOf(view: RunView, part: Part): RunView {
-  const { fromUs = 0, toUs = Infinity, clients, replicas, number } = part;
+  const { fromUs = 0, toUs = Infinity, clients, replicas, endpoint, number } = part;
   const isWithin = (us: number | undefined): boolean => us !== undefined && us >= fromUs && us < toUs;
   const { history } = view.cluster;
   const isCounted = ({ invokeEntry }: Operation): boolean =>
-    clients === undefined || clients.has(valueAt(history, invokeEntry)!.node);
+    (clients === undefined || clients.has(valueAt(history, invokeEntry)!.node)) &&
+    (endpoint === undefined || endpoint === valueAt(history, invokeEntry)!.endpoint);
   const operations = view.operations.filter(
     (operation) => isWithin(operation.invokeUs) && isCounted(operation),
   );

@@ -29,7 +29,7 @@ import { gaugeOf, programMetrics } from "./metric-names.ts";
 import { hasCacheMisses, measureAt } from "./sampled-metrics.ts";
 import { STATISTICS } from "./summary-statistics.ts";
 
-const LATENCY = /^((?:\w+-)?latency) (.+)$/;
+const LATENCY = /^((?:read-|write-|cas-)?latency) (.+)$/;
 /** The parts of the mean latency, such as `queue-time`. */
 const LATENCY_PARTS: ReadonlySet<string> = new Set(latencyBreakdownMetrics.map(({ name }) => name));
 const AVAILABILITY = "availability";
@@ -362,8 +362,11 @@ export function costValue(
  */
 function allowsDiscards(request: MetricRequest, bounded: readonly MetricRequest[]): boolean {
   return bounded.some(
-    ({ name, of, fromUs, toUs }) =>
-      name === AVAILABILITY && of === undefined && fromUs === request.fromUs && toUs === request.toUs,
+    ({ name, of, endpoint, fromUs, toUs }) =>
+      name === AVAILABILITY &&
+      (of ?? endpoint) === undefined &&
+      fromUs === request.fromUs &&
+      toUs === request.toUs,
   );
 }
 
@@ -400,14 +403,14 @@ function describeDiscards(
  * - A message near the start or end of the time span may belong to a request outside it.
  * - Messages that several systems or consumer groups discarded may belong to the same request.
  *
- * If the metric covers only certain clients (`of`), no discards are charged to it and the result is 0, because a
+ * If the metric covers only certain clients or one endpoint, no discards are charged to it and the result is 0, because a
  * discarded message cannot be traced to its client.
  */
 function countDiscarded(
-  { of, fromUs = 0, toUs = Infinity }: MetricRequest,
+  { of, endpoint, fromUs = 0, toUs = Infinity }: MetricRequest,
   view: RunView,
 ): { readonly min: number; readonly max: number } {
-  if (of !== undefined) return { min: 0, max: 0 };
+  if ((of ?? endpoint) !== undefined) return { min: 0, max: 0 };
   const bounds = brokerDiscards(view).map(({ name }) => {
     const countAt = (timeUs: number): MessageCounts => countMessages(name, timeUs, view);
     const [beforeStart, afterStart] = samplesAround(fromUs, view).map(countAt);
@@ -575,5 +578,10 @@ function inFlightStartsOf({ operations }: ClientGroupEvidence, fromUs: number, t
 }
 
 function hasSameScope(one: MetricRequest, other: MetricRequest): boolean {
-  return one.fromUs === other.fromUs && one.toUs === other.toUs && one.of?.join() === other.of?.join();
+  return (
+    one.fromUs === other.fromUs &&
+    one.toUs === other.toUs &&
+    one.of?.join() === other.of?.join() &&
+    one.endpoint === other.endpoint
+  );
 }

@@ -90,6 +90,18 @@ export const operationMetrics: readonly Metric[] = [
     "The fraction of completed requests that failed or timed out: 1 minus `availability`. A request that succeeds on a retry is not an error. A time span selects requests by when they started.",
   ),
   {
+    name: "degraded-rate",
+    unit: "",
+    isFraction: true,
+    description:
+      "The fraction of completed requests that succeeded with a degraded response, in which a fallback replaced a failed step or an optional step was skipped. `availability` counts them as successes.",
+    hasWindow: true,
+    scope: "clients",
+    compute: (view) =>
+      ofCompleted(requestsOf(view).filter(({ isDegraded }) => isDegraded).length, outcomesOf(view)),
+    fromCounts: (tally) => ofCompleted(tally.requests.degraded, outcomesOfTally(tally)),
+  },
+  {
     name: "operations-in-flight",
     unit: "",
     description:
@@ -186,12 +198,13 @@ function outcomesOfTally({ counts, requests }: Tally, f?: string): Outcomes {
   return { started, succeeded, failed: ok + fail + info - succeeded };
 }
 
+function ofCompleted(requests: number, { succeeded, failed }: Outcomes): number | null {
+  return succeeded + failed === 0 ? null : requests / (succeeded + failed);
+}
+
 /** Returns the metric for the fraction of completed requests that had the given outcome. */
 function outcomeFraction(name: string, outcome: "succeeded" | "failed", description: string): Metric {
-  const fractionOf = (outcomes: Outcomes): number | null => {
-    const completed = outcomes.succeeded + outcomes.failed;
-    return completed === 0 ? null : outcomes[outcome] / completed;
-  };
+  const fractionOf = (outcomes: Outcomes): number | null => ofCompleted(outcomes[outcome], outcomes);
   return {
     name,
     unit: "",

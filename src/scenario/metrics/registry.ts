@@ -1,3 +1,4 @@
+import { callMetrics } from "./call-metrics.ts";
 import { deliveryMetrics } from "./stores/delivery-metrics.ts";
 import { discardedWritesMetric } from "./stores/discarded-writes.ts";
 import { electionMetrics } from "./stores/election-metrics.ts";
@@ -31,6 +32,7 @@ export const commonMetrics: readonly Metric[] = [
   ...sampledMetrics,
   messagesLost(),
   ...latencyBreakdownMetrics,
+  ...callMetrics,
   ...sloMetrics,
   ...messageMetrics,
   skippedFaultsMetric,

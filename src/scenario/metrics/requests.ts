@@ -8,10 +8,12 @@ import type { RunView } from "./metric.ts";
  */
 interface Request {
   readonly client: NodeId;
+  readonly endpoint: string | undefined;
   readonly startUs: number;
   /** Undefined while the request is in flight. */
   endUs: number | undefined;
   isSuccess: boolean;
+  isDegraded: boolean;
   /** The request's latency breakdown. See `ClientEntry`. */
   spent: readonly number[] | undefined;
 }
@@ -28,10 +30,14 @@ export function requestsOf(view: RunView, time: "startUs" | "endUs" = "startUs")
   const all = requestsOfRun.get(whole) ?? joinEntries(whole);
   requestsOfRun.set(whole, all);
   if (part === undefined) return all;
-  const { fromUs = 0, toUs = Infinity, clients, number } = part;
+  const { fromUs = 0, toUs = Infinity, clients, endpoint, number } = part;
   const requests = all.filter(
-    ({ client, [time]: us }) =>
-      us !== undefined && us >= fromUs && us < toUs && clients?.has(client) !== false,
+    ({ client, endpoint: called, [time]: us }) =>
+      us !== undefined &&
+      us >= fromUs &&
+      us < toUs &&
+      clients?.has(client) !== false &&
+      called === (endpoint ?? called),
   );
   return number === undefined ? requests : requests.slice(number - 1, number);
 }
@@ -41,10 +47,18 @@ function joinEntries({ cluster, operations }: RunView): Request[] {
   const updates = new Map<number, Request>();
   const requests: Request[] = [];
   for (const { invokeEntry, completeEntry } of operations) {
-    const { node: client, timeUs: startUs, update } = history[invokeEntry]!;
+    const { node: client, timeUs: startUs, update, endpoint } = history[invokeEntry]!;
     let request = update && updates.get(update.id);
     if (request === undefined) {
-      request = { client, startUs, endUs: undefined, isSuccess: false, spent: undefined };
+      request = {
+        client,
+        endpoint,
+        startUs,
+        endUs: undefined,
+        isSuccess: false,
+        isDegraded: false,
+        spent: undefined,
+      };
       requests.push(request);
       if (update !== undefined) updates.set(update.id, request);
     }
@@ -52,6 +66,7 @@ function joinEntries({ cluster, operations }: RunView): Request[] {
     if (completion === undefined || completion.update?.position === "inner") continue;
     request.endUs = completion.timeUs;
     request.isSuccess = isSuccess(completion);
+    request.isDegraded = completion.isDegraded === true;
     request.spent = completion.spent;
   }
   return requests;

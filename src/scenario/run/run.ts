@@ -17,6 +17,7 @@ import {
   requiresSamples,
   samplingOf,
 } from "../compile/recording.ts";
+import { callTotalsOf, type EdgeTotals, type EndpointTotals } from "../metrics/call-metrics.ts";
 import { copyOf } from "../metrics/recovery/follow-up.ts";
 import { isPlanEmpty } from "../compile/plan.ts";
 import { worstVerdict, type Scenario, type Verdict } from "../scenario.ts";
@@ -46,6 +47,8 @@ export interface RunOptions {
    * only with minimal recording (`record: "least"`), which otherwise skips that work.
    */
   readonly analyzesRecovery?: boolean;
+  /** Whether to report `RunResult.endpoints` and `RunResult.edges` even if no metric requires them. */
+  readonly recordsCalls?: boolean;
   /**
    * Virtual time at which to end the run, if earlier than `run.until`. Claims and metrics that refer to a later time
    * are unknown.
@@ -107,6 +110,13 @@ export interface RunResult {
    * requests it.
    */
   readonly recovery?: Recovery;
+  /**
+   * Requests, errors and latency for each endpoint, measured at its service. Present in a single run, and in an
+   * experiment's run if a metric of endpoints or edges is requested.
+   */
+  readonly endpoints?: readonly EndpointTotals[];
+  /** The same for each edge on which a call has ended, measured at its caller. Present if `endpoints` is. */
+  readonly edges?: readonly EdgeTotals[];
   /** Entries of `faults` that had no effect. */
   readonly skippedFaults: readonly SkippedFault[];
   /** Default checks that were skipped, if any, with the reason. They do not affect the verdict. */
@@ -182,7 +192,11 @@ export function createRun(scenario: Scenario, options: RunOptions = {}): Run {
       ? truncateSpec(replan(used.cluster.spec, scenario, seed), options.untilUs)
       : compileUntil(scenario, seed, options.untilUs);
   const isMinimal = options.record === "least" && !requiresSamples(scenario);
-  const spec: ClusterSpec = { ...compiled, sampling: isMinimal ? "recovery" : samplingOf(scenario) };
+  const spec: ClusterSpec = {
+    ...compiled,
+    sampling: isMinimal ? "recovery" : samplingOf(scenario),
+    callWindows: compiled.callWindows ?? (options.recordsCalls === true ? [] : undefined),
+  };
   const level = traceLevel(scenario, options.trace);
   const recording = shouldRecordHistory(scenario, options.record) ? undefined : countingOnly(scenario, spec);
   const cluster =
@@ -200,10 +214,15 @@ export function createRun(scenario: Scenario, options: RunOptions = {}): Run {
  * Returns the recording options for a caller that needs a complete `RunResult` but draws no charts.
  *
  * If the scenario sets `run.record: metrics`, the options skip the time series that only the web app's charts use, but
- * keep the recovery analysis. Otherwise, the defaults apply.
+ * keep the recovery analysis. Otherwise, the run records its history.
  */
-export function singleRunRecording({ document }: Scenario): Pick<RunOptions, "record" | "analyzesRecovery"> {
-  return document.run.record === "metrics" ? { record: "least", analyzesRecovery: true } : {};
+export function singleRunRecording({
+  document,
+}: Scenario): Pick<RunOptions, "record" | "analyzesRecovery" | "recordsCalls"> {
+  return {
+    recordsCalls: true,
+    ...(document.run.record === "metrics" && { record: "least", analyzesRecovery: true }),
+  };
 }
 
 /** Returns a copy of a finished run that can advance to `untilUs`, within the scenario's limits. The run must have
@@ -326,6 +345,7 @@ class ScenarioRun implements Run {
       metrics: recordOf(report.metrics),
       coverage: report.coverage,
       ...(report.recovery === undefined ? {} : { recovery: report.recovery }),
+      ...callTotalsOf(cluster),
       skippedFaults: findSkippedFaults(this.scenario, seed, cluster),
       ...(report.discarded === undefined ? {} : { discardedWrites: report.discarded }),
       verdict: isComplete ? report.verdict : worstVerdict([report.verdict, "unknown"]),

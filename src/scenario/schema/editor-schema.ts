@@ -67,7 +67,7 @@ function oneOfNames(names: Named): JsonSchema {
 
 /** Also accepts metrics with node and time clauses, such as `latency p99 of c1 from 2s to 6s`. */
 function withClauses({ anyOf = [], ...names }: JsonSchema): JsonSchema {
-  const limited = { pattern: "\\s(of|from|to|number|>=|<=)\\s", description: METRIC_CLAUSES };
+  const limited = { pattern: "\\s(of|endpoint|edge|from|to|number|>=|<=)\\s", description: METRIC_CLAUSES };
   return { ...names, anyOf: [...anyOf, limited] };
 }
 

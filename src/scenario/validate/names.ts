@@ -1,6 +1,6 @@
 import { formatDuration } from "../../base/index.ts";
-import type { Program } from "../../runtime/index.ts";
-import type { WorkloadContext } from "../../workloads/index.ts";
+import { UNNAMED, type Program } from "../../runtime/index.ts";
+import type { EndpointMix, WorkloadContext } from "../../workloads/index.ts";
 import { checkFaults } from "./faults.ts";
 import { checkNetwork } from "./network.ts";
 import { checkNodeLists, checkNodeNames, checkOptions } from "./nodes.ts";
@@ -12,7 +12,7 @@ import { validateClaims } from "../claims/validate-claims.ts";
 import type { Claim, VariantClaim } from "../claims/claim.ts";
 import type { KnownNames } from "../claims/functions.ts";
 import { groupsWithDefaultChecks } from "../evaluate/default-checks.ts";
-import { parseMetric, requiresHistory, type MetricNames } from "../metrics/metric-request.ts";
+import { formatEdge, parseMetric, requiresHistory, type MetricNames } from "../metrics/metric-request.ts";
 import { hasPath, parsePath, type Path } from "../parse/source-location.ts";
 import { diagnosticInText, type Diagnostic } from "../parse/diagnostic.ts";
 import { nodesOf, type Nodes, type Sections } from "../parse/parsed-sections.ts";
@@ -53,6 +53,8 @@ export function checkNames(
     ...nodes,
     members: membersOf(nodes),
     regions: regionMembers(sections),
+    endpoints: endpointsOf(nodes),
+    edges: edgesOf(nodes),
     untilUs: sections.run?.until ?? Infinity,
   };
   const metrics = checkMetrics(sections, names);
@@ -111,6 +113,33 @@ function membersOf({ systems, groups }: Nodes): NonNullable<MetricNames["members
     ...systems.flatMap(({ name, replicas }) => (name === undefined ? [] : [[name, replicas] as const])),
     ...groups.flatMap(({ name, clients }) => (name === undefined ? [] : [[name, clients] as const])),
   ]);
+}
+
+/** Returns the endpoints that each replica serves and that each client calls by name. */
+function endpointsOf({ systems, groups }: Nodes): NonNullable<MetricNames["endpoints"]> {
+  const served = systems.flatMap(({ program, settings, replicas }) => {
+    const names = Array.from(program.server?.endpoints?.(settings.options)?.keys() ?? []);
+    return replicas.map((name) => [name, names] as const);
+  });
+  const called = groups.flatMap(({ workload, clients }) => {
+    const { endpointMix = [], script = [] } = workload as {
+      readonly endpointMix?: EndpointMix;
+      readonly script?: readonly { readonly endpoint?: string }[];
+    };
+    const names = Array.from(new Set([...endpointMix, ...script].flatMap(({ endpoint }) => endpoint ?? [])));
+    return clients.map((name) => [name, names] as const);
+  });
+  return new Map([...served, ...called]);
+}
+
+function edgesOf({ systems, groups }: Nodes): string[] {
+  const ofSystems = systems.flatMap(({ name = UNNAMED.replica, settings: { program, options } }) =>
+    programs[program]!.calls(options).map(({ system }) => formatEdge(name, system)),
+  );
+  const ofClients = groups.map(({ name = UNNAMED.client, calls = UNNAMED.replica }) =>
+    formatEdge(name, calls),
+  );
+  return Array.from(new Set([...ofClients, ...ofSystems]));
 }
 
 function checkWorkloads(

@@ -6,6 +6,7 @@ import {
   dropCanceled,
   findCanceled,
   LATENCY_COMPONENT,
+  recordServed,
   removeCancelable,
   type ServerResponse,
 } from "../../rpc/index.ts";
@@ -50,6 +51,7 @@ const REJECTED: ServerResponse = { outcome: "fail", error: "rejected" };
  * release the request.
  */
 const DEADLINE_EXCEEDED: ServerResponse = { outcome: "fail", error: "deadline-exceeded" };
+const CANCELED = { error: "canceled" } as const;
 
 /** The reason for dropping a request before service: its deadline, `queueTimeout` or `loadShedding`. */
 type DropReason = "deadline-exceeded" | "expired" | "shed";
@@ -74,6 +76,7 @@ export function onRequest(execution: Execution, client: NodeId, request: ClientR
   const rejection = rejectionOf(state, job, nowUs);
   if (rejection !== undefined) {
     reply(state, client, request, rejection, ctx);
+    countEnded(state, job, rejection, ctx);
     return;
   }
   const hasSlot = state.inUse.count < options.concurrency;
@@ -125,14 +128,22 @@ function rejectionOf(state: ServiceState, job: Job, nowUs: number): ServerRespon
 }
 
 /** Returns the step that serves a request. A health check runs only the service's own `serviceTime`. */
-function rootStepOf(
-  { plan: { endpoints }, options }: ServiceState,
-  { request, isProbe }: Job,
-): number | undefined {
-  if (isProbe) return COMMON_STEP;
-  if (options.endpoints === undefined) return endpoints.get(DEFAULT_ENDPOINT);
-  if (request.endpoint !== undefined) return endpoints.get(request.endpoint);
-  return endpoints.size === 1 ? endpoints.values().next().value : endpoints.get(request.f);
+function rootStepOf(state: ServiceState, { request, isProbe }: Job): number | undefined {
+  return isProbe ? COMMON_STEP : state.plan.endpoints.get(endpointOf(state, request));
+}
+
+function endpointOf({ plan: { endpoints }, options }: ServiceState, { endpoint, f }: ClientRequest): string {
+  if (options.endpoints === undefined) return DEFAULT_ENDPOINT;
+  return endpoint ?? (endpoints.size === 1 ? endpoints.keys().next().value! : f);
+}
+
+function countEnded(
+  state: ServiceState,
+  job: Job,
+  result: Pick<ServerResponse, "error" | "isDegraded">,
+  ctx: Context,
+): void {
+  if (ctx.recordsCalls) recordServed(job, endpointOf(state, job.request), result, ctx);
 }
 
 function limitWait(state: ServiceState, job: Job, nowUs: number, ctx: Context): void {
@@ -186,7 +197,9 @@ function drop(state: ServiceState, job: Job, reason: DropReason, ctx: Context): 
   const { client, request } = job;
   ctx.endSpan(job.queueSpan, reason);
   countsOf(state, job)[reason === "shed" ? "shed" : "expired"]++;
-  reply(state, client, request, reason === "deadline-exceeded" ? DEADLINE_EXCEEDED : REJECTED, ctx);
+  const response = reason === "deadline-exceeded" ? DEADLINE_EXCEEDED : REJECTED;
+  reply(state, client, request, response, ctx);
+  countEnded(state, job, response, ctx);
 }
 
 function isFull(state: ServiceState): boolean {
@@ -219,6 +232,7 @@ export function onCancel(execution: Execution, cancel: Cancel): void {
     return;
   }
   countsOf(state, job).expired++;
+  countEnded(state, job, CANCELED, ctx);
   ctx.endSpan(job.queueSpan, "canceled");
   dropCanceled(state.cancelable, job.request, ctx);
   depart(state, job, ctx.monotonicTime());
@@ -339,6 +353,7 @@ function finish(state: ServiceState, job: Job, task: Task, error: StepError | un
   else if (isFailure) counts.failed++;
   else counts.served++;
   if (result.isDegraded === true) state.degraded++;
+  countEnded(state, job, task.isAborted ? CANCELED : result, ctx);
 }
 
 /** Combines the outcomes of a request's steps. After any possible side effect, a failure is indeterminate. */

@@ -32,6 +32,7 @@ import {
   type UntriggeredSetting,
 } from "../../../scenario/index.ts";
 import { abridge, formatWarnings } from "../../output/abridge.ts";
+import { formatEndpoints } from "./endpoints.ts";
 import { formatViolationCauses } from "./causes.ts";
 import { STOP_REASON_TEXT, withCancellation, type Cancellation } from "../../cancellation.ts";
 import { checkHeap } from "../../heap-limit.ts";
@@ -287,9 +288,9 @@ function interruptedResult({ scenario, seed, cluster }: Run, isSimulated: boolea
 function recordingFor(
   scenario: Scenario,
   { trace, steadyState }: RunOptions,
-): Pick<RunSettings, "record" | "analyzesRecovery"> {
+): Pick<RunSettings, "record" | "analyzesRecovery" | "recordsCalls"> {
   // Trace files and steady-state estimates need individual operations.
-  if (trace !== undefined || steadyState === true) return { record: "full" };
+  if (trace !== undefined || steadyState === true) return { record: "full", recordsCalls: true };
   return singleRunRecording(scenario);
 }
 
@@ -462,6 +463,7 @@ function describeResult(
             `${variantClaims.length} more, with other settings; to check them, run: lightcone compare ${file}`,
           ]),
     ]),
+    ...section("Endpoints", formatEndpoints(result)),
     ...section(
       "Metrics",
       formatTable(

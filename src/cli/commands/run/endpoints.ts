@@ -1,0 +1,17 @@
+import type { RunResult } from "../../../scenario/index.ts";
+import { formatMetric } from "../../../session/index.ts";
+import { formatTable } from "../../output/format-table.ts";
+import { formatThousands } from "../../output/print.ts";
+
+/** Formats a table of each endpoint's requests. It is empty unless some service has named endpoints. */
+export function formatEndpoints({ endpoints = [] }: RunResult): string[] {
+  if (endpoints.every(({ endpoint }) => endpoint === null)) return [];
+  return formatTable([
+    ["at the server", "requests", "errors", "degraded", "p50", "p99"],
+    ...endpoints.map(({ service, endpoint, requests, errors, degraded, p50Ms, p99Ms }) => [
+      endpoint === null ? service : `${service}.${endpoint}`,
+      ...[requests, errors, degraded].map((count) => formatThousands(count)),
+      ...[p50Ms, p99Ms].map((ms) => (ms === null ? "–" : formatMetric("server-latency p50", ms))),
+    ]),
+  ]);
+}

@@ -1,0 +1,114 @@
+/**
+ * Records the rate, errors and duration of requests for each endpoint (at the server) and each edge (at the caller).
+ * The counts are kept outside the programs' state, so they survive crashes and never affect a run.
+ */
+import { addHistogram, clone, createHistogram, recordValue, type Histogram } from "../../base/index.ts";
+import type { NodeSpec } from "../node/node.ts";
+import type { NodeId } from "../program/program.ts";
+
+/** `degraded` is a success for which a fallback replaced part of the response. */
+export type CallOutcome = "ok" | "degraded" | "error";
+
+/** Selects the requests that end at fromUs ≤ t < toUs. */
+export interface CallWindow {
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+export interface CallCounts {
+  errors: number;
+  degraded: number;
+  /** The number of requests that the calls sent. Always 0 for an endpoint. */
+  attempts: number;
+  /** The durations of the successes, including degraded ones, in microseconds. */
+  readonly latency: Histogram;
+}
+
+/**
+ * Counts for each window. The outer key is a server's node or a caller's name. The inner key is an endpoint, which is
+ * empty for a service without `endpoints`, or a callee's name.
+ */
+type Table<Key> = Map<Key, Map<string, readonly CallCounts[]>>;
+
+export interface CallsCheckpoint {
+  readonly endpoints: Table<NodeId>;
+  readonly edges: Table<string>;
+}
+
+/** The names that stand for the single system and client group of a scenario that has no `services`. */
+export const UNNAMED = { replica: "cluster", client: "workload" } as const;
+
+export class CallRecorder {
+  endpoints: Table<NodeId> = new Map();
+  edges: Table<string> = new Map();
+  /** The whole run, followed by the windows that metrics request. */
+  readonly windows: readonly CallWindow[];
+  readonly #callers: readonly string[];
+
+  constructor(nodes: readonly NodeSpec[], windows: readonly CallWindow[]) {
+    this.windows = [{ fromUs: 0, toUs: Infinity }, ...windows];
+    this.#callers = nodes.map(({ group, kind }) => group ?? UNNAMED[kind]);
+  }
+
+  onServed(nowUs: number, node: NodeId, endpoint: string, outcome: CallOutcome, durationUs: number): void {
+    this.#count(this.#countsOf(this.endpoints, node, endpoint), nowUs, outcome, durationUs, 0);
+  }
+
+  onCall(
+    nowUs: number,
+    node: NodeId,
+    callee: string,
+    outcome: CallOutcome,
+    durationUs: number,
+    attempts: number,
+  ): void {
+    const counts = this.#countsOf(this.edges, this.#callers[node]!, callee);
+    this.#count(counts, nowUs, outcome, durationUs, attempts);
+  }
+
+  #countsOf<Key>(table: Table<Key>, key: Key, name: string): readonly CallCounts[] {
+    let row = table.get(key);
+    if (row === undefined) table.set(key, (row = new Map()));
+    let counts = row.get(name);
+    if (counts === undefined) row.set(name, (counts = this.windows.map(() => sumCallCounts([]))));
+    return counts;
+  }
+
+  #count(
+    byWindow: readonly CallCounts[],
+    nowUs: number,
+    outcome: CallOutcome,
+    durationUs: number,
+    attempts: number,
+  ): void {
+    for (let index = 0; index < byWindow.length; index++) {
+      if (index > 0 && (nowUs < this.windows[index]!.fromUs || nowUs >= this.windows[index]!.toUs)) continue;
+      const counts = byWindow[index]!;
+      counts.attempts += attempts;
+      if (outcome === "error") counts.errors++;
+      else recordValue(counts.latency, durationUs);
+      if (outcome === "degraded") counts.degraded++;
+    }
+  }
+
+  checkpoint(): CallsCheckpoint {
+    return { endpoints: clone(this.endpoints), edges: clone(this.edges) };
+  }
+
+  /** Restores a checkpoint of a run with the same windows. */
+  restore({ endpoints, edges }: CallsCheckpoint): void {
+    this.endpoints = clone(endpoints);
+    this.edges = clone(edges);
+  }
+}
+
+export function sumCallCounts(parts: readonly CallCounts[]): CallCounts {
+  const sum = { errors: 0, degraded: 0, attempts: 0, latency: createHistogram() };
+  for (const { errors, degraded, attempts, latency } of parts) {
+    sum.errors += errors;
+    sum.degraded += degraded;
+    sum.attempts += attempts;
+    addHistogram(sum.latency, latency);
+  }
+  return sum;
+}

@@ -1,0 +1,193 @@
+/** Rate, errors and duration (the RED method, Wilkie 2015) for each endpoint of a service and each edge of the call graph. */
+import { assert, groupBy } from "../../base/index.ts";
+import { sumCallCounts, UNNAMED, type CallCounts, type Cluster } from "../../runtime/index.ts";
+import type { CallSide, Metric, RunView } from "./metric.ts";
+import { formatEdge } from "./metric-request.ts";
+import { perSecond } from "./operation-metrics.ts";
+import { STATISTICS, summarizeHistogram } from "./summary-statistics.ts";
+
+interface Totals {
+  /** The requests that have ended, with any outcome. */
+  readonly requests: number;
+  readonly errors: number;
+  readonly degraded: number;
+  /** Percentiles of the latency of successes, or null if there are none. */
+  readonly p50Ms: number | null;
+  readonly p99Ms: number | null;
+}
+
+/** The requests that the replicas of a service have served. Every attempt counts. */
+export interface EndpointTotals extends Totals {
+  readonly service: string;
+  /** Null for a service without `endpoints`. */
+  readonly endpoint: string | null;
+}
+
+/** The calls from a system or client group to a system. A call counts once, however many attempts it makes. */
+export interface EdgeTotals extends Totals {
+  readonly caller: string;
+  readonly callee: string;
+  readonly attempts: number;
+}
+
+const NOUNS = { server: "requests at services", caller: "calls" } as const;
+
+export const callMetrics: readonly Metric[] = [
+  define(
+    "server",
+    "server-requests",
+    "Requests that services responded to, or dropped because the caller canceled them. Every attempt counts, at the time when it ends. Health checks and requests lost in a crash are not counted. Select a service with `of` and an endpoint with `endpoint`.",
+    countEnded,
+  ),
+  rate("server", "server-request-rate", "server-requests"),
+  define(
+    "server",
+    "server-errors",
+    "The `server-requests` that failed, or were rejected, shed or canceled.",
+    ({ errors }) => errors,
+  ),
+  ...fractions("server", "server", "server-requests"),
+  ...latencies("server", "server", "from arrival to response"),
+  define(
+    "caller",
+    "calls",
+    "Calls that clients and systems completed. A call counts once, including its retries and hedges, at the time when it ends. Health checks and heartbeats are not counted. Select a caller and a callee with `edge`, as in `calls edge shop->stock`.",
+    countEnded,
+  ),
+  rate("caller", "call-rate", "calls"),
+  define(
+    "caller",
+    "call-attempts",
+    "Requests that the `calls` sent, including retries, hedges and those that followed a redirect.",
+    ({ attempts }) => attempts,
+  ),
+  define(
+    "caller",
+    "call-errors",
+    "The `calls` that failed, timed out, were canceled, or were rejected by the caller's own policy.",
+    ({ errors }) => errors,
+  ),
+  ...fractions("caller", "call", "calls"),
+  ...latencies("caller", "call", "from the start to the response, including backoff and earlier attempts,"),
+];
+
+/** Returns the totals of every endpoint and edge, or nothing if the run does not record them. */
+export function callTotalsOf({ recorder: { calls }, nodes }: Cluster): {
+  readonly endpoints?: readonly EndpointTotals[];
+  readonly edges?: readonly EdgeTotals[];
+} {
+  if (calls === undefined) return {};
+  const systems = groupBy(
+    nodes.filter(({ isReplica }) => isReplica),
+    ({ spec }) => spec.group ?? UNNAMED.replica,
+  );
+  const endpoints = Array.from(systems).flatMap(([service, replicas]) => {
+    const rows = replicas.flatMap(({ id }) => calls.endpoints.get(id) ?? []);
+    const { program, spec } = replicas[0]!;
+    const names = program.server?.endpoints?.(spec.options)?.keys() ?? (rows.length === 0 ? [] : [""]);
+    return Array.from(names, (name) => ({
+      service,
+      endpoint: name === "" ? null : name,
+      ...totalsOf(sumCallCounts(rows.flatMap((row) => row.get(name)?.[0] ?? []))),
+    }));
+  });
+  const edges = Array.from(calls.edges).flatMap(([caller, row]) =>
+    Array.from(row, ([callee, [counts]]) => ({
+      caller,
+      callee,
+      attempts: counts!.attempts,
+      ...totalsOf(counts!),
+    })),
+  );
+  return { endpoints, edges };
+}
+
+function totalsOf(counts: CallCounts): Totals {
+  const { errors, degraded } = counts;
+  const [p50Ms, p99Ms] = [latencyMs(counts, "p50"), latencyMs(counts, "p99")];
+  return { requests: countEnded(counts), errors, degraded, p50Ms, p99Ms };
+}
+
+function define(
+  side: CallSide,
+  name: string,
+  description: string,
+  valueOf: (counts: CallCounts, view: RunView) => number | null,
+): Metric {
+  return {
+    name,
+    unit: "",
+    description,
+    hasWindow: true,
+    ...(side === "server" && { scope: "replicas" }),
+    side,
+    compute(view) {
+      const counts = countsOf(side, view);
+      return counts === undefined ? null : valueOf(counts, view);
+    },
+  };
+}
+
+function rate(side: CallSide, name: string, counted: string): Metric {
+  return {
+    ...define(side, name, `\`${counted}\` per second of virtual time.`, (counts, { fromUs, untilUs }) =>
+      perSecond(countEnded(counts), untilUs - fromUs),
+    ),
+    unit: "per s",
+  };
+}
+
+function fractions(side: CallSide, prefix: string, counted: string): Metric[] {
+  const fraction = (name: string, field: "errors" | "degraded", what: string): Metric => ({
+    ...define(side, `${prefix}-${name}`, `The fraction of \`${counted}\` that ${what}.`, (counts) =>
+      countEnded(counts) === 0 ? null : counts[field] / countEnded(counts),
+    ),
+    isFraction: true,
+  });
+  return [
+    fraction("error-rate", "errors", `are \`${prefix}-errors\``),
+    fraction("degraded-rate", "degraded", "succeeded with a degraded response"),
+  ];
+}
+
+function latencies(side: CallSide, prefix: string, interval: string): Metric[] {
+  return Object.entries(STATISTICS).map(([statistic, { fraction, isExact }]) => ({
+    ...define(
+      side,
+      `${prefix}-latency ${statistic}`,
+      `Time ${interval} of successful ${NOUNS[side]}: ${statistic}.${fraction === undefined || isExact ? "" : " The relative error is at most 1/128."}`,
+      (counts) => latencyMs(counts, statistic),
+    ),
+    unit: "ms",
+  }));
+}
+
+/** Sums the counts of the replicas, endpoint, edge and time span that `view` selects. */
+function countsOf(side: CallSide, { cluster, replicas, part = {} }: RunView): CallCounts | undefined {
+  const { calls } = cluster.recorder;
+  if (calls === undefined) return undefined;
+  const { fromUs = 0, toUs = Infinity, endpoint, edge } = part;
+  const index = calls.windows.findIndex((one) => one.fromUs === fromUs && one.toUs === toUs);
+  assert(index >= 0, "the time span of a metric must be requested before the run starts");
+  const select = <Key>(
+    table: ReadonlyMap<Key, ReadonlyMap<string, readonly CallCounts[]>>,
+    isSelected: (key: Key, name: string) => boolean,
+  ): CallCounts[] =>
+    Array.from(table).flatMap(([key, row]) =>
+      Array.from(row).flatMap(([name, byWindow]) => (isSelected(key, name) ? byWindow[index]! : [])),
+    );
+  return sumCallCounts(
+    side === "server"
+      ? select(calls.endpoints, (node, name) => replicas?.has(node) !== false && name === (endpoint ?? name))
+      : select(calls.edges, (caller, callee) => edge === undefined || edge === formatEdge(caller, callee)),
+  );
+}
+
+function countEnded({ errors, latency }: CallCounts): number {
+  return errors + latency.count;
+}
+
+function latencyMs({ latency }: CallCounts, statistic: string): number | null {
+  const us = summarizeHistogram(latency, statistic);
+  return us === null ? null : us / 1000;
+}
