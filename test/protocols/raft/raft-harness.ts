@@ -1,5 +1,12 @@
 import * as z from "zod";
-import type { ClientRequest, ClientResponse, Context, Durable, NodeId } from "../../../src/runtime/index.ts";
+import {
+  NO_SPAN,
+  type ClientRequest,
+  type ClientResponse,
+  type Context,
+  type Durable,
+  type NodeId,
+} from "../../../src/runtime/index.ts";
 import type { Entry } from "../../../src/protocols/raft/log.ts";
 import type { AnyMessage, RaftMessage } from "../../../src/protocols/raft/messages.ts";
 import type { RaftState } from "../../../src/protocols/raft/state.ts";
@@ -116,17 +123,22 @@ export class RaftHarness {
     const disk = this.#disk;
     return {
       self: 0,
+      nodeCount: replicas.length,
       index: 0,
       replicas,
       peers: replicas.slice(1),
       resolve: () => [],
       hasRoles: () => false,
+      isStore: () => true,
       isStoppedSpare: () => false,
       nextOperationId: () => 0,
       callsInDoubt: () => new Set(),
       cancels: () => false,
       traced: true,
       recordsHistory: true,
+      recordsSpans: false,
+      startSpan: () => NO_SPAN,
+      endSpan: () => {},
       nameOf: (id) => `n${id + 1}`,
       send: (to, message) =>
         void this.#sent.push({ to, ...(Object.freeze(message) as unknown as AnyMessage) }),

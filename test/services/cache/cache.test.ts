@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { callerOf, type CacheState } from "../../../src/services/cache/state.ts";
+import type { CacheState } from "../../../src/services/cache/state.ts";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../../scenario/open.ts";
 import { collectResponses, metricsOf, runOf } from "../harness.ts";
@@ -86,7 +86,7 @@ describe("a cache in front of a service with a latency of 1 s", () => {
     const together = people([1000, "read: a"], [1200, "read: a"], [1900, "read: a"]);
     const fetched = (settings: string): number => {
       const { cluster } = runOf(before(`${settings}, policy: { timeout: 2s }`), together);
-      return callerOf(cluster.nodes[0]!.state as CacheState).readsSent;
+      return (cluster.nodes[0]!.state as CacheState).rpc.edges[0]!.readsSent;
     };
     expect(collectResponses(before("singleFlight: true"), together).map(([, at]) => at)).toEqual([
       2000, 2000, 2000,
@@ -124,7 +124,7 @@ describe("a cache in front of a store", () => {
   const fetches = (writes: string): readonly number[] => {
     const { cluster } = runOf(`s: { program: cache, calls: t, ${writes} }\n${store}`, steps);
     const state = cluster.nodes[0]!.state as CacheState;
-    return [callerOf(state).readsSent, state.hits];
+    return [state.rpc.edges[0]!.readsSent, state.hits];
   };
 
   it("invalidates, updates or keeps the entry of a written key according to writePolicy", () => {
