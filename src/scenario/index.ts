@@ -107,7 +107,7 @@ export {
 export { parseQuantity, settingQuantities, type SettingQuantity } from "./settings/setting-unit.ts";
 export { settablePaths, type SettingText } from "./settings/settings.ts";
 export { clientsOfStores, keyNames, withKeyNames } from "./evaluate/store-histories.ts";
-export { calledReplicas, hasNoStore } from "./topology/stores.ts";
+export { calledReplicas, hasNoStore, historyMismatchOf } from "./topology/stores.ts";
 export { callsBetween, clientGroupsOf, systemsOf } from "./topology/systems.ts";
 export { storeCapabilities } from "./topology/store-capabilities.ts";
 export { checkDeterminism, type DeterminismReport } from "./run/check-determinism.ts";

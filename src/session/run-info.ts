@@ -10,6 +10,7 @@ import {
   calledReplicas,
   callsBetween,
   clientGroupsOf,
+  historyMismatchOf,
   historyModelOf,
   loadPlansOf,
   plannedFaults,
@@ -47,7 +48,7 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
   const store = calledReplicas(cluster).find(({ program }) => program.store?.contents !== undefined);
   const front = clients?.calls === store?.spec.group ? undefined : clients?.calls;
   const historyModel =
-    clients !== undefined && isOneSystem && store !== undefined
+    clients !== undefined && isOneSystem && store !== undefined && historyMismatchOf(cluster) === undefined
       ? historyModelOf(clients.workload)
       : undefined;
   const changesOf = changesByNode(scenario, cluster);

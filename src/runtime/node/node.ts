@@ -55,6 +55,8 @@ export interface NodeSpec {
    * groups.
    */
   readonly workloadId?: number;
+  /** For a client, the reason why its history does not describe the stored data. Omitted if it does. */
+  readonly historyMismatch?: string;
   /** Set for a spare: a replica that starts out down. The fault schedule crashes it at time 0. */
   readonly isSpare?: true;
   /** The node's disk. Default: the cluster's disk spec. */

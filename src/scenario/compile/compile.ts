@@ -14,6 +14,7 @@ import {
   type ClusterSettings,
   type System,
 } from "../topology/systems.ts";
+import { findHistoryMismatches } from "../topology/history-mismatch.ts";
 import { programs } from "../programs.ts";
 import { workloadOf } from "./workload.ts";
 
@@ -88,6 +89,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
   const workloadIds = new Map<string, number>();
   const systemsByName = new Map(systems.map((system) => [system.name, system]));
   const idsOf = idLookup(replicas);
+  const mismatches = findHistoryMismatches(systems, groups);
   return groups.flatMap((group) => {
     const system = systemsByName.get(group.calls)!;
     const others = { before, count: total - group.clients.length };
@@ -116,6 +118,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
       program,
       options,
       ...(group.name === undefined ? {} : { group: group.name, calls: system.name!, workloadId }),
+      ...(mismatches.has(system.name) && { historyMismatch: mismatches.get(system.name)! }),
       ...clockOf(system.settings, name),
       ...(typeof system.settings.cpuPerEvent === "number" ? {} : cpuOf(system.settings, name)),
     }));

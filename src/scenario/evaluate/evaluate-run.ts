@@ -47,6 +47,7 @@ import { findStalledDeliveries, withMissingDeliveries } from "./stalled-deliveri
 import { storesOf } from "../topology/published-stores.ts";
 import { withKeyNames, workloadKinds, type Store } from "./store-histories.ts";
 import { hasUnstoredWrites } from "../topology/call-graph.ts";
+import { historyMismatchOf } from "../topology/stores.ts";
 import { summarizeRun, type Summary } from "./summary.ts";
 
 const RUN_UNFINISHED = "the run is not over";
@@ -243,7 +244,8 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   const skippedChecks = findSkippedChecks(scenario, stores);
   const isCounting = done && options.countsDiscarded === true && counted === undefined;
   const isDiscardedRequested = scenario.metrics.some(({ text }) => text === discardedWritesMetric.name);
-  const countsLoss = isCounting && !hasUnstoredWrites(cluster);
+  const describesData = historyMismatchOf(cluster) === undefined;
+  const countsLoss = isCounting && describesData && !hasUnstoredWrites(cluster);
   const lost = countsLoss ? discardedWritesMetric.compute(view) : null;
   const recovery = done ? recoveryOfView(view) : undefined;
   const unreached = scenario.metrics.map((metric) => {
@@ -273,6 +275,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   const deliveries =
     done &&
     counted === undefined &&
+    describesData &&
     (isCounting || hasDeliveryCheck) &&
     cluster.nodes.some(({ program }) => program.forwarding?.pendingWrites !== undefined)
       ? deliveriesOf(cluster, view.notes, view.operations)

@@ -23,9 +23,9 @@ import { checkDelivery, deliveriesOf, whyUninspected, type Delivery } from "./de
 import { isUpdate } from "./missing-updates.ts";
 import { replicaSetsOf } from "../topology/published-stores.ts";
 import { entrySystemLookup, type Store } from "./store-histories.ts";
-import { isStore, systemsBehind } from "./default-checks.ts";
+import { historyMismatchOf } from "../topology/stores.ts";
 import type { Scenario } from "../scenario.ts";
-import { callersOf, clientGroupsOf, systemsOf } from "../topology/systems.ts";
+import { callersOf, clientGroupsOf, isStore, systemsBehind, systemsOf } from "../topology/systems.ts";
 import type { EdgeOptions } from "../../rpc/index.ts";
 import type { RunView } from "../metrics/metric.ts";
 
@@ -65,8 +65,11 @@ export function runChecks(names: readonly string[], run: CheckedRun): CheckResul
     (known ??= deliveriesOf(run.cluster, valuesOf(run.cluster.notes), run.operations));
   return names.map((name) => {
     if (name.includes("/")) return { name, ...findViolation(name, run.cluster) };
-    if (!isCounted && Object.hasOwn(DELIVERY_CHECKS, name))
+    if (!isCounted && Object.hasOwn(DELIVERY_CHECKS, name)) {
+      const mismatch = historyMismatchOf(run.cluster);
+      if (mismatch !== undefined) return { name, verdict: "inapplicable", why: mismatch };
       return { name, ...checkDelivery(name, deliveries(), whyUninspected(run.cluster)) };
+    }
     if (isCounted && name !== CONVERGENCE) return { name, verdict: "inapplicable", why: NO_HISTORY };
     if (name === CONVERGENCE) return { name, ...worstOf(checkReplicaSets(run), name, run) };
     const found = run.stores.flatMap((store, index): Finding[] => {
@@ -140,13 +143,15 @@ function noDataOutcome(program: string): CheckOutcome {
 
 function checkStoreLevels(
   names: readonly string[],
-  { operations, kind, replicas, whyUncertain }: Store,
+  { operations, kind, replicas, whyUncertain, historyMismatch }: Store,
   { cluster, shouldStop }: CheckedRun,
 ): Readonly<Record<string, CheckOutcome>> {
   if (names.length === 0) return {};
   const programs = Array.from(replicas, (id) => cluster.nodes[id]!.program);
   if (programs.every(({ store }) => store?.contents === undefined))
     return Object.fromEntries(names.map((name) => [name, noDataOutcome(programs[0]!.name)]));
+  if (historyMismatch !== undefined)
+    return Object.fromEntries(names.map((name) => [name, { verdict: "inapplicable", why: historyMismatch }]));
   if (checkEmptyHistory(operations) !== undefined)
     return Object.fromEntries(names.map((name) => [name, NO_RESPONSES]));
   const { family, model } = workloadChecksOf(kind);
@@ -231,7 +236,10 @@ export function findSkippedChecks({ document, checks }: Scenario, stores: readon
     const store =
       callers.length === 0 ? undefined : systemsBehind(entrySystem, systems, isStore).find(isStore);
     if (store === undefined) continue;
-    const { defaultChecks } = stores.find(({ entrySystems }) => entrySystems.includes(entrySystem.name))!;
+    const { defaultChecks, historyMismatch } = stores.find(({ entrySystems }) =>
+      entrySystems.includes(entrySystem.name),
+    )!;
+    if (historyMismatch !== undefined) continue;
     for (const name of callers.flatMap(({ kind }) => workloadChecksOf(kind).defaultChecks)) {
       const suggested = Array.from(new Set([name, ...defaults])).join(", ");
       const why = `not run by default, because clients reach "${store.name}" through "${entrySystem.name}", which may repeat or delay writes; to run it in addition to the default checks, set \`checks: [${suggested}]\``;

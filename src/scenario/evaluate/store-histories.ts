@@ -33,6 +33,8 @@ export interface Store {
    * violation is still reported.
    */
   readonly whyUncertain?: string | undefined;
+  /** The reason why `operations` do not describe this store's data, if they do not. */
+  readonly historyMismatch?: string | undefined;
 }
 
 interface VisibleData<S> {

@@ -1,6 +1,7 @@
 import { callMetrics } from "./call-metrics.ts";
 import { deliveryMetrics } from "./stores/delivery-metrics.ts";
 import { discardedWritesMetric } from "./stores/discarded-writes.ts";
+import { unknownIfMismatched } from "./stores/down-stores.ts";
 import { electionMetrics } from "./stores/election-metrics.ts";
 import { latencyBreakdownMetrics, operationMetrics } from "./operation-metrics.ts";
 import { lostUpdates } from "./stores/lost-updates.ts";
@@ -14,13 +15,8 @@ import { sampledMetrics, toMetric } from "./sampled-metrics.ts";
 import { programMetrics } from "./metric-names.ts";
 import { messagesLost } from "./lost-messages.ts";
 
-/**
- * The metrics that apply to every scenario, or to every program with a capability such as leader election. A metric of
- * one program belongs in its `ProgramEntry.metrics`. `known-metrics.ts` is generated from both.
- */
-export const commonMetrics: readonly Metric[] = [
-  ...electionMetrics,
-  ...operationMetrics,
+/** The metrics that compare the clients' history with the stored data. */
+const dataMetrics: readonly Metric[] = [
   staleReads,
   freshReads,
   ...stalenessMetrics,
@@ -28,6 +24,16 @@ export const commonMetrics: readonly Metric[] = [
   resurrectedKeys,
   discardedWritesMetric,
   ...deliveryMetrics,
+];
+
+/**
+ * The metrics that apply to every scenario, or to every program with a capability such as leader election. A metric of
+ * one program belongs in its `ProgramEntry.metrics`. `known-metrics.ts` is generated from both.
+ */
+export const commonMetrics: readonly Metric[] = [
+  ...electionMetrics,
+  ...operationMetrics,
+  ...dataMetrics.map(unknownIfMismatched),
   ...recoveryMetrics,
   ...sampledMetrics,
   messagesLost(),

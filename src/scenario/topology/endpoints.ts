@@ -74,6 +74,12 @@ export class EndpointGraph {
       .filter((call) => this.#systems.has(call.system));
   }
 
+  /** Returns the calls that a system makes for a request to `endpoint`, if their callee exists. */
+  callsFrom(system: System, endpoint: string | undefined): readonly SystemCall[] {
+    const calls = this.#calls.get(system)!.get(this.endpointsOf(system) === undefined ? undefined : endpoint);
+    return (calls ?? []).filter((call) => this.#systems.has(call.system));
+  }
+
   /** Returns `system` and the systems to which it forwards a request unchanged, directly or indirectly. */
   reachedBy(system: System): readonly System[] {
     if (!this.#reached.has(system)) {

@@ -2,7 +2,7 @@ import { addToGroup, groupBy } from "../../base/index.ts";
 import type { Cluster, Node } from "../../runtime/index.ts";
 import { callerOf, mergeOverlapping, type Store } from "../evaluate/store-histories.ts";
 import { reachedByEveryWrite } from "./call-graph.ts";
-import { dataReplicasOf, reachableStores } from "./stores.ts";
+import { dataReplicasOf, historyMismatchOf, reachableStores } from "./stores.ts";
 import type { Operation } from "../../history/index.ts";
 import { workloadChecksOf } from "../evaluate/checks.ts";
 import { groupsWithDefaultChecks } from "../evaluate/default-checks.ts";
@@ -74,6 +74,10 @@ export function replicaSplitter(
     for (const node of reachableStores(entrySystem, cluster).flat())
       if (!reached.has(node)) partiallyWritten.add(node);
   });
+  // Endpoints can write different data to each store, even if every request reaches all of them.
+  const mismatched = cluster.nodes.filter(({ spec }) => spec.historyMismatch !== undefined);
+  for (const entrySystem of new Set(mismatched.map(({ spec }) => spec.calls)))
+    for (const node of reachableStores(entrySystem, cluster).flat()) partiallyWritten.add(node);
   const writesOf = (replica: Node): string =>
     partiallyWritten.has(replica) ? `only ${replica.spec.group}` : (receivedFrom.get(replica) ?? []).join();
   return (replicas) =>
@@ -109,6 +113,9 @@ export function storesOf(
         checked.has(group) ? workloadChecksOf(group.kind).defaultChecks : [],
       ),
       kind: callers[0]!.kind,
+      historyMismatch: historyMismatchOf(cluster, ({ spec }) =>
+        systems.some(({ name }) => name === spec.calls),
+      ),
       replicas: new Set(Array.from(data, ({ id }) => id)),
       operations: joined.length === 1 ? operations : own,
     };

@@ -47,6 +47,18 @@ export function hasNoStore(cluster: Nodes): boolean {
   return called.length > 0 && called.every(({ program }) => programs[program.name]?.isFlat === true);
 }
 
+/**
+ * Returns the reason why the history of some client does not describe the stored data, if there is one (see
+ * `findHistoryMismatches`). Nothing about the data can then be concluded from that history.
+ */
+export function historyMismatchOf(
+  { nodes }: Nodes,
+  isSelected: (client: Node) => boolean = () => true,
+): string | undefined {
+  return nodes.find((node) => node.spec.historyMismatch !== undefined && isSelected(node))?.spec
+    .historyMismatch;
+}
+
 export function storesData(members: readonly Node[]): boolean {
   return members[0]?.program.store?.contents !== undefined;
 }

@@ -154,3 +154,25 @@ function toClientGroup(
 function numberedNames(name: string, count: number): string[] {
   return Array.from({ length: count }, (_, index) => `${name}${index + 1}`);
 }
+
+/** Returns each system that `system` calls, directly or indirectly. The search does not continue past a system that matches `isLast`. */
+export function systemsBehind(
+  system: System,
+  systems: readonly System[],
+  isLast: (system: System) => boolean = () => false,
+): readonly System[] {
+  const found = new Set([system]);
+  for (const caller of found) {
+    if (isLast(caller)) continue;
+    for (const call of programs[caller.settings.program]!.calls(caller.settings.options)) {
+      const next = systems.find(({ name }) => name === call.system);
+      if (next !== undefined) found.add(next);
+    }
+  }
+  found.delete(system);
+  return Array.from(found);
+}
+
+export function isStore({ program }: System): boolean {
+  return program.store?.contents !== undefined;
+}

@@ -5,6 +5,7 @@ import {
   clientsOfStores,
   forwardedUpdates,
   hasNoStore,
+  historyMismatchOf,
   keyNames,
   withKeyNames,
 } from "../../scenario/index.ts";
@@ -20,7 +21,7 @@ import type { ExportInput } from "./export-input.ts";
  *
  * - Key `x` of the system `store` becomes `store/x`.
  * - Calls to systems that have no data store are omitted, because their reads return nothing regardless of what was
- *   written.
+ *   written. So are calls to endpoints whose steps use other keys or values than the history shows.
  * - An outbox may forward an update to a second store that clients also call. The update then appears a second time,
  *   with a separate process and the second store's key.
  */
@@ -52,11 +53,14 @@ export function jepsenOmission(cluster: ExportInput["cluster"]): string | undefi
   const invoked = valuesOf(cluster.history).filter(({ type }) => type === "invoke");
   const exportedCount = invoked.filter(({ node }) => clients.has(node)).length;
   if (exportedCount === invoked.length) return undefined;
-  return `The history has ${pluralize(exportedCount, "operation")} and omits ${pluralize(invoked.length - exportedCount, "call")} to systems without a store.`;
+  const mismatch = historyMismatchOf(cluster);
+  const reason = mismatch === undefined ? " to systems without a store" : `: ${mismatch}`;
+  return `The history has ${pluralize(exportedCount, "operation")} and omits ${pluralize(invoked.length - exportedCount, "call")}${reason}.`;
 }
 
 function exportedClients(cluster: ExportInput["cluster"]): ReadonlySet<NodeId> {
-  return hasNoStore(cluster) ? new Set() : clientsOfStores(cluster);
+  const clients = hasNoStore(cluster) ? [] : Array.from(clientsOfStores(cluster));
+  return new Set(clients.filter((id) => cluster.nodes[id]!.spec.historyMismatch === undefined));
 }
 
 /**

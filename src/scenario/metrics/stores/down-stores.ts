@@ -1,5 +1,6 @@
 import type { Node } from "../../../runtime/index.ts";
 import { hasUnstoredWrites } from "../../topology/call-graph.ts";
+import { historyMismatchOf } from "../../topology/stores.ts";
 import type { Metric, RunView } from "../metric.ts";
 
 /** Describes a store among `replicas` that has no running node at the end of the run, if any. */
@@ -61,5 +62,16 @@ export function unknownIfSkipped(metric: Metric): Metric {
       isUnknown(view)
         ? "a call's `probability` or `only` lets writes bypass every store, so a missing write need not be lost"
         : metric.whyUnknown?.(view),
+  };
+}
+
+/** Wraps a metric about stored data. It is unknown if the selected clients' history does not describe that data. */
+export function unknownIfMismatched(metric: Metric): Metric {
+  const mismatchOf = ({ cluster, clients }: RunView): string | undefined =>
+    historyMismatchOf(cluster, ({ id }) => clients?.has(id) !== false);
+  return {
+    ...metric,
+    compute: (view) => (mismatchOf(view) === undefined ? metric.compute(view) : null),
+    whyUnknown: (view) => mismatchOf(view) ?? metric.whyUnknown?.(view),
   };
 }

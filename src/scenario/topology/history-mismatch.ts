@@ -1,0 +1,141 @@
+/**
+ * Determines whether the clients' history describes the data of the stores. A request to an endpoint appears in the
+ * history as a read or write of one key, but its steps may use other keys and values, or no store at all.
+ */
+import { isAlwaysCalled, type SystemCall } from "../../runtime/index.ts";
+import type { EndpointMix } from "../../workloads/index.ts";
+import { EndpointGraph, formatSite, isAccess, isAsync, type Site } from "./endpoints.ts";
+import { callersOf, isStore, systemsBehind, type ClientGroup, type System } from "./systems.ts";
+
+/** A kind of request that clients send. */
+interface Request {
+  readonly isRead: boolean;
+  readonly endpoint: string | undefined;
+}
+
+/** The state of a request on its way through the call graph. */
+interface Route extends Site {
+  /** Whether every successful request of its kind gets here. */
+  readonly isCertain: boolean;
+  /** The description of the first call on the way that changed the operation, if any. */
+  readonly change: string | undefined;
+}
+
+/**
+ * Returns the reason why the history of a system's clients does not describe the stored data, for each system where it
+ * does not. That includes systems whose clients share a store with such a system.
+ */
+export function findHistoryMismatches(
+  systems: readonly System[],
+  groups: readonly ClientGroup[],
+): ReadonlyMap<string | undefined, string> {
+  const mismatches = new Map<string | undefined, string>();
+  if (systems.every(({ program, settings }) => program.server?.endpoints?.(settings.options) === undefined))
+    return mismatches;
+  const graph = new EndpointGraph(systems);
+  const entries = systems
+    .filter((system) => callersOf(system, groups).length > 0)
+    .map((system) => ({ system, reached: [system, ...systemsBehind(system, systems)] }));
+  const byStore = new Map<System, string>();
+  for (const { system, reached } of entries) {
+    if (!reached.some(isStore) || reached.every((one) => graph.endpointsOf(one) === undefined)) continue;
+    const reason = describeMismatch(graph, system, callersOf(system, groups).flatMap(requestsOf));
+    if (reason === undefined) continue;
+    mismatches.set(system.name, `the clients' history does not describe the stored data, because ${reason}`);
+    for (const store of reached.filter(isStore)) byStore.set(store, mismatches.get(system.name)!);
+  }
+  for (const { system, reached } of entries) {
+    const shared = reached.find((one) => byStore.has(one));
+    if (shared !== undefined && !mismatches.has(system.name))
+      mismatches.set(system.name, byStore.get(shared)!);
+  }
+  return mismatches;
+}
+
+function requestsOf({ kind, workload }: ClientGroup): Request[] {
+  if (kind !== "key-value") return [true, false].map((isRead) => ({ isRead, endpoint: undefined }));
+  const { rate, thinkTime, mix, endpointMix, script } = workload as {
+    readonly rate?: unknown;
+    readonly thinkTime?: unknown;
+    readonly mix: Readonly<Record<string, number>>;
+    readonly endpointMix?: EndpointMix;
+    readonly script: readonly { readonly endpoint?: string }[];
+  };
+  const choices: EndpointMix = endpointMix ?? Object.entries(mix).map(([f, weight]) => ({ f, weight }));
+  const generated = (rate ?? thinkTime) === undefined ? [] : choices.filter(({ weight }) => weight > 0);
+  const requests = [
+    ...generated.map(({ f, endpoint }) => ({ isRead: f === "read", endpoint })),
+    ...script.map((entry) => ({ isRead: "read" in entry, endpoint: entry.endpoint })),
+  ];
+  return Array.from(new Map(requests.map((one) => [`${one.isRead} ${one.endpoint}`, one])).values());
+}
+
+function describeMismatch(
+  graph: EndpointGraph,
+  system: System,
+  requests: readonly Request[],
+): string | undefined {
+  const traced = requests.map((request) => {
+    const routes = routesToStores(graph, system, request);
+    const certain = routes.filter(({ isCertain }) => isCertain).map((route) => route.system);
+    const name = `"${formatSite({ system, endpoint: request.endpoint ?? (request.isRead ? "read" : "write") })}"`;
+    return { isRead: request.isRead, name, routes, certain };
+  });
+  const changed = traced.flatMap(({ routes }) => routes).find(({ change }) => change !== undefined);
+  if (changed !== undefined) return changed.change;
+  const bypassing = traced.find(({ certain }) => certain.length === 0);
+  if (bypassing !== undefined)
+    return `a request to ${bypassing.name} can succeed without ${bypassing.isRead ? "reading from" : "writing to"} a store`;
+  for (const read of traced.filter(({ isRead }) => isRead))
+    for (const { system: store } of read.routes) {
+      const write = traced.find(({ isRead, certain }) => !isRead && !certain.includes(store));
+      if (write !== undefined)
+        return `${read.name} reads from "${store.name}", but ${write.name} does not always write to it`;
+    }
+  return undefined;
+}
+
+/** Returns the ways in which a request reaches stores. It omits the reads that a write makes, which change nothing. */
+function routesToStores(graph: EndpointGraph, entry: System, { isRead, endpoint }: Request): Route[] {
+  const routes = new Map<string, Route>();
+  const add = (route: Route): void => {
+    const key = `${formatSite(route)} ${route.isCertain} ${route.change === undefined}`;
+    if (!routes.has(key)) routes.set(key, route);
+  };
+  add({ system: entry, endpoint, isCertain: true, change: undefined });
+  for (const route of routes.values()) {
+    const { system, isCertain, change } = route;
+    if (isRead && (isStore(system) || isAsync(system))) continue;
+    const names = graph.endpointsOf(system);
+    const from =
+      names?.size === 1 ? names.keys().next().value : (route.endpoint ?? (isRead ? "read" : "write"));
+    for (const call of graph.callsFrom(system, from)) {
+      const isExcluded = isRead ? names === undefined && call.only === "writes" : call.only === "reads";
+      if (isExcluded && call.use !== "lease") continue;
+      const callee = graph.system(call.system)!;
+      const isOperation = isAccess(call.endpoint) && !graph.hasEndpoint(callee, call.endpoint);
+      const own =
+        call.changesOperation === true ? describeChange({ system, endpoint: from }, call) : undefined;
+      add({
+        system: callee,
+        endpoint: isOperation
+          ? undefined
+          : (call.endpoint ?? (names === undefined ? route.endpoint : undefined)),
+        // A read that an endpoint has cached still returns a value of the store.
+        isCertain: isCertain && (isRead ? (call.probability ?? 1) === 1 : isAlwaysCalled(call)),
+        change: change ?? own,
+      });
+    }
+  }
+  return Array.from(routes.values()).filter(({ system }) => isStore(system));
+}
+
+function describeChange(site: Site, { use = "call", system }: SystemCall): string {
+  const action = {
+    update: `computes the values that it writes to "${system}"`,
+    lease: `keeps a lease in "${system}"`,
+    compensation: `sends compensations to "${system}"`,
+    call: `calls "${system}" with another key, or can respond without its result`,
+  }[use];
+  return `"${formatSite(site)}" ${action}`;
+}
