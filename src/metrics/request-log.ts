@@ -49,6 +49,11 @@ export interface RequestSeries {
    * holds the failed ones.
    */
   readonly byDuration: Map<number, DurationBins>;
+  /**
+   * The number of successes that exceeded the latency threshold of the SLO, by the start of their bin in `byEnd`.
+   * Undefined if there are none, and in a merged or truncated series.
+   */
+  slow?: Map<number, number>;
 }
 
 /** Request series by client group, then by operation. Plain data. */
@@ -92,6 +97,12 @@ export function recordEnd(series: RequestSeries, startUs: number, endUs: number,
     bins.requests.push(1);
     bins.totalUs.push(endUs - startUs);
   }
+}
+
+export function recordSlow(series: RequestSeries, endUs: number): void {
+  const slow = (series.slow ??= new Map());
+  const binUs = endUs - (endUs % REQUEST_BIN_US);
+  slow.set(binUs, (slow.get(binUs) ?? 0) + 1);
 }
 
 /** The sums of the columns of `RequestBins` over a time span. */

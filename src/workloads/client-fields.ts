@@ -27,6 +27,18 @@ import {
   type WorkloadProblem,
 } from "./workload.ts";
 
+const sloTarget = probability.refine(
+  (fraction) => fraction < 1,
+  "the SLO must be less than 100% to leave an error budget",
+);
+
+const sloFields = z.strictObject({
+  target: sloTarget.optional().describe("Fraction of requests that must be good. Default: 99.9%."),
+  latency: positiveDuration
+    .optional()
+    .describe("A successful request that takes longer than this spends error budget. Default: no limit."),
+});
+
 const TARGET_STRATEGIES: readonly Target[] = ["leader-hint", "random", "sticky"];
 
 const targetWords = "leader-hint, random, sticky, or a node's name";
@@ -106,11 +118,11 @@ export const clientFields = {
     .describe(
       "Request priority, from 0 (highest) to 9 (lowest), for services that schedule by priority. Default: 5.",
     ),
-  slo: probability
-    .refine((perClientRate) => perClientRate < 1, "the SLO must be less than 100% to leave an error budget")
+  slo: z
+    .union([sloTarget.transform((target): z.output<typeof sloFields> => ({ target })), sloFields])
     .optional()
     .describe(
-      "Availability objective: the fraction of operations that must succeed. Used for error budgets and alerts. Default: 99.9%.",
+      "Service level objective: the fraction of requests that must succeed, optionally within a latency threshold. Used for error budgets and alerts. Default: 99.9%.",
     ),
   priorRate: rate
     .optional()
@@ -299,7 +311,8 @@ function toClientOptions(
     },
     ...(tenant === undefined ? {} : { tenant }),
     ...(priority === undefined ? {} : { priority }),
-    ...(slo === undefined ? {} : { slo }),
+    ...(slo?.target === undefined ? {} : { slo: slo.target }),
+    ...(slo?.latency === undefined ? {} : { sloLatencyUs: slo.latency }),
     ...(priorRate === undefined ? {} : { priorRate }),
     ...loadShapeOf(options),
     limit: own.maxOperations ?? options.maxOperations ?? Number.MAX_SAFE_INTEGER,

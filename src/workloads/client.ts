@@ -110,6 +110,8 @@ export interface ClientState {
     attempts: number;
     /** The successes for which a fallback replaced part of the response. */
     degraded: number;
+    /** The successes that exceeded the latency threshold of the SLO. */
+    slow: number;
   };
   /** The total latency breakdown of successful operations. */
   readonly time: LatencyBreakdown;
@@ -263,7 +265,7 @@ class Client {
       written: 0,
       seen: new PersistentMap(),
       outcomes: { ok: 0, fail: 0, info: 0 },
-      requests: { started: 0, succeeded: 0, failed: 0, unknown: 0, attempts: 0, degraded: 0 },
+      requests: { started: 0, succeeded: 0, failed: 0, unknown: 0, attempts: 0, degraded: 0, slow: 0 },
       time: createLatencyBreakdown(),
     };
     if (this.#workload.generator.freshValue !== undefined) state.updates = new DenseMap();
@@ -448,7 +450,7 @@ class Client {
     if (hasDefiniteResult(ended)) {
       const time = createLatencyBreakdown();
       addCallLatency(time, ended, ctx.monotonicTime());
-      recordLatency(state, entry, time);
+      recordLatency(state, entry, time, ctx.monotonicTime() - call.sinceUs);
     }
     ctx.record(entry);
     this.#endRequest(state, ended, hasDefiniteResult(ended), ctx);
@@ -468,7 +470,8 @@ class Client {
     const waitUs = isConflict ? conflictBackoffUs(state.options, update, call.id) : -1;
     entry.update = { id: update.id, position: hasRead || waitUs >= 0 ? "inner" : "last" };
     if (hasDefiniteResult(ended)) addCallLatency(update.latency, ended, nowUs);
-    if (type === "ok" && !hasRead) recordLatency(state, entry, updateLatency(update, nowUs));
+    if (type === "ok" && !hasRead)
+      recordLatency(state, entry, updateLatency(update, nowUs), nowUs - update.startUs);
     ctx.record(entry);
     if (hasRead) {
       this.#sendUpdateRequest(
@@ -585,9 +588,14 @@ function setLoad(state: ClientState, load: Load | undefined, perUs: number, nowU
 
 /**
  * Adds the latency breakdown of a successful request to the client's totals. Also attaches it to `entry`, the history
- * entry that records the request's completion, unless all of the time was spent in the store.
+ * entry that records the request's completion, unless all of the time was spent in the store. Marks the entry
+ * if the request missed the SLO's latency threshold.
  */
-function recordLatency(state: ClientState, entry: NewEntry, time: LatencyBreakdown): void {
+function recordLatency(state: ClientState, entry: NewEntry, time: LatencyBreakdown, latencyUs: number): void {
+  if (latencyUs > (state.options.sloLatencyUs ?? Infinity)) {
+    entry.isSlow = true;
+    state.requests.slow++;
+  }
   for (let part = 0; part < time.length; part++) {
     state.time[part]! += time[part]!;
     if (part !== LATENCY_COMPONENT.store && time[part] !== 0) entry.spent = time;
@@ -644,6 +652,7 @@ type NewEntry = Omit<HistoryEntry, "timeUs"> & {
   error?: string;
   endpoint?: string;
   isDegraded?: true;
+  isSlow?: true;
   update?: UpdateStep;
   spent?: LatencyBreakdown;
 };

@@ -113,8 +113,9 @@ export interface ClientOptions extends EdgeOptions {
   readonly priority?: number;
   /** The maximum number of generated operations. */
   readonly limit: number;
-  /** The availability objective, as a fraction of operations. Used only by metrics. */
+  /** The fraction of requests that must succeed within `sloLatencyUs`, if that is set. Used only by metrics. */
   readonly slo?: number;
+  readonly sloLatencyUs?: number;
   /**
    * The request rate that the client's whole group is assumed to have had before the run began, per microsecond. Only
    * metrics use it: the windows of error budgets and burn-rate alerts reach back to before time 0.

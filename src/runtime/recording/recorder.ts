@@ -56,6 +56,8 @@ export interface ClientEntry extends Omit<HistoryEntry, "timeUs"> {
   readonly endpoint?: string;
   /** Set on a successful completion if a fallback replaced part of the response. */
   readonly isDegraded?: true;
+  /** Set on the entry that completes a successful request, if it exceeded the latency threshold of its client's SLO. */
+  readonly isSlow?: true;
   readonly update?: UpdateStep;
   /**
    * The latency breakdown of a successful request, in microseconds, indexed by `LATENCY_COMPONENT`. Set on the history
@@ -234,7 +236,7 @@ export class Recorder {
   }
 
   #appendToHistory(node: NodeId, entry: ClientEntry, timeUs: number): void {
-    const { type, process, f, key, value, error, update, spent, endpoint, isDegraded } = entry;
+    const { type, process, f, key, value, error, update, spent, endpoint, isDegraded, isSlow } = entry;
     const event = this.#kernel.current;
     // For speed, create the entry with its common fields in one object literal. Spreading `entry` and appending fields
     // is slow, and fields that are assigned after an object's creation need a separate allocation.
@@ -247,6 +249,7 @@ export class Recorder {
     if (spent !== undefined) recorded.spent = spent;
     if (endpoint !== undefined) recorded.endpoint = endpoint;
     if (isDegraded !== undefined) recorded.isDegraded = isDegraded;
+    if (isSlow !== undefined) recorded.isSlow = isSlow;
     pushTo(this.history, recorded);
   }
 

@@ -26,7 +26,8 @@ import { requestLog } from "./request-log.ts";
 
 const MONTH_US = 30 * 86_400e6;
 
-const SLO_DESCRIPTION = "Each client group is evaluated against its own `slo` (default: 99.9%)";
+const SLO_DESCRIPTION =
+  "Each client group is evaluated against its own `slo` (default: 99.9%), in which a success that exceeds `slo.latency` counts as an error";
 
 const PRIOR_TRAFFIC_DESCRIPTION =
   "Before the run, all requests are assumed to have succeeded, at the rate that is printed with the value: the group's `priorRate`, or else an estimate from its load (see services.md)";
@@ -36,6 +37,9 @@ interface Group {
   readonly nodes: readonly Node[];
   readonly slo: number;
   readonly series: readonly RequestSeries[];
+  /** The number of successes that exceeded the SLO's latency threshold, in total and by the time bin of their end. */
+  readonly slow: number;
+  readonly slowByBin: ReadonlyMap<number, number>;
 }
 
 export const sloMetrics: readonly Metric[] = [
@@ -188,9 +192,21 @@ export function groupsOf(cluster: Cluster): Group[] {
     .map(({ name, operations }) => {
       const nodes = cluster.nodes.filter(({ isReplica, spec }) => !isReplica && (spec.group ?? "") === name);
       const objectives = nodes.map(({ spec }) => (spec.options as { slo?: number } | undefined)?.slo);
-      return { nodes, slo: strictestSlo(objectives), series: Array.from(operations.values()) };
+      const series = Array.from(operations.values());
+      return { nodes, slo: strictestSlo(objectives), series, ...countSlow(cluster, name) };
     })
     .filter((group) => countRequests([group]).requests > 0);
+}
+
+function countSlow(cluster: Cluster, group: string): Pick<Group, "slow" | "slowByBin"> {
+  const slowByBin = new Map<number, number>();
+  let slow = 0;
+  for (const series of requestLog(cluster).get(group)?.values() ?? [])
+    for (const [binUs, count] of series.slow ?? []) {
+      slowByBin.set(binUs, (slowByBin.get(binUs) ?? 0) + count);
+      slow += count;
+    }
+  return { slow, slowByBin };
 }
 
 function countRequests(groups: readonly Group[]): Coverage & { failed: number } {
@@ -203,13 +219,15 @@ function countRequests(groups: readonly Group[]): Coverage & { failed: number } 
 
 /**
  * Explains why the error budget consumption is unknown, or returns undefined if it is known. It is unknown if too many
- * requests are still waiting for a response at the end. The SLO has no latency target, so those requests count as
- * neither good nor bad until they complete or time out.
+ * requests are still waiting for a response at the end. Those requests count as neither good nor bad
+ * until they complete or time out.
  */
 function whyBudgetIsUnknown(view: RunView): string | undefined {
   const groups = groupsOf(view.cluster).map((group) => ({ ...group, ...countRequests([group]) }));
   const burnRate = Math.max(
-    ...groups.map(({ failed, covered, slo }) => (failed === 0 ? 0 : failed / covered / (1 - slo))),
+    ...groups.map(({ failed, slow, covered, slo }) =>
+      covered === 0 ? 0 : (failed + slow) / covered / (1 - slo),
+    ),
   );
   return groups
     .map((group) => {
@@ -246,7 +264,7 @@ function describePriorRates({ cluster }: RunView, atUs = Infinity): string {
 
 /**
  * Returns the fraction of a client group's monthly error budget that is used up by `requests` requests at the given
- * availability. The month ends when the run ends. All requests in the month before the run began are assumed to have
+ * availability, and by the group's slow successes. The month ends when the run ends. All requests in the month before the run began are assumed to have
  * succeeded.
  */
 export function errorBudgetAt(
@@ -257,7 +275,7 @@ export function errorBudgetAt(
 ): number {
   const earlier = priorRateAt(cluster, group, Infinity) * (MONTH_US - untilUs);
   const perMonth = untilUs < MONTH_US ? earlier + requests : (requests * MONTH_US) / untilUs;
-  return ((1 - availability) * requests) / (perMonth * (1 - group.slo));
+  return ((1 - availability) * requests + group.slow) / (perMonth * (1 - group.slo));
 }
 
 /**
@@ -281,26 +299,36 @@ function priorRateIn(cluster: Cluster, { nodes }: Group): PriorRate {
   );
 }
 
-/** Returns the completions of a client group over time. Empty if the run took no samples. */
-function completionsOf(cluster: Cluster, { nodes }: Group): ResponseCounts {
+/** Returns the good and bad completions of a client group over time. Empty if the run took no samples. */
+function completionsOf(cluster: Cluster, { nodes, slowByBin }: Group): ResponseCounts {
   const ids = new Set(nodes.map(({ id }) => id));
   const { columns, taken } = cluster.samples;
   const columnsNamed = (names: readonly string[]): readonly number[] =>
     columns.flatMap(({ node, name }, column) => (ids.has(node) && names.includes(name) ? [column] : []));
-  const [good, bad] = [columnsNamed(["ok"]), columnsNamed(["failed", "unknown"])];
+  const [good, bad, slow] = [
+    columnsNamed(["ok"]),
+    columnsNamed(["failed", "unknown"]),
+    columnsNamed(["slow"]),
+  ];
   const operations = requestLog(cluster).get(nodes[0]!.spec.group ?? "");
   const { byEnd } = mergeSeries(Array.from(operations?.values() ?? []));
   const completions = new ResponseCountSeries();
   let row = 0;
   const addBefore = (timeUs: number): void => {
-    for (; byEnd.timesUs[row]! < timeUs; row++)
-      completions.addCompletions(byEnd.timesUs[row]!, byEnd.succeeded[row]!, byEnd.failed[row]!);
+    for (; byEnd.timesUs[row]! < timeUs; row++) {
+      const late = slowByBin.get(byEnd.timesUs[row]!) ?? 0;
+      completions.addCompletions(
+        byEnd.timesUs[row]!,
+        byEnd.succeeded[row]! - late,
+        byEnd.failed[row]! + late,
+      );
+    }
   };
   for (const { timeUs, values } of valuesOf(taken)) {
     const sum = (wanted: readonly number[]): number =>
       wanted.reduce((all, column) => all + values[column]!, 0);
     addBefore(timeUs);
-    completions.addSample(timeUs, sum(good), sum(bad));
+    completions.addSample(timeUs, sum(good) - sum(slow), sum(bad) + sum(slow));
   }
   if (taken.length > 0) addBefore(Infinity);
   completions.flush(cluster.spec.untilUs);

@@ -395,3 +395,27 @@ it.each([
     expected === null ? "the alert fires without a fault or load change" : undefined,
   );
 });
+
+it.each(["full", "metrics"])("spends error budget on slow successes with record: %s", (record) => {
+  const resultWith = (slo: string) =>
+    resultOf(
+      open(`lightcone: 2
+title: Latency SLO
+network: { latency: 0 }
+services:
+  s: { program: service, concurrency: 9, serviceTime: 5ms }
+clients:
+  p: { calls: s, count: 1, rate: 10/s, arrivals: constant, slo: ${slo} }
+faults: [{ at: 10050ms, reconfigure: s, to: { serviceTime: 20ms } }]
+run: { until: 20050ms, record: ${record} }
+metrics: [availability, error-budget, time-to-detect 1h]`),
+    ).metrics;
+  // The 100 requests from 10.1 s to 20 s are slow. The alert needs 14.4 × 0.01% × 36,000 = 51.8 of them. The 52nd
+  // completes at 15.22 s, and the alert is next evaluated at 15.3 s.
+  const slow = resultWith("{ target: 99.99%, latency: 10ms }");
+  expect(slow["availability"]).toBe(1);
+  expect(slow["error-budget"]).toBeCloseTo(100 / (10 * (MONTH_S - 0.05)) / 0.0001, 9);
+  expect(slow["time-to-detect 1h"]).toBe(5250);
+  for (const slo of ["99.99%", "{ target: 99.99%, latency: 20ms }"])
+    expect(resultWith(slo)).toEqual({ availability: 1, "error-budget": 0, "time-to-detect 1h": null });
+});

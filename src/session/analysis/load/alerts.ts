@@ -55,7 +55,11 @@ export class Alerts {
       this.#addCompletions(history, timeUs);
       for (const { series, responses } of this.#groups) {
         const total = (measure: string): number => series.at(measure, this.#rows) ?? 0;
-        responses.addSample(timeUs, total("ok"), total("failed") + total("unknown"));
+        responses.addSample(
+          timeUs,
+          total("ok") - total("slow"),
+          total("failed") + total("unknown") + total("slow"),
+        );
       }
     }
     this.#addCompletions(history, Infinity);
@@ -76,7 +80,7 @@ export class Alerts {
     for (; (history[this.#entries]?.timeUs ?? Infinity) < beforeUs; this.#entries++) {
       const entry = history[this.#entries]!;
       if (entry.type === "invoke" || (entry.update?.position ?? "last") !== "last") continue;
-      const succeeded = Number(isSuccess(entry));
+      const succeeded = Number(isSuccess(entry) && entry.isSlow !== true);
       this.#responsesByNode.get(entry.node)?.addCompletions(entry.timeUs, succeeded, 1 - succeeded);
     }
   }

@@ -208,9 +208,10 @@ export function servicePoint(load: RunLoad, service: string, row: number, meanUs
   const latencyAt = (fraction: number): number | undefined =>
     load.latencyQuantile(groups, fraction, from, to);
   const p50 = latencyAt(0.5);
-  const burnRates = clients.map((one, index) =>
-    one.failed === 0 ? 0 : one.failed / (one.ok + one.failed) / (1 - load.objectiveOf(groups[index]!)),
-  );
+  const burnRates = clients.map((one, index) => {
+    const bad = one.failed + (load.rate(groups[index]!.name, "slow", row, meanUs) ?? 0);
+    return bad === 0 ? 0 : bad / (one.ok + one.failed) / (1 - load.objectiveOf(groups[index]!));
+  });
   return {
     offered: now.offered,
     retries: now.repeated,
