@@ -7,7 +7,7 @@ import type { FaultSpan, SavedRun } from "../api.ts";
 /** The cluster data that an export needs in addition to the trace. */
 type ExportedCluster = Pick<
   Cluster,
-  "nodes" | "tagNames" | "nameOf" | "notes" | "history" | "violations" | "events" | "nowUs"
+  "spec" | "nodes" | "tagNames" | "nameOf" | "notes" | "history" | "violations" | "events" | "nowUs"
 >;
 
 /** The input to an export: one run, as far as it has been simulated. */
@@ -39,11 +39,12 @@ export interface ExportInput {
 /** Returns a snapshot that is unaffected by further simulation. Past data is shared instead of copied. */
 export function snapshotOf(exportInput: ExportInput): ExportInput {
   const { cluster, trace } = exportInput;
-  const { nodes, tagNames, events, nowUs } = cluster;
+  const { spec, nodes, tagNames, events, nowUs } = cluster;
   return {
     ...exportInput,
     trace: trace.fork(),
     cluster: {
+      spec,
       nodes,
       tagNames,
       nameOf: (id) => cluster.nameOf(id),

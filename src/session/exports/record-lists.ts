@@ -24,7 +24,7 @@ export function messagesByCause(trace: Trace): RecordLists {
 }
 
 /** Groups records by `groupOf`, skipping those for which it returns a negative number. */
-export function groupRecords(trace: Trace, groups: number, groupOf: (index: number) => number): RecordLists {
+function groupRecords(trace: Trace, groups: number, groupOf: (index: number) => number): RecordLists {
   const ends = new Uint32Array(groups + 1);
   for (let index = 0; index < trace.length; index++) {
     const group = groupOf(index);

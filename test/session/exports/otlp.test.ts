@@ -1,9 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { EventKind, isDrop } from "../../../src/runtime/index.ts";
+import { valuesOf } from "../../../src/base/index.ts";
 import type { ExportInput } from "../../../src/session/exports/index.ts";
-import { exportText, createExportInput, smallScenario } from "./export-input.ts";
+import { createExportInput, exportText } from "./export-input.ts";
 
-interface Span {
+type KeyValues = readonly { key: string; value: object }[];
+
+interface WireSpan {
   readonly traceId: string;
   readonly spanId: string;
   readonly parentSpanId?: string;
@@ -11,48 +13,126 @@ interface Span {
   readonly kind: number;
   readonly startTimeUnixNano: string;
   readonly endTimeUnixNano: string;
-  readonly attributes: readonly { key: string; value: { intValue?: string; stringValue?: string } }[];
+  readonly attributes: KeyValues;
   readonly status?: { readonly code: number; readonly message: string };
 }
-interface Resource {
-  readonly resource: { readonly attributes: Span["attributes"] };
-  readonly scopeSpans: readonly {
-    readonly scope: { name: string; version: string };
-    readonly spans: readonly Span[];
-  }[];
+
+const KINDS = ["unspecified", "internal", "server", "client", "producer", "consumer"];
+
+function toRecord(attributes: KeyValues): Record<string, unknown> {
+  return Object.fromEntries(attributes.map(({ key, value }) => [key, Object.values(value)[0]]));
 }
 
-const facts = createExportInput();
-const { trace, cluster } = facts;
-const resources = resourcesOf(facts);
-const spans = spansOf(facts);
-const eventOf = (span: Span): number =>
-  Number(span.attributes.find(({ key }) => key === "lightcone.event")!.value.intValue);
-const isOperation = (span: Span): boolean => span.kind === 3;
-const isMessage = (span: Span): boolean =>
-  span.kind === 4 && !span.attributes.some(({ key }) => key === "lightcone.pending");
-
-function resourcesOf(of: ExportInput): readonly Resource[] {
-  const file = JSON.parse(exportText("otlp", of)) as { readonly resourceSpans: readonly Resource[] };
-  return file.resourceSpans;
+/** Converts a Unix timestamp in nanoseconds to virtual time in milliseconds, where 0 is 2000-01-01. */
+function toMs(unixNano: string): number {
+  return Number(BigInt(unixNano) - 946_684_800_000_000_000n) / 1e6;
 }
 
-function spansOf(of: ExportInput): readonly Span[] {
-  return resourcesOf(of).flatMap(({ scopeSpans }) => scopeSpans.flatMap((scope) => scope.spans));
+function spansOf(input: ExportInput) {
+  const { resourceSpans } = JSON.parse(exportText("otlp", input)) as {
+    resourceSpans: { resource: { attributes: KeyValues }; scopeSpans: { spans: WireSpan[] }[] }[];
+  };
+  return resourceSpans.flatMap(({ resource, scopeSpans }) =>
+    scopeSpans[0]!.spans.map((span) => ({
+      ...span,
+      resource: toRecord(resource.attributes),
+      attributes: toRecord(span.attributes),
+      startMs: toMs(span.startTimeUnixNano),
+      endMs: toMs(span.endTimeUnixNano),
+    })),
+  );
 }
 
-/** Converts a Unix timestamp in nanoseconds to virtual time in microseconds, where 0 is 2000-01-01. */
-function timeUs(unixNano: string): number {
-  return Number((BigInt(unixNano) - 946_684_800_000_000_000n) / 1000n);
+type Spans = ReturnType<typeof spansOf>;
+
+function servicesSpans(services: string, script: string, policy = "{ timeout: 1s }"): Spans {
+  const text = `lightcone: 2
+title: Traces
+network: { latency: 1ms }
+services: { ${services} }
+clients:
+  users: { calls: s, count: [c], policy: ${policy}, script: [${script}] }
+run: { until: 100ms }`;
+  return spansOf(createExportInput("1", text));
 }
 
-describe("the OTLP/JSON export", () => {
-  it("has one resource per node, with the node's name as service.name", () => {
-    const names = resources.map(
-      ({ resource }) => resource.attributes.find(({ key }) => key === "service.name")!.value.stringValue,
+/** Formats traces as indented trees. */
+function treeOf(spans: Spans, parent?: string, indent = ""): string[] {
+  return spans
+    .filter(({ parentSpanId }) => parentSpanId === parent)
+    .flatMap(({ resource, kind, name, startMs, endMs, status, spanId }) => [
+      `${indent}${String(resource["service.name"])} ${KINDS[kind]} ${name} ${startMs}-${endMs}${status === undefined ? "" : ` ${status.message}`}`,
+      ...treeOf(spans, spanId, `${indent} `),
+    ]);
+}
+
+describe("the OTLP/JSON export of services", () => {
+  it("has a client and a server span for each attempt", () => {
+    const spans = servicesSpans(
+      `s: { program: service, endpoints: { buy: [{ serviceTime: 2ms }, { call: pay, policy: { retry: { maxAttempts: 2, initialBackoff: 5ms, jitter: 100% } } }] } },
+       pay: { program: service, serviceTime: 4ms, errorRate: 100% }`,
+      "{ at: 10ms, client: c, call: buy }",
     );
-    expect(names).toEqual(["lightcone", "n1", "n2", "n3", "c1", "c2"]);
+    expect(treeOf(spans)).toEqual([
+      "users internal request buy 10-31 internal",
+      " users client s/buy 10-31 internal",
+      "  s server s/buy 11-30 internal",
+      "   s internal work 11-13",
+      "   s client pay/write 13-19 internal",
+      "    pay server pay/write 14-18 internal",
+      "     pay internal work 14-18",
+      "   s client pay/write 24-30 internal",
+      "    pay server pay/write 25-29 internal",
+      "     pay internal work 25-29",
+    ]);
+    const retry = spans.find(({ startMs }) => startMs === 24)!;
+    expect(retry.resource).toMatchObject({ "service.name": "s", "service.instance.id": "s1" });
+    expect(retry.status).toEqual({ code: 2, message: "internal" });
+    expect(retry.attributes).toEqual({
+      "rpc.system.name": "lightcone",
+      "rpc.method": "pay/write",
+      "rpc.response.status_code": "internal",
+      "server.address": "pay",
+      "network.peer.address": "pay1",
+      "error.type": "internal",
+      "lightcone.attempt": "2",
+    });
   });
+
+  it("shows queueing, and marks the spans that are open at the end", () => {
+    const spans = servicesSpans(
+      "s: { program: service, concurrency: 1, serviceTime: 60ms }",
+      "{ at: 10ms, client: c, read: x }, { at: 20ms, client: c, read: y }",
+    );
+    expect(treeOf(spans).slice(4)).toEqual([
+      "users internal request read 20-72",
+      " users client s/read 20-72",
+      "  s server s/read 21-72",
+      "   s internal queue 21-71",
+      "   s internal work 71-72",
+    ]);
+    expect(spans.filter(({ attributes }) => attributes["lightcone.unfinished"] === true)).toHaveLength(4);
+  });
+
+  it("continues a trace through a queue, with producer and consumer spans", () => {
+    const spans = servicesSpans(
+      "s: { program: queue, consumer: worker }, worker: { program: service, serviceTime: 4ms }",
+      "{ at: 10ms, client: c, write: [x, 1] }",
+    );
+    expect(treeOf(spans)).toEqual([
+      "users internal request write 10-12",
+      " users producer send s 10-12",
+      "  s server s/write 11-11",
+      "   s client worker/write 11-17",
+      "    worker consumer process s 12-16",
+      "     worker internal work 12-16",
+    ]);
+  });
+});
+
+describe("the OTLP/JSON export of a Raft cluster with faults", () => {
+  const input = createExportInput();
+  const spans = spansOf(input);
 
   it("has nonzero hexadecimal IDs of 16 and 8 bytes, and unique span IDs", () => {
     for (const { traceId, spanId } of spans) {
@@ -64,91 +144,48 @@ describe("the OTLP/JSON export", () => {
 
   it("has nanosecond timestamps as strings, and no span starts before its parent", () => {
     const byId = new Map(spans.map((span) => [span.spanId, span]));
-    for (const { startTimeUnixNano, endTimeUnixNano, parentSpanId, traceId } of spans) {
+    for (const { startTimeUnixNano, startMs, endMs, parentSpanId, traceId } of spans) {
       expect(startTimeUnixNano).toMatch(/^\d{18}$/);
-      expect(BigInt(startTimeUnixNano)).toBeLessThanOrEqual(BigInt(endTimeUnixNano));
+      expect(startMs).toBeLessThanOrEqual(endMs);
       if (parentSpanId === undefined) continue;
-      const parent = byId.get(parentSpanId)!;
-      expect(parent.traceId).toBe(traceId);
-      expect(BigInt(parent.startTimeUnixNano)).toBeLessThanOrEqual(BigInt(startTimeUnixNano));
+      expect(byId.get(parentSpanId)!.traceId).toBe(traceId);
+      expect(byId.get(parentSpanId)!.startMs).toBeLessThanOrEqual(startMs);
     }
   });
 
-  it("has one span per message at its sender, with an error status if it was dropped", () => {
-    const ends = Array.from({ length: trace.length }, (_, index) => index).filter(
-      (index) => trace.kind(index) === EventKind.deliver || isDrop(trace.kind(index)),
-    );
-    expect(
-      spans
-        .filter(isMessage)
-        .map(eventOf)
-        .toSorted((a, b) => a - b),
-    ).toEqual(ends);
-    for (const span of spans.filter(isMessage)) {
-      const index = eventOf(span);
-      expect(timeUs(span.startTimeUnixNano)).toBe(trace.timeUs(trace.cause(index)));
-      expect(timeUs(span.endTimeUnixNano)).toBe(trace.timeUs(index));
-      expect(span.status?.code).toBe(isDrop(trace.kind(index)) ? 2 : undefined);
-    }
-    resources.slice(1).forEach(({ scopeSpans }, node) => {
-      for (const span of scopeSpans[0]!.spans.filter(isMessage)) expect(trace.peer(eventOf(span))).toBe(node);
-    });
-  });
-
-  it("gives each operation its own trace, which contains the request and the response", () => {
-    const operations = spans.filter(isOperation);
-    expect(new Set(operations.map(({ traceId }) => traceId)).size).toBe(operations.length);
-    expect(operations.length).toBeGreaterThan(100);
-    let answered = 0;
-    for (const operation of operations) {
-      const inside = spans.filter((span) => isMessage(span) && span.traceId === operation.traceId);
-      const request = inside.find(({ parentSpanId }) => parentSpanId === operation.spanId)!;
-      expect(request.name).toBe("Request");
-      if (inside.some(({ name, parentSpanId }) => name === "Response" && parentSpanId !== undefined))
-        answered++;
-    }
-    expect(answered).toBeGreaterThan(operations.length / 2);
-  });
-
-  it("puts heartbeats in traces of their own, outside operations", () => {
-    const inOperations = new Set(spans.filter(isOperation).map(({ traceId }) => traceId));
-    const timers = spans.filter(({ name }) => name === "timer heartbeat");
-    expect(timers.length).toBeGreaterThan(10);
-    for (const { traceId } of timers) expect(inOperations.has(traceId)).toBe(false);
-  });
-
-  it("marks failed operations with an error status", () => {
-    const entries = cluster.history.length;
-    const failed = spans.filter((span) => isOperation(span) && span.status !== undefined);
-    expect(failed.length).toBeGreaterThan(0);
-    expect(failed.length).toBeLessThan(entries / 2);
-    for (const { status } of failed) expect(status!.message).not.toBe("");
+  it("has one trace per request, besides those of faults", () => {
+    const ofRequests = spans.filter(({ resource }) => resource["service.name"] !== "lightcone");
+    const started = valuesOf(input.cluster.history).filter(({ type }) => type === "invoke").length;
+    expect(started).toBeGreaterThan(100);
+    expect(new Set(ofRequests.map(({ traceId }) => traceId)).size).toBe(started);
+    expect(ofRequests.filter(({ parentSpanId }) => parentSpanId === undefined)).toHaveLength(started);
   });
 
   it("has one span per fault, with the fault's duration", () => {
-    const faults = resources[0]!.scopeSpans[0]!.spans;
-    const crash = faults.find(({ name }) => name === "crash n1 for 300ms")!;
-    expect([timeUs(crash.startTimeUnixNano), timeUs(crash.endTimeUnixNano)]).toEqual([1_000_000, 1_300_000]);
-  });
-
-  it("has one root per trace, which is the fault if a fault issued the operation", () => {
-    const issued = smallScenario.replace(
-      "run:",
-      "  - { at: 3s, operation: c1, do: { write: [x, 7] } }\nrun:",
-    );
-    const all = spansOf(createExportInput("7", issued));
-    const roots = all.filter(({ parentSpanId }) => parentSpanId === undefined);
-    expect(roots.length).toBe(new Set(all.map(({ traceId }) => traceId)).size);
-    const fault = all.find(({ name }) => name.startsWith("operation c1"))!;
-    const operation = all.find(({ parentSpanId }) => parentSpanId === fault.spanId)!;
-    expect([operation.kind, operation.name, operation.traceId]).toEqual([3, "write x", fault.traceId]);
-    expect(
-      all.some(({ parentSpanId, name }) => parentSpanId === operation.spanId && name === "Request"),
-    ).toBe(true);
+    expect(spans.find(({ name }) => name === "crash n1 for 300ms")).toMatchObject({
+      startMs: 1000,
+      endMs: 1300,
+    });
   });
 
   it("has different IDs for a different seed", () => {
-    const other = exportText("otlp", createExportInput("8"));
-    expect(other).not.toContain(spans[0]!.traceId.slice(0, 16));
+    expect(exportText("otlp", createExportInput("8"))).not.toContain(spans[0]!.traceId.slice(0, 16));
   });
+});
+
+it("puts the read and the compare-and-set of an update in one trace", () => {
+  const text = `lightcone: 2
+title: Update
+cluster: { nodes: 1, program: single-node }
+network: { latency: 1ms }
+workload: { clients: 1, thinkTime: 10ms, maxOperations: 1, mix: { update: 1 } }
+run: { until: 100ms }`;
+  const lines = treeOf(spansOf(createExportInput("1", text)));
+  expect(
+    lines.filter((line) => line.includes("request")).map((line) => line.replace(/ [\d.-]+$/, "")),
+  ).toEqual([
+    "workload internal request update",
+    " workload internal request read",
+    " workload internal request cas",
+  ]);
 });

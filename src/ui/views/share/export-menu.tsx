@@ -13,7 +13,7 @@ import "./export-menu.css";
 const TRACES: readonly (readonly [format: ExportFormat, name: string, opensIn: string])[] = [
   ["perfetto", "Perfetto", "ui.perfetto.dev, chrome://tracing, Speedscope"],
   ["shiviz", "ShiViz", "ShiViz: every event with its vector clock"],
-  ["otlp", "OpenTelemetry", "Jaeger, Grafana Tempo: one trace per operation"],
+  ["otlp", "OpenTelemetry", "Jaeger, Grafana Tempo: one trace per request"],
   ["jepsen", "Jepsen history", "Jepsen’s checkers, lightcone check"],
   ["csv", "CSV", "spreadsheets, pandas, R: a row for each event"],
 ];
