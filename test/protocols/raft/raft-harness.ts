@@ -139,6 +139,9 @@ export class RaftHarness {
       recordsSpans: false,
       startSpan: () => NO_SPAN,
       endSpan: () => {},
+      recordsCalls: false,
+      recordServed: () => {},
+      recordCall: () => {},
       nameOf: (id) => `n${id + 1}`,
       send: (to, message) =>
         void this.#sent.push({ to, ...(Object.freeze(message) as unknown as AnyMessage) }),
