@@ -80,10 +80,10 @@ describe("the OTLP/JSON export of services", () => {
       "   s internal work 11-13",
       "   s client pay/write 13-19 internal",
       "    pay server pay/write 14-18 internal",
-      "     pay internal work 14-18",
+      "     pay internal work 14-18 internal",
       "   s client pay/write 24-30 internal",
       "    pay server pay/write 25-29 internal",
-      "     pay internal work 25-29",
+      "     pay internal work 25-29 internal",
     ]);
     const retry = spans.find(({ startMs }) => startMs === 24)!;
     expect(retry.resource).toMatchObject({ "service.name": "s", "service.instance.id": "s1" });
