@@ -65,6 +65,8 @@ export interface EdgeOptions {
   readonly hasToken?: boolean;
   /** Whether the edge carries health checks or heartbeats, which are left out of the response counts. */
   readonly isProbe?: boolean;
+  /** Whether a redirect ends the call with `no-leader`, because the program itself keeps track of the leader. */
+  readonly returnsRedirects?: boolean;
 }
 
 /** The calls from one node to one system under one policy. They share a circuit breaker, retry budget and so on. */
@@ -119,6 +121,8 @@ export interface RequestContext {
   readonly span?: number | undefined;
   /** Whether the call repeats an earlier one, as after a failed cache flush. Even its first attempt counts as a retry. */
   readonly isResent?: boolean | undefined;
+  /** The incarnation of the server that alone may execute the call. See `ClientRequest.process`. */
+  readonly process?: number | undefined;
 }
 
 /** The context of a background call that repeats a failed one. */
@@ -135,10 +139,12 @@ export interface CallOptions {
   readonly context: RequestContext | undefined;
   /** The node to call, regardless of the edge's target. */
   readonly pinned?: NodeId | undefined;
+  /** The call's ID, if the program needs to recognize a response after the call has ended. Default: the edge's next. */
+  readonly id?: number;
 }
 
 /** An operation in flight. Times are in microseconds on the monotonic clock, and Infinity if not set. */
-export interface Call extends CallOptions, CallId {
+export interface Call extends Omit<CallOptions, "id">, CallId {
   readonly slot: number;
   /** The index of the call's edge. */
   readonly edge: number;

@@ -39,6 +39,7 @@ import {
 import type { CallPolicy } from "./policy/call-policy.ts";
 import { createPolicyState } from "./policy/layers.ts";
 import { replicasOf } from "./target.ts";
+import { sendRequest } from "./wire.ts";
 
 const NO_NODES: readonly NodeId[] = [];
 const NO_TOKENS = {};
@@ -80,6 +81,11 @@ export function createRpcClient(
   };
 }
 
+/** Returns whether a session is one of those that the RPC client of a component on `node` creates. */
+export function isSessionOf(node: NodeId, session: number, nodeCount: number): boolean {
+  return session < 0 && (-1 - session) % nodeCount === node;
+}
+
 /** Returns the options of an edge that finds the leader of a replicated store, and otherwise picks a random replica. */
 export function edgeTo(to: string, policy: CallPolicy, ctx: Context): EdgeOptions {
   return { to, policy, ordinal: ctx.index, target: ctx.hasRoles(to) ? "leader-hint" : "random" };
@@ -107,7 +113,7 @@ export function beginCall(
     slot: 0,
     edge: edgeIndex,
     session: sessionId,
-    id: origin?.id ?? edge.lastId,
+    id: origin?.id ?? options.id ?? edge.lastId,
     operation,
     handle,
     isReadOnly,
@@ -194,6 +200,16 @@ export function cancelCall(caller: Caller, slot: number, handle: number): void {
   if (call?.handle !== handle) return;
   failCall(caller, call, "canceled");
   admit(caller, edgeOf(caller, call));
+}
+
+/**
+ * Sends the unanswered attempts of the call in `slot` again, as a transport would. This is not a retry, so the call must
+ * set `RequestContext.process`, which makes the server ignore duplicates.
+ */
+export function retransmitCall(caller: Caller, slot: number): void {
+  const call = caller.rpc.calls.items[slot]!;
+  for (const attempt of openAttempts(call))
+    if (attempt.number > 0) sendRequest(edgeOf(caller, call), call, attempt, caller.ctx, true);
 }
 
 /** Sends the oldest attempt of a call that waits for a connection. The program has taken a place at `node` for it. */

@@ -1,7 +1,9 @@
 import {
   createAppendList,
+  createDigest,
   foldList,
   forkList,
+  mix,
   pushTo,
   valueAt,
   valuesOf,
@@ -77,4 +79,20 @@ export function addIdempotencyKey(
   if (oldest < (entries.fold?.count ?? 0) + COMPACTION_BATCH) return;
   foldList(entries, oldest, null);
   disk?.compact(FILE, oldest, null);
+}
+
+/** Returns the key that all retries of a request have in common. */
+export function idempotencyKeyOf({ idempotencyKey, operationId, session, id }: Keyed & CallId): number {
+  return idempotencyKey ?? operationId ?? deriveKey(session, id);
+}
+
+/** Hashes two integers to a negative integer of 52 bits, which collides neither with an operation ID nor with a session. */
+export function deriveKey(key: number, salt: number): number {
+  const digest = createDigest();
+  for (const number of [key, salt]) {
+    mix(digest, number | 0);
+    mix(digest, Math.floor(number / 4_294_967_296));
+  }
+  mix(digest, digest.high);
+  return -(((digest.high >>> 13) + 0x80000) * 4_294_967_296 + (digest.low >>> 0));
 }

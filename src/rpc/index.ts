@@ -13,7 +13,6 @@ export {
   type Target,
 } from "./call.ts";
 export * from "./client.ts";
-export * from "./legacy.ts";
 export { onResponse } from "./responses.ts";
 export * from "./server.ts";
 export * from "./timeouts.ts";
@@ -28,7 +27,14 @@ export {
   spentReserveOf,
   outstandingOf,
 } from "./cooldowns.ts";
-export { createWindow, findOriginal, addIdempotencyKey, type DeduplicationWindow } from "./deduplication.ts";
+export {
+  createWindow,
+  deriveKey,
+  findOriginal,
+  idempotencyKeyOf,
+  addIdempotencyKey,
+  type DeduplicationWindow,
+} from "./deduplication.ts";
 export { recordArrival, saturationOf, describeLayers } from "./policy/layers.ts";
 export * from "./latency-breakdown.ts";
 export {

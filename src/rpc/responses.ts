@@ -77,21 +77,18 @@ function onCallResponse(
  * Returns the unfinished attempt that a response answers, if any:
  * 1. A service's response has an attempt number, which must match.
  * 2. A store's response has none. It answers the newest attempt that was sent to the responding node.
- * 3. If there is none and the response is `ok`, it answers the newest attempt. A store executes a call at most once, so
- *    any `ok` from it completes the call.
+ * 3. If there is none, another node has responded in its place, such as the tail of a chain. A success answers the newest
+ *    attempt, because a store executes a call at most once. So does any response to a call that is pinned to one node.
  */
-function findAttempt(
-  { open }: Call,
-  from: NodeId,
-  { attempt: number, outcome }: ClientResponse,
-): Attempt | undefined {
+function findAttempt({ open, pinned }: Call, from: NodeId, response: ClientResponse): Attempt | undefined {
+  const number = response.attempt;
   let newest: Attempt | undefined;
   for (let attempt = open; attempt !== undefined; attempt = attempt.next) {
     if (attempt.number === 0) continue;
     if (number === undefined ? attempt.node === from : attempt.number === number) return attempt;
     newest ??= attempt;
   }
-  return number === undefined && outcome === "ok" ? newest : undefined;
+  return number === undefined && (isSuccess(response) || pinned !== undefined) ? newest : undefined;
 }
 
 /**
@@ -103,6 +100,13 @@ function onRedirect(caller: Caller, call: Call, attempt: Attempt, response: Clie
   const selector = selectorOf(caller, call);
   const { leader, token } = response;
   const { node } = attempt;
+  if (edge.options.returnsRedirects === true) {
+    if (attempt.span !== NO_SPAN) caller.ctx.endSpan(attempt.span, "redirected");
+    closeAttempt(caller, call, attempt, "unused");
+    const type = mayHaveEffect(call) ? "info" : "fail";
+    endCall(caller, call, type, call.operation.value, "no-leader", response, "unused");
+    return;
+  }
   setLeaderHint(edge, leader);
   if (
     leader === undefined ||

@@ -171,7 +171,7 @@ function attemptKey({ session, id, attempt = 1 }: ClientRequest | Cancel): strin
  * @param failedCopies - The network can duplicate a request into copies 1 and 2. If only one copy has failed so far,
  *   this maps the request id to the number of that copy.
  */
-export function isFinalResponse(failedCopies: Map<number, number>, { id, copy }: ClientReply): boolean {
+export function isFinalResponse(failedCopies: Map<number, number>, { id, copy }: ClientResponse): boolean {
   if (copy !== undefined && (failedCopies.get(id) ?? copy) === copy) {
     failedCopies.set(id, copy);
     return false;

@@ -10,7 +10,13 @@ import {
 import type { Attempt, Call, Edge } from "./call.ts";
 
 /** Sends the request of an attempt, with the call's context. */
-export function sendRequest(edge: Edge, call: Call, attempt: Attempt, ctx: Context): void {
+export function sendRequest(
+  edge: Edge,
+  call: Call,
+  attempt: Attempt,
+  ctx: Context,
+  isRetransmission = false,
+): void {
   const { session, id, context, tokens } = call;
   const { f, key, value, operationId, endpoint, idempotencyKey, compensates, batchSize, fence } =
     call.operation;
@@ -36,16 +42,20 @@ export function sendRequest(edge: Edge, call: Call, attempt: Attempt, ctx: Conte
     request.token = tokens[edge.options.to ?? ""] ?? null;
   }
   if (context !== undefined) {
-    const { tenant, priority, origin, isResent } = context;
+    const { tenant, priority, origin, isResent, process } = context;
     if (tenant !== undefined) request.tenant = tenant;
     if (priority !== undefined) request.priority = priority;
     if (origin !== undefined && origin.session !== session) request.origin = origin;
     if (isResent === true) request.isResent = true;
+    if (process !== undefined) request.process = process;
   }
   const deadlineUs = deadlineToSend(edge, call, attempt);
   if (deadlineUs < Infinity) request.deadlineUs = Math.max(0, deadlineUs - ctx.monotonicTime());
   if (cancelsAttempts(edge, call)) request.isCancelable = true;
-  if (ctx.recordsSpans && edge.options.isProbe !== true)
+  if (isRetransmission) {
+    request.isRetransmission = true;
+    if (attempt.span !== NO_SPAN) request.span = attempt.span;
+  } else if (ctx.recordsSpans && edge.options.isProbe !== true)
     request.span = attempt.span = ctx.startSpan({
       kind: "client",
       name: endpoint ?? f,

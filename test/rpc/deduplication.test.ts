@@ -1,10 +1,9 @@
 import { expect, it } from "vitest";
 import { createAppendList, foldList, retainedLength, pushTo } from "../../src/base/index.ts";
-import { createRequest, createWindow, findOriginal, addIdempotencyKey } from "../../src/rpc/index.ts";
+import { createWindow, findOriginal, addIdempotencyKey } from "../../src/rpc/index.ts";
 import type { Disk } from "../../src/runtime/index.ts";
 
-const requestOf = (operationId: number, id = operationId) =>
-  createRequest(0, id, undefined, { f: "write", key: "k", value: 1, operationId });
+const requestOf = (operationId: number, id = operationId) => ({ session: 0, id, operationId });
 
 /** Returns a fake disk on which every write is immediately durable. */
 function createDisk() {
@@ -23,7 +22,7 @@ it("releases expired keys and restores the others after a restart", () => {
     expect(findOriginal(window, requestOf(nowUs), nowUs)).toBeUndefined();
     addIdempotencyKey(window, requestOf(nowUs), nowUs, disk);
   }
-  expect(window.byOperation.size).toBe(100);
+  expect(window.byKey.size).toBe(100);
   const restored = createWindow(100, durable);
   expect(retainedLength(restored.entries)).toBeLessThan(2000);
   expect(findOriginal(restored, requestOf(9900), 10_000)).toBeUndefined();

@@ -235,6 +235,8 @@ class Linker {
     } else if (isAccess(endpoint) && !graph.hasEndpoint(callee, endpoint)) {
       if (endpoint === "read" && isAsync(callee))
         report(`"${callee.name}" accepts only messages, so it cannot be read`, [callee.name!]);
+      else if (endpoint === "read" && isAsync(caller))
+        report("a message is a write, so its delivery cannot be a read", [callee.name!]);
       else this.#checkOperation(callee, endpoint, path);
     } else if (endpoint !== undefined) {
       this.#checkEndpoint(callee, endpoint, path, false, stores.length > 0 ? ["read", "write"] : []);

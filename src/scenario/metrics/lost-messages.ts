@@ -75,7 +75,11 @@ export function findMissingDeliveries(
   if (deliveries.length === 0) return new Set();
   const consumers = new Map(deliveries.map(({ id, node }) => [id, node]));
   const onFound = (node: number, { session, id }: Pick<PendingUpdate, "session" | "id">): void => {
-    if (session !== undefined && isSessionOf(sender, session) && consumers.get(id!) === node)
+    if (
+      session !== undefined &&
+      isSessionOf(sender, session, cluster.nodes.length) &&
+      consumers.get(id!) === node
+    )
       consumers.delete(id!);
   };
   for (const { to, payload } of pendingMessages(cluster)) {

@@ -1,25 +1,12 @@
-import { createRequest, isSessionOf, sessionAt, sessionSlot } from "../../rpc/index.ts";
-import {
-  HEARTBEAT,
-  type ClientReply,
-  type ClientRequest,
-  type Context,
-  type HeartbeatReply,
-  type NodeId,
-} from "../../runtime/index.ts";
+import { isSessionOf } from "../../rpc/index.ts";
+import type { Context, HeartbeatReply, NodeId } from "../../runtime/index.ts";
+import { beginHeartbeat } from "../broker.ts";
 import { endDelivery, expire } from "./failures.ts";
 import { releaseSlots } from "./free-slots.ts";
 import type { Consumer, Delivery, QueueState } from "./state.ts";
 
 /** The heartbeat interval for an unresponsive consumer, in microseconds. */
 export const HEARTBEAT_INTERVAL_US = 1_000_000;
-/** The request id of heartbeats. Delivery ids start at 1. */
-const HEARTBEAT_ID = 0;
-
-/** Whether a response is for a heartbeat. */
-export function isHeartbeatReply({ id }: ClientReply): boolean {
-  return id === HEARTBEAT_ID;
-}
 
 /**
  * Sends each consumer an initial heartbeat, so that a restart can later be distinguished from slowness. An
@@ -37,19 +24,18 @@ export function sendInitialHeartbeats(state: QueueState, ctx: Context): void {
  * Sends a heartbeat to a consumer. If the consumer is a store with roles, such as leader and follower, sends it to
  * every node of the store.
  */
-function sendHeartbeat({ consumers, options }: QueueState, index: number, ctx: Context): void {
-  const request = createRequest(sessionAt(ctx.self, 1, index), HEARTBEAT_ID, undefined, HEARTBEAT);
+function sendHeartbeat({ consumers, options, rpc }: QueueState, index: number, ctx: Context): void {
   for (const node of ctx.hasRoles(options.consumer)
     ? ctx.resolve(options.consumer)
     : [consumers[index]!.node])
-    ctx.send<ClientRequest>(node, request);
+    beginHeartbeat({ rpc, ctx }, node, index);
 }
 
 /** Suspends deliveries to a consumer until it responds to a heartbeat, canceling any backoff. */
 export function suspect(state: QueueState, index: number, ctx: Context): void {
   const consumer = state.consumers[index]!;
   if (consumer.isSuspected) return;
-  ctx.cancelTimer("backoff", index);
+  ctx.cancelTimer("resume", index);
   consumer.isSuspected = true;
   consumer.isSuspended = true;
   sendHeartbeat(state, index, ctx);
@@ -113,9 +99,9 @@ function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ct
     expire(state, delivery, ctx);
     if (
       state.options.delivery === "at-most-once" &&
-      !(inDoubt ??= ctx.callsInDoubt(delivery.node, (session) => isSessionOf(ctx.self, session))).has(
-        delivery.id,
-      )
+      !(inDoubt ??= ctx.callsInDoubt(delivery.node, (session) =>
+        isSessionOf(ctx.self, session, ctx.nodeCount),
+      )).has(delivery.id)
     ) {
       state.expiredDeliveries.delete(delivery.id);
       state.counts.lost++;
@@ -128,8 +114,12 @@ function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ct
  * Handles a heartbeat response, which carries the start time of the consumer's process. Deliveries sent before that
  * time were lost in a restart, so they stop counting against the consumer's prefetch limit.
  */
-export function onHeartbeatReply(state: QueueState, { session, value }: ClientReply, ctx: Context): void {
-  const index = sessionSlot(session, ctx.self, 1);
+export function onHeartbeatReply(
+  state: QueueState,
+  index: number,
+  { value }: HeartbeatReply,
+  ctx: Context,
+): void {
   const consumer = state.consumers[index]!;
   const startedUs = value as number;
   const hasRestarted = consumer.startedUs !== undefined && consumer.startedUs !== startedUs;
@@ -198,7 +188,7 @@ export function findLeader(state: QueueState, index: number, hint: NodeId | unde
   const priorRedirects = consumer.consecutiveRedirects++;
   if (hint !== undefined && priorRedirects === 0) return;
   consumer.isSuspended = true;
-  ctx.setTimer("backoff", Math.min(INITIAL_BACKOFF_US << Math.min(priorRedirects, 8), MAX_BACKOFF_US), index);
+  ctx.setTimer("resume", Math.min(INITIAL_BACKOFF_US << Math.min(priorRedirects, 8), MAX_BACKOFF_US), index);
 }
 
 /**

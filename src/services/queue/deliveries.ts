@@ -1,6 +1,21 @@
 import { slabInsert, slabSize } from "../../base/index.ts";
-import { createRequest, isFinalResponse, sessionAt, sessionSlot } from "../../rpc/index.ts";
-import type { ClientReply, ClientRequest, Context, Cooldown, NodeId } from "../../runtime/index.ts";
+import {
+  cancelCall,
+  isFinalResponse,
+  onDisconnect,
+  onResponse,
+  takeResult,
+  type CallResult,
+} from "../../rpc/index.ts";
+import type {
+  ClientReply,
+  ClientResponse,
+  Context,
+  Cooldown,
+  DisconnectReason,
+  NodeId,
+} from "../../runtime/index.ts";
+import { beginDelivery, REFUSAL_PAUSE_US } from "../broker.ts";
 import {
   expireAllDeliveries,
   findLeader,
@@ -10,7 +25,7 @@ import {
 } from "./consumers.ts";
 import { endDelivery, expire, requeueOrDeadLetter } from "./failures.ts";
 import { nextConsumer, takeSlot } from "./free-slots.ts";
-import { requeueMessage, remove, removeWaiting, takeReady } from "./messages.ts";
+import { putBack, requeueMessage, remove, removeWaiting, takeReady } from "./messages.ts";
 import type { Delivery, QueueState } from "./state.ts";
 
 /**
@@ -21,11 +36,13 @@ import type { Delivery, QueueState } from "./state.ts";
 const OVERDUE_TIMEOUTS = 3;
 
 /**
- * Delivers messages while some are ready and a consumer has a free prefetch slot. Must be called after any event that
- * may make a message ready or free a slot.
+ * Handles the calls that have ended, and delivers messages while some are ready and a consumer has a free prefetch
+ * slot. Must be called after every event.
  */
 export function deliver(state: QueueState, ctx: Context): void {
-  while (state.ready.length > 0) {
+  for (let result = takeResult(state.rpc); result !== undefined; result = takeResult(state.rpc))
+    onCallEnded(state, result, ctx);
+  while (state.ready.length > 0 && !state.isHeldBack) {
     if (slabSize(state.deliveries) > 0) state.triggered.prefetch = true;
     const consumer = nextConsumer(state);
     if (consumer === undefined) return;
@@ -36,37 +53,58 @@ export function deliver(state: QueueState, ctx: Context): void {
   }
 }
 
-function send(state: QueueState, handle: number, consumer: number, ctx: Context): void {
-  const message = state.messages.items[handle]!;
-  const { tenant, priority } = message;
+function send(state: QueueState, messageHandle: number, consumer: number, ctx: Context): void {
+  const { rpc, options } = state;
+  const message = state.messages.items[messageHandle]!;
   const { node } = state.consumers[consumer]!;
   const id = ++state.lastId;
-  const isAtMostOnce = state.options.delivery === "at-most-once";
-  message.deliveries++;
-  if (message.deliveries > 1 || message.isRedriven) state.counts.redelivered++;
-  message.sentUs = ctx.monotonicTime();
-  const delivery = slabInsert<Delivery>(state.deliveries, {
-    message: handle,
+  const isAtMostOnce = options.delivery === "at-most-once";
+  const isRedelivery = message.deliveries > 0 || message.isRedriven;
+  const delivery: Delivery = {
+    handle: 0,
+    call: 0,
+    message: messageHandle,
     consumer,
     node,
     id,
     isDetached: isAtMostOnce,
     isOverdue: false,
-    sentUs: message.sentUs,
+    sentUs: ctx.monotonicTime(),
     isOrphaned: false,
+  };
+  const handle = (delivery.handle = slabInsert(state.deliveries, delivery));
+  const call = beginDelivery({ rpc, ctx }, 0, message.published, {
+    handle,
+    id,
+    node,
+    endpoint: options.endpoint,
+    isRedelivery,
   });
-  message.delivery = delivery;
-  const request = createRequest(sessionAt(ctx.self, 0, delivery), id, undefined, message);
-  // A redelivery has a new id, so it must be flagged as a retry explicitly.
-  if (message.deliveries > 1 || message.isRedriven) request.isResent = true;
-  if (tenant !== undefined) request.tenant = tenant;
-  if (priority !== 5) request.priority = priority;
-  ctx.send<ClientRequest>(node, request);
-  ctx.setTimer("lease", state.options.visibilityTimeout, delivery);
-  ctx.setTimer("probe", HEARTBEAT_INTERVAL_US, delivery);
+  delivery.call = call.slot;
+  if (call.hasEnded) {
+    endDelivery(state, handle, ctx);
+    holdBack(state, messageHandle, ctx);
+    return;
+  }
+  message.deliveries++;
+  if (isRedelivery) state.counts.redelivered++;
+  message.sentUs = delivery.sentUs;
+  message.delivery = handle;
+  ctx.setTimer("lease", options.visibilityTimeout, handle);
+  ctx.setTimer("probe", HEARTBEAT_INTERVAL_US, handle);
   if (!isAtMostOnce) return;
   state.awaitingResponse.set(id, message.sentUs);
-  acknowledge(state, handle, ctx);
+  acknowledge(state, messageHandle, ctx);
+}
+
+/**
+ * Keeps a message that the policy has refused to send, for example at an open circuit breaker. Deliveries pause briefly,
+ * because the policy would refuse the next message too.
+ */
+function holdBack(state: QueueState, message: number, ctx: Context): void {
+  putBack(state, message, ctx);
+  state.isHeldBack = true;
+  ctx.setTimer("hold", REFUSAL_PAUSE_US);
 }
 
 function acknowledge(state: QueueState, handle: number, ctx: Context): void {
@@ -74,40 +112,81 @@ function acknowledge(state: QueueState, handle: number, ctx: Context): void {
   remove(state, handle, ctx);
 }
 
-/** Handles a consumer's response to a delivery. */
-export function onDeliveryResponse(state: QueueState, reply: ClientReply, ctx: Context): void {
-  const { session, id, outcome, leader } = reply;
-  const handle = sessionSlot(session, ctx.self, 0);
-  const delivery = state.deliveries.items[handle]?.id === id ? state.deliveries.items[handle] : undefined;
-  const expiredMessage = state.expiredDeliveries.get(id);
-  if (delivery === undefined && expiredMessage === undefined) return;
+/** Passes a response to its call. If the call has ended, the response can still settle an expired delivery. */
+export function onDeliveryResponse(state: QueueState, from: NodeId, reply: ClientReply, ctx: Context): void {
+  const { rpc, expiredDeliveries, deliveries } = state;
+  if (onResponse({ rpc, ctx }, from, reply)) return;
+  const expired = expiredDeliveries.get(reply.id);
+  if (expired === undefined) return;
+  const delivery = deliveries.items[expired.handle];
+  if (delivery?.id !== reply.id) onAnswered(state, undefined, reply, ctx);
+  else if (rpc.calls.items[delivery.call]?.id !== reply.id) onAnswered(state, delivery, reply, ctx);
+}
+
+function onCallEnded(state: QueueState, { call, error, response }: CallResult, ctx: Context): void {
+  const delivery = state.deliveries.items[call.handle];
+  if (delivery?.id !== call.id) return;
+  if (response !== undefined) {
+    onAnswered(state, delivery, response, ctx);
+    return;
+  }
+  // After a lost connection, the delivery has expired but keeps its slot (see `onConsumerDisconnect`).
+  if (error === "canceled" || error === "disconnected" || error === "unreachable") return;
+  if (call.isUncertain) expire(state, delivery, ctx);
+  endDelivery(state, call.handle, ctx);
+  if (call.isUncertain) return;
+  if (state.options.delivery === "at-most-once") {
+    state.expiredDeliveries.delete(call.id);
+    state.counts.lost++;
+  }
+  if (delivery.isDetached) return;
+  if (call.attempts > 0) {
+    reject(state, delivery.message, ctx);
+  } else {
+    state.messages.items[delivery.message]!.deliveries--;
+    holdBack(state, delivery.message, ctx);
+  }
+}
+
+/** Handles the response that settles a delivery. `delivery` is undefined if the queue has already given up on it. */
+function onAnswered(
+  state: QueueState,
+  delivery: Delivery | undefined,
+  response: ClientResponse,
+  ctx: Context,
+): void {
+  const { id, outcome, leader } = response;
+  const expired = state.expiredDeliveries.get(id);
   state.expiredDeliveries.delete(id);
   if (outcome === "ok") state.counts.processed++;
   if (state.options.delivery === "at-most-once") {
-    if (!isFinalResponse(state.failedCopies, reply))
-      state.expiredDeliveries.set(id, expiredMessage ?? delivery!.message);
+    if (!isFinalResponse(state.failedCopies, response))
+      state.expiredDeliveries.set(id, expired ?? { handle: delivery!.handle, message: delivery!.message });
     else if (outcome !== "ok") state.counts.lost++;
   }
-  if (outcome === "ok" && expiredMessage !== undefined) onLateAck(state, expiredMessage, id, ctx);
+  if (outcome === "ok" && expired !== undefined) onLateAck(state, expired.message, id, ctx);
   if (delivery === undefined) return;
-  endDelivery(state, handle, ctx);
+  endDelivery(state, delivery.handle, ctx);
   const consumer = state.consumers[delivery.consumer]!;
   consumer.hasRedirected ||= outcome === "redirect";
   if (outcome !== "redirect") consumer.consecutiveRedirects = 0;
   else if (!delivery.isOrphaned) findLeader(state, delivery.consumer, leader, ctx);
   if (delivery.isDetached) return;
-  const message = state.messages.items[delivery.message]!;
   if (outcome === "ok") {
     acknowledge(state, delivery.message, ctx);
   } else if (outcome === "redirect") {
     // The store did not accept the message, so this does not count as a delivery.
-    message.deliveries--;
+    state.messages.items[delivery.message]!.deliveries--;
     requeueMessage(state, delivery.message, "original", ctx);
   } else {
-    state.counts.rejected++;
-    message.rejections++;
-    requeueOrDeadLetter(state, delivery.message, "rejected", ctx);
+    reject(state, delivery.message, ctx);
   }
+}
+
+function reject(state: QueueState, message: number, ctx: Context): void {
+  state.counts.rejected++;
+  state.messages.items[message]!.rejections++;
+  requeueOrDeadLetter(state, message, "rejected", ctx);
 }
 
 /**
@@ -178,16 +257,26 @@ export function overdueCooldowns({ deliveries, overdue, options }: QueueState): 
     : [];
 }
 
-/** Handles a lost connection to a consumer by expiring its deliveries immediately. */
-export function onConsumerDisconnect(state: QueueState, node: NodeId, ctx: Context): void {
+/** Handles a lost connection to a consumer by expiring its deliveries immediately. Their calls are not retried. */
+export function onConsumerDisconnect(
+  state: QueueState,
+  node: NodeId,
+  reason: DisconnectReason,
+  ctx: Context,
+): void {
   const index = state.consumers.findIndex((consumer) => consumer.node === node);
   if (index < 0) return;
+  const caller = { rpc: state.rpc, ctx };
+  onDisconnect(caller, node, reason);
   if (ctx.hasRoles(state.options.consumer)) {
     expireAllDeliveries(state, index, ctx);
     suspectStore(state, ctx);
     return;
   }
-  for (const delivery of state.deliveries.items)
-    if (delivery?.consumer === index) expire(state, delivery, ctx);
+  for (const delivery of state.deliveries.items) {
+    if (delivery?.consumer !== index) continue;
+    cancelCall(caller, delivery.call, delivery.handle);
+    expire(state, delivery, ctx);
+  }
   suspect(state, index, ctx);
 }

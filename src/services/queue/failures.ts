@@ -1,15 +1,18 @@
 import { slabRemove, slabSize } from "../../base/index.ts";
+import { cancelCall } from "../../rpc/index.ts";
 import type { Context, Durable } from "../../runtime/index.ts";
+import type { Published } from "../broker.ts";
 import { releaseSlots } from "./free-slots.ts";
-import { remove, requeueMessage, scheduleFlush, store, type StoredMessage } from "./messages.ts";
+import { remove, requeueMessage, scheduleFlush, store } from "./messages.ts";
 import type { Delivery, QueueState } from "./state.ts";
 
-/** Removes a delivery and frees its prefetch slot. */
+/** Removes a delivery, abandons its call and frees its prefetch slot. */
 export function endDelivery(state: QueueState, handle: number, ctx: Context): void {
   if (state.deliveries.items[handle]!.isOverdue) state.overdue--;
   ctx.cancelTimer("lease", handle);
   ctx.cancelTimer("probe", handle);
-  const { id, consumer, isOrphaned } = slabRemove(state.deliveries, handle);
+  const { id, call, consumer, isOrphaned } = slabRemove(state.deliveries, handle);
+  cancelCall({ rpc: state.rpc, ctx }, call, handle);
   state.awaitingResponse.delete(id);
   state.consumers[consumer]!.slowDeliveries.delete(handle);
   if (!isOrphaned) releaseSlots(state, consumer, 1);
@@ -17,7 +20,7 @@ export function endDelivery(state: QueueState, handle: number, ctx: Context): vo
 
 /** Expires a delivery that timed out or lost its consumer, and requeues or dead-letters its message. */
 export function expire(state: QueueState, delivery: Delivery, ctx: Context): void {
-  state.expiredDeliveries.set(delivery.id, delivery.message);
+  state.expiredDeliveries.set(delivery.id, { handle: delivery.handle, message: delivery.message });
   if (delivery.isDetached) return;
   delivery.isDetached = true;
   state.counts.expired++;
@@ -67,11 +70,10 @@ const CELL_PREFIX = "dead letter ";
 
 /** Moves a message to the dead-letter queue, where it stays until a redrive. */
 function deadLetter(state: QueueState, handle: number, ctx: Context): void {
-  const { f, key, value, operationId, tenant, priority } = state.messages.items[handle]!;
-  const letter: StoredMessage = { f, key, value, operationId, tenant, priority };
+  const letter = state.messages.items[handle]!.published;
   if (state.options.durable) ctx.disk.write(CELL_PREFIX + state.deadLetterQueue.length, letter);
   state.deadLetterQueue.push(letter);
-  if (ctx.traced) ctx.annotate("dead-letter", `dead-letters a message with key ${key}`);
+  if (ctx.traced) ctx.annotate("dead-letter", `dead-letters a message with key ${letter.key}`);
   remove(state, handle, ctx);
 }
 
@@ -80,14 +82,14 @@ export function redrive(state: QueueState, ctx: Context): void {
   state.deadLetterQueue.forEach((_, index) => {
     if (state.options.durable) ctx.disk.write(CELL_PREFIX + index, null);
   });
-  for (const letter of state.deadLetterQueue.splice(0)) store(state, { ...letter, isRedriven: true }, ctx);
+  for (const published of state.deadLetterQueue.splice(0)) store(state, { published, isRedriven: true }, ctx);
   scheduleFlush(state, ctx);
 }
 
-export function deadLettersOnDisk({ cells }: Durable): StoredMessage[] {
-  const letters: StoredMessage[] = [];
+export function deadLettersOnDisk({ cells }: Durable): Published[] {
+  const letters: Published[] = [];
   for (;;) {
-    const letter = cells[CELL_PREFIX + letters.length] as StoredMessage | null | undefined;
+    const letter = cells[CELL_PREFIX + letters.length] as Published | null | undefined;
     if (letter === undefined || letter === null) return letters;
     letters.push(letter);
   }

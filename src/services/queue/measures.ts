@@ -1,4 +1,5 @@
 import { countLeading, fifoLength } from "../../base/index.ts";
+import { idempotencyKeyOf } from "../../rpc/index.ts";
 import type { Durable, Measure } from "../../runtime/index.ts";
 import type { Message, QueueState } from "./state.ts";
 import { deadLettersOnDisk } from "./failures.ts";
@@ -167,15 +168,17 @@ export function saveAccounting(state: QueueState, durable: Durable): QueueAccoun
   const { options, messages, deadLetterQueue, unsynced, syncing } = state;
   const onDisk = messagesOnDisk(durable);
   const ids = new Set(onDisk.map(({ id }) => id));
-  const unacknowledged = new Set([...unsynced, ...syncing].map(({ request }) => request.operationId));
+  const unacknowledged = new Set([...unsynced, ...syncing].map(({ request }) => idempotencyKeyOf(request)));
   const held = messages.items.filter((message) => message !== undefined);
   const deadLetters = deadLettersOnDisk(durable);
   // A redrive returns dead letters to the queue. A crash undoes a redrive that is not on disk yet, so its messages
   // become dead letters again.
-  const deadOnDisk = new Set(deadLetters.map(({ operationId }) => operationId));
+  const deadOnDisk = new Set(deadLetters.map(({ idempotencyKey }) => idempotencyKey));
   const notOnDisk = held
-    .filter((one) => one.where !== "done" && !ids.has(one.id) && !unacknowledged.has(one.operationId))
-    .filter((one) => !(one.isRedriven && deadOnDisk.has(one.operationId)));
+    .filter(
+      (one) => one.where !== "done" && !ids.has(one.id) && !unacknowledged.has(one.published.idempotencyKey),
+    )
+    .filter((one) => !(one.isRedriven && deadOnDisk.has(one.published.idempotencyKey)));
   // A message in flight does not count as lost, because its consumer may still process it.
   const lost = notOnDisk.filter(({ where }) => where !== "out");
   const pending = new Set(
@@ -184,9 +187,11 @@ export function saveAccounting(state: QueueState, durable: Durable): QueueAccoun
   // The queue is crashing, so removals that have not been synced to disk are undone. Find the acknowledged or dropped
   // messages that this brings back, so that the metrics do not count them again after the restart. Exclude
   // dead-lettered messages, which become ordinary waiting messages again.
-  const deadLettered = new Set(deadLetterQueue.map(({ operationId }) => operationId));
+  const deadLettered = new Set(deadLetterQueue.map(({ idempotencyKey }) => idempotencyKey));
   const removed = new Set(
-    onDisk.filter((one) => !pending.has(one.id) && !deadLettered.has(one.operationId)).map(({ id }) => id),
+    onDisk
+      .filter((one) => !pending.has(one.id) && !deadLettered.has(one.published.idempotencyKey))
+      .map(({ id }) => id),
   );
   const restored = options.delivery === "at-most-once" ? onDisk.filter(({ id }) => pending.has(id)) : onDisk;
   return {

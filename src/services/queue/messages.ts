@@ -10,7 +10,7 @@ import {
   type Fifo,
 } from "../../base/index.ts";
 import { recordArrival } from "../../rpc/index.ts";
-import type { Context, Durable, Operation } from "../../runtime/index.ts";
+import type { Context, Durable } from "../../runtime/index.ts";
 import type { RequeuePosition } from "./presets.ts";
 import type { Message, QueueState } from "./state.ts";
 
@@ -26,30 +26,22 @@ const MIN_REDELIVERY_DELAY_US = 1_000;
  */
 const FLUSH_INTERVAL_US = 1_000_000;
 
-/** The persistent fields of a message. */
-export type StoredMessage = Operation &
-  Pick<Message, "tenant" | "priority"> & { readonly isRedriven?: boolean };
+const DEFAULT_PRIORITY = 5;
 
 /** Stores a message at the tail of the queue. A restored message keeps its id, age and delivery count. */
 export function store(
   state: QueueState,
-  stored: StoredMessage,
+  { published, isRedriven }: Pick<Message, "published" | "isRedriven">,
   ctx: Context,
   restored?: Pick<Message, "id" | "storedUs" | "deliveries" | "wasRemoved">,
 ): void {
-  const { f, key, value, operationId, tenant, priority } = stored;
   const storedUs = restored?.storedUs ?? ctx.monotonicTime();
   const { orderByKey, deliveryDelay, durable } = state.options;
   const delayUs = storedUs + deliveryDelay - ctx.monotonicTime();
   const message: Message = {
     id: restored?.id ?? ++state.lastId,
-    f,
-    key,
-    value,
-    operationId,
-    tenant,
-    priority,
-    isRedriven: stored.isRedriven === true,
+    published,
+    isRedriven,
     ...(restored?.wasRemoved && { wasRemoved: true }),
     storedUs,
     position: ++state.tailPosition,
@@ -69,14 +61,14 @@ export function store(
     state.delayed++;
     ctx.setTimer("due", delayUs, handle);
   }
-  const keyQueue = orderByKey ? state.waitingByKey.get(message.key) : undefined;
+  const keyQueue = orderByKey ? state.waitingByKey.get(published.key) : undefined;
   if (keyQueue !== undefined) {
     state.triggered.perKey = true;
     message.where = "behind";
     enqueue(keyQueue, handle);
     return;
   }
-  if (orderByKey) state.waitingByKey.set(message.key, createFifo());
+  if (orderByKey) state.waitingByKey.set(published.key, createFifo());
   makeReady(state, handle);
 }
 
@@ -165,21 +157,24 @@ function deliveryOrder({
   const byPriority = order === "priority";
   return (one, other) => {
     const [a, b] = [items[one]!, items[other]!];
-    return byPriority && a.priority !== b.priority ? a.priority < b.priority : a.position < b.position;
+    const lead = byPriority
+      ? (b.published.priority ?? DEFAULT_PRIORITY) - (a.published.priority ?? DEFAULT_PRIORITY)
+      : 0;
+    return lead === 0 ? a.position < b.position : lead > 0;
   };
 }
 
 /** Permanently removes a message that is in flight. */
 export function remove(state: QueueState, handle: number, ctx: Context): void {
-  const { id, key } = slabRemove(state.messages, handle);
+  const { id, published } = slabRemove(state.messages, handle);
   state.enqueuedUsById.delete(id);
   erase(state, handle, ctx);
-  releaseNextForKey(state, key);
+  releaseNextForKey(state, published.key);
 }
 
 /** Permanently removes a waiting message. */
 export function removeWaiting(state: QueueState, handle: number, ctx: Context): void {
-  const { id, where, key, isDelayed } = state.messages.items[handle]!;
+  const { id, where, published, isDelayed } = state.messages.items[handle]!;
   state.enqueuedUsById.delete(id);
   stopWaiting(state, handle, "done", ctx);
   erase(state, handle, ctx);
@@ -189,7 +184,7 @@ export function removeWaiting(state: QueueState, handle: number, ctx: Context): 
   // Pop finished messages from the ready heap now instead of at the next delivery. Otherwise, they would accumulate in
   // memory while no consumer is available.
   discardDone(state);
-  if (where !== "behind") releaseNextForKey(state, key);
+  if (where !== "behind") releaseNextForKey(state, published.key);
 }
 
 function erase(state: QueueState, handle: number, ctx: Context): void {
@@ -238,6 +233,13 @@ export function requeueMessage(state: QueueState, handle: number, to: RequeuePos
   message.where = "later";
   if (pauseUs > 0) ctx.setTimer("due", pauseUs, handle);
   else makeReady(state, handle);
+}
+
+/** Undoes `takeReady` for a message that was never sent. */
+export function putBack(state: QueueState, handle: number, ctx: Context): void {
+  state.messages.items[handle]!.where = "ready";
+  startWaiting(state, handle, ctx);
+  pushOnHeap(state.ready, handle, deliveryOrder(state));
 }
 
 /** Returns the messages on disk in queue order. */

@@ -1,13 +1,22 @@
 import * as z from "zod";
 import { formatDuration } from "../../base/index.ts";
-import { override } from "../../rpc/index.ts";
+import { callPolicy, override } from "../../rpc/index.ts";
 import {
   duration,
   positiveDuration,
+  target,
   wholeNumber,
+  type Linked,
   type OptionProblem,
   type SystemCall,
 } from "../../runtime/index.ts";
+import {
+  abandonsRequests,
+  atMostOnceProblems,
+  consumerCall,
+  resolveConsumer,
+  type ConsumerOptions,
+} from "../broker.ts";
 import {
   queuePresetFields,
   queuePresetSchema,
@@ -16,8 +25,7 @@ import {
 } from "./presets.ts";
 
 /** Queue options with presets and defaults resolved. Times are in microseconds. */
-export interface QueueOptions {
-  readonly consumer: string;
+export interface QueueOptions extends ConsumerOptions {
   readonly prefetch: number;
   readonly visibilityTimeout: number;
   readonly requeue: Readonly<Record<keyof RequeueByCause, RequeuePosition>>;
@@ -38,11 +46,13 @@ export interface QueueOptions {
 
 /** Queue options as written in a scenario. */
 export const queueOptions = z.strictObject({
-  consumer: z
-    .string()
-    .min(1)
+  consumer: target.describe(
+    "System whose nodes consume the messages, or one of its endpoints, such as `stock.reserve`. Each message is delivered as a call, and a successful response acknowledges it. Without an endpoint, the call goes to the one that the publisher named.",
+  ),
+  policy: callPolicy
+    .optional()
     .describe(
-      "System whose nodes consume the messages. Each message is delivered as a call, and a successful response acknowledges it.",
+      "Call policy for each delivery. Has the same keys as a service's `policy`. All attempts of a delivery go to the same consumer, and the delivery fails when its call does. A message that the policy refuses to send stays in the queue. Default: one attempt, limited only by `visibilityTimeout`.",
     ),
   preset: queuePresetSchema
     .optional()
@@ -101,12 +111,12 @@ export const queueOptions = z.strictObject({
     ),
 });
 
-export type QueueConfig = z.output<typeof queueOptions>;
+export type QueueConfig = z.output<typeof queueOptions> & { readonly linked?: Linked | undefined };
 
 export function resolveQueueOptions({ preset = {}, ...own }: QueueConfig): QueueOptions {
   const merged = override<Partial<QueueConfig>>(preset, own);
   return {
-    consumer: own.consumer,
+    ...resolveConsumer(own.consumer, own.policy, own.linked),
     prefetch: merged.prefetch ?? 1,
     visibilityTimeout: merged.visibilityTimeout ?? 30_000_000,
     requeue: resolveRequeue(merged.requeue),
@@ -132,19 +142,19 @@ function resolveRequeue(config: RequeuePosition | RequeueByCause = "original"): 
 }
 
 export function queueCalls(config: QueueConfig): readonly SystemCall[] {
-  const { consumer, visibilityTimeout, delivery, prefetch, maxDeliveries } = resolveQueueOptions(config);
+  const options = resolveQueueOptions({ ...config, linked: undefined });
+  const { consumer, policy, visibilityTimeout, delivery, prefetch, maxDeliveries } = options;
   const warnings = (_: readonly string[], minLatencyUs: number): string[] =>
     visibilityTimeout >= minLatencyUs || delivery === "at-most-once"
       ? []
       : [
           `The visibility timeout of ${formatDuration(visibilityTimeout)} expires before "${consumer}" can respond (${formatDuration(minLatencyUs)}): every message is requeued while it is being processed. \`visibilityTimeout: ${formatDuration(10 * minLatencyUs)}\` would allow enough time.`,
         ];
-  const bound = delivery === "at-least-once" ? { limit: prefetch, timeoutUs: visibilityTimeout } : undefined;
+  const isBounded = delivery === "at-least-once" && !abandonsRequests(policy);
+  const bound = isBounded ? { limit: prefetch, timeoutUs: visibilityTimeout } : undefined;
   return [
     {
-      at: ["consumer"],
-      system: consumer,
-      only: "writes",
+      ...consumerCall(options, []),
       concurrency: { option: "prefetch", bound },
       retriesForever: delivery === "at-least-once" && maxDeliveries === Infinity,
       warnings,
@@ -164,7 +174,8 @@ const REDELIVERY_OPTIONS = [
 /** Validates combinations of options. */
 export function queueProblems(config: QueueConfig): readonly OptionProblem[] {
   const { maxLength, overflow, delivery, orderByKey, order, deliveryDelay = 0, ttl = Infinity } = config;
-  const problems: OptionProblem[] = [];
+  const problems =
+    delivery === "at-most-once" ? atMostOnceProblems(config.policy, [], "delivery: at-most-once") : [];
   if (overflow !== undefined && maxLength === undefined)
     problems.push({
       option: "overflow",

@@ -12,6 +12,7 @@ import {
   type ClientRequest,
   type Context,
   type NodeDescription,
+  type NodeId,
   type NodeNames,
   type Operation,
   type Program,
@@ -25,7 +26,6 @@ import {
 } from "./measures.ts";
 import { queueMetrics } from "./metrics.ts";
 import {
-  isHeartbeatReply,
   onHeartbeatReply,
   onHeartbeatTimeout,
   onSlowDelivery,
@@ -46,7 +46,16 @@ import {
 import { drop, onDue, restore, store } from "./messages.ts";
 import { queueCalls, queueOptions, queueProblems, type QueueConfig } from "./options.ts";
 import { createQueueState, type QueueState, type Sender } from "./state.ts";
-import { addIdempotencyKey, findOriginal, respond } from "../../rpc/index.ts";
+import {
+  addIdempotencyKey,
+  findOriginal,
+  idempotencyKeyOf,
+  onCallTimer,
+  respond,
+  RPC_TIMERS,
+  untriggeredLayers,
+} from "../../rpc/index.ts";
+import { heartbeatKeyOf, policyRecovery, publishedOf } from "../broker.ts";
 
 /**
  * A message queue. Each write request is a message, which the queue acknowledges once it is stored and delivers to one
@@ -55,7 +64,7 @@ import { addIdempotencyKey, findOriginal, respond } from "../../rpc/index.ts";
 export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig> = {
   name: "queue",
   messages: CLIENT_MESSAGES,
-  timers: ["lease", "due", "check", "flush", "backoff", "probe", "ttl", "heartbeat"],
+  timers: ["lease", "due", "check", "flush", "resume", "probe", "ttl", "heartbeat", "hold", ...RPC_TIMERS],
   init(options, ctx) {
     const state = createQueueState(options, ctx);
     sendInitialHeartbeats(state, ctx);
@@ -75,9 +84,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
   },
   onMessage(state, from, message, ctx) {
     if (message.kind === "Request") onSend(state, { client: from, request: message }, ctx);
-    else if (!isHeartbeatReply(message)) onDeliveryResponse(state, message, ctx);
-    else if (ctx.hasRoles(state.options.consumer)) onStoreHeartbeat(state, from, message, ctx);
-    else onHeartbeatReply(state, message, ctx);
+    else onReply(state, from, message, ctx);
     dispatch(state, ctx);
   },
   onTimer(state, name, ctx, key) {
@@ -86,9 +93,11 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
     else if (name === "check") onHeartbeatTimeout(state, key, ctx);
     else if (name === "probe") onSlowDelivery(state, key, ctx);
     else if (name === "heartbeat") probe(state, key, ctx);
-    else if (name === "backoff") resume(state, key);
+    else if (name === "resume") resume(state, key);
+    else if (name === "hold") state.isHeldBack = false;
     else if (name === "flush") flush(state, ctx);
-    else onVisibilityTimeout(state, key, ctx);
+    else if (name === "lease") onVisibilityTimeout(state, key, ctx);
+    else onCallTimer({ rpc: state.rpc, ctx }, name, key);
     dispatch(state, ctx);
   },
   disk: {
@@ -99,8 +108,8 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
     usesDisk: ({ durable = true }) => durable,
   },
   network: {
-    onDisconnect(state, peer, _reason, ctx) {
-      onConsumerDisconnect(state, peer, ctx);
+    onDisconnect(state, peer, reason, ctx) {
+      onConsumerDisconnect(state, peer, reason, ctx);
       dispatch(state, ctx);
     },
   },
@@ -115,7 +124,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
     },
   },
   config: {
-    untriggeredOptions({ triggered, counts: { refused, deduplicated } }, neverFired) {
+    untriggeredOptions({ rpc, triggered, counts: { refused, deduplicated } }, neverFired) {
       const noOverflow =
         refused === 0 && triggered.backpressure !== true && triggered.overflow !== true && "no overflow";
       const noRedelivery = triggered.redelivery !== true && "no unexpired message requeued";
@@ -129,6 +138,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
       const noExpired = noChoice || triggered["requeue.expired"] !== true;
       const sameOrder = "same delivery order as the default, `original`";
       return {
+        ...untriggeredLayers("policy", [rpc.edges[0]!.layers]),
         ttl: triggered.ttl !== true && "no message expired",
         maxLength: noOverflow,
         overflow: noOverflow,
@@ -181,6 +191,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
     measureDown: measureDownQueue,
   },
   recovery: {
+    ...policyRecovery,
     feedback({ preset, ...own }) {
       // Report redelivery as a mechanism that can worsen an overload if a message can be delivered more than once.
       // `maxDeliveries` limits the deliveries that end with an error. `maxStalledCount`, if set, takes over as the
@@ -199,7 +210,8 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
       ),
     isAdaptive: () => true,
     saturation: ({ saturation }) => [saturation],
-    cooldowns: (state) => [
+    cooldowns: (state, nowUs) => [
+      ...policyRecovery.cooldowns(state, nowUs),
       ...overdueCooldowns(state),
       ...(state.delayed > 0
         ? [{ name: "delivery delay", durationUs: state.options.deliveryDelay, isLatent: true } as const]
@@ -228,6 +240,7 @@ export const entry = createProgramEntry({
   options: queueOptions,
   problems: queueProblems,
   calls: queueCalls,
+  link: (options, linked) => ({ ...options, linked }),
   metrics: queueMetrics,
   isFlat: true,
 });
@@ -242,6 +255,13 @@ function flush(state: QueueState, ctx: Context): void {
   ctx.disk.sync(FLUSH_TOKEN);
 }
 
+function onReply(state: QueueState, from: NodeId, reply: ClientReply, ctx: Context): void {
+  const consumer = heartbeatKeyOf(reply);
+  if (consumer === undefined) onDeliveryResponse(state, from, reply, ctx);
+  else if (ctx.hasRoles(state.options.consumer)) onStoreHeartbeat(state, from, reply, ctx);
+  else onHeartbeatReply(state, consumer, reply, ctx);
+}
+
 /** Delivers ready messages and admits blocked producers until neither can make progress. */
 function dispatch(state: QueueState, ctx: Context): void {
   deliver(state, ctx);
@@ -253,7 +273,7 @@ function dispatch(state: QueueState, ctx: Context): void {
 
 function pendingOperations({ messages, deadLetterQueue, blocked }: QueueState): readonly Operation[] {
   return [
-    ...messages.items.filter((message) => message !== undefined && message.where !== "done"),
+    ...messages.items.flatMap((one) => (one === undefined || one.where === "done" ? [] : one.published)),
     ...deadLetterQueue,
     ...blocked.items.slice(blocked.head).map(({ request }) => request),
   ] as Operation[];
@@ -281,7 +301,7 @@ function describe(state: QueueState, names: NodeNames): NodeDescription {
         "next",
         next
           .slice(0, 6)
-          .map(({ key, value }) => `${key} ${toCanonicalJson(value)}`)
+          .map(({ published: { key, value } }) => `${key} ${toCanonicalJson(value)}`)
           .join(", ") || "–",
       ],
       ["unacknowledged", String(inFlight)],
@@ -342,14 +362,14 @@ function acceptMessage(state: QueueState, sender: Sender, ctx: Context): void {
 function block({ blocked, blockedCopies, window }: QueueState, sender: Sender): void {
   enqueue(blocked, sender);
   if (window === undefined) return;
-  const copies = blockedCopies.get(sender.request.operationId);
-  if (copies === undefined) blockedCopies.set(sender.request.operationId, { count: 1, isStored: false });
+  const copies = blockedCopies.get(idempotencyKeyOf(sender.request));
+  if (copies === undefined)
+    blockedCopies.set(idempotencyKeyOf(sender.request), { count: 1, isStored: false });
   else copies.count++;
 }
 
 function storeNew(state: QueueState, sender: Sender, ctx: Context): void {
-  const { f, key, value, operationId, tenant, priority = 5 } = sender.request;
-  store(state, { f, key, value, operationId, tenant, priority }, ctx);
+  store(state, { published: publishedOf(sender.request), isRedriven: false }, ctx);
   if (state.window !== undefined)
     addIdempotencyKey(
       state.window,
@@ -379,12 +399,12 @@ function sendAck({ client, request }: Sender, ctx: Context): void {
 export function admit(state: QueueState, ctx: Context): void {
   while (fifoLength(state.blocked) > 0 && state.waiting < state.options.maxLength) {
     const sender = dequeue(state.blocked)!;
-    const copies = state.blockedCopies.get(sender.request.operationId);
+    const copies = state.blockedCopies.get(idempotencyKeyOf(sender.request));
     if (copies?.isStored === true || isDuplicate(state, sender, ctx))
       acknowledgeDuplicate(state, sender, ctx);
     else storeNew(state, sender, ctx);
     if (copies === undefined) continue;
     copies.isStored = true;
-    if (--copies.count === 0) state.blockedCopies.delete(sender.request.operationId);
+    if (--copies.count === 0) state.blockedCopies.delete(idempotencyKeyOf(sender.request));
   }
 }

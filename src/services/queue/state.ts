@@ -4,13 +4,12 @@ import type {
   Context,
   Durable,
   NodeId,
-  Operation,
   SyncedSteps,
   Saturation,
 } from "../../runtime/index.ts";
-import { initialCallId, createWindow, type DeduplicationWindow } from "../../rpc/index.ts";
+import { createRpcClient, createWindow, type DeduplicationWindow, type RpcClient } from "../../rpc/index.ts";
+import { consumerEdges, type Published } from "../broker.ts";
 import { createFreeSlots, type FreeSlots } from "./free-slots.ts";
-import type { StoredMessage } from "./messages.ts";
 import { resolveQueueOptions, type QueueOptions, type QueueConfig } from "./options.ts";
 
 /**
@@ -19,6 +18,9 @@ import { resolveQueueOptions, type QueueOptions, type QueueConfig } from "./opti
  */
 export interface QueueState extends SyncedSteps<Sender> {
   readonly options: QueueOptions;
+  readonly rpc: RpcClient;
+  /** Whether all deliveries are paused, because the policy has just refused one. */
+  isHeldBack: boolean;
   readonly messages: Slab<Message>;
   /** A heap of deliverable messages. Finished messages are removed lazily. */
   readonly ready: number[];
@@ -41,10 +43,10 @@ export interface QueueState extends SyncedSteps<Sender> {
   /** The number of current deliveries whose visibility timeout has expired. */
   overdue: number;
   /**
-   * The message handle of each delivery that expired without a response, by delivery id. A late response may still
-   * acknowledge the message.
+   * The handles of each delivery that expired without a response and of its message, by delivery id. A late response
+   * may still acknowledge the message.
    */
-  readonly expiredDeliveries: Map<number, number>;
+  readonly expiredDeliveries: Map<number, Pick<Delivery, "handle" | "message">>;
   /**
    * Tracks deliveries that the network duplicated, so that a message is not counted as lost while its second copy can
    * still succeed. Maps the delivery id to the copy that has failed so far, 1 or 2. See `isFinalResponse`.
@@ -56,16 +58,16 @@ export interface QueueState extends SyncedSteps<Sender> {
   readonly blocked: Fifo<Sender>;
   /**
    * Tracks duplicates among the messages of blocked producers, which arise when a producer retries while the queue is
-   * full. For each `operationId`, holds the number of blocked copies and whether one of them has since been stored.
+   * full. For each idempotency key, holds the number of blocked copies and whether one of them has since been stored.
    * Used only with `deduplicationWindow`.
    */
-  readonly blockedCopies: Map<number | undefined, { count: number; isStored: boolean }>;
+  readonly blockedCopies: Map<number, { count: number; isStored: boolean }>;
   /**
    * The recently stored messages, used to detect duplicates from producers. Undefined if `deduplicationWindow` is not
    * set.
    */
   readonly window: DeduplicationWindow | undefined;
-  readonly deadLetterQueue: StoredMessage[];
+  readonly deadLetterQueue: Published[];
   /** Whether a sync of recent acknowledgments is scheduled. */
   isFlushScheduled: boolean;
   /**
@@ -135,15 +137,14 @@ export interface Sender {
   readonly request: ClientRequest;
 }
 
-export interface Message extends Operation {
+export interface Message {
+  readonly published: Published;
   /**
    * The message's id. Messages and deliveries take their ids from one increasing counter, so the ids show which was
    * created first. `onLateAck` uses this to avoid acknowledging a newer message that is stored at the same index as the
    * delivered one was.
    */
   readonly id: number;
-  readonly tenant: string | undefined;
-  readonly priority: number;
   /**
    * Whether the message was moved back from the dead-letter queue. Its delivery count then restarts at 0, but all of
    * its deliveries count as redeliveries in the metrics.
@@ -172,6 +173,9 @@ export interface Message extends Operation {
 
 /** A message in flight to a consumer. */
 export interface Delivery {
+  handle: number;
+  /** The slot of the delivery's call. The call ends before the delivery does if the connection is lost. */
+  call: number;
   readonly message: number;
   readonly consumer: number;
   readonly node: NodeId;
@@ -280,6 +284,8 @@ export function createQueueState(config: QueueConfig, ctx: Context, durable?: Du
   const consumers = (ctx.hasRoles(options.consumer) ? nodes.slice(0, 1) : nodes).map(createConsumer);
   return {
     options,
+    rpc: createRpcClient(consumerEdges([options], ctx), ctx),
+    isHeldBack: false,
     unsynced: [],
     syncing: [],
     messages: createSlab(),
@@ -304,7 +310,8 @@ export function createQueueState(config: QueueConfig, ctx: Context, durable?: Du
     isFlushScheduled: false,
     headPosition: 0,
     tailPosition: 0,
-    lastId: initialCallId(ctx.monotonicTime()),
+    // The current time exceeds the IDs from before a restart, as in `createRpcClient`.
+    lastId: ctx.monotonicTime(),
     saturation: { requests: 0, heldBack: 0 },
     triggered: {},
     counts: {

@@ -3,13 +3,14 @@ import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import type { ServiceState } from "./state.ts";
 
 /**
- * The latest request of a session and its response, kept so that a retransmission is not executed twice. Only requests
+ * The latest call of a session and its responses, kept so that a retransmission is not executed twice. Only requests
  * that ask for deduplication are tracked, which they do by setting `ClientRequest.process`. The Kafka-like stream sets
  * that field when it delivers a message to this service.
  */
 export interface LastRequest {
   readonly id: number;
-  response: ServerResponse | undefined;
+  /** The attempts that have arrived, by number, each with its response once it has one. A retry is executed again. */
+  readonly responses: Map<number, ServerResponse | undefined>;
 }
 
 /**
@@ -24,15 +25,21 @@ export function handleDuplicate(
   request: ClientRequest,
   ctx: Context,
 ): boolean {
-  const { session, id, process } = request;
+  const { session, id, attempt = 1, process } = request;
   if (process === undefined) return false;
   if (process !== occupancy.startUs) return true;
-  const last = lastRequestBySession.get(session);
+  let last = lastRequestBySession.get(session);
   if (last === undefined || id > last.id) {
-    lastRequestBySession.set(session, { id, response: undefined });
+    last = { id, responses: new Map() };
+    lastRequestBySession.set(session, last);
+  }
+  if (id < last.id) return true;
+  if (!last.responses.has(attempt)) {
+    last.responses.set(attempt, undefined);
     return false;
   }
-  if (id === last.id && last.response !== undefined) respond(client, request, last.response, ctx);
+  const response = last.responses.get(attempt);
+  if (response !== undefined) respond(client, request, response, ctx);
   return true;
 }
 
@@ -47,7 +54,7 @@ export function reply(
 ): void {
   if (request.process !== undefined) {
     const last = lastRequestBySession.get(request.session);
-    if (last?.id === request.id) last.response = result;
+    if (last?.id === request.id) last.responses.set(request.attempt ?? 1, result);
   }
   respond(client, request, result, ctx, latency);
 }

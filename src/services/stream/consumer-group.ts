@@ -1,5 +1,6 @@
 import { createSlab, DenseMap, type Slab } from "../../base/index.ts";
-import type { ClientRequest, Context, Durable, NodeId, Saturation } from "../../runtime/index.ts";
+import type { Context, Durable, NodeId, Saturation } from "../../runtime/index.ts";
+import type { ConsumerOptions, Published } from "../broker.ts";
 import type { GroupOptions } from "./options.ts";
 
 /**
@@ -10,9 +11,9 @@ import type { GroupOptions } from "./options.ts";
  */
 export interface ConsumerGroup {
   readonly name: string;
-  /** The index among the stream's groups. */
+  /** The index among the stream's groups, which is also that of the group's edge. */
   readonly index: number;
-  readonly options: GroupOptions;
+  readonly options: GroupOptions & ConsumerOptions;
   readonly members: readonly Member[];
   /** The committed offset, from which a new owner resumes if the partition's owner dies. */
   readonly committed: Float64Array;
@@ -120,11 +121,12 @@ export interface Member {
 }
 
 export interface Delivery {
-  /**
-   * The request that carries the message to the consumer. Each redelivery creates a new request. Undefined until the
-   * message is first sent.
-   */
-  request: ClientRequest | undefined;
+  readonly message: Published;
+  /** The ID and slot of the call that carries the message. Each redelivery is a new call. */
+  id: number;
+  call: number;
+  /** Whether the group has been sent the message before. */
+  isRedelivery: boolean;
   /**
    * The time at which this delivery was first sent to the consumer, in microseconds. Retransmissions and retries do not
    * change it.
@@ -149,7 +151,7 @@ export interface Delivery {
 export function createGroup(
   name: string,
   index: number,
-  options: GroupOptions,
+  options: ConsumerGroup["options"],
   { committed, processedUpTo, startOf }: PersistedGroup,
   ctx: Context,
 ): ConsumerGroup {

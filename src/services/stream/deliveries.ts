@@ -1,8 +1,10 @@
 import { slabInsert, slabRemove, valueAt } from "../../base/index.ts";
-import { createRequest, MAX_DOWNSTREAM_SYSTEMS, sessionAt } from "../../rpc/index.ts";
-import type { ClientRequest, Context } from "../../runtime/index.ts";
+import { cancelCall, deriveKey, retransmitCall } from "../../rpc/index.ts";
+import type { Context } from "../../runtime/index.ts";
+import { beginDelivery, type Published } from "../broker.ts";
 import { commit } from "./commits.ts";
 import { countUnsettled, seek, setDone, type ConsumerGroup, type Delivery } from "./consumer-group.ts";
+import { MAX_CONSUMER_GROUPS } from "./options.ts";
 import { applyRetention } from "./partition-log.ts";
 import type { StreamState } from "./state.ts";
 
@@ -28,8 +30,13 @@ export function deliver(state: StreamState, group: ConsumerGroup, partition: num
   while (inFlight.length < group.options.maxPollRecords && next[partition]! < length) {
     const offset = next[partition]!;
     next[partition] = offset + 1;
+    const isRedelivery = offset < group.deliveredUpTo[partition]!;
+    if (!isRedelivery) group.deliveredUpTo[partition] = offset + 1;
     const handle = slabInsert(deliveries, {
-      request: undefined,
+      message: messageFor(state, group, valueAt(state.logs[partition]!.messages, offset)!),
+      id: 0,
+      call: 0,
+      isRedelivery,
       sentUs: ctx.monotonicTime(),
       waitUs: 0,
       partition,
@@ -43,6 +50,19 @@ export function deliver(state: StreamState, group: ConsumerGroup, partition: num
     send(state, group, handle, ctx);
   }
   if (inFlight.length > 0) group.inFlight.set(partition, inFlight);
+}
+
+/**
+ * Returns a message as a group receives it. If an earlier group delivers to the same system, the idempotency key differs,
+ * or that system would mistake one group's delivery for a duplicate of the other's.
+ */
+function messageFor(
+  { groups }: StreamState,
+  { index, options }: ConsumerGroup,
+  message: Published,
+): Published {
+  const isFirst = groups.findIndex((other) => other.options.consumer === options.consumer) === index;
+  return isFirst ? message : { ...message, idempotencyKey: deriveKey(message.idempotencyKey, index) };
 }
 
 /**
@@ -65,17 +85,21 @@ function skipDeleted(state: StreamState, group: ConsumerGroup, partition: number
 /** Sends or resends a message to the consumer that the delivery is assigned to. */
 export function send(state: StreamState, group: ConsumerGroup, handle: number, ctx: Context): void {
   const delivery = group.deliveries.items[handle]!;
-  const { partition, offset, member } = delivery;
-  const isRedelivery = offset < group.deliveredUpTo[partition]!;
+  const { message, member, isRedelivery } = delivery;
+  const { node, startedUs } = group.members[member]!;
+  delivery.id = ++state.lastRequestId;
+  const call = beginDelivery({ rpc: state.rpc, ctx }, group.index, message, {
+    handle,
+    id: delivery.id,
+    node,
+    endpoint: group.options.endpoint,
+    isRedelivery,
+    process: startedUs!,
+  });
+  delivery.call = call.slot;
+  if (call.hasEnded) return;
   group.delivered++;
   if (isRedelivery) group.redelivered++;
-  else group.deliveredUpTo[partition] = offset + 1;
-  const message = valueAt(state.logs[partition]!.messages, offset)!;
-  const session = sessionAt(ctx.self, group.index, handle);
-  const request = createRequest(session, ++state.lastRequestId, isRedelivery ? 2 : 1, message);
-  request.process = group.members[member]!.startedUs!;
-  delivery.request = request;
-  ctx.send<ClientRequest>(group.members[member]!.node, request);
   setPollTimer(group, handle, ctx);
 }
 
@@ -94,12 +118,17 @@ const RETRANSMIT_TIMEOUT_US = 1_000_000;
  *
  * @returns False if a group member has had the message for `maxPollInterval`, in which case nothing is sent.
  */
-export function retransmit(group: ConsumerGroup, handle: number, ctx: Context): boolean {
-  const { request, member, waitUs, isLate } = group.deliveries.items[handle]!;
+export function retransmit(
+  { rpc }: StreamState,
+  group: ConsumerGroup,
+  handle: number,
+  ctx: Context,
+): boolean {
+  const { call, waitUs, isLate } = group.deliveries.items[handle]!;
   const isOverdue = waitUs >= group.options.maxPollInterval;
   if (isOverdue) group.overdue++;
   if (isOverdue && !isLate) return false;
-  ctx.send<ClientRequest>(group.members[member]!.node, { ...request!, isRetransmission: true });
+  retransmitCall({ rpc, ctx }, call);
   if (isOverdue)
     ctx.setTimer(
       "poll",
@@ -118,10 +147,15 @@ function setPollTimer(group: ConsumerGroup, handle: number, ctx: Context, elapse
 }
 
 /** Removes a completed or abandoned delivery and advances its partition's position. */
-export function endDelivery(group: ConsumerGroup, handle: number, ctx: Context): Delivery {
+export function endDelivery(
+  state: StreamState,
+  group: ConsumerGroup,
+  handle: number,
+  ctx: Context,
+): Delivery {
   const delivery = group.deliveries.items[handle]!;
   const { partition, member, isLate } = delivery;
-  removeDelivery(group, handle, ctx);
+  removeDelivery(state, group, handle, ctx);
   if (isLate) {
     group.members[member]!.lateDeliveries--;
     return delivery;
@@ -146,6 +180,7 @@ export function endDelivery(group: ConsumerGroup, handle: number, ctx: Context):
  *   consumer is done with them. All other deliveries are removed.
  */
 export function withdraw(
+  state: StreamState,
   group: ConsumerGroup,
   partition: number,
   isStillProcessing: boolean,
@@ -160,18 +195,20 @@ export function withdraw(
       group.members[delivery.member]!.lateDeliveries++;
       setPollTimer(group, handle, ctx);
     } else {
-      removeDelivery(group, handle, ctx);
+      removeDelivery(state, group, handle, ctx);
     }
   }
 }
 
-function removeDelivery(group: ConsumerGroup, handle: number, ctx: Context): void {
-  slabRemove(group.deliveries, handle);
+function removeDelivery({ rpc }: StreamState, group: ConsumerGroup, handle: number, ctx: Context): void {
+  const { id, call } = slabRemove(group.deliveries, handle);
+  // If the call has ended, another group's delivery with the same handle may have taken its slot.
+  if (rpc.calls.items[call]?.id === id) cancelCall({ rpc, ctx }, call, handle);
   ctx.cancelTimer("poll", timerKey(group, handle));
   ctx.cancelTimer("retry", timerKey(group, handle));
 }
 
 /** Returns the timer key for one of a group's deliveries or members. */
 export function timerKey({ index }: ConsumerGroup, handle: number): number {
-  return handle * MAX_DOWNSTREAM_SYSTEMS + index;
+  return handle * MAX_CONSUMER_GROUPS + index;
 }

@@ -1,5 +1,6 @@
-import { createRequest, isSessionOf, sessionAt } from "../../rpc/index.ts";
-import { HEARTBEAT, queueUntilSynced, type ClientRequest, type Context } from "../../runtime/index.ts";
+import { isSessionOf } from "../../rpc/index.ts";
+import { queueUntilSynced, type Context } from "../../runtime/index.ts";
+import { beginHeartbeat } from "../broker.ts";
 import { commit, commitAll, commitMember, persistPosition } from "./commits.ts";
 import {
   addUnconfirmed,
@@ -24,15 +25,19 @@ export const HEARTBEAT_US = 3_000_000;
  * Sends a heartbeat to every consumer node configured for a group, and schedules the next round. This includes nodes
  * that have left the group or not yet joined it, because they join by responding.
  */
-export function sendHeartbeats(group: ConsumerGroup, ctx: Context): void {
-  group.members.forEach((_, memberIndex) => sendHeartbeat(group, memberIndex, ctx));
+export function sendHeartbeats(state: StreamState, group: ConsumerGroup, ctx: Context): void {
+  group.members.forEach((_, memberIndex) => sendHeartbeat(state, group, memberIndex, ctx));
   const intervalUs = Math.min(HEARTBEAT_US, Math.ceil(group.options.sessionTimeout / 3));
   ctx.setTimer("heartbeat", intervalUs, group.index);
 }
 
-export function sendHeartbeat({ index, members }: ConsumerGroup, memberIndex: number, ctx: Context): void {
-  const request = createRequest(sessionAt(ctx.self, index, memberIndex), 0, undefined, HEARTBEAT);
-  ctx.send<ClientRequest>(members[memberIndex]!.node, request);
+export function sendHeartbeat(
+  { rpc }: StreamState,
+  group: ConsumerGroup,
+  memberIndex: number,
+  ctx: Context,
+): void {
+  beginHeartbeat({ rpc, ctx }, group.members[memberIndex]!.node, timerKey(group, memberIndex));
 }
 
 /**
@@ -40,13 +45,13 @@ export function sendHeartbeat({ index, members }: ConsumerGroup, memberIndex: nu
  * happens when the consumer responds. This models Kafka, where consumers commit their own offsets, so a dead consumer
  * commits nothing.
  */
-export function requestCommits(group: ConsumerGroup, ctx: Context): void {
+export function requestCommits(state: StreamState, group: ConsumerGroup, ctx: Context): void {
   const { uncommitted, owner, members } = group;
   group.isCommitScheduled = false;
   for (const memberIndex of new Set(Array.from(uncommitted, (partition) => owner[partition]!))) {
     if (memberIndex < 0) continue;
     members[memberIndex]!.isCommitPending = true;
-    sendHeartbeat(group, memberIndex, ctx);
+    sendHeartbeat(state, group, memberIndex, ctx);
   }
 }
 
@@ -78,7 +83,7 @@ export function onHeartbeat(
   member.startedUs = startedUs;
   if (isFirst || hasRestarted) persistMember(state, group, member, ctx);
   ctx.setTimer("session", group.options.sessionTimeout, timerKey(group, memberIndex));
-  if (hasRestarted) endLateDeliveries(group, memberIndex, ctx);
+  if (hasRestarted) endLateDeliveries(state, group, memberIndex, ctx);
   if (hasRestarted && member.isInGroup) {
     member.isOverdue = false;
     revokePartitions(state, group, memberIndex, false, ctx, startedUs);
@@ -112,7 +117,7 @@ export function leave(
   ctx: Context,
 ): void {
   const member = group.members[memberIndex]!;
-  if (reason === "dead") endLateDeliveries(group, memberIndex, ctx);
+  if (reason === "dead") endLateDeliveries(state, group, memberIndex, ctx);
   if (!member.isInGroup) return;
   member.isInGroup = false;
   persistMember(state, group, member, ctx);
@@ -165,7 +170,7 @@ function revokePartitions(
       next[partition] = ignored.offset;
       commit(state, group, partition, ignored.offset, ctx);
     }
-    withdraw(group, partition, isStillProcessing, ctx);
+    withdraw(state, group, partition, isStillProcessing, ctx);
     seek(group, partition, options.commit === "before" ? next[partition]! : committed[partition]!);
     uncommitted.delete(partition);
     persistPosition(state, group, partition, ctx);
@@ -177,7 +182,7 @@ function revokePartitions(
  * message does not count as lost, because the consumer may only be paused and may still process the message.
  */
 export function abandon(group: ConsumerGroup, delivery: Delivery): void {
-  if (settle(group, delivery)) addUnconfirmed(group, delivery.request!.id, delivery);
+  if (settle(group, delivery)) addUnconfirmed(group, delivery.id, delivery);
 }
 
 /**
@@ -192,7 +197,7 @@ function confirmLosses(group: ConsumerGroup, memberIndex: number, ctx: Context):
     if (
       member !== memberIndex ||
       (inDoubt ??= ctx.callsInDoubt(group.members[memberIndex]!.node, (session) =>
-        isSessionOf(ctx.self, session),
+        isSessionOf(ctx.self, session, ctx.nodeCount),
       )).has(id)
     )
       continue;
@@ -205,10 +210,15 @@ function confirmLosses(group: ConsumerGroup, memberIndex: number, ctx: Context):
  * Stops waiting for the deliveries that a slow consumer was still processing when it was removed from the group. Called
  * when that consumer dies or restarts, because it will then never respond to them.
  */
-function endLateDeliveries(group: ConsumerGroup, memberIndex: number, ctx: Context): void {
+function endLateDeliveries(
+  state: StreamState,
+  group: ConsumerGroup,
+  memberIndex: number,
+  ctx: Context,
+): void {
   if (group.members[memberIndex]!.lateDeliveries === 0) return;
   group.deliveries.items.forEach((delivery, handle) => {
-    if (delivery?.member === memberIndex && delivery.isLate) endDelivery(group, handle, ctx);
+    if (delivery?.member === memberIndex && delivery.isLate) endDelivery(state, group, handle, ctx);
   });
 }
 

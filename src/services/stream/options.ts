@@ -3,17 +3,23 @@ import { pluralize, formatDuration } from "../../base/index.ts";
 import {
   duration,
   positiveDuration,
+  target,
   wholeNumber,
+  type Linked,
   type OptionProblem,
   type SystemCall,
 } from "../../runtime/index.ts";
-import { MAX_DOWNSTREAM_SYSTEMS } from "../../rpc/index.ts";
+import { callPolicy, type CallPolicy } from "../../rpc/index.ts";
+import { abandonsRequests, atMostOnceProblems, consumerCall, resolveConsumer } from "../broker.ts";
 import { assignors } from "./assignors.ts";
+
+export const MAX_CONSUMER_GROUPS = 16;
 
 /** The options of a consumer group, whose members are the nodes of one system. */
 export interface GroupOptions {
-  /** The consumers' key under `services`. */
+  /** The consumers' key under `services`, optionally followed by an endpoint. */
   readonly consumer: string;
+  readonly policy?: CallPolicy | undefined;
   readonly assignor: keyof typeof assignors;
   /** Whether an offset is committed before delivery (at most once) or after processing (at least once). */
   readonly commit: "before" | "after";
@@ -38,14 +44,17 @@ export interface StreamOptions {
   readonly retention?: Retention | undefined;
   readonly durable: boolean;
   readonly consumerGroups: Readonly<Record<string, GroupOptions>>;
+  readonly linked?: Linked | undefined;
 }
 
 const fields = z.strictObject({
-  consumer: z
-    .string()
-    .min(1)
+  consumer: target.describe(
+    "System whose nodes are the group's consumers, by its key under `services`, or one of its endpoints, such as `stock.reserve`. Its program must be `service`. Without an endpoint, a message goes to the one that its publisher named.",
+  ),
+  policy: callPolicy
+    .optional()
     .describe(
-      "System whose nodes are the group's consumers, by its key under `services`. Its program must be `service`.",
+      "Call policy for each delivery. Has the same keys as a service's `policy`. All attempts of a delivery go to the partition's consumer, and the delivery fails when its call does. A message that the policy refuses to send waits. Default: one attempt, limited only by `maxPollInterval`.",
     ),
   assignor: z
     .enum(Object.keys(assignors) as [keyof typeof assignors])
@@ -144,14 +153,14 @@ export const streamOptions = z.strictObject({
 
 export function streamCalls({ consumerGroups, partitions }: StreamOptions): readonly SystemCall[] {
   return Object.entries(consumerGroups).map(
-    ([name, { consumer, commit, maxPollInterval, sessionTimeout, maxPollRecords }]) => ({
-      at: ["consumerGroups", name, "consumer"],
-      system: consumer,
+    ([name, { consumer, policy, commit, maxPollInterval, sessionTimeout, maxPollRecords }]) => ({
+      ...consumerCall(resolveConsumer(consumer, policy, undefined), ["consumerGroups", name]),
       accepts: ({ server }) => server?.answersHeartbeats === true,
-      only: "writes",
       retriesForever: commit === "after",
       concurrency: {
-        bound: { limit: partitions * maxPollRecords, timeoutUs: Math.min(maxPollInterval, sessionTimeout) },
+        bound: abandonsRequests(policy)
+          ? undefined
+          : { limit: partitions * maxPollRecords, timeoutUs: Math.min(maxPollInterval, sessionTimeout) },
         option: maxPollRecords === 1 ? "partitions" : `consumerGroups.${name}.maxPollRecords`,
       },
       warnings: ({ length }, minLatencyUs) => [
@@ -176,7 +185,9 @@ export function streamProblems(
   { consumerGroups }: StreamOptions,
   replicas: readonly string[],
 ): readonly OptionProblem[] {
-  const problems: OptionProblem[] = [];
+  const problems = Object.entries(consumerGroups).flatMap(([name, { commit, policy }]) =>
+    commit === "before" ? atMostOnceProblems(policy, ["consumerGroups", name], "commit: before") : [],
+  );
   if (replicas.length > 1)
     problems.push({
       option: "replicas",
@@ -185,13 +196,13 @@ export function streamProblems(
       accepted: ["1"],
     });
   const names = Object.keys(consumerGroups);
-  if (names.length > MAX_DOWNSTREAM_SYSTEMS)
+  if (names.length > MAX_CONSUMER_GROUPS)
     problems.push({
       option: "consumerGroups",
-      key: names[MAX_DOWNSTREAM_SYSTEMS]!,
-      problem: `a stream can have at most ${MAX_DOWNSTREAM_SYSTEMS} consumer groups`,
+      key: names[MAX_CONSUMER_GROUPS]!,
+      problem: `a stream can have at most ${MAX_CONSUMER_GROUPS} consumer groups`,
       found: String(names.length),
-      accepted: [`${MAX_DOWNSTREAM_SYSTEMS} or fewer`],
+      accepted: [`${MAX_CONSUMER_GROUPS} or fewer`],
     });
   return problems;
 }

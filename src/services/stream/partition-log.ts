@@ -6,14 +6,12 @@ import {
   valueAt,
   type AppendList,
 } from "../../base/index.ts";
-import type { ClientRequest, Context } from "../../runtime/index.ts";
+import type { CallId, Context } from "../../runtime/index.ts";
+import type { Published } from "../broker.ts";
 import type { Retention } from "./options.ts";
 
 /** A message in a partition, with the identity of the request that produced it. */
-export interface LogRecord extends Pick<
-  ClientRequest,
-  "session" | "id" | "f" | "key" | "value" | "operationId"
-> {
+export interface LogRecord extends Published, CallId {
   /** The time at which the message was appended, in microseconds on the monotonic clock of the stream's node. */
   readonly atUs: number;
 }

@@ -1,5 +1,6 @@
-import type { ClientReply, Context } from "../../runtime/index.ts";
-import { isFinalResponse, MAX_DOWNSTREAM_SYSTEMS, sessionSlot } from "../../rpc/index.ts";
+import { isFinalResponse, onResponse, takeResult, type CallResult } from "../../rpc/index.ts";
+import type { ClientReply, ClientResponse, Context, NodeId } from "../../runtime/index.ts";
+import { heartbeatKeyOf, REFUSAL_PAUSE_US } from "../broker.ts";
 import { commit, scheduleCommit, persistPosition } from "./commits.ts";
 import {
   addUnconfirmed,
@@ -11,25 +12,35 @@ import {
 } from "./consumer-group.ts";
 import { deliver, endDelivery, send, retransmit, timerKey, withdraw } from "./deliveries.ts";
 import { abandon, rejoin, onHeartbeat, sendHeartbeat } from "./members.ts";
+import { MAX_CONSUMER_GROUPS } from "./options.ts";
 import type { StreamState } from "./state.ts";
 
-/**
- * Handles a consumer's response to a delivery or to a heartbeat. Heartbeats and their responses have the request id 0.
- */
-export function onReply(state: StreamState, reply: ClientReply, ctx: Context): void {
-  const group = state.groups[(-1 - reply.session) % MAX_DOWNSTREAM_SYSTEMS]!;
-  const handle = sessionSlot(reply.session, ctx.self, group.index);
-  if (reply.id === 0) {
-    onHeartbeat(state, group, handle, reply.value as number, ctx);
+/** Handles a consumer's response to a delivery or to a heartbeat. */
+export function onReply(state: StreamState, from: NodeId, reply: ClientReply, ctx: Context): void {
+  const { groups, rpc } = state;
+  const key = heartbeatKeyOf(reply);
+  if (key !== undefined) {
+    const member = Math.floor(key / MAX_CONSUMER_GROUPS);
+    onHeartbeat(state, groups[key % MAX_CONSUMER_GROUPS]!, member, reply.value as number, ctx);
     return;
   }
-  if (group.unconfirmed.has(reply.id)) onLateReply(group, reply);
-  const delivery = group.deliveries.items[handle];
-  // Ignore a response if its delivery has been removed or resent with a new id.
-  if (delivery?.request?.id !== reply.id) return;
-  if (delivery.isLate) rejoin(state, group, endDelivery(group, handle, ctx).member, ctx);
-  else if (reply.outcome === "ok") onProcessed(state, group, handle, ctx);
-  else onError(state, group, handle, reply, ctx);
+  const group = groups.find(({ unconfirmed }) => unconfirmed.has(reply.id));
+  if (group !== undefined) onLateReply(group, reply);
+  onResponse({ rpc, ctx }, from, reply);
+}
+
+/** Handles the calls that have ended. Must be called after every event. */
+export function takeResults(state: StreamState, ctx: Context): void {
+  for (let result = takeResult(state.rpc); result !== undefined; result = takeResult(state.rpc)) {
+    const { edge, handle, id } = result.call;
+    const group = state.groups[edge];
+    const delivery = group?.deliveries.items[handle];
+    // Skip heartbeats, and the calls of deliveries that have been withdrawn.
+    if (group === undefined || delivery?.id !== id) continue;
+    if (delivery.isLate) rejoin(state, group, endDelivery(state, group, handle, ctx).member, ctx);
+    else if (result.type === "ok") onProcessed(state, group, handle, ctx);
+    else onError(state, group, result, ctx);
+  }
 }
 
 /**
@@ -37,7 +48,7 @@ export function onReply(state: StreamState, reply: ClientReply, ctx: Context): v
  * lost. If the group commits offsets after processing (`commit: after`), a failure is ignored, because the message may
  * be redelivered.
  */
-function onLateReply(group: ConsumerGroup, reply: ClientReply): void {
+function onLateReply(group: ConsumerGroup, reply: ClientResponse): void {
   const isAtMostOnce = group.options.commit === "before";
   if (!(isAtMostOnce ? isFinalResponse(group.failedCopies, reply) : reply.outcome === "ok")) return;
   const { member } = group.unconfirmed.get(reply.id)!;
@@ -53,7 +64,7 @@ function onProcessed(state: StreamState, group: ConsumerGroup, handle: number, c
   group.processed++;
   const delivery = group.deliveries.items[handle]!;
   if (settle(group, delivery) || confirm(group, delivery)) group.finished++;
-  const { partition } = endDelivery(group, handle, ctx);
+  const { partition } = endDelivery(state, group, handle, ctx);
   if (group.options.commit === "after") scheduleCommit(state, group, partition, ctx);
   deliver(state, group, partition, ctx);
 }
@@ -61,22 +72,25 @@ function onProcessed(state: StreamState, group: ConsumerGroup, handle: number, c
 function onError(
   state: StreamState,
   group: ConsumerGroup,
-  handle: number,
-  reply: ClientReply,
+  { call, response }: CallResult,
   ctx: Context,
 ): void {
-  if (group.options.commit === "after") {
+  const { handle, id, attempts } = call;
+  const delivery = group.deliveries.items[handle]!;
+  // A message that the policy has refused to send, for example at an open circuit breaker, has not been delivered yet.
+  const wasSent = attempts > 0;
+  if (group.options.commit === "after" || !wasSent) {
     ctx.cancelTimer("poll", timerKey(group, handle));
-    group.retried++;
-    ctx.setTimer("retry", group.options.retryBackoff, timerKey(group, handle));
+    if (wasSent) group.retried++;
+    delivery.isRedelivery ||= wasSent;
+    ctx.setTimer("retry", wasSent ? group.options.retryBackoff : REFUSAL_PAUSE_US, timerKey(group, handle));
     return;
   }
-  const delivery = group.deliveries.items[handle]!;
   if (settle(group, delivery)) {
-    if (isFinalResponse(group.failedCopies, reply)) group.lost++;
-    else addUnconfirmed(group, reply.id, delivery);
+    if (response !== undefined && isFinalResponse(group.failedCopies, response)) group.lost++;
+    else addUnconfirmed(group, id, delivery);
   }
-  const { partition } = endDelivery(group, handle, ctx);
+  const { partition } = endDelivery(state, group, handle, ctx);
   deliver(state, group, partition, ctx);
 }
 
@@ -84,11 +98,13 @@ function onError(
 export function onRetry(state: StreamState, group: ConsumerGroup, handle: number, ctx: Context): void {
   const { partition, offset, member } = group.deliveries.items[handle]!;
   const isRetained = offset >= state.logs[partition]!.first;
-  if (isRetained && group.owner[partition] === member && group.isPaused[partition] === 0) {
+  const isOwned = group.owner[partition] === member && group.isPaused[partition] === 0;
+  // With `commit: before`, the message was never sent. Its offset is committed, so the partition must not rewind.
+  if ((isRetained && isOwned) || group.options.commit === "before") {
     send(state, group, handle, ctx);
     return;
   }
-  withdraw(group, partition, false, ctx);
+  withdraw(state, group, partition, false, ctx);
   seek(group, partition, group.processedUpTo[partition]!);
   deliver(state, group, partition, ctx);
 }
@@ -97,19 +113,19 @@ export function onRetry(state: StreamState, group: ConsumerGroup, handle: number
  * Handles a delivery that has no response yet. Retransmits it until `maxPollInterval` has elapsed, after which its
  * consumer must leave the group.
  */
-export function onPoll(group: ConsumerGroup, handle: number, ctx: Context): void {
-  if (retransmit(group, handle, ctx)) return;
+export function onPoll(state: StreamState, group: ConsumerGroup, handle: number, ctx: Context): void {
+  if (retransmit(state, group, handle, ctx)) return;
   const { member } = group.deliveries.items[handle]!;
   if (group.members[member]!.isOverdue) return;
   group.members[member]!.isOverdue = true;
-  sendHeartbeat(group, member, ctx);
+  sendHeartbeat(state, group, member, ctx);
 }
 
 /** Rewinds a group to the oldest retained message, on an operator's command. */
 export function replay(state: StreamState, group: ConsumerGroup, ctx: Context): void {
   state.logs.forEach(({ first }, partition) => {
     for (const handle of group.inFlight.get(partition) ?? []) abandon(group, group.deliveries.items[handle]!);
-    withdraw(group, partition, false, ctx);
+    withdraw(state, group, partition, false, ctx);
     group.lost += countUnsettled(group, partition, 0, first);
     seek(group, partition, first);
     group.uncommitted.delete(partition);

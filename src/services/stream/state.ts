@@ -1,6 +1,7 @@
 import { PersistentMap, valueAt, valuesOf, type AppendList } from "../../base/index.ts";
-import { initialCallId } from "../../rpc/index.ts";
+import { createRpcClient, type RpcClient } from "../../rpc/index.ts";
 import type { ClientRequest, Context, Durable, NodeId, SyncedSteps } from "../../runtime/index.ts";
+import { consumerEdges, resolveConsumer } from "../broker.ts";
 import {
   addUnconfirmed,
   countUnsettled,
@@ -17,6 +18,7 @@ type Waiting = { readonly client: NodeId; readonly request: ClientRequest } | un
 
 export interface StreamState extends SyncedSteps<Waiting> {
   readonly options: StreamOptions;
+  readonly rpc: RpcClient;
   /** The log of each partition, indexed by partition number. */
   readonly logs: readonly PartitionLog[];
   /** The latest request id of each producer session, for deduplication. */
@@ -27,7 +29,7 @@ export interface StreamState extends SyncedSteps<Waiting> {
   /** Requests that this process has received, and the retries among them. */
   arrived: number;
   repeated: number;
-  /** The id of the last request to a consumer. */
+  /** The ID of the last call to a consumer of any group. */
   lastRequestId: number;
 }
 
@@ -64,13 +66,19 @@ export function createStream(
     );
   });
   const restored = logs.reduce((sum, { messages }) => sum + messages.length, 0);
+  const groups = Object.entries(options.consumerGroups).map(([name, own]) => ({
+    name,
+    own: { ...own, ...resolveConsumer(own.consumer, own.policy, options.linked) },
+  }));
+  const consumers = groups.map(({ own }) => own);
   return {
     options,
+    rpc: createRpcClient(consumerEdges(consumers, ctx), ctx),
     logs,
     lastIdBySession,
     unsynced: [],
     syncing: [],
-    groups: Object.entries(options.consumerGroups).map(([name, own], index) => {
+    groups: groups.map(({ name, own }, index) => {
       const group = createGroup(name, index, own, loadPersistedGroup(name, partitions, cells), ctx);
       group.lost = accounting?.[index]!.lost ?? 0;
       for (const [id, delivery] of accounting?.[index]!.unconfirmed ?? []) {
@@ -100,7 +108,8 @@ export function createStream(
     appended: restored,
     arrived: 0,
     repeated: 0,
-    lastRequestId: initialCallId(ctx.monotonicTime()),
+    // The current time exceeds the IDs from before a restart, as in `createRpcClient`.
+    lastRequestId: ctx.monotonicTime(),
   };
 }
 
@@ -155,9 +164,9 @@ function abandonAll(group: ConsumerGroup): Pick<GroupAccounting, "settledAhead" 
   const unconfirmed = new Map(group.unconfirmed);
   for (const delivery of group.deliveries.items) {
     if (delivery === undefined) continue;
-    const { request, partition, offset } = delivery;
-    if (unconfirmed.has(request!.id) || settle({ settled: group.settled, settledAhead }, delivery))
-      unconfirmed.set(request!.id, { partition, offset, member: -1 });
+    const { id, partition, offset } = delivery;
+    if (unconfirmed.has(id) || settle({ settled: group.settled, settledAhead }, delivery))
+      unconfirmed.set(id, { partition, offset, member: -1 });
   }
   return { settledAhead, unconfirmed };
 }

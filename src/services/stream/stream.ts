@@ -16,8 +16,9 @@ import {
   type PendingUpdate,
   type Program,
 } from "../../runtime/index.ts";
-import { MAX_DOWNSTREAM_SYSTEMS, recordArrival, respond } from "../../rpc/index.ts";
-import { onPoll, onReply, onRetry, replay } from "./responses.ts";
+import { onCallTimer, recordArrival, respond, RPC_TIMERS, untriggeredLayers } from "../../rpc/index.ts";
+import { policyRecovery, publishedOf } from "../broker.ts";
+import { onPoll, onReply, onRetry, replay, takeResults } from "./responses.ts";
 import { setCommitTimer } from "./commits.ts";
 import { measureStream, streamMeasures, undeliveredOf } from "./measures.ts";
 import { streamMetrics } from "./metrics.ts";
@@ -30,7 +31,13 @@ import {
   requestCommits,
   sendHeartbeats,
 } from "./members.ts";
-import { streamCalls, streamOptions, streamProblems, type StreamOptions } from "./options.ts";
+import {
+  MAX_CONSUMER_GROUPS,
+  streamCalls,
+  streamOptions,
+  streamProblems,
+  type StreamOptions,
+} from "./options.ts";
 import { hashText, valuesOf, pluralize } from "../../base/index.ts";
 import {
   countFrom,
@@ -65,14 +72,11 @@ export function onRequest(state: StreamState, client: NodeId, request: ClientReq
 
 const UNSUPPORTED = { outcome: "fail", error: "unsupported" } as const;
 
-function append(
-  state: StreamState,
-  { session, id, f, key, value, operationId }: ClientRequest,
-  ctx: Context,
-): void {
+function append(state: StreamState, request: ClientRequest, ctx: Context): void {
+  const { session, id, key } = request;
   const { options, lastIdBySession, logs, groups } = state;
   const partition = hashText(key) % options.partitions;
-  const message = { session, id, f, key, value, operationId, atUs: ctx.monotonicTime() };
+  const message = { ...publishedOf(request), session, id, atUs: ctx.monotonicTime() };
   lastIdBySession.set(session, id);
   state.appended++;
   addMessage(logs[partition]!, partition, message, options.retention, ctx);
@@ -154,23 +158,19 @@ function formatOffset(
 export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOptions> = {
   name: "stream",
   messages: CLIENT_MESSAGES,
-  timers: ["heartbeat", "session", "poll", "retry", "rebalance", "commit"],
+  timers: ["heartbeat", "session", "poll", "retry", "rebalance", "commit", ...RPC_TIMERS],
   init: (options, ctx) => start(createStream(options, ctx), ctx),
   onRestart: (durable, ctx, options, accounting) =>
     start(createStream(options, ctx, durable, (accounting as StreamAccounting | undefined)?.groups), ctx),
   onMessage(state, from, message, ctx) {
     if (message.kind === "Request") onRequest(state, from, message, ctx);
-    else onReply(state, message, ctx);
+    else onReply(state, from, message, ctx);
+    takeResults(state, ctx);
   },
   onTimer(state, name, ctx, key) {
-    const group = state.groups[key % MAX_DOWNSTREAM_SYSTEMS]!;
-    const index = Math.floor(key / MAX_DOWNSTREAM_SYSTEMS);
-    if (name === "poll") onPoll(group, index, ctx);
-    else if (name === "retry") onRetry(state, group, index, ctx);
-    else if (name === "session") leave(state, group, index, "dead", ctx);
-    else if (name === "heartbeat") sendHeartbeats(group, ctx);
-    else if (name === "rebalance") onRebalanced(state, group, ctx);
-    else requestCommits(group, ctx);
+    if (RPC_TIMERS.includes(name)) onCallTimer({ rpc: state.rpc, ctx }, name, key);
+    else onGroupTimer(state, name, key, ctx);
+    takeResults(state, ctx);
   },
   disk: { onDisk: onSynced },
   timing: { ignoresWallClock: true },
@@ -187,6 +187,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
       );
       if (!hasAdvanced) return "the consumers are already at the oldest retained message";
       for (const group of groups) replay(state, group, ctx);
+      takeResults(state, ctx);
       return undefined;
     },
   },
@@ -194,8 +195,9 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     untriggeredOptions: (state, neverFired, nowUs) => ({
       retention: retainedOffsets(state, nowUs).every((first) => first === 0) && "no message removed",
       ...Object.fromEntries(
-        state.groups.flatMap(({ name, options, owner, rebalances, overdue, retried, hadOverlap }) =>
+        state.groups.flatMap(({ name, index, options, owner, rebalances, overdue, retried, hadOverlap }) =>
           Object.entries({
+            ...untriggeredLayers("policy", [state.rpc.edges[index]!.layers]),
             // A `sessionTimeout` below three heartbeat intervals has an effect even if it never expires, because it
             // makes heartbeats more frequent.
             sessionTimeout:
@@ -222,7 +224,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
         assignor: (calleeReplicas === 1 && "the group has only one consumer") || onlyRebalances,
         commit: onlyRebalances,
         ...Object.fromEntries(
-          ["commitInterval", "maxPollInterval", "maxPollRecords", "retryBackoff"].map((key) => [
+          ["commitInterval", "maxPollInterval", "maxPollRecords", "retryBackoff", "policy"].map((key) => [
             key,
             noWrites,
           ]),
@@ -249,11 +251,12 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
       groups.flatMap(({ options, deliveries, members }) =>
         deliveries.items.flatMap((one) =>
           options.commit === "before" && one?.isLate === false
-            ? { node: members[one.member]!.node, id: one.request!.id }
+            ? { node: members[one.member]!.node, id: one.id }
             : [],
         ),
       ),
     undelivered: undeliveredOf,
+    forwards: ["tenant", "priority"],
   },
   metrics: {
     saveAccounting,
@@ -262,6 +265,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     measureDown: (accounting, nowUs) => measureStream((accounting as StreamAccounting).onDisk, nowUs),
   },
   recovery: {
+    ...policyRecovery,
     isAdaptive: () => true,
     saturation: ({ groups }) => groups.map(({ saturation }) => saturation),
   },
@@ -298,10 +302,22 @@ export const entry = createProgramEntry({
   options: streamOptions,
   problems: streamProblems,
   calls: streamCalls,
+  link: (options, linked) => ({ ...options, linked }),
   metrics: streamMetrics,
   isFlat: true,
   hintFor: (key) => KAFKA_HINTS.get(key),
 });
+
+function onGroupTimer(state: StreamState, name: string, key: number, ctx: Context): void {
+  const group = state.groups[key % MAX_CONSUMER_GROUPS]!;
+  const index = Math.floor(key / MAX_CONSUMER_GROUPS);
+  if (name === "poll") onPoll(state, group, index, ctx);
+  else if (name === "retry") onRetry(state, group, index, ctx);
+  else if (name === "session") leave(state, group, index, "dead", ctx);
+  else if (name === "heartbeat") sendHeartbeats(state, group, ctx);
+  else if (name === "rebalance") onRebalanced(state, group, ctx);
+  else requestCommits(state, group, ctx);
+}
 
 /**
  * Starts the consumer groups. Every consumer starts as a member and remains one until its session expires. The
@@ -339,7 +355,7 @@ function unprocessed(state: StreamState, nowUs: number): readonly PendingUpdate[
         // still process such a delivery, because the stream retransmits it until there is a response.
         ...deliveries.items.flatMap((one) => {
           if (one === undefined) return [];
-          const { f, key, value, operationId } = one.request!;
+          const { f, key, value, operationId } = one.message;
           if (!isAtMostOnce)
             return !one.isLate && one.offset < firstOffsets[one.partition]!
               ? { f, key, value, operationId, to }

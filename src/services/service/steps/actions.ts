@@ -1,11 +1,10 @@
 /** The steps that work, call other systems and update a value. */
-import { deadlineOf, originOf } from "../../../rpc/index.ts";
+import { deriveKey, deadlineOf, originOf } from "../../../rpc/index.ts";
 import { FENCED_READ, type Operation } from "../../../runtime/index.ts";
 import type { Job } from "../job.ts";
 import { isZero, type StepOf } from "./step.ts";
 import {
   closeSpan,
-  deriveKey,
   DONE,
   jobOf,
   openSpan,

@@ -1,11 +1,11 @@
 /** The steps that only decide which other steps run. */
+import { deriveKey } from "../../../rpc/index.ts";
 import { keyName } from "../../../runtime/index.ts";
 import type { StepOf } from "./step.ts";
 import {
   abort,
   childrenOf,
   createTask,
-  deriveKey,
   DONE,
   jobOf,
   openSpan,

@@ -1,12 +1,11 @@
 /** The steps that reuse an earlier result: locally cached steps and idempotent steps. */
-import { addIdempotencyKey, findOriginal, LATENCY_COMPONENT } from "../../../rpc/index.ts";
+import { deriveKey, addIdempotencyKey, findOriginal, LATENCY_COMPONENT } from "../../../rpc/index.ts";
 import type { Value } from "../../../runtime/index.ts";
 import { tenantOf } from "../../tenants.ts";
 import { acquire, release, type Claim } from "./resources.ts";
 import type { StepOf } from "./step.ts";
 import {
   createTask,
-  deriveKey,
   DONE,
   jobOf,
   openSpan,

@@ -2,12 +2,14 @@
  * The state of running steps. A request runs as a root task, and parallel branches run as its child tasks. A task is a
  * stack of frames, one for each step that it has entered and not yet left.
  */
-import { createDigest, enqueue, mix, slabInsert } from "../../../base/index.ts";
+import { enqueue, slabInsert } from "../../../base/index.ts";
 import {
   callDownstream,
   cancelCall,
   contextOf,
   createLatencyBreakdown,
+  deriveKey,
+  idempotencyKeyOf,
   type Caller,
   type CallResult,
   type LatencyBreakdown,
@@ -272,19 +274,8 @@ export function recordLatency(task: Task, component: number, nowUs: number): voi
  * between steps and between the runs of a repeated step.
  */
 export function stepKey({ request }: Job, { iteration }: Task, salt: number): number {
-  const key = request.idempotencyKey ?? request.operationId ?? deriveKey(request.session, request.id);
+  const key = idempotencyKeyOf(request);
   return salt === 0 && iteration === 0 ? key : deriveKey(deriveKey(key, salt), iteration);
-}
-
-/** Hashes two integers to a negative integer of 52 bits, which collides neither with an operation ID nor with a session. */
-export function deriveKey(key: number, salt: number): number {
-  const digest = createDigest();
-  for (const number of [key, salt]) {
-    mix(digest, number | 0);
-    mix(digest, Math.floor(number / 4_294_967_296));
-  }
-  mix(digest, digest.high);
-  return -(((digest.high >>> 13) + 0x80000) * 4_294_967_296 + (digest.low >>> 0));
 }
 
 /** Sets the value that the request returns, unless a step that is written later has already provided one. */

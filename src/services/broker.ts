@@ -1,0 +1,186 @@
+/** What queues and streams share: the contents of a message, and the calls to its consumers. */
+import {
+  beginCall,
+  callPolicy,
+  callRandom,
+  cancelCall,
+  cooldownsOf,
+  countdownsOf,
+  hasTimeout,
+  idempotencyKeyOf,
+  reactionsOf,
+  spentReserveOf,
+  type Call,
+  type Caller,
+  type CallPolicy,
+  type EdgeOptions,
+  type RpcClient,
+} from "../rpc/index.ts";
+import {
+  HEARTBEAT,
+  serverSpanOf,
+  splitTarget,
+  type ClientReply,
+  type ClientRequest,
+  type Context,
+  type Linked,
+  type NodeId,
+  type Operation,
+  type OptionProblem,
+  type SystemCall,
+} from "../runtime/index.ts";
+
+/**
+ * An operation that a broker has accepted, with the part of the publisher's context that outlives the acknowledgment.
+ * The deadline, cancellation and session tokens do not.
+ */
+export interface Published extends Operation {
+  readonly idempotencyKey: number;
+  readonly tenant: string | undefined;
+  readonly priority: number | undefined;
+  /** The span of the publish, which is the parent of all deliveries. */
+  readonly span: number;
+}
+
+export function publishedOf(request: ClientRequest): Published {
+  const { f, key, value, operationId, endpoint, batchSize, fence, tenant, priority } = request;
+  const idempotencyKey = idempotencyKeyOf(request);
+  const span = serverSpanOf(request);
+  return { f, key, value, operationId, endpoint, idempotencyKey, batchSize, fence, tenant, priority, span };
+}
+
+/** The system that receives the messages of a queue or a consumer group. */
+export interface ConsumerOptions {
+  /** The system's key under `services`. */
+  readonly consumer: string;
+  /** The endpoint to call. Default: the one that the publisher named. */
+  readonly endpoint: string | undefined;
+  readonly policy: CallPolicy | undefined;
+}
+
+/** Resolves the `consumer` key of a scenario, such as `stock.reserve`. */
+export function resolveConsumer(
+  target: string,
+  policy: CallPolicy | undefined,
+  linked: Linked | undefined,
+): ConsumerOptions {
+  const written = splitTarget(target);
+  return { consumer: written.system, endpoint: (linked?.targets[target] ?? written).endpoint, policy };
+}
+
+/** Describes the calls to a consumer. `at` is the path of the options that contain `consumer` and `policy`. */
+export function consumerCall(
+  { consumer, endpoint, policy }: ConsumerOptions,
+  at: readonly string[],
+): SystemCall {
+  return {
+    at: [...at, "consumer"],
+    system: consumer,
+    endpoint,
+    only: "writes",
+    policy,
+    policyAt: [...at, "policy"],
+  };
+}
+
+/** Returns whether a policy can leave more requests at a consumer than there are deliveries in flight. */
+export function abandonsRequests(policy: CallPolicy | undefined): boolean {
+  return policy !== undefined && (hasTimeout(policy) || policy.hedging !== undefined);
+}
+
+/** Reports a policy that would break at-most-once delivery. `setting` is the option that asks for that guarantee. */
+export function atMostOnceProblems(
+  policy: CallPolicy | undefined,
+  at: readonly string[],
+  setting: string,
+): OptionProblem[] {
+  return (["retry", "hedging"] as const)
+    .filter((layer) => (policy?.[layer]?.maxAttempts ?? 1) > 1)
+    .map((layer) => ({
+      option: [...at, "policy"],
+      problem: `\`${layer}\` cannot be combined with \`${setting}\`, because it can deliver a message twice`,
+      found: layer,
+      accepted: ["a policy with one attempt"],
+    }));
+}
+
+/** One attempt without a timeout. The broker itself decides when to give up and deliver the message again. */
+const SINGLE_ATTEMPT = callPolicy.parse({});
+
+/** Returns the edges of a broker's RPC client: one to each consumer system, by index, and a last one for heartbeats. */
+export function consumerEdges(consumers: readonly ConsumerOptions[], ctx: Context): EdgeOptions[] {
+  const common = { target: "random", ordinal: ctx.index, returnsRedirects: true } as const;
+  return [
+    ...consumers.map(({ consumer: to, policy = SINGLE_ATTEMPT }) => ({ ...common, to, policy })),
+    { ...common, to: undefined, policy: SINGLE_ATTEMPT, isProbe: true },
+  ];
+}
+
+/** How long a broker waits after its policy has refused to send a message, in microseconds. */
+export const REFUSAL_PAUSE_US = 10_000;
+
+interface DeliveryOptions {
+  /** The broker's handle for the delivery. */
+  readonly handle: number;
+  /** A positive ID that is higher than those of all earlier deliveries. It also identifies a late response. */
+  readonly id: number;
+  /** The consumer. All attempts go there, because the broker has assigned the message to it. */
+  readonly node: NodeId;
+  readonly endpoint: string | undefined;
+  readonly isRedelivery: boolean;
+  /** See `ClientRequest.process`. */
+  readonly process?: number;
+}
+
+/** Starts the call that delivers a message. The call has already ended if the policy refuses it immediately. */
+export function beginDelivery(
+  caller: Caller,
+  edge: number,
+  message: Published,
+  { handle, id, node, endpoint, isRedelivery, process }: DeliveryOptions,
+): Call {
+  const { tenant, priority, span } = message;
+  return beginCall(caller, edge, endpoint === undefined ? message : { ...message, endpoint }, {
+    handle,
+    id,
+    isReadOnly: false,
+    nodeDraw: 0,
+    jitter: callRandom(0, caller.ctx.index, id, 0),
+    context: { untilUs: Infinity, tenant, priority, span, isResent: isRedelivery, process },
+    pinned: node,
+  });
+}
+
+/**
+ * Sends a heartbeat, whose response `heartbeatKeyOf` recognizes. A response counts however late it is, and a consumer
+ * that is down never sends one, so the call does not stay open.
+ */
+export function beginHeartbeat(caller: Caller, node: NodeId, key: number): void {
+  const { slot } = beginCall(caller, caller.rpc.edges.length - 1, HEARTBEAT, {
+    handle: key,
+    id: -1 - key,
+    isReadOnly: true,
+    nodeDraw: 0,
+    jitter: 0,
+    context: undefined,
+    pinned: node,
+  });
+  cancelCall(caller, slot, key);
+}
+
+/** Returns the key of the heartbeat that a response answers, or undefined if it answers a delivery. */
+export function heartbeatKeyOf({ id }: ClientReply): number | undefined {
+  return id < 0 ? -1 - id : undefined;
+}
+
+interface Broker {
+  readonly rpc: RpcClient;
+}
+
+/** The members of `Program.recovery` that describe the policies of a broker's edges. */
+export const policyRecovery = {
+  cooldowns: ({ rpc }: Broker, nowUs: number) => rpc.edges.flatMap((edge) => cooldownsOf(edge, nowUs)),
+  reactions: ({ rpc }: Broker) => rpc.edges.flatMap(reactionsOf),
+  countdowns: ({ rpc }: Broker) => rpc.edges.flatMap(countdownsOf),
+  spentReserve: ({ rpc }: Broker) => rpc.edges.map(spentReserveOf).find((name) => name !== undefined),
+};

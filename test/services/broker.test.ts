@@ -1,0 +1,236 @@
+import { describe, expect, it } from "vitest";
+import { valuesOf } from "../../src/base/index.ts";
+import { Cluster, EventKind, isLoad, type ClientRequest, type Message } from "../../src/runtime/index.ts";
+import type { Run } from "../../src/scenario/index.ts";
+import { metricsOf, runOf, script, WITH_CONNECTIONS } from "./harness.ts";
+import { problemsOf } from "./validation-errors.ts";
+
+type Received = ClientRequest & { readonly atMs: number };
+
+/** Repeats a run with a trace and spans. */
+function record({ cluster: { spec }, seed }: Run): Cluster {
+  const cluster = Cluster.create({ ...spec, recordsSpans: true }, seed, "full");
+  cluster.run(spec.untilUs);
+  return cluster;
+}
+
+/** Returns the requests that a system has received, without heartbeats and retransmissions. */
+function requestsAt(system: string, run: Run): Received[] {
+  const { nodes, kernel } = record(run);
+  const { trace } = kernel;
+  return Array.from({ length: trace.length }, (_, at) => at).flatMap((at) => {
+    if (trace.kind(at) !== EventKind.deliver || nodes[trace.node(at)]!.spec.group !== system) return [];
+    const message = trace.payload(at) as Message;
+    return isLoad(message) ? { ...message, atMs: Math.round(trace.timeUs(at) / 1000) } : [];
+  });
+}
+
+/** Returns the time of each request relative to the first, in milliseconds. */
+function offsetsOf(requests: readonly Received[]): number[] {
+  return requests.map(({ atMs }) => atMs - requests[0]!.atMs);
+}
+
+const ONE_WRITE = script(["write: [x, 1]"]);
+const THREE_WRITES = script(["write: [x, 1]", "write: [y, 2]", "write: [z, 3]"]);
+
+/** Each broker takes the keys of its edge to the consumer, and redelivers a failed message after 100 ms. */
+const BROKERS = [
+  {
+    name: "queue",
+    broker: (edge: string) => `{ program: queue, durable: false, redeliveryDelay: 100ms, ${edge} }`,
+    atMostOnce: (edge: string) => `{ program: queue, durable: false, delivery: at-most-once, ${edge} }`,
+  },
+  {
+    name: "stream",
+    broker: (edge: string) => `{ program: stream, consumerGroups: { g: { ${edge} } } }`,
+    atMostOnce: (edge: string) => `{ program: stream, consumerGroups: { g: { commit: before, ${edge} } } }`,
+  },
+];
+
+describe.each(BROKERS)("a $name", ({ broker, atMostOnce }) => {
+  const WORKER = "w: { endpoints: { reserve: { serviceTime: 1ms }, release: { serviceTime: 1ms } } }";
+
+  it("delivers to the endpoint that `consumer` names", () => {
+    const run = runOf(`s: ${broker("consumer: w.release")}\n${WORKER}`, ONE_WRITE);
+    expect(requestsAt("w", run).map(({ endpoint }) => endpoint)).toEqual(["release"]);
+  });
+
+  it("otherwise passes on the publisher's endpoint", () => {
+    const run = runOf(`s: ${broker("consumer: w")}\n${WORKER}`, script(["call: release", "call: reserve"]));
+    expect(requestsAt("w", run).map(({ endpoint }) => endpoint)).toEqual(["release", "reserve"]);
+  });
+
+  it("sends no endpoint for the operation `write`", () => {
+    const run = runOf(`s: ${broker("consumer: w.write")}\nw: { serviceTime: 1ms }`, ONE_WRITE);
+    expect(requestsAt("w", run).map(({ endpoint }) => endpoint)).toEqual([undefined]);
+  });
+
+  it.each([
+    [broker("consumer: w.reserv"), 'unknown endpoint "reserv" of "w" (reserve?)'],
+    [broker("consumer: w.read"), "its delivery cannot be a read"],
+    [atMostOnce("consumer: w.reserve, policy: { retry: { maxAttempts: 2 } }"), "can deliver a message twice"],
+    [atMostOnce("consumer: w.reserve, policy: { hedging: { delay: 1ms } }"), "can deliver a message twice"],
+  ])("rejects %s", (config, problem) => {
+    expect(problemsOf(`s: ${config}\n${WORKER}`)).toContainEqual(expect.stringContaining(problem));
+  });
+
+  describe("between two services", () => {
+    const run = runOf(
+      `s: { endpoints: { order: [{ call: q, key: a }, { call: q, key: b }] } }
+q: ${broker("consumer: w")}
+w: { serviceTime: 500ms }`,
+      script(
+        ["call: order"],
+        "tenant: gold, priority: 2, policy: { timeout: 100ms, propagateDeadline: true, propagateCancellation: true }",
+      ),
+    );
+
+    it("carries the publisher's context, except for its deadline and cancellation", () => {
+      const [published, delivered] = [requestsAt("q", run), requestsAt("w", run)];
+      expect(published[0]).toMatchObject({ deadlineUs: expect.any(Number) });
+      expect(published[0]!.idempotencyKey).not.toBe(published[1]!.idempotencyKey);
+      expect(delivered).toMatchObject(
+        published.map(({ key, idempotencyKey }) => ({ key, idempotencyKey, tenant: "gold", priority: 2 })),
+      );
+      expect(delivered.flatMap(({ deadlineUs, isCancelable }) => deadlineUs ?? isCancelable ?? [])).toEqual(
+        [],
+      );
+    });
+
+    it("continues the publisher's trace without changing the run", () => {
+      const cluster = record(run);
+      const spans = cluster.recorder.spans!.all();
+      const path: string[] = [];
+      let span = spans.findLast(({ kind }) => kind === "server");
+      for (; span !== undefined; span = spans.find(({ id }) => id === span!.parent))
+        if (span.kind !== "internal") path.unshift(`${span.kind} ${cluster.nameOf(span.node)}`);
+      expect(path).toEqual(["client c", "server s1", "client s1", "server q1", "client q1", "server w1"]);
+      expect(cluster.fingerprint()).toBe(run.cluster.fingerprint());
+    });
+  });
+
+  it.each([true, false])("redelivers with the same idempotency key (idempotent: %s)", (isIdempotent) => {
+    const run = runOf(
+      `s: ${broker("consumer: w")}
+w: { endpoints: { pay: [{ call: bank.write, idempotent: ${isIdempotent} }, { errorRate: 100% }] } }
+bank: { program: single-node, nodes: 1 }`,
+      ONE_WRITE,
+      "",
+      "2s",
+    );
+    const deliveries = requestsAt("w", run).length;
+    expect(deliveries).toBeGreaterThan(5);
+    expect(requestsAt("bank", run)).toHaveLength(isIdempotent ? 1 : deliveries);
+  });
+
+  it("retries within a delivery, and then redelivers", () => {
+    const policy = "policy: { retry: { maxAttempts: 2, initialBackoff: 30ms, jitter: 100% } }";
+    const services = `s: ${broker(`consumer: w, ${policy}`)}\nw: { serviceTime: 10ms, errorRate: 100% }`;
+    const requests = requestsAt("w", runOf(services, ONE_WRITE, "", "1200ms"));
+    expect(offsetsOf(requests)).toEqual([0, 40, 150, 190]);
+    expect(requests.map(({ attempt }) => attempt)).toEqual([1, 2, 1, 2]);
+  });
+
+  it("redelivers after the policy's timeout, and sends that timeout as the deadline", () => {
+    const policy = "policy: { timeout: 50ms, propagateDeadline: true }";
+    const services = `s: ${broker(`consumer: w, ${policy}`)}\nw: { serviceTime: 10s }`;
+    const requests = requestsAt("w", runOf(services, ONE_WRITE, "", "1400ms"));
+    expect(offsetsOf(requests)).toEqual([0, 150, 300]);
+    expect(requests[0]!.deadlineUs).toBe(50_000);
+  });
+
+  it.each([broker, atMostOnce])("keeps the messages that a rate limit refuses (%#)", (config) => {
+    const policy = "policy: { rateLimit: { rate: 0.2/s, burst: 1 } }";
+    const run = runOf(`s: ${config(`consumer: w, ${policy}`)}\nw: { serviceTime: 1ms }`, THREE_WRITES);
+    const requests = requestsAt("w", run);
+    expect(requests.map(({ key, isResent }) => [key, isResent])).toEqual(
+      ["x", "y", "z"].map((key) => [key, undefined]),
+    );
+    // A refused message is tried again every 10 ms.
+    expect(offsetsOf(requests).map((ms) => Math.floor(ms / 100))).toEqual([0, 50, 100]);
+  });
+
+  it("does not count an at-most-once delivery as lost when it times out and then succeeds", () => {
+    const services = `s: ${atMostOnce("consumer: w, policy: { timeout: 10ms }")}\nw: { serviceTime: 50ms }`;
+    expect(metricsOf(["messages-lost", "messages-processed"], services, THREE_WRITES)).toEqual([0, 3]);
+  });
+});
+
+it("does not dead-letter the messages that wait for an open circuit breaker", () => {
+  const breaker = "circuitBreaker: { consecutiveFailures: 1, openDuration: 5min }";
+  const services = `s: { program: queue, consumer: w, maxDeliveries: 1, policy: { ${breaker} } }
+w: { errorRate: 100% }`;
+  expect(metricsOf(["dead-letters", "requests-failed"], services, THREE_WRITES, "", "5s")).toEqual([1, 1]);
+});
+
+it("moves a message to another consumer instead of retrying after a lost connection", () => {
+  const run = runOf(
+    `s: { program: queue, consumer: w, policy: { retry: { maxAttempts: 5 } } }
+w: { replicas: 2, serviceTime: 1s }`,
+    ONE_WRITE,
+    `${WITH_CONNECTIONS}\nfaults: [{ at: 1500ms, crash: w1, for: 10ms }]`,
+  );
+  expect(requestsAt("w", run).map(({ attempt }) => attempt)).toEqual([1, 1]);
+});
+
+it("stores two publishes of one request despite a deduplication window", () => {
+  const services = `s: { endpoints: { order: [q, q] } }
+q: { program: queue, consumer: w, deduplicationWindow: 1min }
+w: {}`;
+  expect(metricsOf(["messages-processed"], services, script(["call: order"]))).toEqual([2]);
+});
+
+it("runs the idempotent endpoints of two consumer groups of one service", () => {
+  const services = `s: { program: stream, consumerGroups: { a: { consumer: w.bill }, b: { consumer: w.ship } } }
+w: { endpoints: { bill: { serviceTime: 1ms, idempotent: true }, ship: { serviceTime: 1ms, idempotent: true } } }`;
+  expect(metricsOf(["messages-processed", "requests-deduplicated"], services, ONE_WRITE)).toEqual([2, 0]);
+});
+
+describe.each(BROKERS)("a choreographed saga through a $name", ({ broker }) => {
+  /** Stock and payments each add 1 to the order's key in their store. A failed payment releases the stock. */
+  const saga = (declineRate: string, flakiness = "0%") => `s: { endpoints: { order: placed } }
+placed: ${broker("consumer: stock.reserve")}
+reserved: ${broker("consumer: payments")}
+declined: ${broker("consumer: stock.release")}
+stock:
+  endpoints:
+    reserve: [{ update: shelf, sagaStep: order, idempotent: true }, reserved, { errorRate: ${flakiness} }]
+    release: [{ update: shelf, add: -1, sagaCompensation: order, idempotent: true }, { errorRate: ${flakiness} }]
+payments:
+  endpoints:
+    charge:
+      - { steps: [{ errorRate: ${declineRate} }, { update: ledger }], sagaStep: order, idempotent: true, onFailure: declined }
+      - { errorRate: ${flakiness} }
+shelf: { program: single-node, nodes: 1 }
+ledger: { program: single-node, nodes: 1 }`;
+  const KEYS = Array.from({ length: 20 }, (_, index) => `k${index}`);
+  const ORDERS = script(KEYS.map((key) => `call: order, key: ${key}`));
+
+  /** Returns the values that were written to each order's key in the two stores, as `shelf/ledger`. */
+  function outcomesOf(services: string): string[] {
+    const run = runOf(services, ORDERS);
+    expect(valuesOf(run.cluster.history).filter(({ type }) => type === "ok")).toHaveLength(KEYS.length);
+    const stores = ["shelf", "ledger"].map((store) =>
+      requestsAt(store, run).filter(({ f }) => f === "write"),
+    );
+    return KEYS.map((order) =>
+      stores
+        .map((writes) => writes.flatMap(({ key, value }) => (key === order ? Number(value) : [])).join())
+        .join("/"),
+    );
+  }
+
+  const [COMPLETED, COMPENSATED] = ["1/1", "1,0/"];
+
+  it.each([
+    ["completes every step", saga("0%"), [COMPLETED]],
+    ["compensates the first step if the second fails", saga("100%"), [COMPENSATED]],
+    [
+      "runs each step and compensation once despite redeliveries",
+      saga("50%", "50%"),
+      [COMPLETED, COMPENSATED],
+    ],
+  ])("%s", (_, services, outcomes) => {
+    expect(new Set(outcomesOf(services))).toEqual(new Set(outcomes));
+  });
+});
