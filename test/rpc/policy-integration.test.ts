@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { callPolicy, type RpcClient } from "../../src/rpc/index.ts";
+import { callPolicy, callsInFlight } from "../../src/rpc/index.ts";
 import { Cluster } from "../../src/runtime/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
+import type { ClientState } from "../../src/workloads/client.ts";
 import { collectResponses, metricsOf, runOf, script } from "../services/harness.ts";
 
 it.each([false, true])(
@@ -155,6 +156,6 @@ it("a call with 20,000 attempts can be checkpointed and hashed", () => {
     "21s",
   );
   const restored = Cluster.restore(cluster.spec, "1", cluster.checkpoint(), new Trace("off"));
-  expect([...(restored.nodes[1]!.state as RpcClient).calls.values()]).toMatchObject([{ attempts: 20_001 }]);
+  expect(callsInFlight((restored.nodes[1]!.state as ClientState).rpc)).toMatchObject([{ attempts: 20_001 }]);
   expect(restored.stateHash()).toBe(cluster.stateHash());
 });

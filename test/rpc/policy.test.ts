@@ -3,12 +3,9 @@ import { callPolicy } from "../../src/rpc/index.ts";
 import { retryBackoffUs } from "../../src/rpc/policy/retry.ts";
 import { RpcClientHarness } from "./rpc-client-harness.ts";
 
-type Written = Parameters<typeof callPolicy.parse>[0];
-
-const withPolicy = (policy: Written): RpcClientHarness =>
-  new RpcClientHarness({ policy: callPolicy.parse(policy) });
+const withPolicy = (policy: unknown): RpcClientHarness => new RpcClientHarness(policy);
 const retry = { maxAttempts: 3, initialBackoff: "100us", multiplier: 2, jitter: "100%" };
-const failed = { session: 4, id: 1, outcome: "fail", error: "error" } as const;
+const failed = { session: 4, id: 1, outcome: "fail", error: "internal" } as const;
 
 describe("a call with a policy", () => {
   it("is sent once if the policy has no retries", () => {
@@ -30,10 +27,10 @@ describe("a call with a policy", () => {
     lone.fire("backoff");
     expect(lone.receive(2, { ...failed, attempt: 3 }), "each attempt certainly did nothing").toMatchObject({
       type: "fail",
-      error: "error",
+      error: "internal",
     });
     expect(lone.requests().map(({ attempt }) => attempt)).toEqual([1, 2, 3]);
-    expect(lone.caller.layers!.counts).toMatchObject({ attempts: 3, retries: 2 });
+    expect(lone.layers.counts).toMatchObject({ attempts: 3, retries: 2 });
   });
 
   it("applies the configured jitter to its backoff", () => {
@@ -52,6 +49,19 @@ describe("a call with a policy", () => {
       expect.closeTo(59_950),
     ]);
     expect(waitsOf("decorrelated", "30ms")).toEqual([10_000, 30_000, 30_000]);
+  });
+
+  it("adds additiveJitter to a backoff with compoundJitter", () => {
+    const policy = callPolicy.parse({
+      retry: {
+        initialBackoff: "10ms",
+        multiplier: 2,
+        jitter: "100%",
+        compoundJitter: true,
+        additiveJitter: "4ms",
+      },
+    });
+    expect(retryBackoffUs(policy.retry!, 2, false, 11_000, 0, 0.5)).toBe(2 * 11_000 + 2_000);
   });
 
   it("samples new jitter for each retry", () => {
@@ -82,7 +92,7 @@ describe("a call with a policy", () => {
     lone.begin("write");
     lone.fire("timeout");
     lone.fire("backoff");
-    expect(lone.receive(1, { ...failed, attempt: 2 })).toMatchObject({ type: "info", error: "error" });
+    expect(lone.receive(1, { ...failed, attempt: 2 })).toMatchObject({ type: "info", error: "internal" });
   });
 
   it("ends at its deadline, even during backoff", () => {
@@ -90,13 +100,12 @@ describe("a call with a policy", () => {
     lone.begin("read");
     lone.localUs = 100;
     lone.receive(0, { ...failed, attempt: 1 });
-    lone.timers.set("timeout 0", 50);
     expect(lone.fire("timeout")).toMatchObject({ type: "fail", error: "timeout" });
-    expect([...lone.timers]).toEqual([]);
+    expect([lone.localUs, lone.timers.size]).toEqual([150, 0]);
   });
 
   it("honors the server's retry-after delay, or fails if it exceeds the maximum", () => {
-    const busy = { ...failed, error: "throttled", attempt: 1 };
+    const busy = { ...failed, error: "throttled", attempt: 1 } as const;
     const patient = withPolicy({ retry: { ...retry, retryAfter: { maxExtra: "1ms" } } });
     patient.begin("read");
     patient.receive(0, { ...busy, retryAfterUs: 700 });
@@ -107,14 +116,93 @@ describe("a call with a policy", () => {
   });
 
   it("propagates the remaining deadline to the server", () => {
-    const lone = withPolicy({ timeout: "100us", deadline: "150us", propagateDeadline: true, retry });
+    const lone = withPolicy({
+      timeout: "100us",
+      deadline: "150us",
+      propagateDeadline: true,
+      retry: { ...retry, initialBackoff: "20us" },
+    });
     lone.begin("read");
     lone.fire("timeout");
-    lone.localUs = 120;
-    lone.timers.set("backoff 0", 0);
     lone.fire("backoff");
     expect(lone.requests().map(({ deadlineUs }) => deadlineUs)).toEqual([100, 30]);
   });
+});
+
+describe("acceptLateResponses", () => {
+  const late = { session: 4, id: 1, outcome: "ok", value: 3, attempt: 1 } as const;
+  const afterTimeout = (): RpcClientHarness => {
+    const lone = withPolicy({
+      timeout: "100us",
+      retry,
+      acceptLateResponses: true,
+      propagateCancellation: true,
+    });
+    lone.begin("read");
+    lone.fire("timeout");
+    return lone;
+  };
+
+  it("completes a call during its backoff", () => {
+    const lone = afterTimeout();
+    expect(lone.receive(0, late)).toMatchObject({ type: "ok", value: 3 });
+    expect([lone.receivers(), lone.timers.size]).toEqual([[0], 0]);
+  });
+
+  it("completes a call during its retry, and cancels the retry", () => {
+    const lone = afterTimeout();
+    lone.fire("backoff");
+    expect(lone.receive(0, late)).toMatchObject({ type: "ok", value: 3 });
+    expect(lone.cancels.at(-1)).toMatchObject({ to: 1, attempt: 2 });
+    expect(lone.receive(1, { ...late, attempt: 2 })).toBeUndefined();
+  });
+
+  it("ignores a late error", () => {
+    const lone = afterTimeout();
+    lone.fire("backoff");
+    expect(lone.receive(0, { ...failed, attempt: 1 })).toBeUndefined();
+    expect([...lone.timers]).toEqual([["timeout 0", 100]]);
+  });
+});
+
+describe("the context of an upstream request", () => {
+  const context = { untilUs: 500, cancels: true };
+
+  it.each([
+    [undefined, context, 500],
+    [undefined, { untilUs: Infinity }, undefined],
+    [true, context, 100],
+    [false, context, undefined],
+  ])("with propagateDeadline: %s and %o sends the deadline %s", (propagateDeadline, upstream, sentUs) => {
+    const lone = withPolicy({ timeout: "100us", propagateDeadline });
+    lone.begin("read", { context: upstream });
+    expect(lone.requests().map(({ deadlineUs }) => deadlineUs)).toEqual([sentUs]);
+  });
+
+  it.each([
+    [undefined, 500, "deadline-exceeded"],
+    [false, 1000, "timeout"],
+  ])("with propagateDeadline: %s ends a call after %d us with %s", (propagateDeadline, endUs, error) => {
+    const lone = withPolicy({ deadline: "1ms", propagateDeadline });
+    lone.begin("write", { context });
+    expect(lone.fire("timeout")).toMatchObject({ type: "info", error });
+    expect(lone.localUs).toBe(endUs);
+  });
+
+  it.each([
+    [undefined, true, 1],
+    [undefined, false, 0],
+    [true, false, 1],
+    [false, true, 0],
+  ])(
+    "with propagateCancellation: %s and cancels: %s sends %d cancellations",
+    (propagateCancellation, cancels, count) => {
+      const lone = withPolicy({ timeout: "100us", propagateCancellation });
+      lone.begin("read", { context: { ...context, cancels } });
+      lone.fire("timeout");
+      expect(lone.cancels).toHaveLength(count);
+    },
+  );
 });
 
 describe("hedged requests", () => {
@@ -142,14 +230,15 @@ describe("hedged requests", () => {
 });
 
 describe("policy layers", () => {
-  it("reject a call without sending a request, and complete it in a separate event", () => {
+  it("reject a call immediately, without sending a request", () => {
     const lone = withPolicy({ circuitBreaker: { consecutiveFailures: 1, openDuration: "1ms" } });
     lone.begin("read");
     lone.receive(0, { ...failed, attempt: 1 });
     lone.receivers();
     lone.begin("read");
     expect(lone.receivers()).toEqual([]);
-    expect(lone.fire("backoff")).toMatchObject({ type: "fail", error: "circuit-open" });
+    expect(lone.takeResult()).toMatchObject({ type: "fail", error: "circuit-open" });
+    expect([...lone.timers]).toEqual([]);
     lone.localUs = 1000;
     lone.begin("read");
     expect(lone.receivers()).toHaveLength(1);
@@ -161,7 +250,7 @@ describe("policy layers", () => {
     lone.begin("read");
     lone.begin("read");
     expect(lone.receivers()).toHaveLength(1);
-    expect(lone.fire("backoff", 2)).toMatchObject({ error: "bulkhead-full" });
+    expect(lone.takeResult()).toMatchObject({ error: "bulkhead-full" });
     lone.receive(0, { session: 4, id: 1, outcome: "ok", attempt: 1 });
     expect(lone.requests()).toMatchObject([{ session: 14, id: 2 }]);
   });
@@ -171,7 +260,7 @@ describe("policy layers", () => {
     lone.begin("read");
     lone.begin("read");
     expect(lone.fire("timeout", 1)).toMatchObject({ type: "fail", error: "bulkhead-full" });
-    expect(lone.caller.layers).toMatchObject({ inFlight: 1, waiting: 0 });
+    expect(lone.layers).toMatchObject({ inFlight: 1, waiting: 0 });
   });
 
   it("count each attempt if inside the retry layer, and each call if outside it", () => {
@@ -182,7 +271,7 @@ describe("policy layers", () => {
         lone.receive(attempt - 1, { ...failed, attempt });
         if (attempt === 1) lone.fire("backoff");
       }
-      return lone.caller.layers!.breaker!.state;
+      return lone.layers.breaker!.state;
     };
     const twice = { ...retry, maxAttempts: 2 };
     expect(failAll(withPolicy({ retry: twice, circuitBreaker }))).toBe("open");
@@ -197,6 +286,6 @@ describe("policy layers", () => {
     lone.receive(0, { ...failed, attempt: 1 });
     lone.fire("backoff");
     expect(lone.receive(1, { ...failed, attempt: 2 })).toMatchObject({ type: "fail" });
-    expect(lone.caller.layers).toMatchObject({ counts: { retryBudget: 1 }, budget: { tokens: 2 } });
+    expect(lone.layers).toMatchObject({ counts: { retryBudget: 1 }, budget: { tokens: 2 } });
   });
 });

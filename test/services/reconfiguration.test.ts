@@ -162,7 +162,9 @@ describe("a new policy", () => {
       );
       const history = valuesOf(cluster.history);
       expect(history.filter(({ type }) => type === "invoke").length * 2, after).toBe(history.length);
-      expect(cluster.nodes[2]!.state, after).toMatchObject({ layers: { inFlight: 0, waiting: 0 } });
+      expect(cluster.nodes[2]!.state, after).toMatchObject({
+        rpc: { edges: [{ inFlight: 0, layers: { inFlight: 0, waiting: 0 } }] },
+      });
     }
   });
 });
