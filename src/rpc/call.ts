@@ -276,9 +276,9 @@ export function openAttempts({ open }: Call): Attempt[] {
   return attempts;
 }
 
-/** Returns the calls in flight, by edge and then oldest first. */
-export function callsInFlight({ calls }: RpcClient): Call[] {
+/** Returns the calls in flight that satisfy `matches`, by edge and then oldest first. */
+export function callsInFlight({ calls }: RpcClient, matches: (call: Call) => boolean = () => true): Call[] {
   return calls.items
-    .filter((call) => call !== undefined)
+    .filter((call): call is Call => call !== undefined && matches(call))
     .sort((a, b) => a.edge - b.edge || a.sinceUs - b.sinceUs || a.id - b.id);
 }

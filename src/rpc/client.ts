@@ -242,7 +242,7 @@ export function changePolicy(caller: Caller, edgeIndex: number, policy: CallPoli
   const layers = { ...createPolicyState(policy, caller.ctx.monotonicTime()), counts, triggered };
   edge.options = { ...edge.options, policy };
   edge.layers = layers;
-  const calls = callsInFlight(caller.rpc).filter((call) => call.edge === edgeIndex);
+  const calls = callsInFlight(caller.rpc, (call) => call.edge === edgeIndex);
   for (const call of calls) {
     const holdsBulkhead = policy.outerGates.includes("bulkhead") && call.attempts > 0;
     call.permit = holdsBulkhead ? { breakerPermit: 0, bulkheadState: "inside" } : undefined;

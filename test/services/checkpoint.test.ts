@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { Cluster } from "../../src/runtime/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
 import { compile } from "../../src/scenario/index.ts";
+import { measureAt } from "../../src/scenario/metrics/sampled-metrics.ts";
 import { open } from "../scenario/open.ts";
 import { isThorough } from "../thorough.ts";
 
@@ -35,11 +36,10 @@ it("resumes from a checkpoint identically with all overload protections enabled"
   const spec = compile(scenario);
   const whole = Cluster.create(spec, "1", "off");
   whole.run(Infinity);
-  const totals = whole.nodes.map(
-    ({ state }) => state as { throttled?: number; shed?: number; retried?: number },
-  );
-  for (const kind of ["throttled", "shed", "retried"] as const)
+  const totals = whole.nodes.map(({ state }) => state as { throttled?: number; shed?: number });
+  for (const kind of ["throttled", "shed"] as const)
     expect(Math.max(...totals.map((total) => total[kind] ?? 0)), kind).toBeGreaterThan(0);
+  expect(measureAt(whole.nodes[0]!, "retried", whole.nowUs)).toBeGreaterThan(0);
   const groups = whole.nodes.flatMap(({ state }) => (state as { groups?: { lost: number }[] }).groups ?? []);
   expect(Math.min(...groups.map(({ lost }) => lost))).toBeGreaterThan(0);
   for (const share of isThorough ? [0.4, 0.8] : [0.6]) {

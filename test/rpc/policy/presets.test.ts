@@ -14,12 +14,14 @@ describe("presets", () => {
     },
   );
 
-  it("are listed in docs/policies.md with their versions", () => {
+  it("of libraries are listed in docs/policies.md with their versions", () => {
     const rows = readFileSync("docs/policies.md", "utf8").matchAll(
       /^\| `([a-z-]+)` +\| .* \| (\d[\d., ]+)\|$/gm,
     );
     const documented = Object.fromEntries(Array.from(rows, ([, name, versions]) => [name, versions!.trim()]));
-    const known = Object.entries(PRESETS).map(([name, { versions }]) => [name, versions.join(", ")]);
+    const known = Object.entries(PRESETS)
+      .filter(([name]) => name !== "failover")
+      .map(([name, { versions }]) => [name, versions.join(", ")]);
     expect(documented).toEqual(Object.fromEntries(known));
   });
 

@@ -86,7 +86,8 @@ it("propagates the caller's deadline and starts no work after it", () => {
     return run.cluster.nodes.slice(0, 3).map(({ state }) => (state as { served: number }).served);
   };
   // The deadline is at 4.5 s. The calls to t would end at 3, 4, 5 and 6 s, and the calls of a and b to u at 4 and 5 s.
-  expect(served("")).toEqual([2, 4, 2]);
+  expect(served(", propagateDeadline: false")).toEqual([2, 4, 2]);
+  expect(served("")).toEqual([1, 3, 2]);
   expect(served(", propagateDeadline: true")).toEqual([1, 3, 2]);
 });
 
