@@ -303,6 +303,23 @@ export interface EndpointInfo {
   /** Whether the endpoint has side effects of its own, apart from its calls. */
   readonly writes: boolean;
   readonly isIdempotent: boolean;
+  /** Whether a step holds a pool's connection or a lock. */
+  readonly holdsResources: boolean;
+  /** Whether the endpoint orchestrates a saga or takes part in one. */
+  readonly hasSaga: boolean;
+  /** The endpoint's steps in choreographed sagas, each with whether a request can skip it. */
+  readonly sagaSteps: readonly { readonly saga: string; readonly isOptional: boolean }[];
+  /** Returns the amounts of a request in which no step fails, given those of each target that it calls. */
+  amountsOf(ofTarget: (target: string) => Amounts): Amounts;
+}
+
+/**
+ * The totals that a request's `update` steps add and subtract, as positive numbers. Both are NaN if their difference
+ * varies between requests.
+ */
+export interface Amounts {
+  readonly added: number;
+  readonly subtracted: number;
 }
 
 /** Passes requests on to other systems. */

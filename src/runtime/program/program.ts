@@ -125,6 +125,8 @@ export interface PendingUpdate extends Operation {
    * the operation to reach a store.
    */
   readonly sentTo?: { readonly node: NodeId; readonly atUs: number };
+  /** Set if the node forwards the operation only after an admin command, such as a redrive. */
+  readonly isDeadLetter?: true;
 }
 
 /**

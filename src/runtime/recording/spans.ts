@@ -30,6 +30,10 @@ export interface Span extends SpanStart {
   readonly startUs: number;
   /** The position of the span's start among the starts and ends of all spans. It orders those of the same instant. */
   readonly startOrder: number;
+  /** The index of the event during which the span was recorded. */
+  readonly startEvent: number;
+  /** The request of a server span. */
+  readonly request?: ClientRequest;
   /** Undefined while the span is open. */
   readonly end?: SpanEnd;
 }
@@ -37,6 +41,9 @@ export interface Span extends SpanStart {
 export interface SpanEnd {
   readonly timeUs: number;
   readonly order: number;
+  readonly event: number;
+  /** The outcome in the response that ended a server span, if one did. */
+  readonly outcome: ClientReply["outcome"] | undefined;
   /** An error code, or `crashed` if the span's node crashed. Undefined for a success. */
   readonly error: string | undefined;
 }
@@ -86,16 +93,32 @@ export class SpanRecorder {
   /** Starts a span and returns its ID. */
   start(node: NodeId, fields: SpanStart): number {
     const id = ID_STEP * ++this.#order;
-    this.#open.set(id, { ...fields, id, node, startUs: this.#kernel.queue.nowUs, startOrder: this.#order });
+    this.#open.set(id, {
+      ...fields,
+      id,
+      node,
+      startUs: this.#kernel.queue.nowUs,
+      startOrder: this.#order,
+      startEvent: this.#kernel.current,
+    });
     return id;
   }
 
   /** Ends a span. Does nothing if it has already ended. */
-  end(id: number, error?: string): void {
+  end(id: number, error?: string, outcome?: ClientReply["outcome"]): void {
     const span = this.#open.get(id);
     if (span === undefined) return;
     this.#open.delete(id);
-    pushTo(this.#ended, { ...span, end: { timeUs: this.#kernel.queue.nowUs, order: ++this.#order, error } });
+    pushTo(this.#ended, {
+      ...span,
+      end: {
+        timeUs: this.#kernel.queue.nowUs,
+        order: ++this.#order,
+        event: this.#kernel.current,
+        outcome,
+        error,
+      },
+    });
   }
 
   /** Starts the server span of a request that is being delivered. The span includes the request's wait at the node. */
@@ -114,6 +137,8 @@ export class SpanRecorder {
       node,
       startUs,
       startOrder: ++this.#order,
+      startEvent: this.#kernel.current,
+      request,
     });
     const key = `${node} ${session} ${request.id}`;
     this.#unanswered.set(key, [...(this.#unanswered.get(key) ?? []), { span: id, attempt }]);
@@ -125,7 +150,7 @@ export class SpanRecorder {
     const waiting = (this.#unanswered.get(key) ?? []).filter(({ span }) => this.#open.has(span));
     const answered =
       attempt === undefined ? waiting : waiting.filter((one) => one.attempt === attempt).slice(0, 1);
-    for (const { span } of answered) this.end(span, outcome === "redirect" ? "redirected" : error);
+    for (const { span } of answered) this.end(span, outcome === "redirect" ? "redirected" : error, outcome);
     if (answered.length === waiting.length) this.#unanswered.delete(key);
   }
 

@@ -2,6 +2,7 @@ import type { CallPolicy } from "../../rpc/index.ts";
 import type { ClusterSpec, DiskSpec, NodeSpec } from "../../runtime/index.ts";
 import { checksReferencedBy } from "../claims/claim.ts";
 import { callWindowsOf, samplingOf, trackedGaugesOf } from "./recording.ts";
+import { isEndpointCheck } from "../evaluate/checks.ts";
 import { networkOf } from "./network.ts";
 import { enabledFaults, planOf } from "./plan.ts";
 import type { Scenario } from "../scenario.ts";
@@ -43,13 +44,13 @@ function withoutPlan(scenario: Scenario): Omit<ClusterSpec, "faults" | "drawnFau
   const { document, untilUs } = scenario;
   const systems = systemsOf(document);
   const { disk } = systems[0]!.settings;
+  const checks = [...scenario.checks, ...checksReferencedBy(scenario.claims)];
   const spec = {
     nodes: [...replicaSpecs(systems, scenario), ...clientSpecs(systems, scenario)],
     network: networkOf(scenario),
     disk: toDisk(disk),
-    invariants: [...scenario.checks, ...checksReferencedBy(scenario.claims)].filter((check) =>
-      check.includes("/"),
-    ),
+    invariants: checks.filter((check) => check.includes("/")),
+    ...(checks.some(isEndpointCheck) && document.run.record !== "metrics" && { recordsSpans: true }),
     untilUs,
     sampling: samplingOf(scenario),
     trackedGauges: trackedGaugesOf(scenario),

@@ -38,6 +38,26 @@ export const DELIVERY_CHECKS: Readonly<
   },
 };
 
+/** The descriptions of the checks that are computed from spans. They are implemented in `endpoints/`. */
+export const ENDPOINT_CHECKS = {
+  "no-deadlock":
+    "No requests wait for each other's connections, locks or blocking worker slots in a cycle that none of them can leave. A deadlock that a timeout, a crash or the expiration of a lease breaks later is a violation too.",
+  "mutual-exclusion":
+    "No two holders of a lease are in their critical sections at the same time. With `fencing`, they may be, but no system accepts a holder's write after it has served a later holder.",
+  "no-lost-updates":
+    "The final value of each key that only `update` steps change is the sum of the applied amounts. A write with an unknown outcome may or may not count.",
+  "balance-conserved":
+    "If the updates of an endpoint and of those that it calls add up to zero, its finished requests leave the total of their keys unchanged.",
+  "saga-atomicity":
+    "In each finished saga, either every step took effect once, or every step that took effect was then compensated once. What the called systems executed counts, not what their callers observed.",
+} as const;
+
+export type EndpointCheck = keyof typeof ENDPOINT_CHECKS;
+
+export function isEndpointCheck(name: string): name is EndpointCheck {
+  return Object.hasOwn(ENDPOINT_CHECKS, name);
+}
+
 /** The name of the check that replicas eventually agree. */
 export const CONVERGENCE = "convergence";
 
@@ -140,7 +160,7 @@ export function levelNamesOf(kind: string | undefined): readonly string[] {
 /** Returns the names of the program-independent checks for these kinds of workload. */
 function genericCheckNames(kinds: readonly string[]): readonly string[] {
   const levels = kinds.length === 0 ? levelNamesOf(undefined) : kinds.flatMap((kind) => levelNamesOf(kind));
-  return [...new Set(levels), CONVERGENCE, ...Object.keys(DELIVERY_CHECKS)];
+  return [...new Set(levels), CONVERGENCE, ...Object.keys(DELIVERY_CHECKS), ...Object.keys(ENDPOINT_CHECKS)];
 }
 
 /** Returns the names of all checks available for these programs and kinds of workload. */
@@ -163,6 +183,8 @@ export function expandChecks(
   kinds: readonly string[],
   /** The kinds of workload in the scenario whose clients read and write data. A subset of `kinds`. */
   dataKinds: readonly string[],
+  /** The endpoint checks that run by default. */
+  endpointChecks: readonly string[],
 ): {
   readonly names: readonly string[];
   readonly violations: readonly string[];
@@ -171,7 +193,11 @@ export function expandChecks(
   if (wanted === undefined) {
     const levels = dataKinds.flatMap((kind) => workloadChecksOf(kind).defaultChecks);
     const invariants = running.flatMap((program) => invariantNames(program));
-    return { names: Array.from(new Set([...levels, ...invariants])), violations: [], problems: [] };
+    return {
+      names: Array.from(new Set([...levels, ...endpointChecks, ...invariants])),
+      violations: [],
+      problems: [],
+    };
   }
   const aliases = new Map<string, readonly string[]>(
     running

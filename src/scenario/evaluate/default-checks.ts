@@ -1,5 +1,7 @@
+import { EndpointFeatures } from "../topology/endpoint-features.ts";
 import { findHistoryMismatches } from "../topology/history-mismatch.ts";
 import { callersOf, isStore, systemsBehind, type ClientGroup, type System } from "../topology/systems.ts";
+import type { EndpointCheck } from "./checks.ts";
 
 /**
  * Returns the client groups that get a default consistency check: those that call a store or a proxy for a store.
@@ -27,4 +29,17 @@ export function groupsWithDefaultChecks(
       return data.length > 0 && !data.some((one) => behindQueues.has(one));
     })
     .flatMap((system) => callersOf(system, groups));
+}
+
+/** Returns the endpoint checks for the features that the systems use. */
+export function defaultEndpointChecks(systems: readonly System[]): EndpointCheck[] {
+  const features = new EndpointFeatures(systems);
+  const applies: Readonly<Record<EndpointCheck, boolean>> = {
+    "no-deadlock": features.mayDeadlock,
+    "mutual-exclusion": features.uses("lease"),
+    "saga-atomicity": features.hasSagas,
+    "balance-conserved": features.hasBalancedEndpoint,
+    "no-lost-updates": features.uses("update"),
+  };
+  return (Object.keys(applies) as EndpointCheck[]).filter((name) => applies[name]);
 }

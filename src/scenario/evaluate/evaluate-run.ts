@@ -8,7 +8,14 @@ import {
   type Coverage,
   type Recovery,
 } from "../../metrics/index.ts";
-import { DELIVERY_CHECKS, isSelfCheck, NO_HISTORY, outcomeOf, type CheckResult } from "./checks.ts";
+import {
+  DELIVERY_CHECKS,
+  isEndpointCheck,
+  isSelfCheck,
+  NO_HISTORY,
+  outcomeOf,
+  type CheckResult,
+} from "./checks.ts";
 import { checksReferencedBy, type Claim, type ClaimResult } from "../claims/claim.ts";
 import { evaluateClaim } from "../claims/evaluate-claim.ts";
 import { describeShortRun } from "../topology/cycles.ts";
@@ -48,6 +55,7 @@ import { storesOf } from "../topology/published-stores.ts";
 import { withKeyNames, workloadKinds, type Store } from "./store-histories.ts";
 import { hasUnstoredWrites } from "../topology/call-graph.ts";
 import { historyMismatchOf } from "../topology/stores.ts";
+import { systemsOf } from "../topology/systems.ts";
 import { summarizeRun, type Summary } from "./summary.ts";
 
 const RUN_UNFINISHED = "the run is not over";
@@ -164,13 +172,21 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   const stores = storesWithForwarded(storesOf(scenario, cluster, operations), named, cluster);
   const claimChecks = done ? checksReferencedBy(scenario.claims) : [];
   const untilUs = done ? cluster.spec.untilUs : (options.pausedAtUs ?? cluster.nowUs);
-  const run = { cluster, counted, stores, operations: named, untilUs, ...options };
+  const run = {
+    cluster,
+    systems: systemsOf(scenario.document),
+    counted,
+    stores,
+    operations: named,
+    untilUs,
+    ...options,
+  };
   // Select the stores that each check runs on:
   // - A check that the scenario names, in `checks` or in a claim, runs on all stores.
   // - A default check runs only on the stores whose workload calls for it. For example, `linearizable` runs on a store
   //   with a key-value workload, but not on one with transactions.
   const storesFor = (name: string) =>
-    scenario.document.checks !== undefined || name.includes("/")
+    scenario.document.checks !== undefined || name.includes("/") || isEndpointCheck(name)
       ? stores
       : stores.filter(({ defaultChecks }) => defaultChecks.includes(name));
   const complete = scenario.checks.filter((name) => storesFor(name).length === stores.length);
@@ -232,12 +248,14 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   // A default check runs on only some of the stores. If those stores received no requests, the check tested nothing, so
   // leave it out of the summary. This filter does not apply if no store received requests, or if the run has no history
   // to show which stores did.
-  const relevant = checks.filter(
-    ({ name }) =>
-      complete.includes(name) ||
-      storesFor(name).some((store) => store.operations.length > 0) ||
-      isIdle ||
-      counted !== undefined,
+  const relevant = checks.filter(({ name, verdict }) =>
+    // Likewise, leave out a default check of a feature that no request used.
+    isEndpointCheck(name)
+      ? verdict !== "inapplicable" || scenario.document.checks !== undefined || counted !== undefined
+      : complete.includes(name) ||
+        storesFor(name).some((store) => store.operations.length > 0) ||
+        isIdle ||
+        counted !== undefined,
   );
   if (!done || (claims.length === 0 && (isIdle || hasOnlyInapplicableChecks(relevant))))
     verdicts.push("unknown");

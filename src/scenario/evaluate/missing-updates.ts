@@ -155,10 +155,33 @@ export function pendingUpdates(
   operations: readonly Operation[],
 ): ReadonlyMap<string | undefined, UpdateKeys> {
   const byHolder = new Map<string | undefined, Map<number, string>>();
-  const add = (system: string | undefined, { f, key, operationId }: Omit<PendingUpdate, "value">): void => {
-    if (f === "read" || operationId === undefined) return;
-    if (!byHolder.has(system)) byHolder.set(system, new Map());
-    byHolder.get(system)!.set(operationId, key);
+  for (const { system, key, operationId } of heldUpdates(cluster, operations))
+    byHolder.set(system, (byHolder.get(system) ?? new Map<number, string>()).set(operationId, key));
+  const byStore = new Map<string | undefined, Map<number, string>>();
+  for (const [holder, held] of byHolder)
+    for (const store of writtenStores(holder, cluster)) {
+      const updates = byStore.get(store) ?? new Map<number, string>();
+      byStore.set(store, updates);
+      for (const [operationId, key] of held) updates.set(operationId, key);
+    }
+  return byStore;
+}
+
+/** An update that a system has, or is about to receive. */
+interface HeldUpdate extends Pick<PendingUpdate, "key"> {
+  readonly system: string | undefined;
+  readonly operationId: number;
+  readonly isDeadLetter: true | undefined;
+}
+
+/** Returns the updates that a client, the network or a component still holds. See {@link pendingUpdates}. */
+export function heldUpdates(cluster: Cluster, operations: readonly Operation[]): HeldUpdate[] {
+  const held: HeldUpdate[] = [];
+  const add = (
+    system: string | undefined,
+    { f, key, operationId, isDeadLetter }: Omit<PendingUpdate, "value">,
+  ): void => {
+    if (f !== "read" && operationId !== undefined) held.push({ system, key, operationId, isDeadLetter });
   };
   const busyLinks = new Set<string>();
   for (const { from, to, payload } of pendingMessages(cluster))
@@ -183,15 +206,7 @@ export function pendingUpdates(
     const { f, key = "", index, completeEntry } = operation;
     if (completeEntry < 0) add(entrySystemOf(operation), { f, key: plainKey(key), operationId: index });
   }
-
-  const byStore = new Map<string | undefined, Map<number, string>>();
-  for (const [holder, held] of byHolder)
-    for (const store of writtenStores(holder, cluster)) {
-      const updates = byStore.get(store) ?? new Map<number, string>();
-      byStore.set(store, updates);
-      for (const [operationId, key] of held) updates.set(operationId, key);
-    }
-  return byStore;
+  return held;
 }
 
 /** Returns the index of the history entry that acknowledges an operation, or Infinity if there is none. */

@@ -13,6 +13,7 @@ import type { RunMetrics } from "../../metrics/index.ts";
 import {
   CONVERGENCE,
   DELIVERY_CHECKS,
+  isEndpointCheck,
   levelNamesOf,
   NO_HISTORY,
   workloadChecksOf,
@@ -20,18 +21,27 @@ import {
 } from "./checks.ts";
 import { checkConvergence } from "./convergence.ts";
 import { checkDelivery, deliveriesOf, whyUninspected, type Delivery } from "./delivery.ts";
+import { endpointChecker } from "./endpoints/endpoint-checks.ts";
 import { isUpdate } from "./missing-updates.ts";
 import { replicaSetsOf } from "../topology/published-stores.ts";
 import { entrySystemLookup, type Store } from "./store-histories.ts";
 import { historyMismatchOf } from "../topology/stores.ts";
 import type { Scenario } from "../scenario.ts";
-import { callersOf, clientGroupsOf, isStore, systemsBehind, systemsOf } from "../topology/systems.ts";
+import {
+  callersOf,
+  clientGroupsOf,
+  isStore,
+  systemsBehind,
+  systemsOf,
+  type System,
+} from "../topology/systems.ts";
 import type { EdgeOptions } from "../../rpc/index.ts";
 import type { RunView } from "../metrics/metric.ts";
 
 /** The input to the checks. */
 interface CheckedRun {
   readonly cluster: Cluster;
+  readonly systems: readonly System[];
   /** The operation counts of a run without a history. */
   readonly counted: RunMetrics | undefined;
   /** The systems that clients call. Each is checked separately. */
@@ -63,6 +73,7 @@ export function runChecks(names: readonly string[], run: CheckedRun): CheckResul
   let known: readonly Delivery[] | undefined;
   const deliveries = (): readonly Delivery[] =>
     (known ??= deliveriesOf(run.cluster, valuesOf(run.cluster.notes), run.operations));
+  const checkEndpoints = endpointChecker(run.cluster, run.systems, run.operations);
   return names.map((name) => {
     if (name.includes("/")) return { name, ...findViolation(name, run.cluster) };
     if (!isCounted && Object.hasOwn(DELIVERY_CHECKS, name)) {
@@ -71,6 +82,7 @@ export function runChecks(names: readonly string[], run: CheckedRun): CheckResul
       return { name, ...checkDelivery(name, deliveries(), whyUninspected(run.cluster)) };
     }
     if (isCounted && name !== CONVERGENCE) return { name, verdict: "inapplicable", why: NO_HISTORY };
+    if (isEndpointCheck(name)) return { name, ...checkEndpoints(name) };
     if (name === CONVERGENCE) return { name, ...worstOf(checkReplicaSets(run), name, run) };
     const found = run.stores.flatMap((store, index): Finding[] => {
       const one = levels[index]![name];

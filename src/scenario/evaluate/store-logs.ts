@@ -1,5 +1,5 @@
 import { groupBy, isLeadingRole, valuesOf } from "../../base/index.ts";
-import type { ClientRequest, Cluster, Node, Note, Program } from "../../runtime/index.ts";
+import type { ClientRequest, Cluster, Node, Note, Program, Value } from "../../runtime/index.ts";
 import { createSessionStore, executeOnce } from "../../protocols/index.ts";
 import { scheduledFaults } from "../metrics/recovery/disturbances.ts";
 import { findLatestLeader } from "../metrics/stores/role-history.ts";
@@ -30,10 +30,8 @@ export function receiptsFromLog(
   notes: readonly Note[],
   restarted: Cluster,
 ): Receipts | undefined {
-  const { log, hasRival } = members.some(({ status }) => status === "up")
-    ? findFinalLog(members, notes, restarted)
-    : {};
-  if (log === undefined || hasRival) return undefined;
+  const log = undisputedLog(members, notes, restarted);
+  if (log === undefined) return undefined;
   const committedLength = members
     .filter(({ state }) => state !== undefined)
     .reduce(
@@ -47,6 +45,34 @@ export function receiptsFromLog(
     })),
     ({ command }) => command.operationId,
   );
+}
+
+/** Returns the values that result from a store's latest log. Returns undefined when {@link receiptsFromLog} does. */
+export function contentsFromLog(
+  members: readonly Node[],
+  notes: readonly Note[],
+  restarted: Cluster,
+): ReadonlyMap<string, Value> | undefined {
+  const log = undisputedLog(members, notes, restarted);
+  if (log === undefined) return undefined;
+  const contents = new Map<string, Value>();
+  for (const {
+    command: { f, key, value },
+    hasEffect,
+  } of executedEntries(log, members[0]!.program))
+    if (hasEffect && (f === "write" || f === "cas"))
+      contents.set(key, f === "cas" ? (value as readonly Value[])[1]! : value);
+  return contents;
+}
+
+function undisputedLog(
+  members: readonly Node[],
+  notes: readonly Note[],
+  restarted: Cluster,
+): Log | undefined {
+  if (members.every(({ status }) => status !== "up")) return undefined;
+  const { log, hasRival } = findFinalLog(members, notes, restarted);
+  return hasRival ? undefined : log;
 }
 
 /**

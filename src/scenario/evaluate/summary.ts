@@ -241,6 +241,11 @@ const PHRASES: ReadonlyMap<string, readonly [valid: string, invalid: string, sub
   ["at-least-once", ["No update lost", "Update lost", "At-least-once delivery"]],
   ["at-most-once", ["No duplicate delivery", "Duplicate delivery", "At-most-once delivery"]],
   ["ordered-delivery", ["Delivered in order", "Out-of-order delivery", "Ordered delivery"]],
+  ["no-deadlock", ["No deadlock", "Deadlock", "Deadlock freedom"]],
+  ["mutual-exclusion", ["Mutual exclusion holds", "Mutual exclusion violated", "Mutual exclusion"]],
+  ["no-lost-updates", ["Updates add up", "Lost update", "Sum of updates"]],
+  ["balance-conserved", ["Balance conserved", "Balance not conserved", "Balance conservation"]],
+  ["saga-atomicity", ["Sagas are atomic", "Saga not atomic", "Saga atomicity"]],
 ]);
 
 const STATUSES: Readonly<Record<CheckVerdict, Conclusion["status"]>> = {

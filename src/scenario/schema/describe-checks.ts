@@ -1,5 +1,5 @@
 import { OBJECT_LEVELS, TRANSACTION_LEVELS } from "../../checkers/index.ts";
-import { CONVERGENCE, DELIVERY_CHECKS } from "../evaluate/checks.ts";
+import { CONVERGENCE, DELIVERY_CHECKS, ENDPOINT_CHECKS } from "../evaluate/checks.ts";
 import { CONVERGENCE_DESCRIPTION } from "../evaluate/convergence-description.ts";
 import { programs } from "../programs.ts";
 
@@ -17,5 +17,12 @@ export function describeChecks(): readonly (readonly [name: string, says: string
   const deliveries = Object.entries(DELIVERY_CHECKS).map(
     ([name, { description }]) => [name, description] as const,
   );
-  return [...objects, ...transactions, [CONVERGENCE, CONVERGENCE_DESCRIPTION], ...deliveries, ...invariants];
+  return [
+    ...objects,
+    ...transactions,
+    [CONVERGENCE, CONVERGENCE_DESCRIPTION],
+    ...deliveries,
+    ...Object.entries(ENDPOINT_CHECKS),
+    ...invariants,
+  ];
 }

@@ -106,12 +106,12 @@ export class EndpointGraph {
   resolve(system: System, endpoint: string | undefined): LinkedTarget {
     if (isAccess(endpoint) && !this.hasEndpoint(system, endpoint)) return { f: endpoint };
     const [service, ...others] = this.servicesBehind(system);
-    const info = service && this.endpointsOf(service)!.get(this.#siteAt(service, endpoint).endpoint!);
+    const info = service && this.endpointsOf(service)!.get(this.siteAt(service, endpoint).endpoint!);
     const isOneNode =
       others.length === 0 && service?.replicas.length === 1 && !this.reachedBy(system).some(isAsync);
     return {
       endpoint,
-      f: this.accessOf(this.#siteAt(system, endpoint)),
+      f: this.accessOf(this.siteAt(system, endpoint)),
       deduplicatedBy: isOneNode && info?.isIdempotent === true ? service.replicas[0] : undefined,
     };
   }
@@ -145,7 +145,8 @@ export class EndpointGraph {
     return this.resolve(this.#systems.get(name)!, endpoint).f;
   }
 
-  #siteAt(system: System, endpoint: string | undefined): Site {
+  /** Returns the site that serves a request to `system` that names `endpoint`. */
+  siteAt(system: System, endpoint: string | undefined): Site {
     const endpoints = this.endpointsOf(system);
     const isDefault = endpoints?.size === 1 && (endpoint === undefined || isAccess(endpoint));
     return { system, endpoint: isDefault ? endpoints.keys().next().value : endpoint };
@@ -159,7 +160,7 @@ export class EndpointGraph {
     return calls.flatMap((call) => {
       const callee = this.#systems.get(call.system);
       const endpoint = call.endpoint ?? (isNamed ? undefined : from.endpoint);
-      return callee === undefined ? [] : [{ from, call, to: this.#siteAt(callee, endpoint) }];
+      return callee === undefined ? [] : [{ from, call, to: this.siteAt(callee, endpoint) }];
     });
   }
 

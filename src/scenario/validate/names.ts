@@ -11,7 +11,7 @@ import { checkNamesOf, expandChecks } from "../evaluate/checks.ts";
 import { validateClaims } from "../claims/validate-claims.ts";
 import type { Claim, VariantClaim } from "../claims/claim.ts";
 import type { KnownNames } from "../claims/functions.ts";
-import { groupsWithDefaultChecks } from "../evaluate/default-checks.ts";
+import { defaultEndpointChecks, groupsWithDefaultChecks } from "../evaluate/default-checks.ts";
 import { formatEdge, parseMetric, requiresHistory, type MetricNames } from "../metrics/metric-request.ts";
 import { hasPath, parsePath, type Path } from "../parse/source-location.ts";
 import { diagnosticInText, type Diagnostic } from "../parse/diagnostic.ts";
@@ -48,7 +48,13 @@ export function checkNames(
   const kinds = Array.from(new Set(nodes.groups.map(({ kind }) => kind)));
   const running = Array.from(new Set(nodes.systems.map(({ program }) => program)));
   const defaultCheckKinds = groupsWithDefaultChecks(nodes.systems, nodes.groups).map(({ kind }) => kind);
-  const checks = expandChecks(sections.checks, running, kinds, defaultCheckKinds);
+  const checks = expandChecks(
+    sections.checks,
+    running,
+    kinds,
+    defaultCheckKinds,
+    defaultEndpointChecks(nodes.systems),
+  );
   const names = {
     ...nodes,
     members: membersOf(nodes),

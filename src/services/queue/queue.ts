@@ -274,7 +274,7 @@ function dispatch(state: QueueState, ctx: Context): void {
 function pendingOperations({ messages, deadLetterQueue, blocked }: QueueState): readonly Operation[] {
   return [
     ...messages.items.flatMap((one) => (one === undefined || one.where === "done" ? [] : one.published)),
-    ...deadLetterQueue,
+    ...deadLetterQueue.map((letter) => ({ ...letter, isDeadLetter: true as const })),
     ...blocked.items.slice(blocked.head).map(({ request }) => request),
   ] as Operation[];
 }

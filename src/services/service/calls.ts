@@ -3,6 +3,7 @@ import { groupBy } from "../../base/index.ts";
 import { callsInProgress } from "../../rpc/index.ts";
 import {
   splitTarget,
+  type Amounts,
   type EndpointInfo,
   type Linked,
   type PendingUpdate,
@@ -12,6 +13,7 @@ import {
 import type { ServiceOptions } from "./options.ts";
 import type { ServiceState } from "./state.ts";
 import { listSteps, planOf } from "./steps/compile.ts";
+import type { StepConfig, Steps } from "./steps/schema.ts";
 import { DEFAULT_ENDPOINT, type CallSite } from "./steps/step.ts";
 import { visitSteps } from "./steps/validate.ts";
 
@@ -23,12 +25,47 @@ export function serviceEndpoints({
     Object.entries(endpoints).map(([name, steps]) => {
       const [[first] = [], ...others] = listSteps(steps, []);
       const whole = others.length === 0 ? first : undefined;
-      const hasSaga = visitSteps(steps, []).some(
+      const visits = visitSteps(steps, []);
+      const hasSaga = visits.some(
         ({ step }) => (step.saga ?? step.sagaStep ?? step.sagaCompensation) !== undefined,
       );
-      return [name, { readOnly: whole?.readOnly, writes: hasSaga, isIdempotent: whole?.idempotent === true }];
+      const info: EndpointInfo = {
+        readOnly: whole?.readOnly,
+        writes: hasSaga,
+        isIdempotent: whole?.idempotent === true,
+        holdsResources: visits.some(({ step }) => (step.pool ?? step.lock) !== undefined),
+        hasSaga,
+        sagaSteps: visits.flatMap(({ step, parents }) =>
+          step.sagaStep === undefined
+            ? []
+            : { saga: step.sagaStep, isOptional: [step, ...parents].some(isSkippedAtTimes) },
+        ),
+        amountsOf: (ofTarget) => amountsOf(steps, ofTarget),
+      };
+      return [name, info];
     }),
   );
+}
+
+function isSkippedAtTimes({ probability = 1, cache }: StepConfig): boolean {
+  return probability < 1 || cache !== undefined;
+}
+
+function amountsOf(steps: Steps, ofTarget: (target: string) => Amounts): Amounts {
+  const total = { added: 0, subtracted: 0 };
+  for (const [step] of listSteps(steps, [])) {
+    const { call, update, add = 1, parallel = [], repeat = 1, batch = 1 } = step;
+    const parts = [step.steps ?? [], ...parallel].map((inner) => amountsOf(inner, ofTarget));
+    if (call !== undefined) parts.push(ofTarget(call));
+    if (update !== undefined) parts.push({ added: Math.max(add, 0), subtracted: Math.max(-add, 0) });
+    const net = parts.reduce((sum, { added, subtracted }) => sum + added - subtracted, 0);
+    const runs = isSkippedAtTimes(step) && net !== 0 ? NaN : Math.ceil(repeat / batch);
+    for (const { added, subtracted } of parts) {
+      total.added += runs * added;
+      total.subtracted += runs * subtracted;
+    }
+  }
+  return total;
 }
 
 /** Completes the options once the targets of the calls are known. `written` are the keys that the scenario sets. */

@@ -104,8 +104,11 @@ export function onRequest(execution: Execution, client: NodeId, request: ClientR
   counts.waited++;
   if (state.queue.length > 0) state.hadBacklog = true;
   joinQueue(state.queue, options.queueDiscipline, state.jobs, handle);
-  if (job.span !== NO_SPAN)
-    job.queueSpan = ctx.startSpan({ kind: "internal", name: "queue", parent: job.span });
+  if (job.span !== NO_SPAN) {
+    // Only a blocking service's slots are held during waits, so only they can be part of a deadlock.
+    const attributes = options.blocking ? { resource: "worker slots", size: options.concurrency } : {};
+    job.queueSpan = ctx.startSpan({ kind: "internal", name: "queue", parent: job.span, attributes });
+  }
   if (hasQueueTimeout(options)) ctx.setTimer("wait-timeout", remainingWaitUs(job, nowUs), handle);
 }
 

@@ -59,12 +59,12 @@ describe("a history of requests to endpoints", () => {
       '"api.get" reads from "other", but "api.put" does not always write to it',
     ],
   ])("says nothing about the data with %s", (endpoints, reason) => {
-    const { checks, metrics, whyUnknown, discarded } = run(endpoints);
+    const { checks, metrics, whyUnknown, summary } = run(endpoints);
     for (const check of checks)
       expect(check).toMatchObject({ verdict: "inapplicable", why: expect.stringContaining(reason) });
     expect(Object.entries(metrics)).toEqual(METRICS.map((name) => [name, null]));
     for (const name of METRICS) expect(whyUnknown![name]).toContain(reason);
-    expect(discarded).toBeUndefined();
+    expect(JSON.stringify(summary)).not.toMatch(/discarded|lost/);
   });
 
   it.each([

@@ -142,7 +142,13 @@ export const onUpdate: Handler<StepOf<"update">> = (execution, task, frame, step
   const system = execution.rpc.edges[step.edge]!.options.to!;
   frame.phase = UPDATE.written;
   job.effects++;
-  openSpan(execution, task, frame, "write", { system, key, amount: step.amount });
+  openSpan(execution, task, frame, "write", {
+    system,
+    key,
+    amount: step.amount,
+    value: after,
+    idempotencyKey: stepKey(job, task, frame.step),
+  });
   return send(
     step.usesCas
       ? { f: "cas", key, value: [before, after], fence }

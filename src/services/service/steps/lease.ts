@@ -102,7 +102,12 @@ function hold(execution: Execution, task: Task, frame: Frame, step: StepOf<"leas
   const lease = frame.data as Lease;
   const resource = resourceOf(execution, step, frame);
   closeSpan(execution, task, frame);
-  openSpan(execution, task, frame, "hold", { resource, shared: 1, token: lease.token });
+  openSpan(execution, task, frame, "hold", {
+    resource,
+    shared: 1,
+    token: lease.token,
+    fenced: Number(step.lock.fencing === true),
+  });
   frame.phase = LEASE.holding;
   if (step.lock.fencing === true) task.fence = { lock: lease.key, token: lease.token };
   if (step.renew !== undefined) {

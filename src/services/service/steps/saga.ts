@@ -169,7 +169,11 @@ export const onSagaSpan: Handler<StepOf<"span">> = (execution, task, frame, { na
   const job = jobOf(state, task);
   if (frame.phase++ === 0) {
     frame.count = job.effects;
-    openSpan(execution, task, frame, name, { saga, instance: job.request.operationId ?? -1 });
+    openSpan(execution, task, frame, name, {
+      saga,
+      instance: job.request.operationId ?? -1,
+      idempotencyKey: stepKey(job, task, frame.step),
+    });
     return body;
   }
   if (error !== undefined)

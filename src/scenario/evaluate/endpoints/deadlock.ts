@@ -1,0 +1,177 @@
+/**
+ * Detects deadlock by reducing the wait-for graph (Holt, "Some deadlock properties of computer systems", 1972).
+ *
+ * The graph's vertices are the open spans. A span waits for its open children, and a wait for a resource whose units
+ * are all taken waits for their holders. A span without successors can make progress, and so can every span that
+ * reaches it. What reduction leaves is therefore a set of spans that reach no such span. A cycle alone is not enough:
+ * one running holder of a pool eventually frees a connection.
+ *
+ * The model omits the limits on calls, such as bulkheads, and waits for the original of a duplicate request.
+ */
+import { formatInstant } from "../../../base/index.ts";
+import type { Span } from "../../../runtime/index.ts";
+import { endOrderOf, isInternal, type Boundary, type Outcome, type Traces } from "./traces.ts";
+
+const MAX_NAMED_RESOURCES = 8;
+const NONE: ReadonlySet<Span> = new Set();
+
+export function checkDeadlock(traces: Traces): Outcome {
+  const graph = new WaitGraph(traces);
+  const timeline = traces.timeline();
+  let changed: Span[] = [];
+  for (const [index, boundary] of timeline.entries()) {
+    const suspect = graph.apply(boundary);
+    if (suspect !== undefined) changed.push(suspect);
+    // Within an event, a unit can be released and not yet granted.
+    if (timeline[index + 1]?.event === boundary.event) continue;
+    for (const span of changed) {
+      const blocked = graph.findBlocked(span);
+      const ending = blocked && describeEnding(blocked);
+      if (ending === undefined) continue;
+      const cycle = graph.cycleFrom(span);
+      const names = cycle.map((wait) => graph.resourceOf(wait));
+      const shown =
+        names.length > MAX_NAMED_RESOURCES ? [...names.slice(0, MAX_NAMED_RESOURCES), "…"] : names;
+      const atUs = boundary.isStart ? boundary.span.startUs : boundary.span.end!.timeUs;
+      const why = `deadlock at ${formatInstant(atUs)}: ${[...shown, names[0]].join(" → ")}, where the holders of each wait for the next; ${ending}`;
+      return traces.violation(why, boundary.event, cycle);
+    }
+    changed = [];
+  }
+  return {
+    verdict: "valid",
+    why: "no requests ever waited for each other in a cycle that could not be resolved",
+  };
+}
+
+/**
+ * Describes what ended a deadlock. Returns undefined if a span ended successfully, which shows that it was not blocked.
+ * For example, it did not wait for a child that ran in the background.
+ */
+function describeEnding(blocked: readonly Span[]): string | undefined {
+  const first = blocked.reduce((one, other) => (endOrderOf(other) < endOrderOf(one) ? other : one));
+  if (first.end === undefined) return "it lasted until the end of the run";
+  const { error, timeUs } = first.end;
+  if (error === undefined && !(isInternal(first, "wait") && isLease(first))) return undefined;
+  const cause =
+    error === undefined
+      ? "the expiration of a lease"
+      : error === "crashed"
+        ? "a crash"
+        : `the error "${error}"`;
+  return `${cause} broke it at ${formatInstant(timeUs)}`;
+}
+
+function isLease({ attributes }: Span): boolean {
+  return attributes?.["shared"] === 1;
+}
+
+/** Returns whether a span is a wait for a pool, a lock or the worker slots of a blocking service. */
+function isWait(span: Span): boolean {
+  return isInternal(span, "wait", "queue") && span.attributes?.["resource"] !== undefined;
+}
+
+class WaitGraph {
+  readonly #traces: Traces;
+  /** The open children of each open span. */
+  readonly #children = new Map<number, Set<Span>>();
+  readonly #holders = new Map<string, Set<Span>>();
+  /** The highest token with which each lease has been held. */
+  readonly #tokens = new Map<string, number>();
+  /** The resource that stands for the worker slots of each blocking node at which a request has queued. */
+  readonly #slots = new Map<number, string>();
+  /** The open waits, without those for leases that turn out to be free. */
+  readonly #waits = new Set<Span>();
+
+  constructor(traces: Traces) {
+    this.#traces = traces;
+    for (const queue of traces.named("queue").filter(isWait))
+      this.#slots.set(queue.node, this.resourceOf(queue));
+  }
+
+  resourceOf(span: Span): string {
+    const name = String(span.attributes!["resource"]);
+    return isLease(span) ? name : `${name} of ${this.#traces.cluster.nameOf(span.node)}`;
+  }
+
+  /** Updates the graph. Returns the span that the change may have blocked, if any. */
+  apply({ span, isStart }: Boundary): Span | undefined {
+    const siblings = this.#children.get(span.parent);
+    if (isStart) {
+      this.#children.set(span.id, new Set());
+      siblings?.add(span);
+    } else {
+      this.#children.delete(span.id);
+      siblings?.delete(span);
+    }
+    if (span.kind === "server") this.#setHolder(this.#slots.get(span.node), span, isStart);
+    else if (isInternal(span, "hold")) this.#onHold(span, isStart);
+    else if (isWait(span)) {
+      const request =
+        span.name === "queue" && siblings !== undefined ? this.#traces.parentOf(span) : undefined;
+      if (request !== undefined) this.#setHolder(this.#slots.get(span.node), request, !isStart);
+      if (!isStart) this.#waits.delete(span);
+      else if (!isLease(span) || this.#isContended(span)) this.#waits.add(span);
+    }
+    if (isStart) return this.#waits.has(span) ? span : undefined;
+    return this.#waits.size > 0 && (siblings?.size ?? 0) > 0 ? this.#traces.parentOf(span) : undefined;
+  }
+
+  /** Returns all spans that `start` reaches if none of them can make progress. The search ends at the first that can. */
+  findBlocked(start: Span): Span[] | undefined {
+    const seen = new Set<Span>();
+    const stack: Iterator<Span, undefined>[] = [[start].values()];
+    while (stack.length > 0) {
+      const { value: span } = stack.at(-1)!.next();
+      if (span === undefined) stack.pop();
+      else if (!seen.has(span)) {
+        const successors = this.#successorsOf(span);
+        if (successors.size === 0) return undefined;
+        seen.add(span);
+        stack.push(successors.values());
+      }
+    }
+    return Array.from(seen);
+  }
+
+  /** Returns the waits on a cycle that a blocked span reaches. */
+  cycleFrom(start: Span): Span[] {
+    const path = new Set<Span>();
+    let span = start;
+    for (; !path.has(span); span = this.#successorsOf(span).values().next().value!) path.add(span);
+    const spans = Array.from(path);
+    return spans.slice(spans.indexOf(span)).filter(isWait);
+  }
+
+  #successorsOf(span: Span): ReadonlySet<Span> {
+    if (!isWait(span)) return this.#children.get(span.id) ?? NONE;
+    const holders = this.#holders.get(this.resourceOf(span)) ?? NONE;
+    return this.#waits.has(span) && holders.size >= Number(span.attributes!["size"]) ? holders : NONE;
+  }
+
+  #onHold(span: Span, isStart: boolean): void {
+    const resource = this.resourceOf(span);
+    // A holder whose lease has been taken over blocks nobody.
+    if (isStart && isLease(span)) {
+      const token = Number(span.attributes!["token"]);
+      if (token < (this.#tokens.get(resource) ?? 0)) return;
+      this.#tokens.set(resource, token);
+      this.#holders.delete(resource);
+    }
+    this.#setHolder(resource, span, isStart);
+  }
+
+  #setHolder(resource: string | undefined, span: Span, isHolding: boolean): void {
+    if (resource === undefined) return;
+    if (isHolding) this.#holders.set(resource, (this.#holders.get(resource) ?? new Set<Span>()).add(span));
+    else this.#holders.get(resource)?.delete(span);
+  }
+
+  /** Every acquisition of a lease has a `wait` span. It was a real wait if it failed or had to read the lease again. */
+  #isContended(wait: Span): boolean {
+    const reads = this.#traces
+      .childrenOf(wait)
+      .filter(({ name, end }) => name === "read" && end?.error === undefined);
+    return reads.length > 1 || wait.end?.error !== undefined;
+  }
+}

@@ -1,0 +1,87 @@
+/**
+ * Checks that a lease has one holder at a time.
+ *
+ * Fencing cannot stop a holder from running after its lease has expired. It guarantees that the protected systems see
+ * the holders in order (Kleppmann, "How to do distributed locking", 2016), so that is what is checked for a fenced lease.
+ */
+import { formatInstant, groupBy, pluralize } from "../../../base/index.ts";
+import type { Span } from "../../../runtime/index.ts";
+import { endOrderOf, type Outcome, type Traces } from "./traces.ts";
+
+export function checkMutualExclusion(traces: Traces): Outcome {
+  const holds = traces.named("hold").filter(({ attributes }) => attributes!["shared"] === 1);
+  if (holds.length === 0) return { verdict: "inapplicable", why: "no request held a lease" };
+  const overlaps = findOverlaps(holds);
+  const unfenced = overlaps.find((pair) => !pair.every(isFenced));
+  const describe = ({ node, attributes }: Span): string =>
+    `${traces.cluster.nameOf(node)} (token ${attributes!["token"]})`;
+  if (unfenced !== undefined) {
+    const [earlier, later] = unfenced;
+    const why = `${describe(later)} acquired ${later.attributes!["resource"]} at ${formatInstant(later.startUs)}, while ${describe(earlier)} was still in its critical section`;
+    return traces.violation(why, later.startEvent, unfenced);
+  }
+  const stale = findStaleWrite(traces);
+  if (stale !== undefined) return stale;
+  const why =
+    overlaps.length === 0
+      ? `no holders overlapped in ${pluralize(holds.length, "critical section")}`
+      : `holders overlapped ${pluralize(overlaps.length, "time")}, but with fencing, no system accepted a write of a holder after it had served a later one`;
+  return { verdict: "valid", why };
+}
+
+function isFenced({ attributes }: Span): boolean {
+  return attributes!["fenced"] === 1;
+}
+
+/** Returns each hold that began during another, preceded by that other hold, in order of time. */
+function findOverlaps(holds: readonly Span[]): (readonly [earlier: Span, later: Span])[] {
+  const overlaps: (readonly [Span, Span])[] = [];
+  // The last hold to end is tracked separately with and without fencing, so that neither hides the other.
+  for (const own of groupBy(holds, ({ attributes }) => attributes!["resource"]).values()) {
+    const longest: (Span | undefined)[] = [undefined, undefined];
+    for (const hold of own) {
+      const earlier = longest.find((one) => one !== undefined && endOrderOf(one) > hold.startOrder);
+      if (earlier !== undefined) overlaps.push([earlier, hold]);
+      const slot = Number(isFenced(hold));
+      if (longest[slot] === undefined || endOrderOf(hold) > endOrderOf(longest[slot])) longest[slot] = hold;
+    }
+  }
+  return overlaps.sort(([, a], [, b]) => a.startOrder - b.startOrder);
+}
+
+/**
+ * Finds a write that a system accepted although it was first sent after that system had served a higher token. A retry
+ * does not count, because it may return the stored result of an earlier attempt.
+ */
+function findStaleWrite(traces: Traces): Outcome | undefined {
+  /** The request with the highest token that each system has served, by system and lock. */
+  const newest = new Map<string, Span>();
+  /** For each call, the newest request when it was first sent. */
+  const newestAtSend = new Map<string, Span | undefined>();
+  for (const { span, isStart } of traces.timeline()) {
+    const server =
+      isStart && span.kind === "client" ? traces.childrenOf(span)[0] : isStart ? undefined : span;
+    const fence = server?.request?.fence;
+    // A queue or stream only passes the token on.
+    if (server === undefined || fence === undefined || traces.isAtBroker(server)) continue;
+    const request = server.request!;
+    const system = traces.systemOf(server);
+    const [scope, { session, id }] = [`${system} ${fence.lock}`, request.origin ?? request];
+    const call = `${scope} ${session} ${id}`;
+    if (isStart) {
+      if (!newestAtSend.has(call)) newestAtSend.set(call, newest.get(scope));
+    } else if (server.end!.outcome === "ok") {
+      const later = newestAtSend.get(call);
+      if (later !== undefined && tokenOf(later) > fence.token && request.f !== "read") {
+        const why = `"${system}" accepted a write with token ${fence.token} of ${fence.lock} at ${formatInstant(server.end!.timeUs)}, after it had served token ${tokenOf(later)}`;
+        return traces.violation(why, server.end!.event, [server, later]);
+      }
+      if (!newest.has(scope) || fence.token > tokenOf(newest.get(scope)!)) newest.set(scope, server);
+    }
+  }
+  return undefined;
+}
+
+function tokenOf({ request }: Span): number {
+  return request!.fence!.token;
+}

@@ -1,0 +1,162 @@
+/**
+ * Checks the guarantee of a saga (Garcia-Molina & Salem 1987): either every step takes effect once, or every step that
+ * takes effect is then compensated once.
+ */
+import { formatInstant, groupBy, pluralize } from "../../../base/index.ts";
+import type { Span } from "../../../runtime/index.ts";
+import type { EndpointFeatures } from "../../topology/endpoint-features.ts";
+import { executionsOf, type Executions } from "./executions.ts";
+import { endOrderOf, type Outcome, type Traces } from "./traces.ts";
+
+interface Instance {
+  readonly saga: string;
+  /** The instance's first span. */
+  readonly start: Span;
+  readonly steps: readonly StepAttempts[];
+}
+
+interface StepAttempts {
+  readonly name: string;
+  readonly actions: readonly Span[];
+  readonly compensations: readonly Span[];
+  /** Whether the saga can complete without running this step. */
+  readonly isOptional: boolean;
+}
+
+interface StepResult {
+  readonly name: string;
+  readonly done: Executions;
+  readonly undone: Executions;
+  /** The bounds of the number of executions that were not compensated. Negative if there are too many compensations. */
+  readonly low: number;
+  readonly high: number;
+  /** Whether the step took effect after its last compensation. */
+  readonly isLate: boolean;
+  /** Whether the step counts as complete even without an effect, as a read does. */
+  readonly needsNoEffect: boolean;
+}
+
+export function checkSagas(traces: Traces, features: EndpointFeatures): Outcome {
+  const all = [...orchestratedInstances(traces), ...choreographedInstances(traces, features)];
+  const judged = all
+    .filter(({ start }) => !traces.isInFlight(start))
+    .sort((a, b) => a.start.startOrder - b.start.startOrder)
+    .map((instance) => ({ ...instance, results: instance.steps.map((step) => resultOf(traces, step)) }));
+  if (judged.length === 0)
+    return {
+      verdict: "inapplicable",
+      why: all.length === 0 ? "no saga started" : "every saga is still running",
+    };
+  const nameOf = ({ saga, start }: Instance): string =>
+    `the saga "${saga}" that started at ${formatInstant(start.startUs)}`;
+  const broken = judged.filter(({ results }) => !results.every(isComplete) && !results.every(isUndone));
+  if (broken.length > 0) {
+    const first = broken[0]!;
+    const [problem, span] = describeViolation(first.results);
+    const why = `in ${nameOf(first)}, ${problem}; ${broken.length} of ${pluralize(judged.length, "finished saga")} ${broken.length === 1 ? "is" : "are"} not atomic`;
+    return traces.violation(why, span?.end?.event, [first.start]);
+  }
+  for (const instance of judged) {
+    const step = instance.results.find(({ low, high }) => low !== high);
+    if (step !== undefined)
+      return {
+        verdict: "unknown",
+        why: `in ${nameOf(instance)}, a store never responded to a write for ${step.name}, so its outcome is unknown`,
+      };
+  }
+  const completed = judged.filter(({ results }) => results.every(isComplete)).length;
+  const running = all.length > judged.length ? `, ${all.length - judged.length} still running` : "";
+  return {
+    verdict: "valid",
+    why: `${pluralize(all.length, "saga")}: ${completed} completed, ${judged.length - completed} rolled back${running}`,
+  };
+}
+
+/** Groups the runs of each saga. An instance has several if it is resumed, or if its request is retried on another node. */
+function orchestratedInstances(traces: Traces): Instance[] {
+  const keyOf = (run: Span): string =>
+    `${traces.systemOf(run)} ${run.attributes!["saga"]} ${run.attributes!["instance"]}`;
+  return Array.from(groupBy(traces.named("saga"), keyOf).values(), (runs) => {
+    const start = runs[0]!;
+    const byPosition = groupBy(
+      runs.flatMap((run) => traces.childrenOf(run)),
+      ({ attributes }) => attributes?.["position"],
+    );
+    const steps = Array.from({ length: Number(start.attributes!["steps"]) }, (_, position): StepAttempts => {
+      const spans = byPosition.get(position) ?? [];
+      const label = String(spans[0]?.attributes!["step"] ?? `step ${position + 1}`);
+      return {
+        name: label.startsWith("step ") ? label : `step ${position + 1} (${label})`,
+        actions: spans.filter(({ name }) => name === "saga-action"),
+        compensations: spans.filter(({ name }) => name === "saga-undo"),
+        isOptional: false,
+      };
+    });
+    return { saga: String(start.attributes!["saga"]), start, steps };
+  });
+}
+
+/** Groups the steps that each client operation caused. Every participating service is one step. */
+function choreographedInstances(traces: Traces, features: EndpointFeatures): Instance[] {
+  const spans = [...traces.named("saga-step"), ...traces.named("saga-compensation")];
+  const keyOf = ({ attributes }: Span): string => `${attributes!["saga"]} ${attributes!["instance"]}`;
+  return Array.from(groupBy(spans, keyOf).values(), (own) => {
+    const start = own[0]!;
+    const saga = String(start.attributes!["saga"]);
+    const bySystem = groupBy(own, (span) => traces.systemOf(span));
+    const steps = Array.from(features.participantsOf(saga), ([system, isOptional]): StepAttempts => ({
+      name: `the step of "${system}"`,
+      actions: bySystem.get(system)?.filter(({ name }) => name === "saga-step") ?? [],
+      compensations: bySystem.get(system)?.filter(({ name }) => name === "saga-compensation") ?? [],
+      isOptional,
+    }));
+    return { saga, start, steps };
+  });
+}
+
+function resultOf(traces: Traces, { name, actions, compensations, isOptional }: StepAttempts): StepResult {
+  const [done, undone] = [executionsOf(traces, actions), executionsOf(traces, compensations)];
+  const isCertain = done.min === done.max && undone.min === undone.max;
+  const isLate =
+    isCertain && done.min > 0 && undone.min > 0 && endOrderOf(done.last!) > endOrderOf(undone.last!);
+  const floor = isLate && done.isIdempotent ? 1 : undone.isIdempotent ? 0 : -Infinity;
+  const hasSucceeded = actions.some(({ end }) => end?.error === undefined);
+  return {
+    name,
+    done,
+    undone,
+    low: Math.max(floor, done.min - undone.max),
+    high: Math.max(floor, done.max - undone.min),
+    isLate,
+    needsNoEffect: compensations.length === 0 && (hasSucceeded || (isOptional && actions.length === 0)),
+  };
+}
+
+function isComplete({ low, high, needsNoEffect }: StepResult): boolean {
+  return low <= 1 && high >= (needsNoEffect ? 0 : 1);
+}
+
+function isUndone({ low, high, isLate }: StepResult): boolean {
+  return low <= 0 && high >= 0 && !isLate;
+}
+
+/** Describes why an instance is neither complete nor rolled back, and returns the effect that shows it. */
+function describeViolation(steps: readonly StepResult[]): readonly [problem: string, span: Span | undefined] {
+  const times = (count: number): string => (count === 1 ? "once" : `${count} times`);
+  const miscounted = steps.find(({ low, high }) => low > 1 || high < 0);
+  const repeated =
+    miscounted ?? steps.find(({ low, undone }) => low > 0 && undone.min > 0 && !undone.isIdempotent);
+  const late = steps.find(({ isLate, done }) => isLate && done.min === 1);
+  if (late !== undefined) return [`${late.name} took effect after its compensation`, late.done.last];
+  if (repeated !== undefined) {
+    const { name, done, undone, high } = repeated;
+    const effect = done.min === 0 ? "never took effect" : `took effect ${times(done.min)}`;
+    const compensation = undone.min === 0 ? "" : `, but was compensated ${times(undone.min)}`;
+    return [`${name} ${effect}${compensation}`, (high < 0 ? undone : done).last];
+  }
+  const kept = steps.find((step) => !isUndone(step))!;
+  if (kept.isLate) return [`${kept.name} took effect after its compensation`, kept.done.last];
+  const missing = steps.find((step) => !isComplete(step))!;
+  const outcome = missing.done.min > 0 ? "was compensated" : "did not take effect";
+  return [`${kept.name} took effect and was not compensated, but ${missing.name} ${outcome}`, kept.done.last];
+}

@@ -1,0 +1,167 @@
+/** Indexes the spans of a run for the endpoint checks. */
+import { addToGroup } from "../../../base/index.ts";
+import type { Operation } from "../../../history/index.ts";
+import {
+  pendingMessages,
+  type ClientRequest,
+  type Cluster,
+  type Message,
+  type Span,
+} from "../../../runtime/index.ts";
+import { storesData } from "../../topology/stores.ts";
+import type { CheckResult } from "../checks.ts";
+import { heldUpdates } from "../missing-updates.ts";
+
+export type Outcome = Omit<CheckResult, "name">;
+
+export class Traces {
+  readonly cluster: Cluster;
+  /** All spans in order of their start, so a parent precedes its children. */
+  readonly spans: readonly Span[];
+  readonly #operations: readonly Operation[];
+  readonly #byId = new Map<number, Span>();
+  readonly #children = new Map<number, Span[]>();
+  readonly #byName = new Map<string, Span[]>();
+  /** The ID of the client operation that caused each span, by span ID. */
+  readonly #operationIds = new Map<number, number | undefined>();
+  #restarted: Cluster | undefined;
+  #inFlight: ReadonlySet<number | undefined> | undefined;
+
+  constructor(cluster: Cluster, spans: readonly Span[], operations: readonly Operation[]) {
+    this.cluster = cluster;
+    this.spans = spans;
+    this.#operations = operations;
+    for (const span of spans) {
+      this.#byId.set(span.id, span);
+      addToGroup(this.#children, span.parent, span);
+      if (span.kind === "internal") addToGroup(this.#byName, span.name, span);
+      this.#operationIds.set(span.id, span.request?.operationId ?? this.#operationIds.get(span.parent));
+    }
+  }
+
+  /** The cluster with its crashed nodes restarted, so that the contents of their disks count. */
+  get restarted(): Cluster {
+    return (this.#restarted ??= this.cluster.withAllRestarted());
+  }
+
+  /** Returns the internal spans of one type. */
+  named(name: string): readonly Span[] {
+    return this.#byName.get(name) ?? [];
+  }
+
+  parentOf({ parent }: Span): Span | undefined {
+    return this.#byId.get(parent);
+  }
+
+  childrenOf({ id }: Span): readonly Span[] {
+    return this.#children.get(id) ?? [];
+  }
+
+  /** Returns a span and its descendants, each after its parent. It omits those of a span that matches `isLeaf`. */
+  subtreeOf(root: Span, isLeaf: (span: Span) => boolean = () => false): Span[] {
+    const found = [root];
+    for (const span of found)
+      if (span === root || !isLeaf(span)) for (const child of this.childrenOf(span)) found.push(child);
+    return found;
+  }
+
+  /** Returns the IDs of the spans that match, and of all their descendants. */
+  within(matches: (span: Span) => boolean): ReadonlySet<number> {
+    const ids = new Set<number>();
+    for (const span of this.spans) if (ids.has(span.parent) || matches(span)) ids.add(span.id);
+    return ids;
+  }
+
+  systemOf({ node }: Span): string {
+    return this.cluster.nodes[node]!.spec.group ?? "cluster";
+  }
+
+  isAtStore({ node }: Span): boolean {
+    return storesData([this.cluster.nodes[node]!]);
+  }
+
+  isAtBroker({ node }: Span): boolean {
+    return this.cluster.nodes[node]!.program.forwarding?.isAsync === true;
+  }
+
+  operationOf({ id }: Span): number | undefined {
+    return this.#operationIds.get(id);
+  }
+
+  /**
+   * Returns whether the operation that caused a span can still have effects: it is at a client, in the network, in a
+   * queue, at a server, or in a saga that would resume after a restart. A dead letter is not in flight.
+   */
+  isInFlight(span: Span): boolean {
+    this.#inFlight ??= new Set([
+      ...this.spans.filter(({ end }) => end === undefined).map((open) => this.operationOf(open)),
+      ...pendingMessages(this.cluster)
+        .filter(({ payload }) => (payload as Message).kind === "Request")
+        .map(({ payload }) => this.#operationIds.get((payload as ClientRequest).span!)),
+      ...heldUpdates(this.restarted, this.#operations)
+        .filter(({ isDeadLetter }) => isDeadLetter !== true)
+        .map(({ operationId }) => operationId),
+    ]);
+    return this.#inFlight.has(this.operationOf(span));
+  }
+
+  /**
+   * Returns whether the write of an `update` step was applied, or undefined if that is unknown. The store's response
+   * counts even if it never reached the service.
+   */
+  isApplied(write: Span): boolean | undefined {
+    const atStore = this.atStore(write);
+    if (atStore.some(({ end }) => end?.outcome === "ok")) return true;
+    if (write.end === undefined) return undefined;
+    if (write.end.error === undefined || write.end.error === "not-applied")
+      return write.end.error === undefined;
+    return atStore.every(({ end }) => end?.outcome === "fail") && !this.isInFlight(write) ? false : undefined;
+  }
+
+  /** Returns the server spans at stores among the descendants of a span. */
+  atStore(span: Span): Span[] {
+    const isStoreRequest = (one: Span): boolean => one.kind === "server" && this.isAtStore(one);
+    return this.subtreeOf(span, isStoreRequest).filter(isStoreRequest);
+  }
+
+  /** Returns a violation, whose witness is the client operations that caused the spans. */
+  violation(why: string, event: number | undefined, spans: readonly Span[]): Outcome {
+    const entries = spans
+      .flatMap((span) => this.#operations[this.operationOf(span) ?? -1] ?? [])
+      .flatMap(({ invokeEntry, completeEntry }) => [invokeEntry, completeEntry]);
+    const witness = Array.from(new Set(entries.filter((entry) => entry >= 0))).sort((a, b) => a - b);
+    return {
+      verdict: "invalid",
+      why,
+      ...(event !== undefined && { event }),
+      ...(witness.length > 0 && { witness }),
+    };
+  }
+
+  /** Returns the starts and ends of all spans in the order in which they happened. */
+  timeline(): Boundary[] {
+    const boundaries: Boundary[] = [];
+    for (const span of this.spans) {
+      const { startOrder, startEvent, end } = span;
+      boundaries.push({ span, isStart: true, order: startOrder, event: startEvent });
+      if (end !== undefined) boundaries.push({ span, isStart: false, order: end.order, event: end.event });
+    }
+    return boundaries.sort((a, b) => a.order - b.order);
+  }
+}
+
+/** The start or end of a span. */
+export interface Boundary {
+  readonly span: Span;
+  readonly isStart: boolean;
+  readonly order: number;
+  readonly event: number;
+}
+
+export function endOrderOf({ end }: Span): number {
+  return end?.order ?? Infinity;
+}
+
+export function isInternal({ kind, name }: Span, ...names: string[]): boolean {
+  return kind === "internal" && names.includes(name);
+}

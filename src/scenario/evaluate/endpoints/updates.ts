@@ -1,0 +1,265 @@
+/** Compares the stores' final values with the amounts that `update` steps have added. */
+import { groupBy, pluralize, valuesOf } from "../../../base/index.ts";
+import type { Value } from "../../../history/index.ts";
+import type { Span } from "../../../runtime/index.ts";
+import { reachedByEveryWrite } from "../../topology/call-graph.ts";
+import type { EndpointFeatures } from "../../topology/endpoint-features.ts";
+import { callsOf, dataReplicasOf, downstreamSystems, membersOf, storesData } from "../../topology/stores.ts";
+import { describeDownStore } from "../../metrics/stores/down-stores.ts";
+import { contentsFromLog, describeSplitBrain } from "../store-logs.ts";
+import { endOrderOf, isInternal, type Outcome, type Traces } from "./traces.ts";
+
+/** The write of an `update` step. */
+interface Write {
+  readonly span: Span;
+  readonly amount: number;
+  /** Undefined if the outcome is unknown. */
+  readonly isApplied: boolean | undefined;
+}
+
+/** A key of a store that `update` steps have written. */
+export interface Account {
+  /** The key and its store, such as `"x" in "db"`. */
+  readonly name: string;
+  readonly writes: readonly Write[];
+  /** Whether the key is also changed by writes that are not updates, which makes its value meaningless as a sum. */
+  readonly isOverwritten: boolean;
+  /** The final value, or one for each replica of a store without a log. */
+  readonly values: readonly number[];
+  /** The reason why the final value may be none of `values`, if there is one. */
+  readonly whyUnknown: string | undefined;
+}
+
+interface Range {
+  readonly low: number;
+  readonly high: number;
+}
+
+export function checkLostUpdates(traces: Traces, all: readonly Account[]): Outcome {
+  const accounts = all.filter(({ isOverwritten }) => !isOverwritten);
+  if (accounts.length === 0) {
+    const why =
+      all.length === 0
+        ? "no `update` step wrote a value"
+        : "other writes also change every key that `update` steps change";
+    return { verdict: "inapplicable", why };
+  }
+  const wrong = accounts.filter(({ values, writes }) => {
+    const { low, high } = sumOf(writes);
+    return !values.some((value) => value >= low && value <= high);
+  });
+  const certain = wrong.filter(({ whyUnknown }) => whyUnknown === undefined);
+  if (certain.length > 0) {
+    const { name, values, writes } = certain[0]!;
+    const more =
+      certain.length > 1
+        ? `; ${pluralize(certain.length - 1, "other key is", "other keys are")} wrong too`
+        : "";
+    const why = `${name} is ${formatRange(rangeOf(values))}, but the applied updates add up to ${formatRange(sumOf(writes))}${more}`;
+    const witness = findOverwrite(writes);
+    return traces.violation(why, witness.at(-1)?.end?.event, witness);
+  }
+  if (wrong.length > 0) return { verdict: "unknown", why: wrong[0]!.whyUnknown! };
+  const writes = accounts.flatMap((account) => account.writes);
+  const [applied, unknown] = [true, undefined].map(
+    (outcome) => writes.filter(({ isApplied }) => isApplied === outcome).length,
+  ) as [number, number];
+  const skipped = all.length - accounts.length;
+  const notes = [
+    `the stored values of ${pluralize(accounts.length, "key")} match ${pluralize(applied, "applied update")}`,
+    ...(unknown === 0 ? [] : [`${pluralize(unknown, "update")} may or may not have been applied`]),
+    ...(skipped === 0
+      ? []
+      : [`${pluralize(skipped, "key")} that other writes also change cannot be checked`]),
+  ];
+  return { verdict: "valid", why: notes.join("; ") };
+}
+
+/**
+ * Checks the total of the keys that balanced endpoints change. Their finished requests must contribute 0. Requests in
+ * flight and other updates, such as deposits, contribute what they have applied.
+ */
+export function checkBalance(traces: Traces, all: readonly Account[], features: EndpointFeatures): Outcome {
+  const balanced = traces.within(
+    (span) => span.kind === "server" && features.isBalanced(traces.systemOf(span), span.name),
+  );
+  const accounts = all.filter(({ writes }) => writes.some(({ span }) => balanced.has(span.id)));
+  if (accounts.length === 0)
+    return { verdict: "inapplicable", why: "no endpoint whose updates add up to zero wrote a value" };
+  const overwritten = accounts.find(({ isOverwritten }) => isOverwritten);
+  if (overwritten !== undefined)
+    return {
+      verdict: "inapplicable",
+      why: `${overwritten.name} is also changed by writes that are not updates`,
+    };
+  const writes = accounts.flatMap((account) => account.writes);
+  const isSettled = ({ span }: Write): boolean => balanced.has(span.id) && !traces.isInFlight(span);
+  const others = writes.filter((write) => !isSettled(write));
+  if (others.length === writes.length)
+    return { verdict: "inapplicable", why: "every request whose updates add up to zero is still in flight" };
+  const expected = sumOf(others);
+  const found = accounts
+    .map(({ values }) => rangeOf(values))
+    .reduce((sum, { low, high }) => ({ low: sum.low + low, high: sum.high + high }));
+  const total = `the total of ${pluralize(accounts.length, "key")} is ${formatRange(found)}`;
+  const cause = others.length === 0 ? "" : " after other updates and requests in flight";
+  const isPossible = found.low <= expected.high && found.high >= expected.low;
+  const doubtful = accounts.find(
+    ({ values, whyUnknown }) => whyUnknown !== undefined && (values.length === 0 || !isPossible),
+  );
+  if (doubtful !== undefined) return { verdict: "unknown", why: doubtful.whyUnknown! };
+  if (isPossible)
+    return found.low === found.high
+      ? { verdict: "valid", why: `${total}, as expected${cause}` }
+      : { verdict: "unknown", why: `${total}, because replicas still differ at the end` };
+  const witness =
+    findUnbalanced(traces, writes.filter(isSettled)) ??
+    accounts.map((account) => findOverwrite(account.writes)).find(({ length }) => length > 0) ??
+    [];
+  return traces.violation(
+    `${total}, but should be ${formatRange(expected)}${cause}`,
+    witness.at(-1)?.end?.event,
+    witness,
+  );
+}
+
+/** Returns the keys that `update` steps have written, in order of their first write. */
+export function accountsOf(traces: Traces): Account[] {
+  const fromUpdates = traces.within((span) => isInternal(span, "write"));
+  const overwritten = new Set(
+    traces.spans
+      .filter((span) => (span.request?.f === "write" || span.request?.f === "cas") && traces.isAtStore(span))
+      .filter(({ id }) => !fromUpdates.has(id))
+      .map((span) => `${traces.systemOf(span)} ${span.request!.key}`),
+  );
+  const targetOf = ({ attributes }: Span): string => String(attributes!["system"]);
+  const routes = new Map(
+    Array.from(new Set(traces.named("write").map(targetOf)), (target) => [target, routeOf(traces, target)]),
+  );
+  return Array.from(groupBy(traces.named("write"), (span) => routes.get(targetOf(span))!.store)).flatMap(
+    ([store, spans]) => {
+      const { copies, whyUnknown, hasPublisher } = readStore(traces, store);
+      return Array.from(
+        groupBy(spans, ({ attributes }) => String(attributes!["key"])),
+        ([key, own]): Account => {
+          const whyIndirect = own.map((span) => routes.get(targetOf(span))!.whyIndirect).find(Boolean);
+          const values = copies
+            .filter(({ ownsKey }) => ownsKey(key))
+            .map(({ contents }) => Number(contents.get(key) ?? 0));
+          return {
+            name: `"${key}" in "${store}"`,
+            writes: own.map((span) => ({
+              span,
+              amount: Number(span.attributes!["amount"]),
+              isApplied: traces.isApplied(span),
+            })),
+            isOverwritten: hasPublisher || overwritten.has(`${store} ${key}`),
+            values,
+            whyUnknown:
+              whyIndirect ??
+              whyUnknown ??
+              (values.length === 0 ? `no replica of "${store}" exposes "${key}"` : undefined),
+          };
+        },
+      );
+    },
+  );
+}
+
+/** Returns the store behind the target of an update, and the reason why an applied update may not be in it. */
+function routeOf({ cluster }: Traces, target: string): { store: string; whyIndirect: string | undefined } {
+  const replicas = dataReplicasOf(target, cluster);
+  const store = replicas[0]!.spec.group!;
+  const path = [membersOf(target, cluster.nodes), ...downstreamSystems(target, cluster.nodes, storesData)];
+  const isDirect =
+    store === target ||
+    (replicas.every(({ spec }) => spec.group === store) &&
+      reachedByEveryWrite(target, cluster).has(replicas[0]!) &&
+      path.every(([node]) => node!.program.forwarding?.defersWrites?.(node!.spec.options) !== true));
+  return {
+    store,
+    whyIndirect: isDirect
+      ? undefined
+      : `"${target}" does not pass each write to a single store before it responds`,
+  };
+}
+
+/** Returns a store's final data. It is taken from the log if there is one, because replicas can lag behind it. */
+function readStore({ cluster, restarted }: Traces, store: string) {
+  const members = membersOf(store, cluster.nodes);
+  const hasPublisher = cluster.nodes.some(
+    (node) => storesData([node]) && callsOf(node).some(({ system }) => system === store),
+  );
+  if (members[0]!.program.store?.log !== undefined) {
+    const contents = contentsFromLog(members, valuesOf(cluster.notes), restarted);
+    return contents === undefined
+      ? {
+          copies: [],
+          whyUnknown: describeDownStore(members) ?? describeSplitBrain(members, cluster),
+          hasPublisher,
+        }
+      : { copies: [{ contents, ownsKey: (_key: string) => true }], whyUnknown: undefined, hasPublisher };
+  }
+  const copies = members.flatMap(({ status, program, state }) => {
+    const contents: ReadonlyMap<string, Value> | undefined =
+      status === "up" ? program.store?.contents?.(state) : undefined;
+    return contents === undefined
+      ? []
+      : [{ contents, ownsKey: (key: string) => program.store?.ownsKey?.(state, key) ?? true }];
+  });
+  const isPartial = members.some(({ status }) => status !== "up");
+  const whyUnknown = isPartial
+    ? `a replica of "${store}" that is down or paused at the end may hold newer values`
+    : undefined;
+  return { copies, whyUnknown, hasPublisher };
+}
+
+/**
+ * Returns two applied writes that were computed from the same value, although that value was not restored in between.
+ * Returns an empty list if there are none, as when a failover loses the last write.
+ */
+function findOverwrite(writes: readonly Write[]): Span[] {
+  const available = new Map([[0, 1]]);
+  const lastReaders = new Map<number, Span>();
+  for (const { span, amount, isApplied } of writes) {
+    if (isApplied === false) continue;
+    const after = Number(span.attributes!["value"]);
+    const before = after - amount;
+    if (isApplied === true) {
+      const count = available.get(before) ?? 0;
+      if (count <= 0 && lastReaders.has(before)) return [lastReaders.get(before)!, span];
+      available.set(before, count - 1);
+      lastReaders.set(before, span);
+    }
+    available.set(after, (available.get(after) ?? 0) + 1);
+  }
+  return [];
+}
+
+/** Returns the last write of the first request whose applied amounts certainly do not add up to zero. */
+function findUnbalanced(traces: Traces, writes: readonly Write[]): Span[] | undefined {
+  const sorted = writes.toSorted((a, b) => endOrderOf(a.span) - endOrderOf(b.span));
+  for (const own of groupBy(sorted, ({ span }) => traces.operationOf(span)).values()) {
+    const { low, high } = sumOf(own);
+    if (low > 0 || high < 0) return [own.at(-1)!.span];
+  }
+  return undefined;
+}
+
+function sumOf(writes: readonly Write[]): Range {
+  let [low, high] = [0, 0];
+  for (const { amount, isApplied } of writes) {
+    if (isApplied === false) continue;
+    low += isApplied ? amount : Math.min(amount, 0);
+    high += isApplied ? amount : Math.max(amount, 0);
+  }
+  return { low, high };
+}
+
+function rangeOf(values: readonly number[]): Range {
+  return { low: Math.min(...values), high: Math.max(...values) };
+}
+
+function formatRange({ low, high }: Range): string {
+  return low === high ? String(low) : `between ${low} and ${high}`;
+}

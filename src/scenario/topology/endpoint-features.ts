@@ -1,0 +1,105 @@
+/** The facts about a scenario's endpoints that select and parameterize the endpoint checks. */
+import { splitTarget, type Amounts, type EndpointInfo } from "../../runtime/index.ts";
+import { EndpointGraph, formatSite, isAsync, type Site } from "./endpoints.ts";
+import { isStore, systemsBehind, type System } from "./systems.ts";
+
+const NO_AMOUNTS: Amounts = { added: 0, subtracted: 0 };
+const VARYING_AMOUNTS: Amounts = { added: NaN, subtracted: NaN };
+
+/** Amounts are not followed through longer chains of calls, which could overflow the stack. */
+const MAX_DEPTH = 200;
+
+export class EndpointFeatures {
+  readonly #systems: readonly System[];
+  readonly #graph: EndpointGraph;
+  readonly #endpoints: readonly (Site & { readonly info: EndpointInfo })[];
+  readonly #amounts = new Map<string, Amounts>();
+  /** Whether each service can skip its step, by saga and service. */
+  readonly #participants = new Map<string, Map<string, boolean>>();
+
+  constructor(systems: readonly System[]) {
+    const graph = (this.#graph = new EndpointGraph(systems));
+    this.#systems = systems;
+    this.#endpoints = systems.flatMap((system) =>
+      Array.from(graph.endpointsOf(system) ?? [], ([endpoint, info]) => ({ system, endpoint, info })),
+    );
+    for (const { system, info } of this.#endpoints)
+      for (const { saga, isOptional } of info.sagaSteps) {
+        const known = this.#participants.get(saga) ?? new Map<string, boolean>();
+        const name = system.name ?? "cluster";
+        this.#participants.set(saga, known.set(name, isOptional && known.get(name) !== false));
+      }
+  }
+
+  /** Whether requests hold pools or locks, or worker slots while a call comes back to the same service. */
+  get mayDeadlock(): boolean {
+    if (this.#endpoints.some(({ info }) => info.holdsResources)) return true;
+    return Array.from(new Set(this.#endpoints.map(({ system }) => system))).some((system) =>
+      [system, ...systemsBehind(system, this.#systems, isAsync)].some(
+        (caller) =>
+          !isAsync(caller) && this.#graph.callsOf(caller).some((call) => call.system === system.name),
+      ),
+    );
+  }
+
+  get hasSagas(): boolean {
+    return this.#endpoints.some(({ info }) => info.hasSaga);
+  }
+
+  get hasBalancedEndpoint(): boolean {
+    return this.uses("update") && this.#endpoints.some((site) => this.#isBalanced(site));
+  }
+
+  uses(use: "update" | "lease"): boolean {
+    return this.#endpoints.some(({ system, endpoint }) =>
+      this.#graph.callsFrom(system, endpoint).some((call) => call.use === use),
+    );
+  }
+
+  /** Returns whether the updates of an endpoint, and of everything that it calls, add up to zero if no step fails. */
+  isBalanced(name: string, endpoint: string): boolean {
+    const system = this.#graph.system(name);
+    return (
+      system !== undefined &&
+      this.#graph.endpointsOf(system) !== undefined &&
+      this.#isBalanced(this.#graph.siteAt(system, endpoint))
+    );
+  }
+
+  /** Returns the services that have a step in a choreographed saga, each with whether it can skip that step. */
+  participantsOf(saga: string): ReadonlyMap<string, boolean> {
+    return this.#participants.get(saga) ?? new Map();
+  }
+
+  #isBalanced(site: Site): boolean {
+    const { added, subtracted } = this.#amountsOf(site, 0);
+    return added > 0 && added === subtracted;
+  }
+
+  #amountsOf(site: Site, depth: number): Amounts {
+    const key = formatSite(site);
+    if (isStore(site.system)) return NO_AMOUNTS;
+    if (this.#amounts.has(key) || depth > MAX_DEPTH) return this.#amounts.get(key) ?? VARYING_AMOUNTS;
+    // A cycle through a queue finds this entry.
+    this.#amounts.set(key, VARYING_AMOUNTS);
+    const graph = this.#graph;
+    const ofCall = (name: string, endpoint: string | undefined): Amounts => {
+      const callee = graph.system(name);
+      return callee === undefined ? NO_AMOUNTS : this.#amountsOf(graph.siteAt(callee, endpoint), depth + 1);
+    };
+    let amounts = graph
+      .endpointsOf(site.system)
+      ?.get(site.endpoint!)
+      ?.amountsOf((target) => ofCall(splitTarget(target).system, splitTarget(target).endpoint));
+    amounts ??= graph
+      .callsFrom(site.system, site.endpoint)
+      .reduce((sum, { system, endpoint, probability = 1, only }) => {
+        const { added, subtracted } =
+          only === "reads" ? NO_AMOUNTS : ofCall(system, endpoint ?? site.endpoint);
+        if (probability < 1 && added !== subtracted) return VARYING_AMOUNTS;
+        return { added: sum.added + added, subtracted: sum.subtracted + subtracted };
+      }, NO_AMOUNTS);
+    this.#amounts.set(key, amounts);
+    return amounts;
+  }
+}
