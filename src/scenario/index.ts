@@ -95,7 +95,7 @@ export {
 } from "../metrics/index.ts";
 export { successesOverTime, type SuccessesOverTime } from "./metrics/requests.ts";
 export { type Param, type Scenario, type Verdict } from "./scenario.ts";
-export { knownPaths, schemasAt, type JsonSchema } from "./schema/schema-walk.ts";
+export { declaredAt, dereference, knownPaths, schemasAt, type JsonSchema } from "./schema/schema-walk.ts";
 export { standaloneText } from "./edit/yaml-edit.ts";
 export { programServesClients } from "./validate/program.ts";
 export {

@@ -13,6 +13,8 @@ export {
   policyPresets,
   removeNode,
   retryBackoffUs,
+  declaredAt,
+  dereference,
   schemasAt,
   type JsonSchema,
 } from "../scenario/index.ts";

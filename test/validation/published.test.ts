@@ -4,6 +4,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { SweepRow } from "../../src/experiments/index.ts";
 import { isThorough } from "../thorough.ts";
+import { endpoints } from "./endpoints.ts";
 import { measured } from "./measured.ts";
 import { countPinnedSeeds, readPins, writePins } from "./pins.ts";
 import { protection } from "./protection.ts";
@@ -27,6 +28,7 @@ const experiments = [
   ...protection,
   ...retries,
   ...transients,
+  ...endpoints,
 ];
 const names = experiments.map(({ what }) => what);
 const pins = readPins();

@@ -26,7 +26,8 @@ export function serializeScenarioSchema(): string {
   const shared = JSON.stringify(schema, (_key, value: unknown) =>
     isPolicy(value) ? { $ref: "#/$defs/callPolicy", description: value.description } : value,
   );
-  return `${JSON.stringify({ $defs: { callPolicy }, ...(JSON.parse(shared) as object) }, null, 2)}\n`;
+  const { $defs, ...rest } = JSON.parse(shared) as JsonSchema;
+  return `${JSON.stringify({ $defs: { callPolicy, ...$defs }, ...rest }, null, 2)}\n`;
 }
 
 function isPolicy(value: unknown): value is JsonSchema {

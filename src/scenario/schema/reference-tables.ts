@@ -11,6 +11,21 @@ export function describeSection(name: string, schema: JsonSchema, required: bool
   return [`## ${code(name)}`, "", intro, "", ...written, ...describeForms(name, forms)];
 }
 
+/** Renders the keys of a step, which can contain other steps. They include a `policy`, which is described elsewhere. */
+export function describeStep({ properties = {} }: JsonSchema): string[] {
+  const { policy, ...others } = properties;
+  const form = {
+    properties: { ...others, policy: { description: policy!.description!, title: "a policy" } },
+  };
+  return [
+    "## Steps",
+    "",
+    "A step has one action and any number of modifiers. A name alone, such as `stock.reserve`, is short for `{ call: stock.reserve }`. See [Endpoints](endpoints.md).",
+    "",
+    ...describeKeys("step", form, Object.keys(properties)),
+  ];
+}
+
 /**
  * Returns the distinct object schemas that a schema describes: the schema itself, or else those of its list items,
  * record values or union members.
@@ -111,6 +126,7 @@ function formatDefault({ default: value }: JsonSchema): string {
 function describeSyntax(schema: JsonSchema): string {
   const members = schema.oneOf ?? schema.anyOf;
   if (members !== undefined) return Array.from(new Set(members.map(describeSyntax))).join("; or ");
+  if (schema.$ref !== undefined) return "a [step](#steps) or a list of steps";
   if (schema.const !== undefined) return code(JSON.stringify(schema.const));
   if (schema.enum !== undefined) return schema.enum.map((value) => code(String(value))).join(", ");
   if (schema.title !== undefined) return withExamples(schema.title, schema.examples ?? []);

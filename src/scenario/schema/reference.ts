@@ -5,7 +5,7 @@ import { documentJsonSchema } from "./json-schema.ts";
 import { allMetrics } from "../metrics/registry.ts";
 import { STATISTICS } from "../metrics/summary-statistics.ts";
 import { programs } from "../programs.ts";
-import { code, describeSection, table } from "./reference-tables.ts";
+import { code, describeSection, describeStep, table } from "./reference-tables.ts";
 import { MAX_SCENARIO_BYTES } from "../parse/yaml-text.ts";
 import { type Program } from "../../runtime/index.ts";
 import { supportedWorkloads } from "../validate/systems.ts";
@@ -60,6 +60,7 @@ export function scenarioReference(): string {
   return [
     ...head(),
     ...sectionsPart(),
+    ...describeStep(documentJsonSchema().$defs!["step"]!),
     ...clientsPart(),
     ...settingsPart(),
     ...checksPart(),
@@ -111,7 +112,7 @@ const SECTION_CROSS_REFERENCES: Readonly<Record<string, string>> = {
   services: "A map of names to systems, each with the keys of `cluster`; at most 2000 nodes in total.",
   clients:
     "A map of names to client groups. Each has the keys of `workload` except `clients`, and three more: `calls` (required) is the " +
-    "system that the clients call, `discovery` is a system that directs them to a node, and `count` (default: 1) is the number of clients, named people1 to peopleN for the group `people`, or a list of their names.",
+    "system or endpoint that the clients call, `discovery` is a system that directs them to a node, and `count` (default: 1) is the number of clients, named people1 to peopleN for the group `people`, or a list of their names.",
 };
 
 function formatWorkloads(program: Program, options: unknown): string {

@@ -7,6 +7,8 @@ import type { Path } from "../parse/source-location.ts";
 
 /** The subset of JSON Schema that Lightcone uses. */
 export interface JsonSchema {
+  readonly $ref?: string;
+  readonly $defs?: Readonly<Record<string, JsonSchema>>;
   readonly type?: string | readonly string[];
   readonly title?: string;
   readonly description?: string;
@@ -33,7 +35,7 @@ export interface JsonSchema {
  * path.
  */
 export function schemasAt(root: JsonSchema, path: Path, data: unknown): readonly JsonSchema[] {
-  let schemas = alternatives(root, data);
+  let schemas = alternatives(root, root, data);
   let value = data;
   for (const part of path) {
     value =
@@ -42,7 +44,7 @@ export function schemasAt(root: JsonSchema, path: Path, data: unknown): readonly
         : undefined;
     schemas = schemas
       .flatMap((schema) => childrenOf(schema, part))
-      .flatMap((schema) => alternatives(schema, value));
+      .flatMap((schema) => alternatives(root, schema, value));
   }
   return schemas;
 }
@@ -67,6 +69,15 @@ export function knownPaths(root: JsonSchema, data: unknown): string[] {
   return paths;
 }
 
+/** Returns the schemas of the value at `path` like `schemasAt`, but keeps a union whole, so that its own description is available. */
+export function declaredAt(root: JsonSchema, path: Path, data: unknown): readonly JsonSchema[] {
+  const last = path.at(-1);
+  if (last === undefined) return [root];
+  return schemasAt(root, path.slice(0, -1), data)
+    .flatMap((parent) => childrenOf(parent, last))
+    .map((schema) => dereference(root, schema));
+}
+
 function childrenOf(schema: JsonSchema, part: string | number): JsonSchema[] {
   if (typeof part === "number") {
     const item = schema.prefixItems?.[part] ?? schema.items;
@@ -77,11 +88,19 @@ function childrenOf(schema: JsonSchema, part: string | number): JsonSchema[] {
   return typeof schema.additionalProperties === "object" ? [schema.additionalProperties] : [];
 }
 
+/** Replaces a `$ref` with its definition in `root`. Keywords next to the `$ref` take precedence. */
+export function dereference(root: JsonSchema, schema: JsonSchema): JsonSchema {
+  if (schema.$ref === undefined) return schema;
+  const { $ref, ...own } = schema;
+  return { ...dereference(root, root.$defs![$ref.slice("#/$defs/".length)]!), ...own };
+}
+
 /** Returns the members of a union schema, narrowed by the discriminator if the data has one. */
-function alternatives(schema: JsonSchema, data: unknown): readonly JsonSchema[] {
+function alternatives(root: JsonSchema, written: JsonSchema, data: unknown): readonly JsonSchema[] {
+  const schema = dereference(root, written);
   const forms = schema.anyOf ?? schema.oneOf;
   if (forms === undefined) return [schema];
-  const flat = forms.flatMap((form) => alternatives(form, data));
+  const flat = forms.flatMap((form) => alternatives(root, form, data));
   if (typeof data !== "object" || data === null || Array.isArray(data)) return flat;
   const selected = flat.filter((form) => isSelected(form, data as Record<string, unknown>));
   const complete = selected.filter(({ required = [] }) => required.every((key) => Object.hasOwn(data, key)));

@@ -68,7 +68,10 @@ export interface StepConfig {
 /** A step, or a list of steps that run in sequence. A string is short for `{ call: … }`. */
 export type Steps = string | StepConfig | readonly (string | StepConfig)[];
 
-const steps: z.ZodType<Steps> = z.lazy(() => z.union([target, step, z.array(z.union([target, step]))]));
+const nestedStep = z.lazy(() => step);
+const steps: z.ZodType<Steps> = z
+  .union([target, nestedStep, z.array(z.union([target, nestedStep]))])
+  .meta({ id: "steps" });
 
 const step: z.ZodType<StepConfig> = z
   .strictObject({

@@ -8,8 +8,8 @@ import {
 import type { EditorView } from "@codemirror/view";
 import { currentScenarioSchema } from "./scenario-schema.ts";
 import { completionLocations, type YamlLocation } from "../common/yaml-location.ts";
-import { schemasAt, type JsonSchema } from "../../../session/index.ts";
-import { declaredAt, keyNamesFor, namesFor } from "./names.ts";
+import { declaredAt, dereference, schemasAt, type JsonSchema } from "../../../session/index.ts";
+import { keyNamesFor, namesFor } from "./names.ts";
 
 /** Returns completions at the cursor, from the schema and the names defined in the scenario. */
 export function completeScenario(context: CompletionContext): CompletionResult | null {
@@ -128,7 +128,7 @@ function keys(root: JsonSchema, location: YamlLocation): Suggestion[] {
   // In a union, a key is required only if every variant requires it.
   const isRequired = (key: string): boolean => maps.every(({ required = [] }) => required.includes(key));
   const known = maps.flatMap(({ properties = {} }) =>
-    Object.entries(properties).map(([key, schema]) => toKey(key, schema, isRequired(key))),
+    Object.entries(properties).map(([key, schema]) => toKey(key, dereference(root, schema), isRequired(key))),
   );
   const isOpen = maps.some(({ additionalProperties }) => typeof additionalProperties === "object");
   const names = isOpen

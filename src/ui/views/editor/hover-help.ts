@@ -1,8 +1,7 @@
 import { hoverTooltip } from "@codemirror/view";
 import { currentScenarioSchema } from "./scenario-schema.ts";
 import { yamlLocationAt, type YamlLocation } from "../common/yaml-location.ts";
-import { schemasAt, type JsonSchema } from "../../../session/index.ts";
-import { declaredAt } from "./names.ts";
+import { declaredAt, schemasAt, type JsonSchema } from "../../../session/index.ts";
 import { formatScenarioValue } from "./completions.ts";
 
 /** Schema documentation for a key or value. */

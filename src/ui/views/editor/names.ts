@@ -1,4 +1,4 @@
-import { knownPaths, schemasAt, type JsonSchema } from "../../../session/index.ts";
+import { knownPaths, type JsonSchema } from "../../../session/index.ts";
 import { isRecord } from "../../../base/index.ts";
 import type { YamlLocation } from "../common/yaml-location.ts";
 
@@ -147,25 +147,4 @@ function mapIn(value: unknown, key: string): Record<string, unknown> {
 
 function field(value: unknown, key: string): unknown {
   return isRecord(value) && Object.hasOwn(value, key) ? value[key] : undefined;
-}
-
-/**
- * Returns the JSON schemas for the setting at `path` in a scenario, such as `["network", "latency"]`. A union (`anyOf`
- * or `oneOf`) is returned whole, so that its own description is available. In contrast, `schemasAt` returns the union's
- * members.
- */
-export function declaredAt(
-  root: JsonSchema,
-  path: YamlLocation["path"],
-  data: unknown,
-): readonly JsonSchema[] {
-  const last = path.at(-1);
-  if (last === undefined) return [root];
-  return schemasAt(root, path.slice(0, -1), data).flatMap((parent) => {
-    const own =
-      typeof last === "number"
-        ? (parent.prefixItems?.[last] ?? parent.items)
-        : (parent.properties?.[last] ?? parent.additionalProperties);
-    return typeof own === "object" ? [own] : [];
-  });
 }

@@ -14,7 +14,7 @@ export function loadScenarioSchema(): void {
   isRequested = true;
   void fetch("scenario.schema.json")
     .then(async (response) => {
-      if (response.ok) useScenarioSchema.setState(parseScenarioSchema(await response.text()), true);
+      if (response.ok) useScenarioSchema.setState((await response.json()) as JsonSchema, true);
       else isRequested = false;
     })
     .catch(() => {
@@ -23,17 +23,3 @@ export function loadScenarioSchema(): void {
 }
 
 export const currentScenarioSchema = (): JsonSchema | undefined => useScenarioSchema.getState();
-
-/**
- * Parses the scenario's JSON Schema and inlines its `$ref` references. Every `$ref` is assumed to point to the schema's
- * one shared definition, `callPolicy`, which must come before them in the file. Properties next to a `$ref` override
- * those of the definition.
- */
-export function parseScenarioSchema(text: string): JsonSchema {
-  let shared: object | undefined;
-  return JSON.parse(text, (key, value: unknown) => {
-    if (key === "callPolicy") shared = value as object;
-    const { $ref, ...own } = (value ?? {}) as { readonly $ref?: string };
-    return $ref === undefined ? value : { ...shared, ...own };
-  }) as JsonSchema;
-}

@@ -1,5 +1,5 @@
-import { declaredAt, replicasOf } from "../../editor/names.ts";
-import { schemasAt, type JsonSchema } from "../../../../session/index.ts";
+import { replicasOf } from "../../editor/names.ts";
+import { declaredAt, schemasAt, type JsonSchema } from "../../../../session/index.ts";
 import { parseSliderQuantity } from "./parameter-scale.ts";
 import type { Setting } from "./parameter-field.tsx";
 
