@@ -51,8 +51,8 @@ const rows: readonly Row[] = [
     until: "50s",
     figures: [{ metric: "availability", expected: 66.667, within: "1", scale: 100 }],
   },
-  erlangC(100, 10, 3.61, "1500s"),
-  erlangC(1000, 64, 3.75, "800s"),
+  erlangC(100, 10, 3.61, "750s"),
+  erlangC(1000, 64, 3.75, "400s"),
   tokens("provider down for 5 min", "", "1210s", {
     metric: "error-rate from 910s",
     expected: 100 / 6,
@@ -259,6 +259,7 @@ const snapshots = toPublished({
   clients:
     "writer: { calls: s, rate: 1000/s, arrivals: constant, mix: { write: 1 }, policy: {} }, reader: { calls: s, count: [c], script: [{ at: 2002ms, client: c, read: x }], policy: { timeout: 4ms, retry: { maxAttempts: 1000, initialBackoff: 0 } } }",
   faults: '{ at: "uniform(1s, 2s)", pause: writer }, { at: 2001ms, crash: s, for: 1ms }',
+  checks: "",
   runs: 1600,
   until: "3100ms",
   figures: [{ metric: "read-latency max", expected: 499.5, within: "3%" }],

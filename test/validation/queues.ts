@@ -17,6 +17,8 @@ export interface Row {
   readonly clients: string;
   readonly faults?: string;
   readonly network?: string;
+  /** Default: Little's law, which requires a service. */
+  readonly checks?: string;
   readonly runs: number;
   readonly until?: string;
   /** The recording level. With "full", operation times are exact. */
@@ -376,6 +378,7 @@ export function toPublished({
   clients,
   faults,
   network,
+  checks,
   runs,
   until,
   record,
@@ -397,6 +400,7 @@ export function toPublished({
         ...(faults === undefined ? [] : [["faults", `[${faults}]`] as const]),
         ["metrics", JSON.stringify(metrics)],
         ["claims", "[]"],
+        ...(checks === undefined ? [] : [["checks", `[${checks}]`] as const]),
         ["run.record", record ?? "metrics"],
         ["run.until", until ?? "20000s"],
       ],

@@ -13,7 +13,10 @@ const RESIZE_HINT =
 /** Hints for features that users know from other tools, but that Lightcone has neither as a setting nor as a fault. */
 const FEATURE_HINTS: ReadonlyMap<string, string> = new Map([
   ["autoscale", `there is no autoscaler, so ${RESIZE_HINT}`],
-  ["errorRate", 'there is no such setting, but a "packet-loss" fault drops a fraction of the messages'],
+  [
+    "errorRate",
+    'only a service and the steps of its endpoints have "errorRate"; a "reconfigure" fault changes that of a service',
+  ],
 ]);
 
 /** Keys that users often write instead of `to`, each mapped to the kind of fault in which that error occurs. */

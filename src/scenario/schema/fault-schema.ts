@@ -242,6 +242,7 @@ const faultForms = (known: typeof workloads) => ({
         serviceTime: distribution.describe(
           "New service time of a service, cache or load balancer. Applies to requests that start later.",
         ),
+        errorRate: probability.describe("New error rate of a service."),
         queueDiscipline: z
           .enum(["fifo", "lifo", "priority", "fair"])
           .describe(
