@@ -91,7 +91,7 @@ export const policyFields = z
         target: z
           .enum(RETRY_TARGETS)
           .describe(
-            "Node of a retry. `algorithm` chooses like the first attempt, but avoids the node that just failed. `another` never tries a node twice. `same` stays on the node. `same-then-algorithm` stays on it except for the last retry, which has no backoff. `failover` moves to the next node in order, and backs off only if no leader is known or every node is unreachable, with one jitter factor per call. Default: algorithm.",
+            "Node of a retry. `algorithm` chooses like the first attempt, but avoids the node that just failed unless it is the known leader. `another` never tries a node twice. `same` stays on the node. `same-then-algorithm` stays on it except for the last retry, which has no backoff. `failover` moves to the next node in order, and backs off only if no leader is known or every node is unreachable, with one jitter factor per call. Default: algorithm.",
           ),
         retryAfter: z
           .strictObject({

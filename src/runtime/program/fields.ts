@@ -41,7 +41,7 @@ export const identifier = z
 export const target = z
   .string()
   .regex(/^[^.\s]+(\.[^.\s]+)?$/, "expected a system, or a system and an endpoint, such as stock.reserve")
-  .meta({ title: "a system or endpoint", forms: ["stock", "stock.reserve"] });
+  .meta({ title: "a system or endpoint" });
 
 /** Returns the name of one of `count` keys: x, y and z for up to three keys, and k1 to kN for more. */
 export function keyName(index: number, count: number): string {

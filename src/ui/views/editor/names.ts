@@ -33,6 +33,7 @@ export function namesFor(
   if (section === "params" && key === "path")
     return knownPaths(root, data).map((name) => ({ name, description: "a setting" }));
   const nodes = [...replicasOf(data), ...clientsOf(data)];
+  if (schema.title === "a system or endpoint") return targetNames(data);
   if (schema.title !== "a name") return describesNode(schema) ? replicasOf(data, path) : [];
   if (section === "faults")
     return [
@@ -44,7 +45,10 @@ export function namesFor(
     ];
   if (section === "network" && second === "links")
     return [...nodes, ...groupNames(data), ...regionsOf(data), ...toNames(LINK_ENDS)];
-  if (section === "clients" && key === "calls") return systemNames(data);
+  if (section === "services" && (key === "pool" || key === "lock"))
+    return keysOf(mapIn(data, "services")[second!], `${key}s`, `a ${key}`);
+  if (section === "services" && (key === "update" || key === "store")) return systemNames(data);
+  if (section === "clients" && key === "call") return calledEndpoints(data, second!);
   if (section === "workload" || section === "clients") return key === "client" ? clientsOf(data, path) : [];
   if (section === "cluster" || section === "services") return key === "nodes" ? [] : replicasOf(data, path);
   return section === "network" || section === "view" ? nodes : [];
@@ -55,6 +59,7 @@ export function keyNamesFor({ path, data }: YamlLocation): readonly Name[] {
   const [section] = path;
   const isNamed = section === "services" || section === "clients";
   if (path.length !== (isNamed ? 3 : 2)) return [];
+  if (path.at(-1) === "mix") return section === "clients" ? calledEndpoints(data, path[1]!) : [];
   if (section === "workload" || section === "clients") return clientsOf(data, path);
   if (section !== "cluster" && section !== "services") return [];
   const replicas = replicasOf(data, path);
@@ -93,15 +98,29 @@ function clientsOf(data: unknown, path: YamlLocation["path"] = []): Name[] {
     );
 }
 
-const systemNames = (data: unknown): Name[] =>
-  Object.keys(mapIn(data, "services")).map((name) => ({ name, description: "a system" }));
+const keysOf = (value: unknown, key: string, description: string): Name[] =>
+  Object.keys(mapIn(value, key)).map((name) => ({ name, description }));
+
+const systemNames = (data: unknown): Name[] => keysOf(data, "services", "a system");
+
+/** Returns each system, followed by its endpoints in the form `system.endpoint`. */
+function targetNames(data: unknown): Name[] {
+  return Object.entries(mapIn(data, "services")).flatMap(([system, settings]) => [
+    { name: system, description: "a system" },
+    ...keysOf(settings, "endpoints", "an endpoint").map((one) => ({ ...one, name: `${system}.${one.name}` })),
+  ]);
+}
+
+function calledEndpoints(data: unknown, group: string | number): Name[] {
+  const called = String(field(mapIn(data, "clients")[group], "calls"));
+  return keysOf(field(mapIn(data, "services"), called), "endpoints", "an endpoint");
+}
 
 function groupNames(data: unknown): Name[] {
-  const clients = Object.keys(mapIn(data, "clients")).map((name) => ({
-    name,
-    description: "all of these clients",
-  }));
-  return [...systemNames(data).map(({ name }) => ({ name, description: "all of its replicas" })), ...clients];
+  return [
+    ...keysOf(data, "services", "all of its replicas"),
+    ...keysOf(data, "clients", "all of these clients"),
+  ];
 }
 
 /**
@@ -120,10 +139,7 @@ function rolesOf(data: unknown): Name[] {
 }
 
 function regionsOf(data: unknown): Name[] {
-  return Object.keys(mapIn(field(data, "network"), "regions")).map((name) => ({
-    name,
-    description: "a region",
-  }));
+  return keysOf(field(data, "network"), "regions", "a region");
 }
 
 /** Maximum number of node names suggested per group. */

@@ -155,6 +155,21 @@ describe("completion with several systems", () => {
     "services:\n  store: { program: raft, nodes: 2 }\n  backup: { program: primary-backup, nodes: [amy, bob] }\nclients:\n  people: { calls: store, count: 2, rate: 1/s }\n";
   test("offers the systems as targets for clients", () =>
     expect(offered(`${systems}  robots: { calls: | }\n`)).toEqual(["store", "backup"]));
+  test("offers endpoints, pools and the keys of a step", () => {
+    const shop =
+      "services:\n  stock: { endpoints: { level: { serviceTime: 1ms } } }\n  shop:\n    pools: { db: 2 }\n    endpoints:\n";
+    expect(offered(`${shop}      page: [{ call: | }]\n`)).toEqual([
+      "stock",
+      "stock.level",
+      "shop",
+      "shop.page",
+    ]);
+    expect(offered(`${shop}      page: { parallel: [{ pool: | }] }\n`)).toEqual(["db"]);
+    expect(offered(`${shop}      page: { fallback: { | } }\n`)).toContain("serviceTime");
+    expect(offered(`${shop}      page: stock\nclients:\n  users: { calls: shop, mix: { | } }\n`)).toContain(
+      "page",
+    );
+  });
   test("offers nodes, systems and their leaders as fault targets", () => {
     const names = offered(`${systems}faults:\n  - { at: 1s, crash: | }\n`);
     expect(names).toEqual(
