@@ -6,6 +6,7 @@
  */
 import { createFifo, createSlab, dequeue, slabInsert } from "../base/index.ts";
 import {
+  isReadOnly,
   NO_NODE,
   type CallId,
   type Context,
@@ -101,7 +102,7 @@ export function beginCall(
   const { rpc, ctx } = caller;
   const edge = rpc.edges[edgeIndex]!;
   const { policy, to, hasToken } = edge.options;
-  const { handle, isReadOnly, nodeDraw, jitter, context, pinned } = options;
+  const { handle, nodeDraw, jitter, context, pinned } = options;
   const nowUs = ctx.monotonicTime();
   const origin = context?.origin !== undefined && ctx.isStore(to!) ? context.origin : undefined;
   const sessionId = origin?.session ?? edge.idle.pop() ?? newSessionId(rpc);
@@ -116,7 +117,7 @@ export function beginCall(
     id: origin?.id ?? options.id ?? edge.lastId,
     operation,
     handle,
-    isReadOnly,
+    isReadOnly: options.isReadOnly,
     nodeDraw,
     jitter,
     context,
@@ -178,10 +179,9 @@ export function callDownstream(
   context: RequestContext | undefined,
 ): Call {
   const { ctx } = caller;
-  const isReadOnly = operation.f === "read";
   return beginCall(caller, edgeIndex, operation, {
     handle,
-    isReadOnly,
+    isReadOnly: isReadOnly(operation),
     nodeDraw: ctx.random(),
     jitter: ctx.random(),
     context,

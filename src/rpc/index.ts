@@ -46,7 +46,7 @@ export {
   type Subscribe,
 } from "./target.ts";
 export { callPolicy, DEFAULT_POLICY } from "./policy/schema.ts";
-export { untriggeredLayers } from "./policy/untriggered-layers.ts";
+export { untriggeredDeadline, untriggeredLayers } from "./policy/untriggered-layers.ts";
 export { hasTimeout, type CallPolicy } from "./policy/call-policy.ts";
 export {
   borrowedRequests,

@@ -1,6 +1,6 @@
 import type { ClientRequest, NodeId } from "../runtime/index.ts";
 
-/** Returns a request's tenant. A caller that names none is its own tenant. */
+/** Returns a request's tenant. A sender that names none, such as an outbox, is its own tenant. */
 export function tenantOf(client: NodeId, { tenant }: Pick<ClientRequest, "tenant">): string {
   return tenant ?? String(client);
 }

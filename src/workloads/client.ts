@@ -253,7 +253,9 @@ class Client {
 
   init(options: ClientOptions, ctx: Context): ClientState {
     const startUs = ctx.monotonicTime();
-    const { index, tenant, priority } = options;
+    const { index, to, priority } = options;
+    // A client that names no tenant is its own. It sends its name, because an intermediary would hide the sender.
+    const tenant = options.tenant ?? (to === undefined || ctx.isStore(to) ? undefined : ctx.nameOf(ctx.self));
     // List the fields explicitly. V8 gives each object created by a spread its own hidden class, which slows down the
     // handlers.
     const state: { -readonly [field in keyof ClientState]: ClientState[field] } = {

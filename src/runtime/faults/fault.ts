@@ -1,5 +1,11 @@
 import { formatDuration } from "../../base/index.ts";
-import { TRANSACTION, formatTransactionSteps, toCanonicalJson, type Value } from "../../history/index.ts";
+import {
+  TRANSACTION,
+  formatTransactionSteps,
+  isReadOnlyTransaction,
+  toCanonicalJson,
+  type Value,
+} from "../../history/index.ts";
 import type { Distribution } from "../../kernel/index.ts";
 
 /**
@@ -113,6 +119,11 @@ export interface Operation {
   readonly batchSize?: number | undefined;
   /** The fencing token of a lease that the caller holds. A store rejects it if it has seen a higher one. */
   readonly fence?: Fence | undefined;
+}
+
+/** Returns whether an operation has no side effects: a read, or a transaction that only reads. */
+export function isReadOnly({ f, value }: Operation): boolean {
+  return f === "read" || (f === TRANSACTION && isReadOnlyTransaction(value));
 }
 
 /** The operation that reads a key under a fencing token. */

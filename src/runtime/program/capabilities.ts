@@ -339,6 +339,18 @@ export interface ForwardingCapability<S, O> {
    * Default: none.
    */
   readonly forwards?: readonly ContextField[];
+  /** Whether the options make the program ignore cancellations, so that it does not pass them on. */
+  ignoresCancellation?(options: O): boolean;
+  /**
+   * Whether the program passes on operations without interpreting them, so that it serves any workload that the stores
+   * behind it serve.
+   */
+  relaysOperations?(options: O): boolean;
+  /**
+   * Whether the program relays every request to one system in its caller's session, and only returns that system's
+   * response. Its clients then get the default checks of that system's clients.
+   */
+  isTransparent?(options: O): boolean;
   /**
    * Whether the program acknowledges writes before it passes them on, as a write-behind cache does. Its reads may still
    * wait for a downstream call.
@@ -373,6 +385,13 @@ export interface ForwardingCapability<S, O> {
   atMostOnceDeliveries?(state: S): readonly { readonly node: number; readonly id: number }[];
   /** For a cache: returns how long it serves an entry after fetching it, in microseconds. */
   cacheTtlUs?(options: O): number | undefined;
+  /** For a cache: returns the maximum number of entries that it starts with (see `Linked.cached`). */
+  initialEntries?(options: O): number;
+  /**
+   * For a cache that answers reads with the values that were written: returns the setting that causes this, as it would
+   * be written in a scenario.
+   */
+  cachesWrites?(options: O): string | undefined;
 }
 
 /** The capability of a program that defines safety invariants. The simulator checks them after every event. */
@@ -426,7 +445,7 @@ export interface RequestPath {
 }
 
 /** The metadata that a request carries in addition to its operation. */
-export type ContextField = "tenant" | "priority" | "deadline" | "cancellation";
+export type ContextField = "tenant" | "priority" | "deadline" | "cancellation" | "session";
 
 /** Maps the dotted path of an option to the reason why it has no effect, or to false if it has one. */
 export type Ineffective = Readonly<Record<string, string | false>>;

@@ -46,6 +46,18 @@ export interface Linked {
   readonly targets: Readonly<Record<string, LinkedTarget>>;
   /** Whether each of the program's own endpoints reads or writes. Undefined for one that touches no data. */
   readonly endpoints: Readonly<Record<string, "read" | "write" | undefined>>;
+  /** Set for a cache. */
+  readonly cached?: CachedReads;
+}
+
+/** The reads that can reach a cache. */
+export interface CachedReads {
+  /** The endpoints whose responses for a key can differ from that of a plain read. */
+  readonly endpoints: readonly string[];
+  /** The reads whose responses the cache starts with, most popular first. */
+  readonly initial: readonly { readonly key: string; readonly endpoint?: string | undefined }[];
+  /** Whether there is no store behind the cache, so that responses have no value. */
+  readonly isStateless: boolean;
 }
 
 export interface LinkedTarget {

@@ -327,7 +327,7 @@ export interface ClientRequest extends Message, ReceiverTime, CallId, Operation 
    * - A retried publish from an outbox, or a retried flush from a write-behind cache.
    */
   readonly isResent?: true;
-  /** The tenant, for servers that distinguish tenants. Default: the client. */
+  /** The tenant, for servers that distinguish tenants. Default: the sender. */
   readonly tenant?: string;
   /** From 0 (highest) to 9 (lowest). Default: 5. */
   readonly priority?: number;

@@ -1,5 +1,5 @@
 /** Resolves the endpoints that systems and clients call, and reports the calls that no endpoint can serve. */
-import { formatList } from "../../base/index.ts";
+import { formatList, pushAll } from "../../base/index.ts";
 import { splitTarget, type Linked, type SystemCall } from "../../runtime/index.ts";
 import { KEY_VALUE_OPERATIONS, type EndpointMix } from "../../workloads/index.ts";
 import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
@@ -8,6 +8,7 @@ import { valueAtPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
 import { EndpointGraph, formatSite, isAccess, isAsync } from "../topology/endpoints.ts";
 import { systemsOf, type System } from "../topology/systems.ts";
+import { cachedReads, checkCachedWrites } from "./cached-reads.ts";
 import { workloadOf } from "./workload.ts";
 
 /** The keys of a client group or workload that can name endpoints. */
@@ -30,7 +31,7 @@ export function linkSections(
   data: unknown,
 ): { readonly values: Sections; readonly problems: readonly Diagnostic[] } {
   const systems = systemsOf(sections);
-  const linker = new Linker(new EndpointGraph(systems), data);
+  const linker = new Linker(new EndpointGraph(systems), data, sections);
   const { cluster, services, workload, clients } = sections;
   const settings = systems.map((system) => [system.name, linker.linkSystem(system)] as const);
   const values = {
@@ -51,10 +52,12 @@ class Linker {
   readonly problems: Diagnostic[] = [];
   readonly #graph: EndpointGraph;
   readonly #data: unknown;
+  readonly #sections: Sections;
 
-  constructor(graph: EndpointGraph, data: unknown) {
+  constructor(graph: EndpointGraph, data: unknown, sections: Sections) {
     this.#graph = graph;
     this.#data = data;
+    this.#sections = sections;
   }
 
   linkSystem(system: System): System["settings"] {
@@ -64,6 +67,8 @@ class Linker {
     for (const call of calls) this.#checkCall(system, call);
     const { link } = programs[settings.program]!;
     if (link === undefined) return settings;
+    pushAll(this.problems, checkCachedWrites(system, graph));
+    const initialEntries = system.program.forwarding?.initialEntries?.(settings.options);
     const linked: Linked = {
       targets: Object.fromEntries(
         calls.map(({ system: name, endpoint }) => {
@@ -77,6 +82,9 @@ class Linker {
           graph.accessOf({ system, endpoint }),
         ]),
       ),
+      ...(initialEntries !== undefined && {
+        cached: cachedReads(system, initialEntries, graph, this.#sections),
+      }),
     };
     return { ...settings, options: link(settings.options, linked, this.#keysAt(optionsAt)) };
   }
@@ -256,6 +264,14 @@ class Linker {
     const access = graph.accessOfCall(call);
     if (from !== undefined && access === "write" && graph.endpointsOf(caller)!.get(from)!.readOnly === true)
       report(`the endpoint "${from}" is \`readOnly\`, but this step writes`, []);
+    const buffer = reached.find(({ program, settings }) =>
+      program.forwarding?.defersWrites?.(settings.options),
+    );
+    if (call.isFenced === true && buffer !== undefined)
+      report(
+        `this call carries a fencing token, but "${buffer.name}" acknowledges writes before a store can check the token`,
+        ["fencing: false"],
+      );
     const unfenced = stores.find(({ program }) => program.server?.checksFences !== true);
     if (call.isFenced === true && unfenced !== undefined)
       report(

@@ -24,7 +24,8 @@ export function groupsWithDefaultChecks(
   return called
     .filter((system) => {
       if (mismatches.has(system.name)) return false;
-      const shown = system.program.forwarding?.isProxy === true ? systemsBehind(system, systems) : [system];
+      const served = [system, ...systemsBehind(system, systems, isOpaque)].find(isOpaque) ?? system;
+      const shown = served.program.forwarding?.isProxy === true ? systemsBehind(served, systems) : [served];
       const data = shown.filter(isStore);
       return data.length > 0 && !data.some((one) => behindQueues.has(one));
     })
@@ -42,4 +43,8 @@ export function defaultEndpointChecks(systems: readonly System[]): EndpointCheck
     "no-lost-updates": features.uses("update"),
   };
   return (Object.keys(applies) as EndpointCheck[]).filter((name) => applies[name]);
+}
+
+function isOpaque({ program, settings }: System): boolean {
+  return program.forwarding?.isTransparent?.(settings.options) !== true;
 }

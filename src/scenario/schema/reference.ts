@@ -137,7 +137,7 @@ function clientsPart(): string[] {
   return [
     "## Supported workloads",
     "",
-    "The table assumes default options; the `crdt` option of `multi-leader` selects `counter`, `set` or `text` instead. A store responds to any other operation with `fail`. Sending session tokens to a store that ignores them and can return stale data",
+    "The table assumes default options; the `crdt` option of `multi-leader` selects `counter`, `set` or `text` instead. A load balancer, or a service without `endpoints`, also supports the workloads of the stores behind it. A store responds to any other operation with `fail`. Sending session tokens to a store that ignores them and can return stale data",
     "is an error at `workload.session`.",
     "",
     ...table(["program", "workload", "session token"], rows),

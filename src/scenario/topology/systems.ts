@@ -173,6 +173,12 @@ export function systemsBehind(
   return Array.from(found);
 }
 
+/** Returns the systems at which the session tokens of a request to `system` end up. */
+export function tokenReceivers(system: System, systems: readonly System[]): readonly System[] {
+  const isLast = ({ program }: System): boolean => program.forwarding?.forwards?.includes("session") !== true;
+  return [system, ...systemsBehind(system, systems, isLast)].filter(isLast);
+}
+
 export function isStore({ program }: System): boolean {
   return program.store?.contents !== undefined;
 }

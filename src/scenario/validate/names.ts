@@ -19,7 +19,7 @@ import { nodesOf, type Nodes, type Sections } from "../parse/parsed-sections.ts"
 import { regionMembers } from "../compile/regions.ts";
 import type { RequestedMetric } from "../scenario.ts";
 import { isKnownPath, nearestPath } from "../settings/settings.ts";
-import { callersOf, idLookup, type ClientGroup, type System } from "../topology/systems.ts";
+import { callersOf, idLookup, tokenReceivers, type ClientGroup, type System } from "../topology/systems.ts";
 import { workloadOf } from "../compile/workload.ts";
 import type { DataToValidate } from "../parse/yaml-text.ts";
 import { programs } from "../programs.ts";
@@ -264,21 +264,23 @@ function validateModelCheck({ modelCheck }: Sections, { systems }: Nodes): Diagn
   return [...problems, { path: ["modelCheck", "operations"], problem, accepted: ["no operations"] }];
 }
 
-/** Reports clients that send session tokens to a store that ignores them and can return stale data. */
+/** Reports clients whose session tokens reach a store that ignores them and can return stale data, and none that honors them. */
 function checkTokens({ systems, groups, replicas }: Nodes, replicaOptions: readonly unknown[]): Diagnostic[] {
+  const treatsTokens = (treatment: "honored" | "ignored") => (store: System) =>
+    store.replicas
+      // Skip replicas whose options failed to parse and are therefore undefined. `checkOptions` reports those errors.
+      .flatMap((name) => replicaOptions[replicas.indexOf(name)] ?? [])
+      .some((options) => store.program.store?.tokens?.(options) === treatment);
   return systems.flatMap((system) => {
-    // Skip replicas whose options failed to parse and are therefore undefined. `checkOptions` reports those errors.
-    const options = system.replicas.flatMap((name) => replicaOptions[replicas.indexOf(name)] ?? []);
-    return callersOf(system, groups).flatMap((group) => checkGroup(group, system, options));
+    const senders = callersOf(system, groups).filter((group) => tokenPaths(group).length > 0);
+    const stores = senders.length === 0 ? [] : tokenReceivers(system, systems);
+    const ignoring = stores.find(treatsTokens("ignored"));
+    if (ignoring === undefined || stores.some(treatsTokens("honored"))) return [];
+    return senders.flatMap((group) => ignoredTokens(group, ignoring));
   });
 }
 
-function checkGroup(
-  group: ClientGroup,
-  { program }: System,
-  replicaOptions: readonly unknown[],
-): Diagnostic[] {
-  if (!replicaOptions.some((options) => program.store?.tokens?.(options) === "ignored")) return [];
+function ignoredTokens(group: ClientGroup, { program }: System): Diagnostic[] {
   const tokenAware = Object.keys(programs).filter((name) => honorsTokens(name));
   const problem = `the program "${program.name}" does not support sessions: with these options, it ignores tokens and may return stale data`;
   const accepted = ["none", ...tokenAware.map((name) => `program: ${name}`)];

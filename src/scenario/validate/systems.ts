@@ -7,7 +7,7 @@ import { hasPath, type Path } from "../parse/source-location.ts";
 import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
 import { programs } from "../programs.ts";
 import type { Nodes, Sections } from "../parse/parsed-sections.ts";
-import { callersOf, type ClientGroup, type System } from "../topology/systems.ts";
+import { systemsBehind, callersOf, type ClientGroup, type System } from "../topology/systems.ts";
 import type { ScenarioData } from "../parse/yaml-text.ts";
 
 /**
@@ -116,16 +116,28 @@ function checkCall(
   if (calls === undefined) return [];
   const system = systems.find(({ name }) => name === calls);
   if (system === undefined) return [unknownAt([...path, "calls"], "system", calls, names)];
-  const { program, settings } = system;
   if (
     discovery !== undefined &&
     !systems.some((one) => one.name === discovery && providesDiscovery(one.program))
   )
     return [invalidDiscovery(discovery, [...path, "discovery"], systems)];
-  const supportedKinds = supportedWorkloads(program, settings.options);
-  if (!programServesClients(program) || supportedKinds.includes(kind)) return [];
-  const problem = `the program "${program.name}" of "${calls}" does not support the workload "${kind}"`;
-  return [{ path: [...path, "kind"], problem, found: kind, accepted: supportedKinds, names: supportedKinds }];
+  return operationReceivers(system, systems).flatMap(({ name, program, settings }) => {
+    const supportedKinds = supportedWorkloads(program, settings.options);
+    if (!programServesClients(program) || supportedKinds.includes(kind)) return [];
+    const where = name === calls ? "" : `, which is behind "${calls}",`;
+    const problem = `the program "${program.name}" of "${name}"${where} does not support the workload "${kind}"`;
+    return [
+      { path: [...path, "kind"], problem, found: kind, accepted: supportedKinds, names: supportedKinds },
+    ];
+  });
+}
+
+/** Returns the systems that interpret the operations sent to `system`, or `system` itself if none does. */
+function operationReceivers(system: System, systems: readonly System[]): readonly System[] {
+  const interprets = ({ program, settings }: System): boolean =>
+    program.forwarding?.relaysOperations?.(settings.options) !== true;
+  const receivers = [system, ...systemsBehind(system, systems, interprets)].filter(interprets);
+  return receivers.length > 0 ? receivers : [system];
 }
 
 function providesDiscovery({ messages }: Program): boolean {

@@ -1,19 +1,20 @@
 import { pluralize, formatDuration, isDeepEqual } from "../../base/index.ts";
 import { hasTimeout, retryBackoffUs, type CallPolicy } from "../../rpc/index.ts";
-import { NEVER_APPLIES, type Ineffective, type Usage } from "../../runtime/index.ts";
+import { NEVER_APPLIES, type ContextField, type Ineffective, type Usage } from "../../runtime/index.ts";
 import { optionsIn } from "../validate/nodes.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
 import { requestedMetrics } from "../compile/recording.ts";
 import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
-import { sparesOf, type ClientGroup, type System } from "../topology/systems.ts";
+import { tokenReceivers, sparesOf, type ClientGroup, type System } from "../topology/systems.ts";
 import {
+  forwardedBy,
   isSequential,
   maxInFlight,
   mergedTenants,
   priorityOf,
-  tenantOf,
   tenantProblem,
+  tenantsOf,
   traceFlows,
   whyIgnored,
   type Flow,
@@ -385,7 +386,8 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
     hasDeletes:
       isModelChecked ||
       flows.some(({ group }) => ["delete", "remove"].some((f) => topology.operationsOf(group).has(f))),
-    hasSessionTokens: flows.some(({ group }) => {
+    hasSessionTokens: flows.some(({ group, contextFields }) => {
+      if (!contextFields.has("session")) return false;
       const { session, overrides } = settingsOf(group);
       return (
         session === "token" ||
@@ -393,12 +395,12 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
         Object.values(overrides).some((own) => "session" in own)
       );
     }),
-    tenants: new Set(flows.flatMap((flow) => tenantOf(flow) ?? [])),
+    tenants: new Set(flows.filter(({ contextFields }) => contextFields.has("tenant")).flatMap(tenantsOf)),
     tenantProblem: tenantProblem(flows),
     priorityProblem: new Set(flows.map(priorityOf)).size <= 1 && "all requests have the same `priority`",
     cancellationProblem:
       !flows.some(({ contextFields }) => contextFields.has("cancellation")) &&
-      "no cancellation arrives. The `policy` of the direct caller needs `propagateCancellation: true` and a timeout or hedging, because only balancers forward cancellations",
+      "no cancellation arrives. A caller's `policy` needs `propagateCancellation: true` and a timeout or hedging, and any service in between needs `cancellable: true`",
   };
 }
 
@@ -537,29 +539,14 @@ function clientSettingFindings(
   };
 }
 
-/**
- * Returns a message that names the service at which the session tokens of requests to `first` are dropped. Returns
- * false if the tokens reach a store.
- */
+/** Explains why the session tokens of requests to `first` reach no store. Returns false if they reach one. */
 function whyNoTokens(first: System, topology: Topology): string | false {
-  const receiver = tokenReceiver(first, topology);
-  const { program, name, replicas } = receiver;
-  return (
-    isService(receiver) && `the ${program.name} "${name ?? replicas[0]}" does not pass session tokens on`
-  );
-}
-
-/**
- * Returns the system at which the session tokens of a request to `first` end up. A proxy, such as a load balancer,
- * passes tokens on, so this is the first system along the call path that is not a proxy.
- */
-export function tokenReceiver(first: System, topology: Topology): System {
-  const reached = new Set([first]);
-  for (const system of reached) {
-    if (system.program.forwarding?.forwards?.includes("cancellation") !== true) return system;
-    for (const { from, to } of topology.edges) if (from === system) reached.add(to);
-  }
-  return first;
+  const receivers = tokenReceivers(first, topology.systems);
+  if (!receivers.every(isService)) return false;
+  const [barrier] = receivers;
+  return barrier === undefined
+    ? "these requests reach no store"
+    : `the ${barrier.program.name} "${barrier.name ?? barrier.replicas[0]}" does not pass session tokens on`;
 }
 
 /**
@@ -757,17 +744,16 @@ function contextFindings(
 ): Ineffective {
   const { from, to } = edge;
   const { circuitBreaker } = policy;
-  const lacks = (field: "deadline" | "cancellation"): string => {
-    const isDropped = isSystem(from) && incoming.some(({ contextFields }) => contextFields.has(field));
-    return `this policy has no \`timeout\` or \`deadline\`${isDropped ? `, and a ${from.program.name} does not pass on its caller's ${field}` : ""}`;
-  };
-  const inheritsDeadline =
-    policy.propagateDeadline &&
-    isSystem(from) &&
-    from.program.forwarding?.forwards?.includes("deadline") === true &&
-    incoming.some(({ contextFields }) => contextFields.has("deadline"));
+  const arrives = (field: ContextField): boolean =>
+    incoming.some(({ contextFields }) => contextFields.has(field));
+  const inherits = (field: ContextField): boolean =>
+    isSystem(from) && arrives(field) && forwardedBy(from, topology).includes(field);
+  const lacks = (field: ContextField): string =>
+    `this policy has no \`timeout\` or \`deadline\`${isSystem(from) && arrives(field) ? `, and the ${from.program.name} "${from.name}" does not pass on its caller's ${field}` : ""}`;
+  const inheritsDeadline = inherits("deadline");
   const ignored = whyIgnored(to, "cancellation", topology);
-  const mayAbandon = hasTimeout(policy) || inheritsDeadline || policy.hedging !== undefined;
+  const mayAbandon =
+    hasTimeout(policy) || inheritsDeadline || inherits("cancellation") || policy.hedging !== undefined;
   return {
     ...(hasRetries(policy) &&
       !reachesRateLimit(to, topology) &&

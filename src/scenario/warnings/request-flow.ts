@@ -35,15 +35,22 @@ export function traceFlows(topology: Topology): ReadonlyMap<System, readonly Flo
   };
   for (const group of topology.groups)
     for (const kind of topology.kindsOf(group))
-      send(outgoing.get(group)![0]!, { group, kind, via: undefined }, ["tenant", "priority"]);
+      send(outgoing.get(group)![0]!, { group, kind, via: undefined }, ["tenant", "priority", "session"]);
   for (const [via, { group, kind, contextFields: carries }] of pending)
     for (const edge of outgoing.get(via) ?? [])
       send(
         edge,
         { group, kind, via },
-        via.program.forwarding?.forwards?.filter((field) => carries.has(field)) ?? [],
+        forwardedBy(via, topology).filter((field) => carries.has(field)),
       );
   return new Map(Array.from(flows, ([system, own]) => [system, Array.from(own.values())]));
+}
+
+/** Returns the context fields that a system can pass on from its incoming requests. */
+export function forwardedBy(system: System, topology: Topology): readonly ContextField[] {
+  const { forwards = [], ignoresCancellation } = system.program.forwarding ?? {};
+  const isIgnored = topology.optionsOf(system).every((options) => ignoresCancellation?.(options) === true);
+  return isIgnored ? forwards.filter((field) => field !== "cancellation") : forwards;
 }
 
 /**
@@ -56,19 +63,16 @@ function contextOn(
   topology: Topology,
 ): readonly ContextField[] {
   if (topology.isChanged(from, "policy")) return [...inherited, "deadline", "cancellation"];
-  // A proxy, such as a load balancer, forwards a request's tenant, priority, deadline and cancellation unchanged. A
-  // client or any other system sends a deadline only if its policy sets `propagateDeadline`.
-  if (isSystem(from) && from.program.forwarding?.forwards?.includes("cancellation") === true)
-    return inherited;
-  const hasDeadline =
-    policy !== undefined &&
-    (hasTimeout(policy) || (policy.propagateDeadline && inherited.includes("deadline")));
+  if (policy === undefined) return inherited;
+  const { propagateDeadline, propagateCancellation, hedging } = policy;
+  const hasDeadline = hasTimeout(policy) || (propagateDeadline !== false && inherited.includes("deadline"));
+  const mayAbandon = hasDeadline || hedging !== undefined || inherited.includes("cancellation");
+  const sent = (field: ContextField, setting: boolean | undefined, exists: boolean): ContextField[] =>
+    (setting === undefined ? inherited.includes(field) : setting && exists) ? [field] : [];
   return [
-    ...inherited.filter((field) => field !== "deadline"),
-    ...(hasDeadline && policy.propagateDeadline ? (["deadline"] as const) : []),
-    ...(policy?.propagateCancellation === true && (hasDeadline || policy.hedging !== undefined)
-      ? (["cancellation"] as const)
-      : []),
+    ...inherited.filter((field) => field !== "deadline" && field !== "cancellation"),
+    ...sent("deadline", propagateDeadline, hasDeadline),
+    ...sent("cancellation", propagateCancellation, mayAbandon),
   ];
 }
 
@@ -76,7 +80,11 @@ function contextOn(
  * Explains why no system acts on a context field, such as the tenant or the deadline, of the requests sent to `first`.
  * Returns false if some system does.
  */
-export function whyIgnored(first: System, field: ContextField, topology: Topology): string | false {
+export function whyIgnored(
+  first: System,
+  field: keyof typeof FIELD_REQUIREMENTS,
+  topology: Topology,
+): string | false {
   const reached = new Set([first]);
   let barrier: System | undefined;
   for (const system of reached) {
@@ -90,8 +98,7 @@ export function whyIgnored(first: System, field: ContextField, topology: Topolog
       topology.hasParameter(system, "queueDiscipline", "rateLimit");
     if (isSelectable && (field === "tenant" || field === "priority")) return false;
     const callees = topology.edges.filter(({ from }) => from === system).map(({ to }) => to);
-    if (program.forwarding?.forwards?.includes(field) === true)
-      for (const callee of callees) reached.add(callee);
+    if (forwardedBy(system, topology).includes(field)) for (const callee of callees) reached.add(callee);
     else if (callees.length > 0) barrier ??= system;
   }
   const ignored = `no system that receives it ${FIELD_REQUIREMENTS[field]}`;
@@ -100,10 +107,10 @@ export function whyIgnored(first: System, field: ContextField, topology: Topolog
     : `${ignored}, and the ${barrier.program.name} "${barrier.name}" does not pass it on`;
 }
 
-const FIELD_REQUIREMENTS: Readonly<Record<ContextField, string>> = {
+const FIELD_REQUIREMENTS = {
   tenant: "has `queueDiscipline: fair`, `tenantWeights`, `shuffleShardSize` or a limit per tenant",
   priority: "has a priority queue",
-  deadline: "is a service",
+  deadline: "is a service, a load balancer or a cache",
   cancellation: "is a service with `cancellable: true`",
 };
 
@@ -113,25 +120,26 @@ const FIELD_REQUIREMENTS: Readonly<Record<ContextField, string>> = {
  * merged into one.
  */
 export function tenantProblem(flows: readonly Flow[]): string | false {
-  const senders = flows.flatMap((flow) => tenantOf(flow) ?? flow.via?.replicas ?? flow.group.clients);
+  const senders = flows.flatMap(tenantsOf);
   return new Set(senders).size <= 1 && mergedTenants(flows) === false && "all requests belong to one tenant";
 }
 
 /**
  * Returns warning text if a system cannot tell several clients apart as tenants, and false otherwise. This happens when
- * their requests carry no tenant ID and arrive through an intermediate system. Each node of the intermediate system
- * then counts as one tenant.
+ * an intermediate system drops the tenant. Each node of the system that delivers the requests then counts as one tenant.
  */
 export function mergedTenants(flows: readonly Flow[]): string | false {
-  const merged = flows.filter((flow) => flow.via !== undefined && tenantOf(flow) === undefined);
+  const merged = flows.filter(({ contextFields }) => !contextFields.has("tenant"));
   if (new Set(merged.flatMap(({ group }) => group.clients)).size <= 1) return false;
-  const { via, contextFields } = merged[0]!;
-  const clients = contextFields.has("tenant") ? "clients without `tenant`" : "all clients";
-  return `behind "${via!.name}", ${clients} count as one tenant per node of "${via!.name}"`;
+  const { name } = merged[0]!.via!;
+  return `behind "${name}", all clients count as one tenant per node of "${name}"`;
 }
 
-export function tenantOf({ group, contextFields }: Flow): string | undefined {
-  return contextFields.has("tenant") ? settingsOf(group).tenant : undefined;
+/** Returns the tenants of a flow's requests. A client without `tenant` is its own. */
+export function tenantsOf({ group, via, contextFields }: Flow): readonly string[] {
+  if (!contextFields.has("tenant")) return via!.replicas;
+  const { tenant } = settingsOf(group);
+  return tenant === undefined ? group.clients : [tenant];
 }
 
 export function priorityOf({ group, contextFields }: Flow): number {

@@ -11,8 +11,8 @@ import {
 } from "../../runtime/index.ts";
 import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
 import type { Scenario } from "../scenario.ts";
-import type { System } from "../topology/systems.ts";
-import { isNeutral, linksOf, optionPath, tokenReceiver } from "./ineffective-settings.ts";
+import { tokenReceivers, type System } from "../topology/systems.ts";
+import { isNeutral, linksOf, optionPath } from "./ineffective-settings.ts";
 import { isService, isSystem, settingsOf, Topology, type Owner } from "./topology.ts";
 import { findPreset, override, policyPresets } from "../../rpc/index.ts";
 import { isRecord } from "../../base/index.ts";
@@ -194,12 +194,13 @@ function withoutPropagated(findings: Ineffective): Ineffective {
 }
 
 function whyTokensUnused(callee: System, topology: Topology): string | false {
-  const store = tokenReceiver(callee, topology);
-  const { program } = store;
-  const areTokensUnneeded = topology
-    .optionsOf(store)
-    .every((options) => (program.store?.tokens?.(options) ?? "unnecessary") === "unnecessary");
-  return !isService(store) && areTokensUnneeded && `${program.name} does not use tokens`;
+  const stores = tokenReceivers(callee, topology.systems).filter((system) => !isService(system));
+  const areTokensUnneeded = stores.every((store) =>
+    topology
+      .optionsOf(store)
+      .every((options) => (store.program.store?.tokens?.(options) ?? "unnecessary") === "unnecessary"),
+  );
+  return stores.length > 0 && areTokensUnneeded && `${stores[0]!.program.name} does not use tokens`;
 }
 
 /**

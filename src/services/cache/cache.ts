@@ -18,6 +18,7 @@ import {
   saturationOf,
   spentReserveOf,
   takeResult,
+  untriggeredDeadline,
   untriggeredLayers,
   type Incoming,
 } from "../../rpc/index.ts";
@@ -32,7 +33,7 @@ import {
   type NodeDescription,
   type Program,
 } from "../../runtime/index.ts";
-import { createCache, purge, type CacheState, type CrashLosses, type Task } from "./state.ts";
+import { createCache, purge, warmUp, type CacheState, type CrashLosses, type Task } from "./state.ts";
 import { cacheMeasures, countCrashLosses, measureCache, measureDownCache } from "./measures.ts";
 import { cacheMetrics } from "./metrics.ts";
 import {
@@ -55,7 +56,11 @@ export const cache: Program<CacheState, ClientRequest | ClientReply | Cancel, Ca
   name: "cache",
   messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" } },
   timers: ["work", "write-behind", ...RPC_TIMERS],
-  init: createCache,
+  init(options, ctx) {
+    const state = createCache(options, ctx);
+    warmUp(state, options, ctx);
+    return state;
+  },
   onRestart: (_durable, ctx, options, saved) => createCache(options, ctx, saved as CrashLosses | undefined),
   onMessage(state, from, message, ctx) {
     if (message.kind === "Response") onResponse({ rpc: state.rpc, ctx }, from, message);
@@ -86,6 +91,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply | Cancel, Ca
   },
   config: {
     reconfigurable: ["serviceTime"],
+    sharedOptions: ["warm"],
     onReconfigure(state, to) {
       state.options = { ...state.options, ...to };
     },
@@ -115,6 +121,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply | Cancel, Ca
         singleFlight: joined === 0 && "no read joined a fetch",
         leases:
           joined + discardedFetches === 0 && !hasLeaseConflict && "no fetch shared and no value discarded",
+        inheritedDeadline: untriggeredDeadline(rpc.edges),
         ...untriggeredLayers("policy", [rpc.edges[0]!.layers]),
       };
     },
@@ -133,7 +140,12 @@ export const cache: Program<CacheState, ClientRequest | ClientReply | Cancel, Ca
       sinceUs: overdue.values().next().value ?? Infinity,
     }),
     defersWrites: ({ writePolicy }) => writePolicy === "write-behind",
-    forwards: ["tenant", "priority", "deadline", "cancellation"],
+    forwards: ["tenant", "priority", "deadline", "cancellation", "session"],
+    initialEntries: ({ warm, capacity }) => (warm ? capacity : 0),
+    cachesWrites: ({ writePolicy }) =>
+      writePolicy === "write-through" || writePolicy === "write-behind"
+        ? `writePolicy: ${writePolicy}`
+        : undefined,
   },
   metrics: {
     saveAccounting: countCrashLosses,
@@ -154,6 +166,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply | Cancel, Ca
   },
   server: {
     cancels: true,
+    honors: () => ["deadline"],
     disabledOperations: ({ writePolicy }) =>
       writePolicy === "write-behind"
         ? { operations: ["cas"], setting: "writePolicy: write-behind" }
@@ -166,13 +179,11 @@ export const cache: Program<CacheState, ClientRequest | ClientReply | Cancel, Ca
     assumptions: [
       "A cache is empty after a restart, and its unflushed writes are lost.",
       "A fetch that several requests can share, or that runs in the background, ignores their deadlines and cancellations.",
+      "A hit ignores the request's session token.",
       "An application and its cache are one node: a cache access takes only `serviceTime`.",
     ],
   },
 };
-
-const WARM_UP_HINT =
-  'a cache starts empty; to fill it first, start "rate" with a ramp, as in [[0s, 10/s], [30s, 500/s]], and put the faults after it';
 
 export const entry = createProgramEntry({
   program: cache,
@@ -181,7 +192,7 @@ export const entry = createProgramEntry({
   calls: cacheCalls,
   metrics: cacheMetrics,
   isFlat: true,
-  hintFor: (key) => (/^(warm|pre-?(warm|load|fill))/i.test(key) ? WARM_UP_HINT : undefined),
+  link: (options, linked) => ({ ...options, linked }),
 });
 
 function onArrival(state: CacheState, caller: Incoming, ctx: Context): void {

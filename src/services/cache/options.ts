@@ -3,11 +3,13 @@ import { callPolicy, type CallPolicy } from "../../rpc/index.ts";
 import {
   distribution,
   duration,
+  NEVER_APPLIES,
   positiveDuration,
   probability,
   wholeNumber,
   type Distribution,
   type Ineffective,
+  type Linked,
   type OptionProblem,
   type SystemCall,
   type Usage,
@@ -33,6 +35,8 @@ export interface CacheOptions {
   readonly refreshAhead?: number | undefined;
   readonly serviceTime?: Distribution | undefined;
   readonly policy?: CallPolicy | undefined;
+  readonly warm: boolean;
+  readonly linked?: Linked | undefined;
 }
 
 export const cacheOptions = z.strictObject({
@@ -42,6 +46,12 @@ export const cacheOptions = z.strictObject({
     .describe("Backing system, by its key under `services`: a store, a service or another cache."),
   capacity: wholeNumber(1, 100_000_000).prefault(10_000).describe("Maximum number of entries."),
   eviction: z.enum(POLICY_NAMES).default("lru").describe("Eviction policy."),
+  warm: z
+    .boolean()
+    .default(false)
+    .describe(
+      "Whether the cache starts with entries for its clients' most popular keys, up to `capacity`. Their ages are spread at random over `ttl`. After a restart or a `purge`, the cache is empty.",
+    ),
   ttl: positiveDuration
     .optional()
     .describe(
@@ -136,7 +146,7 @@ export function cacheProblems(options: CacheOptions): readonly OptionProblem[] {
 }
 
 export function ineffectiveCacheOptions(
-  { writePolicy, leases }: CacheOptions,
+  { writePolicy, leases, linked }: CacheOptions,
   { hasReads, hasWrites }: Usage,
 ): Ineffective {
   const noReads = !hasReads && "no reads arrive";
@@ -145,6 +155,9 @@ export function ineffectiveCacheOptions(
     (!hasWrites || writePolicy === "invalidate" || writePolicy === "write-around") && noReads;
   return {
     ...Object.fromEntries(["ttl", "negativeTtl", "leases"].map((option) => [option, noReads])),
+    warm:
+      (noReads && NEVER_APPLIES + noReads) ||
+      (linked?.cached?.initial.length === 0 && "no client reads a key that exists at the start"),
     capacity: staysEmpty,
     singleFlight: noReads || (leases && "`leases` already coalesces fetches"),
     writePolicy: noWrites || staysEmpty,

@@ -15,6 +15,7 @@ import type { Context } from "../../runtime/index.ts";
 import {
   accessEntry,
   cacheLatency,
+  entryKeyOf,
   lifetimeOption,
   startTtl,
   storeEntry,
@@ -28,7 +29,7 @@ type Fetch = Extract<Task, { kind: "fetch" }>;
 
 /** Serves a read from the cache or fetches it from the backing system. */
 export function onRead(state: CacheState, pending: PendingRequest, ctx: Context): void {
-  const { key } = pending.request;
+  const key = entryKeyOf(state, pending.request);
   const nowUs = ctx.monotonicTime();
   const unwritten = state.unwritten.size === 0 ? undefined : state.unwritten.get(key);
   const entry = accessEntry(state, key, ctx);
@@ -73,7 +74,7 @@ export function onRead(state: CacheState, pending: PendingRequest, ctx: Context)
 
 /** Starts a background refresh unless the key is already being fetched. Returns whether it started one. */
 function fetchAhead(state: CacheState, pending: PendingRequest, ctx: Context): boolean {
-  if (state.fetches.has(pending.request.key)) return false;
+  if (state.fetches.has(entryKeyOf(state, pending.request))) return false;
   fetch(state, pending, [], ctx);
   return true;
 }
@@ -88,7 +89,7 @@ function sharesFetches({ options }: CacheState): boolean {
  */
 function fetch(state: CacheState, cause: PendingRequest, callers: PendingRequest[], ctx: Context): void {
   const { request } = cause;
-  const { key } = request;
+  const key = entryKeyOf(state, request);
   const task: Fetch = { kind: "fetch", key, callers, isInvalidated: false, slot: undefined };
   const handle = slabInsert<Task>(state.tasks, task);
   const others = state.fetches.get(key);
@@ -117,17 +118,26 @@ export function onFetched(
   if (callResult.type === "ok") state.refreshedUs = nowUs;
   if (!isInvalidated) endFetch(state, key, handle);
   if (callResult.type === "ok" && isInvalidated) state.discardedFetches++;
-  else if (callResult.type === "ok" && !hasNewer(state, key, callResult.call.sinceUs, nowUs))
+  else if (isCacheable(callResult) && !hasNewer(state, key, callResult.call.sinceUs, nowUs))
     storeEntry(state, key, fetchedValue, ctx);
   callers.forEach((pending, index) => {
     const { client, request, readyUs } = pending;
     const time = cacheLatency(pending);
-    if (index === 0 && readyUs === callResult.call.sinceUs) addCallLatency(time, callResult, nowUs);
+    const hasStarted = index === 0 && readyUs === callResult.call.sinceUs;
+    if (hasStarted) addCallLatency(time, callResult, nowUs);
     // This request did not start the fetch, but shared one that was already in flight. Count its wait as queue time.
     else time[LATENCY_COMPONENT.queue] = nowUs - readyUs;
     removeCancelable(state.cancelable, request);
-    if (callResult.error !== "canceled") respond(client, request, relayed(callResult), ctx, time);
+    if (callResult.error === "canceled") return;
+    // The tokens belong to the session that started the fetch, and could be older than those of another session.
+    const response = relayed(callResult);
+    respond(client, request, hasStarted ? response : { ...response, tokens: undefined }, ctx, time);
   });
+}
+
+/** A degraded response is not cached, because it would outlast the failure that caused it. */
+function isCacheable({ type, response }: CallResult): boolean {
+  return type === "ok" && response?.isDegraded !== true;
 }
 
 /**

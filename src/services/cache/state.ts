@@ -10,13 +10,15 @@ import {
   type LatencyBreakdown,
   type RpcClient,
 } from "../../rpc/index.ts";
-import type { Context, Value, WrittenValue } from "../../runtime/index.ts";
+import type { Context, Operation, Value, WrittenValue } from "../../runtime/index.ts";
 import type { CacheOptions } from "./options.ts";
 import type { Replacement } from "./policy.ts";
 import { accessKey, createReplacement, invalidateKey } from "./replacement.ts";
 
 export interface CacheState {
   options: CacheOptions;
+  /** The endpoints that have their own entry for a key (see `entryKeyOf`). */
+  readonly endpoints: readonly string[];
   /** The eviction policy's state for the keys in `entries`. */
   readonly keys: Replacement<string>;
   readonly entries: PersistentMap<string, Entry>;
@@ -122,6 +124,7 @@ export type Task =
   | { readonly kind: "request"; readonly caller: Incoming }
   | {
       readonly kind: "fetch";
+      /** The key of the entry. */
       readonly key: string;
       /** The requests waiting for this fetch. Initially empty for a background refresh. */
       readonly callers: PendingRequest[];
@@ -141,7 +144,7 @@ export interface WritesInFlight {
   hasOverlap: boolean;
 }
 
-export interface DirtyEntry extends WrittenValue {
+export interface DirtyEntry extends WrittenValue, Pick<Operation, "idempotencyKey"> {
   /** The sequence number of the latest write to this key, counted over all writes that the cache has received. */
   readonly version: number;
   /** The version being flushed, or undefined if no flush is in flight. */
@@ -164,7 +167,9 @@ export function createCache(
 ): CacheState {
   const { calls, policy, eviction, capacity } = options;
   return {
-    options,
+    // Checkpoints copy the state, so leave out the list of initial entries.
+    options: { ...options, linked: undefined },
+    endpoints: options.linked?.cached?.endpoints ?? [],
     keys: createReplacement(eviction, capacity),
     entries: new PersistentMap(),
     rpc: createRpcClient([edgeTo(calls, policy ?? DEFAULT_POLICY, ctx)], ctx),
@@ -190,6 +195,38 @@ export function createCache(
     writes: 0,
     crashLosses,
   };
+}
+
+/**
+ * Fills a cache that starts warm. Every store starts empty, so each entry records a missing key. That may be stale by
+ * the time a spare node starts, so a spare starts empty.
+ */
+export function warmUp(state: CacheState, { linked }: CacheOptions, ctx: Context): void {
+  if (linked?.cached === undefined || ctx.monotonicTime() > 0) return;
+  const value = linked.cached.isStateless ? undefined : null;
+  // The most popular key is inserted last, which makes it the most recently used.
+  for (const read of linked.cached.initial.slice(0, state.options.capacity).toReversed()) {
+    const key = entryKeyOf(state, read);
+    const ttlUs = ttlOf(state, value, ctx);
+    if (ttlUs === 0) return;
+    // Entries of the same age would all expire at the same time.
+    const storedUs = ttlUs === Infinity ? -1 : -1 - Math.floor(ctx.random() * ttlUs);
+    accessKey(state.keys, key, ctx);
+    startTtl(state, key, { value, storedUs }, ttlUs, storedUs);
+  }
+}
+
+/** Returns the key of the entry that answers a read. Each read endpoint has its own entry for a key. */
+export function entryKeyOf(
+  { endpoints }: CacheState,
+  { key, endpoint }: Pick<Operation, "key" | "endpoint">,
+): string {
+  return endpoint !== undefined && endpoints.includes(endpoint) ? `${endpoint} ${key}` : key;
+}
+
+/** Returns the keys of all entries that a write to `key` makes stale. */
+export function entryKeysOf(state: CacheState, key: string): readonly string[] {
+  return [key, ...state.endpoints.map((endpoint) => entryKeyOf(state, { key, endpoint }))];
 }
 
 /** Stores a value, evicting another entry if the cache is full. */

@@ -11,24 +11,27 @@ import {
   RETRY_CONTEXT,
   type CallResult,
 } from "../../rpc/index.ts";
-import type { ClientRequest, Context, Value } from "../../runtime/index.ts";
+import { FENCED_READ, type ClientRequest, type Context, type Value } from "../../runtime/index.ts";
 import {
   cacheLatency,
   deleteEntry,
+  entryKeysOf,
   storeEntry,
   type CacheState,
   type PendingRequest,
   type Task,
 } from "./state.ts";
 
+/** Handles a write, or a fenced read, which only the store can answer. */
 export function onWrite(state: CacheState, caller: PendingRequest, ctx: Context): void {
   const { request } = caller;
-  state.writes++;
+  const isWrite = request.f !== FENCED_READ;
+  if (isWrite) state.writes++;
   if (state.options.writePolicy === "write-behind") {
     writeBehind(state, caller, ctx);
     return;
   }
-  if (state.options.leases) beginWriting(state, request.key);
+  if (isWrite && state.options.leases) beginWriting(state, request.key);
   const task: Extract<Task, { kind: "write" }> = { kind: "write", caller, slot: 0 };
   const handle = slabInsert<Task>(state.tasks, task);
   task.slot = callDownstream(
@@ -49,24 +52,34 @@ export function onWritten(
   ctx: Context,
 ): void {
   const { client, request } = pending;
-  const { key } = request;
-  const { type, error } = callResult;
-  const isUnchanged = type === "fail" && error === undefined;
-  const hadNoOverlap = !state.options.leases || endWriting(state, key);
-  if (!isUnchanged && state.options.writePolicy !== "write-around") {
-    const updates = type === "ok" && state.options.writePolicy === "write-through";
-    state.hasLeaseConflict ||= updates && !hadNoOverlap;
-    if (updates && hadNoOverlap) storeEntry(state, key, writtenValue(request), ctx);
-    else deleteEntry(state, key);
-  }
+  const { error } = callResult;
+  const isWrite = request.f !== FENCED_READ;
+  if (isWrite) updateEntries(state, request, callResult, ctx);
   const time = cacheLatency(pending);
   addCallLatency(time, callResult, ctx.monotonicTime());
   removeCancelable(state.cancelable, request);
   if (error === "canceled") return;
   const result = relayed(callResult);
   // A write-through cache holds the value itself, even if the system behind it does not.
-  const holdsValue = state.options.writePolicy === "write-through";
+  const holdsValue = isWrite && state.options.writePolicy === "write-through";
   respond(client, request, holdsValue ? { ...result, isStateless: undefined } : result, ctx, time);
+}
+
+function updateEntries(
+  state: CacheState,
+  request: ClientRequest,
+  { type, error }: CallResult,
+  ctx: Context,
+): void {
+  const { leases, writePolicy } = state.options;
+  const { key } = request;
+  const hadNoOverlap = !leases || endWriting(state, key);
+  const isUnchanged = type === "fail" && error === undefined;
+  if (isUnchanged || writePolicy === "write-around") return;
+  const updates = type === "ok" && writePolicy === "write-through";
+  state.hasLeaseConflict ||= updates && !hadNoOverlap;
+  if (updates && hadNoOverlap) storeEntry(state, key, writtenValue(request), ctx);
+  else for (const entryKey of entryKeysOf(state, key)) deleteEntry(state, entryKey);
 }
 
 function beginWriting({ writesInFlight }: CacheState, key: string): void {
@@ -91,9 +104,11 @@ function endWriting(state: CacheState, key: string): boolean {
   //
   // Invalidation also keeps the fetched value out of the cache. `discardedFetches` counts those cases separately.
   const { singleFlight, staleWhileRevalidate, refreshAhead } = state.options;
-  state.hasLeaseConflict ||=
-    state.fetches.has(key) && (singleFlight || staleWhileRevalidate > 0 || refreshAhead !== undefined);
-  invalidateFetches(state, key);
+  for (const entryKey of entryKeysOf(state, key)) {
+    state.hasLeaseConflict ||=
+      state.fetches.has(entryKey) && (singleFlight || staleWhileRevalidate > 0 || refreshAhead !== undefined);
+    invalidateFetches(state, entryKey);
+  }
   inFlight.count--;
   if (inFlight.count === 0) writesInFlight.delete(key);
   return !inFlight.hasOverlap;
@@ -112,7 +127,7 @@ function writtenValue({ f, value }: ClientRequest): Value {
 /** Acknowledges a write from memory. A crash before the flush loses it. */
 function writeBehind(state: CacheState, pending: PendingRequest, ctx: Context): void {
   const { client, request } = pending;
-  const { f, key, value, operationId } = request;
+  const { f, key, value, operationId, idempotencyKey } = request;
   if (f !== "write") {
     respond(client, request, { outcome: "fail", error: "unsupported" }, ctx);
     return;
@@ -122,28 +137,29 @@ function writeBehind(state: CacheState, pending: PendingRequest, ctx: Context): 
   ctx.annotate("buffered", "buffers the write", operationId);
   const before = state.unwritten.get(key);
   if (before !== undefined) ctx.noteDiscard(key, before, request);
-  state.unwritten.set(key, { ...before, value, operationId, version: state.writes });
+  state.unwritten.set(key, { ...before, value, operationId, idempotencyKey, version: state.writes });
   storeEntry(state, key, value, ctx);
   respond(client, request, { outcome: "ok", value }, ctx, cacheLatency(pending));
 }
 
 /** Flushes the latest value of each dirty key to the store, with at most one write in flight per key. */
 export function onWriteBehind(state: CacheState, ctx: Context): void {
-  for (const [key, { value, operationId, version, flushingVersion, lastFlushVersion }] of Array.from(
-    state.unwritten,
-  )) {
+  for (const [
+    key,
+    { value, operationId, idempotencyKey, version, flushingVersion, lastFlushVersion },
+  ] of Array.from(state.unwritten)) {
     if (flushingVersion !== undefined) {
       markOverdue(state, key, ctx);
       continue;
     }
-    state.unwritten.set(key, { value, operationId, version, flushingVersion: version });
+    state.unwritten.set(key, { value, operationId, idempotencyKey, version, flushingVersion: version });
     const handle = slabInsert<Task>(state.tasks, { kind: "write-behind", key, version });
     const requestContext = lastFlushVersion === version ? RETRY_CONTEXT : undefined;
     callDownstream(
       { rpc: state.rpc, ctx },
       0,
       handle,
-      { f: "write", key, value, operationId },
+      { f: "write", key, value, operationId, idempotencyKey },
       requestContext,
     );
   }
@@ -162,12 +178,12 @@ export function onFlushResult(
   { type }: CallResult,
   ctx: Context,
 ): void {
-  const { value, operationId, version } = state.unwritten.get(key)!;
+  const { value, operationId, idempotencyKey, version } = state.unwritten.get(key)!;
   if (type === "fail") state.rejectedFlushes++;
   if (type === "ok") state.overdue.delete(key);
   else markOverdue(state, key, ctx);
   if (type === "ok" && version === sent) state.unwritten.delete(key);
-  else state.unwritten.set(key, { value, operationId, version, lastFlushVersion: sent });
+  else state.unwritten.set(key, { value, operationId, idempotencyKey, version, lastFlushVersion: sent });
 }
 
 function markOverdue({ overdue }: CacheState, key: string, ctx: Context): void {

@@ -13,6 +13,7 @@ import {
   RPC_TIMERS,
   saturationOf,
   spentReserveOf,
+  untriggeredDeadline,
   untriggeredLayers,
   type Edge,
 } from "../../rpc/index.ts";
@@ -97,6 +98,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
         !triggered.connections &&
         !(options.algorithm === "power-of-two-choices" && options.withReplacement) &&
         "no attempt failed",
+      inheritedDeadline: untriggeredDeadline(edges),
       rateLimit: throttled === 0 && "no request throttled",
       "healthCheck.timeout": edges[EDGES.healthChecks]!.layers.counts.timeouts === 0 && "never expired",
       ...untriggeredLayers("policy", [edges[EDGES.requests]!.layers, edges[EDGES.relayedProbes]!.layers]),
@@ -111,11 +113,13 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     cancels: true,
     hasOtherBottleneck: ({ rateLimit }) => rateLimit !== undefined,
     honors: ({ shuffleShardSize, rateLimit }) =>
-      shuffleShardSize !== undefined || rateLimit?.per === "tenant" ? ["tenant"] : [],
+      shuffleShardSize !== undefined || rateLimit?.per === "tenant" ? ["tenant", "deadline"] : ["deadline"],
   },
   forwarding: {
     pendingWrites: ({ pending }) => pending.items.flatMap((one) => one?.request ?? []),
-    forwards: ["tenant", "priority", "deadline", "cancellation"],
+    forwards: ["tenant", "priority", "deadline", "cancellation", "session"],
+    relaysOperations: () => true,
+    isTransparent: () => true,
   },
   metrics: {
     measures: {

@@ -20,6 +20,7 @@ import {
 import {
   isLoad,
   isProbe,
+  isReadOnly,
   isRetry,
   type Cancel,
   type ClientRequest,
@@ -59,7 +60,7 @@ export function forward(backends: Backends, handle: number): void {
   // The jitter is hashed with the call's ID. Drawing no random number keeps the algorithm's draws independent of it.
   const options = {
     handle,
-    isReadOnly: request.f === "read",
+    isReadOnly: isReadOnly(request),
     nodeDraw: 0,
     jitter: 0.5,
     context,

@@ -143,6 +143,16 @@ function kindSent({ linked }: ServiceOptions, { use, target }: CallSite): System
   return f && `${f}s`;
 }
 
+export function isTransparent({ forwardSession, calls }: ServiceOptions): boolean {
+  const [first, ...others] = calls.flat();
+  return (
+    forwardSession &&
+    first !== undefined &&
+    others.length === 0 &&
+    (first.only ?? first.probability) === undefined
+  );
+}
+
 /** Returns what every request does. Endpoints differ, so for them it is only the service's own service time. */
 export function requestPathOf({ serviceTime, calls }: ServiceOptions): RequestPath {
   return {

@@ -11,6 +11,7 @@ import {
   type ServerResponse,
 } from "../../rpc/index.ts";
 import {
+  isReadOnly,
   isRetry,
   NO_NODE,
   NO_SPAN,
@@ -363,7 +364,7 @@ function finish(state: ServiceState, job: Job, task: Task, error: StepError | un
 function responseTo(job: Job, error: StepError | undefined): ServerResponse {
   const { request, effects, tasks, hasMismatch, valueStep, value, tokens } = job;
   if (error !== undefined && error !== "announced") {
-    const mayHaveEffect = effects > 0 || (tasks > 0 && request.f !== "read");
+    const mayHaveEffect = effects > 0 || (tasks > 0 && !isReadOnly(request));
     return { outcome: mayHaveEffect ? "info" : "fail", error, tokens };
   }
   // A compare-and-set whose comparison failed in one system is partial if another system applied it.

@@ -3,7 +3,14 @@ import { usesDisk } from "./steps/step.ts";
 import { onConnected } from "./steps/resources.ts";
 import { wake, type Execution } from "./steps/task.ts";
 import { settle } from "./steps/run.ts";
-import { linkService, pendingCalls, requestPathOf, serviceCalls, serviceEndpoints } from "./calls.ts";
+import {
+  linkService,
+  isTransparent,
+  pendingCalls,
+  requestPathOf,
+  serviceCalls,
+  serviceEndpoints,
+} from "./calls.ts";
 import { enableProcessorSharing, onPause, resampleServiceTimes, startProcess } from "./work.ts";
 import {
   executionOf,
@@ -29,6 +36,7 @@ import {
   RPC_TIMERS,
   saturationOf,
   spentReserveOf,
+  untriggeredDeadline,
   untriggeredLayers,
 } from "../../rpc/index.ts";
 import {
@@ -212,7 +220,13 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
       (typeof maxInFlight === "number" && maxInFlight < concurrency),
     honors: serviceHonors,
   },
-  forwarding: { pendingWrites: pendingCalls, forwards: ["tenant", "priority", "deadline", "cancellation"] },
+  forwarding: {
+    pendingWrites: pendingCalls,
+    forwards: ["tenant", "priority", "deadline", "cancellation", "session"],
+    ignoresCancellation: ({ cancellable }) => !cancellable,
+    relaysOperations: ({ endpoints }) => endpoints === undefined,
+    isTransparent,
+  },
   metrics: { measures: serviceMeasures, measure: measureService },
   recovery: {
     feedback: ({ contention }) => (contention === undefined ? [] : ["contention in"]),
@@ -326,10 +340,7 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     // Not a scenario option: this entry reports whether deadlines received from callers had any effect. The value is
     // "never expired" if none expired here or in a downstream call, and false otherwise. The report of unused settings
     // needs this to decide whether the callers' `propagateDeadline` option was used.
-    inheritedDeadline:
-      expired === 0 &&
-      rpc.edges.every((edge) => edge.layers.triggered.propagateDeadline !== true) &&
-      "never expired",
+    inheritedDeadline: expired === 0 && untriggeredDeadline(rpc.edges),
   };
 }
 

@@ -314,10 +314,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   ["services.s.order=priority", scenarioText(`s: { program: queue, consumer: b }, ${BACKEND}`)],
   [
     "services.s.policy.propagateDeadline=true",
-    scenarioText(
-      `s: { program: cache, calls: b, policy: {} }, ${BACKEND}`,
-      "policy: { timeout: 20ms, propagateDeadline: true }",
-    ),
+    scenarioText(`s: { program: cache, calls: b, policy: {} }, ${BACKEND}`, TIMEOUT),
     "services.s.policy.timeout=20ms",
   ],
   ["services.s.options.replayTime=1ms", scenarioText(store("single-node")), RESTART],
@@ -379,7 +376,8 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   ],
   [
     "clients.p.policy.propagateDeadline=true",
-    scenarioText(`s: { program: cache, calls: b }, ${BACKEND}`, TIMEOUT),
+    scenarioText(`s: { program: queue, consumer: b }, ${BACKEND}`, TIMEOUT),
+    "services.s={ program: cache, calls: b }",
   ],
   [
     "clients.p.policy.retryBudget={ maxTokens: 5 }",
@@ -402,7 +400,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   ["clients.p.backoff=1ms", scenarioText(store("raft"), "retry: false"), "clients.p.retry=true"],
   [
     "clients.p.session=token",
-    scenarioText("s: { serviceTime: 0, calls: db }, db: { program: causal }"),
+    scenarioText("s: { program: queue, consumer: db }, db: { program: causal }"),
     "services.s={ program: load-balancer, calls: db }",
   ],
   ["network.reorderDelay=1s", scenarioText("s: {}"), "network.reorder=50%"],
@@ -666,16 +664,13 @@ it.each([
   expect(warningsOf(scenario)).toEqual([expect.stringContaining(expected)]);
 });
 
-it("warns that clients lose their identity behind a load balancer unless they set a tenant", () => {
-  const services = "s: { program: load-balancer, calls: b }, b: { rateLimit: { rate: 20/s, per: tenant } }";
-  expect(warningsOf(open(scenarioText(services)))).toEqual([
-    expect.stringContaining('behind "s", clients without `tenant` count as one'),
-  ]);
-  const named: SettingText[] = [
-    ["clients.p.tenant", "a"],
-    ["clients.q", "{ calls: s, rate: 1/s, tenant: b }"],
-  ];
-  expect(warningsOf(open(scenarioText(services), named))).toEqual([]);
+it("warns that clients lose their tenant behind an outbox, but not behind a load balancer", () => {
+  const warningsBehind = (settings: string): readonly string[] =>
+    warningsOf(open(scenarioText(`s: { ${settings} }, b: { rateLimit: { rate: 20/s, per: tenant } }`)));
+  expect(warningsBehind("program: load-balancer, calls: b")).toEqual([]);
+  expect(warningsBehind("program: single-node, options: { publishTo: b }")).toContainEqual(
+    expect.stringContaining('behind "s", all clients count as one'),
+  );
 });
 
 it.each([

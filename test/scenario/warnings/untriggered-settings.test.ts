@@ -207,7 +207,9 @@ describe("untriggered settings", () => {
       "clients.p.policy.propagateDeadline",
     ]);
     // Every call misses its deadline, but no request is queued, so the service never checks the deadline.
-    expect(run(services(`${SLOW}, concurrency: 99`), policy)).toEqual(["clients.p.policy.propagateDeadline"]);
+    expect(run(`s: { ${SLOW}, concurrency: 99 }`, policy)).toEqual(["clients.p.policy.propagateDeadline"]);
+    // A load balancer abandons its own call at the deadline.
+    expect(run(services(`${SLOW}, concurrency: 99`), policy)).toEqual([]);
     expect(run(services(SLOW), policy)).toEqual([]);
   });
 

@@ -1,6 +1,6 @@
 /** The steps that work, call other systems and update a value. */
 import { deriveKey, deadlineOf, originOf } from "../../../rpc/index.ts";
-import { FENCED_READ, type Operation } from "../../../runtime/index.ts";
+import { FENCED_READ, isReadOnly, type Operation } from "../../../runtime/index.ts";
 import type { Job } from "../job.ts";
 import { isZero, type StepOf } from "./step.ts";
 import {
@@ -68,7 +68,7 @@ export const onCall: Handler<StepOf<"call">> = (execution, task, frame, step, er
   }
   if (isPastDeadline(execution, task, job)) return "deadline-exceeded";
   const operation = operationOf(job, task, step);
-  if (operation.f !== "read") job.effects++;
+  if (!isReadOnly(operation)) job.effects++;
   const origin = step.relays && state.options.forwardSession ? originOf(job.request) : undefined;
   // Each call has its own session, so that a store does not mistake two calls for one request as duplicates.
   return startCall(

@@ -1,6 +1,6 @@
 /** The steps that only decide which other steps run. */
 import { deriveKey } from "../../../rpc/index.ts";
-import { keyName } from "../../../runtime/index.ts";
+import { isReadOnly, keyName } from "../../../runtime/index.ts";
 import type { StepOf } from "./step.ts";
 import {
   abort,
@@ -32,7 +32,7 @@ export const onChance: Handler<StepOf<"chance">> = (
 ) => {
   if (frame.phase++ > 0) return error ?? DONE;
   const { request, hasMismatch } = jobOf(state, task);
-  const applies = only === undefined || (only === "reads") === (request.f === "read");
+  const applies = only === undefined || (only === "reads") === isReadOnly(request);
   return (hasMismatch || ctx.random() < probability) && applies ? body : DONE;
 };
 

@@ -1,0 +1,79 @@
+/** Determines what a cache holds: an entry per key and read endpoint, and the entries of a cache that starts warm. */
+import { splitTarget, type CachedReads } from "../../runtime/index.ts";
+import { keyNamesOf } from "../../workloads/index.ts";
+import type { Diagnostic } from "../parse/diagnostic.ts";
+import type { Sections } from "../parse/parsed-sections.ts";
+import { isAccess, type EndpointGraph, type Site } from "../topology/endpoints.ts";
+import { isStore, systemsBehind, clientGroupsOf, systemsOf, type System } from "../topology/systems.ts";
+
+interface KeySource {
+  readonly rate?: unknown;
+  readonly thinkTime?: unknown;
+  readonly keys?: number | readonly string[];
+  readonly script?: readonly { readonly read?: string; readonly call?: string; readonly key?: string }[];
+}
+
+/** Returns the reads that can reach a cache that starts with at most `initialEntries` entries. */
+export function cachedReads(
+  cache: System,
+  initialEntries: number,
+  graph: EndpointGraph,
+  sections: Sections,
+): CachedReads {
+  const sites = namedSites(cache, graph);
+  const namesOf = (some: readonly Site[]): string[] =>
+    Array.from(new Set(some.map(({ endpoint }) => endpoint!)));
+  const hasPlainReads = sites.length === 0 || graph.hasEndpoint(cache, "read");
+  const warmed = [
+    ...(hasPlainReads ? [undefined] : []),
+    ...namesOf(sites.filter((site) => graph.accessOf(site) === "read")),
+  ];
+  return {
+    endpoints: namesOf(sites.filter((site) => graph.accessOf(site) !== "write")),
+    initial: popularKeys(cache, initialEntries, sections)
+      .flatMap((key) => warmed.map((endpoint) => ({ key, endpoint })))
+      .slice(0, initialEntries),
+    isStateless: !systemsBehind(cache, systemsOf(sections)).some(isStore),
+  };
+}
+
+/** Reports a cache that would answer reads of an endpoint with a value that was written through another. */
+export function checkCachedWrites(cache: System, graph: EndpointGraph): Diagnostic[] {
+  const setting = cache.program.forwarding?.cachesWrites?.(cache.settings.options);
+  const [site] = setting === undefined ? [] : namedSites(cache, graph);
+  if (site === undefined) return [];
+  const [option, found] = setting!.split(": ") as [string, string];
+  const problem = `\`${setting}\` cannot be used in front of "${site.system.name}": a cache cannot derive the responses of its endpoints from a written value`;
+  return [{ path: [...cache.optionsAt, option], problem, found, accepted: ["invalidate", "write-around"] }];
+}
+
+/** Returns the endpoints behind a cache that a request reaches only by naming them. */
+function namedSites(cache: System, graph: EndpointGraph): Site[] {
+  return graph.servicesBehind(cache).flatMap((system) => {
+    const names = Array.from(graph.endpointsOf(system)!.keys());
+    return names.length === 1
+      ? []
+      : names.filter((name) => !isAccess(name)).map((endpoint) => ({ system, endpoint }));
+  });
+}
+
+/** Returns up to `limit` keys of the clients whose requests can reach a cache, in order of their rank. */
+function popularKeys(cache: System, limit: number, sections: Sections): string[] {
+  if (limit === 0) return [];
+  const systems = systemsOf(sections);
+  const callers = systems.filter(
+    (system) => system === cache || systemsBehind(system, systems).includes(cache),
+  );
+  const lists = clientGroupsOf(sections)
+    .filter(({ calls }) => callers.some(({ name }) => name === splitTarget(calls ?? "").system))
+    .map(({ workload }) => keysOf(workload as KeySource));
+  const keys = new Set<string>();
+  for (let rank = 0; keys.size < limit && lists.some(({ length }) => rank < length); rank++)
+    for (const list of lists) if (rank < list.length) keys.add(list[rank]!);
+  return Array.from(keys);
+}
+
+function keysOf({ rate, thinkTime, keys = [], script = [] }: KeySource): readonly string[] {
+  const scripted = script.flatMap(({ read, call, key = "x" }) => read ?? (call === undefined ? [] : key));
+  return [...((rate ?? thinkTime) === undefined ? [] : keyNamesOf(keys)), ...scripted];
+}

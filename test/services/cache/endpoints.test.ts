@@ -1,0 +1,86 @@
+import { describe, expect, it } from "vitest";
+import { collectResponses, metricsOf, outcomesOf, script } from "../harness.ts";
+import { problemsOf } from "../validation-errors.ts";
+
+const shop = (cache = ""): string => `s: { program: cache, calls: shop, ${cache} }
+shop:
+  concurrency: 2
+  endpoints:
+    price: [{ serviceTime: 10ms }, db.read]
+    page: [{ serviceTime: 30ms }, db.read]
+    edit: db.write
+db: { program: single-node, disk: { fsyncLatency: 0 } }`;
+
+/** Returns the latency of each operation of `script`, in milliseconds. */
+function latenciesOf(services: string, operations: readonly string[], more = ""): number[] {
+  return collectResponses(services, script(operations), more, "10s").map(([, at]) => at % 1000);
+}
+
+describe("a cache in front of endpoints", () => {
+  it("keeps one entry per read endpoint", () => {
+    expect(latenciesOf(shop(), ["call: price", "call: page", "call: price", "call: page"])).toEqual([
+      10, 30, 0, 0,
+    ]);
+  });
+
+  it("invalidates all entries of the written key, and no others", () => {
+    const reads = ["call: price", "call: page", "call: price, key: y"];
+    expect(latenciesOf(shop(), [...reads, "call: edit", ...reads])).toEqual([10, 30, 10, 0, 10, 30, 0]);
+  });
+
+  it("does not coalesce the fetches of different endpoints", () => {
+    const together =
+      "p: { calls: s, count: 2, script: [{ at: 1s, client: p1, call: price }, { at: 1s, client: p2, call: page }] }";
+    expect(collectResponses(shop("singleFlight: true"), together).map(([, at]) => at)).toEqual([1010, 1030]);
+  });
+
+  it("does not store a degraded response", () => {
+    const services = (errorRate: string): string => `s: { program: cache, calls: shop }
+shop: { endpoints: { page: { call: recs, optional: true, readOnly: true } }, policy: {} }
+recs: { serviceTime: 10ms, errorRate: ${errorRate} }`;
+    expect(latenciesOf(services("100%"), ["call: page", "call: page"])).toEqual([10, 10]);
+    expect(latenciesOf(services("0%"), ["call: page", "call: page"])).toEqual([10, 0]);
+  });
+
+  it.each(["write-through", "write-behind"])("rejects writePolicy: %s", (policy) => {
+    expect(problemsOf(shop(`writePolicy: ${policy}`))[0]).toMatch(
+      `4:50 \`writePolicy: ${policy}\` cannot be used in front of "shop"`,
+    );
+  });
+});
+
+describe("a warm cache", () => {
+  const warm = (settings: string): string => `s: { program: cache, calls: db, warm: true, ${settings} }
+db: { program: single-node }`;
+  const readers = "p: { calls: s, rate: 1000/s, keys: 1000, mix: { read: 1 } }";
+  const hitRatio = (settings: string, until: string): number =>
+    metricsOf(["hit-ratio"], warm(settings), readers, "", until)[0]!;
+
+  it("has the steady-state hit ratio from the start", () => {
+    expect(hitRatio("", "500ms")).toBe(1);
+    expect(hitRatio("capacity: 250", "500ms")).toBeCloseTo(0.25, 1);
+  });
+
+  it("does not expire all of its entries together", () => {
+    // At time t, a fraction t / ttl of the entries has expired, and e^-t of those has not been fetched again.
+    expect(hitRatio("ttl: 4s", "1s")).toBeCloseTo(1 - Math.exp(-1) / 4, 1);
+    expect(hitRatio("ttl: 4s", "1s")).toBeLessThan(0.95);
+  });
+
+  it("returns what the store holds", () => {
+    expect(outcomesOf(warm(""), script(["read: x", "write: [x, 1]", "read: x"]))).toEqual([
+      "ok null",
+      "ok 1",
+      "ok 1",
+    ]);
+  });
+
+  it("holds an entry for each read endpoint", () => {
+    expect(latenciesOf(shop("warm: true"), ["call: price", "call: page"])).toEqual([0, 0]);
+  });
+
+  it.each(["admin: s, command: purge", "crash: s, for: 1ms"])("is empty after %s", (fault) => {
+    const faults = `faults: [{ at: 1500ms, ${fault} }]`;
+    expect(latenciesOf(shop("warm: true"), ["call: price", "call: price"], faults)).toEqual([0, 10]);
+  });
+});
