@@ -85,7 +85,7 @@ function drawChain(seed: number): Generated {
   const chain = [
     ...tiers,
     { serviceTime: "exponential(15ms)", cancellable: true, policy: {}, ...bottleneck },
-    { program: "single-node" },
+    { program: "single-node", nodes: 1 },
   ];
   const group = (settings: Data): Data => ({
     calls: "s0",

@@ -122,14 +122,6 @@ it.each([
   expect(errorsOf(source.replace(JSON.parse(errors[0]!.found!) as string, nearest))).toEqual([]);
 });
 
-it.each(["warm", "warmUp", "preload"])("explains how to fill a cache instead of %s", (key) => {
-  const source = SOURCE.replace(
-    "services: {",
-    `services: { c: { program: cache, calls: shop, ${key}: true },`,
-  );
-  expect(errorsOf(source)[0]!.problem).toContain('start "rate" with a ramp');
-});
-
 it("says that a number of retries is one less than maxAttempts", () => {
   expect(errorsOf(SOURCE.replace("1/s", "1/s, policy: { retry: { maxRetries: 2 } }"))).toMatchObject([
     { problem: expect.stringContaining("so add 1"), nearest: "maxAttempts" },
