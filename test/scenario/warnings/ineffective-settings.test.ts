@@ -668,7 +668,7 @@ it("warns that clients lose their tenant behind an outbox, but not behind a load
   const warningsBehind = (settings: string): readonly string[] =>
     warningsOf(open(scenarioText(`s: { ${settings} }, b: { rateLimit: { rate: 20/s, per: tenant } }`)));
   expect(warningsBehind("program: load-balancer, calls: b")).toEqual([]);
-  expect(warningsBehind("program: single-node, options: { publishTo: b }")).toContainEqual(
+  expect(warningsBehind("program: single-node, nodes: 1, options: { cdc: b }")).toContainEqual(
     expect.stringContaining('behind "s", all clients count as one'),
   );
 });
