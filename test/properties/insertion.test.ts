@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { valuesOf } from "../../src/base/index.ts";
+import { isDeepEqual, valuesOf } from "../../src/base/index.ts";
 import { FuzzRandom } from "../../src/experiments/fuzz/random.ts";
 import { createRun, withValueAt, type Run } from "../../src/scenario/index.ts";
 import { scaledRuns } from "../thorough.ts";
@@ -126,7 +126,7 @@ function observe(data: Data): Data {
 const chains = Array.from({ length: scaledRuns(120) }, (_, seed) => drawChain(seed));
 
 /** Generated graphs on a reliable network. A fault would affect the proxy's links differently from the original one. */
-const graphs = Array.from({ length: scaledRuns(300) }, (_, index): Generated => ({
+const graphs = Array.from({ length: scaledRuns(400) }, (_, index): Generated => ({
   ...drawScenario(200_000 + index),
   network: { latency: "1ms" },
   faults: [],
@@ -231,4 +231,16 @@ describe.each(proxies)("inserting a zero-cost $name", ({ proxy }) => {
     const control = runToEnd(insert(without, edgesOf(without)[0]!, proxy));
     expect(verdictsOf(control)).toMatchObject({ "read-your-writes": "invalid" });
   });
+});
+
+it.each([
+  { drops: "cancellations", settings: { cancellable: false } },
+  { drops: "deadlines", settings: { policy: { propagateDeadline: false } } },
+])("detects a service that drops $drops", ({ settings }) => {
+  const isChanged = (data: Generated): boolean =>
+    !isDeepEqual(
+      observe(insert(data, edgesOf(data)[0]!, { ...PROXIES["service"], ...settings })),
+      observe(data),
+    );
+  expect(chains.some(isChanged)).toBe(true);
 });

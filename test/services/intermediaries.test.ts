@@ -55,7 +55,7 @@ stock: { concurrency: 10, endpoints: { add: { update: db, add: 1, idempotent: tr
 db: { program: single-node }`;
     const { cluster } = runOf(services, script(["call: order"]), "", "5s");
     const { program, state } = cluster.nodes.find(({ name }) => name === "db1")!;
-    expect(Array.from(program.store!.contents!(state))).toEqual([["x", 1]]);
+    expect(Array.from(program.store!.contents!(state)!)).toEqual([["x", 1]]);
   });
 });
 
