@@ -350,10 +350,13 @@ export function endCall(
 
 function releaseSession({ rpc }: Caller, edge: Edge, call: Call, type: CallResult["type"]): void {
   const session = rpc.sessions.get(call.session)!;
-  const { slots } = session;
-  const last = slots.pop()!;
-  if (last !== call.slot) slots[slots.indexOf(call.slot)] = last;
-  if (slots.length > 0) return;
+  if (session.newest === call.slot) session.newest = call.previous;
+  else {
+    let newer = rpc.calls.items[session.newest!]!;
+    while (newer.previous !== call.slot) newer = rpc.calls.items[newer.previous!]!;
+    newer.previous = call.previous;
+  }
+  if (session.newest !== undefined) return;
   if (session.isForwarded || type === "info") {
     rpc.sessions.delete(call.session);
     return;

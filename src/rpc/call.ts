@@ -55,18 +55,18 @@ export interface EdgeOptions {
   readonly policy: CallPolicy;
   readonly target: Target;
   /** The target for reads, if it differs from `target`. */
-  readonly reads?: Target;
+  readonly reads?: Target | undefined;
   /**
    * A per-caller number that gives callers different jitter and, with the target `sticky`, different initial replicas.
    * It does not change when unrelated systems or clients are added.
    */
   readonly ordinal: number;
   /** Whether each request carries the latest session tokens that its session received. */
-  readonly hasToken?: boolean;
+  readonly hasToken?: boolean | undefined;
   /** Whether the edge carries health checks or heartbeats, which are left out of the response counts. */
-  readonly isProbe?: boolean;
+  readonly isProbe?: boolean | undefined;
   /** Whether a redirect ends the call with `no-leader`, because the program itself keeps track of the leader. */
-  readonly returnsRedirects?: boolean;
+  readonly returnsRedirects?: boolean | undefined;
 }
 
 /** The calls from one node to one system under one policy. They share a circuit breaker, retry budget and so on. */
@@ -99,10 +99,10 @@ export interface Session {
   /** Whether the session belongs to an upstream caller, whose write this node relays to a store. */
   readonly isForwarded: boolean;
   /**
-   * The slots of the session's calls. A forwarded session has several if the upstream caller retries through this node
-   * while its earlier attempt is still in flight.
+   * The slot of the session's newest call, or undefined if it is idle. A forwarded session has several calls, linked by
+   * `Call.previous`, if the upstream caller retries through this node while its earlier attempt is still in flight.
    */
-  readonly slots: number[];
+  newest: number | undefined;
   tokens: SessionTokens | undefined;
 }
 
@@ -146,6 +146,8 @@ export interface CallOptions {
 /** An operation in flight. Times are in microseconds on the monotonic clock, and Infinity if not set. */
 export interface Call extends Omit<CallOptions, "id">, CallId {
   readonly slot: number;
+  /** The slot of the next older call in the same session, if there is one. */
+  previous: number | undefined;
   /** The index of the call's edge. */
   readonly edge: number;
   readonly operation: Operation;

@@ -59,7 +59,7 @@ export function createRpcClient(
   const nowUs = ctx.monotonicTime();
   return {
     edges: edges.map((options): Edge => ({
-      options,
+      options: withUniformShape(options),
       layers: createPolicyState(options.policy, nowUs),
       // A store remembers call IDs across the caller's restarts and drops any ID that is not higher than the last. The
       // current time exceeds all earlier IDs, because an edge starts less than one call per microsecond on average.
@@ -80,6 +80,20 @@ export function createRpcClient(
     timely: 0,
     late: 0,
   };
+}
+
+/** Copies options into an object with a fixed hidden class. Every step of a call reads them, which is slow if the classes vary. */
+function withUniformShape({
+  to,
+  policy,
+  target,
+  reads,
+  ordinal,
+  hasToken,
+  isProbe,
+  returnsRedirects,
+}: EdgeOptions): EdgeOptions {
+  return { to, policy, target, reads, ordinal, hasToken, isProbe, returnsRedirects };
 }
 
 /** Returns whether a session is one of those that the RPC client of a component on `node` creates. */
@@ -112,6 +126,7 @@ export function beginCall(
   // This is a hot path. Listing the fields is about 100 times faster than an object spread.
   const call: { -readonly [field in keyof Call]: Call[field] } = {
     slot: 0,
+    previous: session.newest,
     edge: edgeIndex,
     session: sessionId,
     id: origin?.id ?? options.id ?? edge.lastId,
@@ -153,7 +168,7 @@ export function beginCall(
     earlierAttempts: undefined,
   };
   call.slot = slabInsert(rpc.calls, call);
-  session.slots.push(call.slot);
+  session.newest = call.slot;
   edge.inFlight++;
   startCall(caller, call);
   return call;
@@ -165,7 +180,7 @@ function newSessionId(rpc: RpcClient): number {
 }
 
 function addSession(rpc: RpcClient, id: number, edge: number, origin: CallId | undefined): Session {
-  const session: Session = { edge, isForwarded: origin !== undefined, slots: [], tokens: undefined };
+  const session: Session = { edge, isForwarded: origin !== undefined, newest: undefined, tokens: undefined };
   rpc.sessions.set(id, session);
   return session;
 }
@@ -240,7 +255,7 @@ export function changePolicy(caller: Caller, edgeIndex: number, policy: CallPoli
   const edge = caller.rpc.edges[edgeIndex]!;
   const { counts, triggered } = edge.layers;
   const layers = { ...createPolicyState(policy, caller.ctx.monotonicTime()), counts, triggered };
-  edge.options = { ...edge.options, policy };
+  edge.options = withUniformShape({ ...edge.options, policy });
   edge.layers = layers;
   const calls = callsInFlight(caller.rpc, (call) => call.edge === edgeIndex);
   for (const call of calls) {

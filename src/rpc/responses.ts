@@ -24,9 +24,9 @@ export function onResponse(caller: Caller, from: NodeId, response: ClientRespons
   const session = rpc.sessions.get(response.session);
   const edge = session && rpc.edges[session.edge]!;
   let isAwaited = false;
-  // Iterate backward, because a call that ends is replaced by the last one.
-  for (let index = (session?.slots.length ?? 0) - 1; index >= 0; index--) {
-    const call = rpc.calls.items[session!.slots[index]!]!;
+  for (let slot = session?.newest; slot !== undefined;) {
+    const call = rpc.calls.items[slot]!;
+    slot = call.previous;
     if (call.id === response.id && onCallResponse(caller, edge!, call, from, response)) isAwaited = true;
   }
   if (isSuccess(response) && edge?.options.isProbe !== true) {

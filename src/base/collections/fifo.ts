@@ -21,6 +21,8 @@ export function enqueue<T>(queue: Fifo<T>, item: T): void {
 export function dequeue<T>(queue: Fifo<T>): T | undefined {
   const { items, head } = queue;
   if (head === items.length) return undefined;
+  // This common case avoids setting `length`, which is slow and frees the array's storage.
+  if (items.length === 1) return items.pop();
   const item = items[head];
   queue.head = head + 1;
   if (queue.head === items.length) {

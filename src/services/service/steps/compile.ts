@@ -47,7 +47,7 @@ class Compiler {
     const { endpoints, calls } = this.#options;
     const common = this.#add({ kind: "work", isCommon: true });
     const root = (steps: readonly number[]): number =>
-      this.#add({ kind: "sequence", steps: [common, ...steps] });
+      steps.length === 0 ? common : this.#add({ kind: "sequence", steps: [common, ...steps] });
     const roots =
       endpoints === undefined
         ? [[DEFAULT_ENDPOINT, root(calls.map((group) => this.#shortForm(group)))] as const]
