@@ -17,6 +17,8 @@ export interface ProgramEntry {
   readonly options: z.ZodType;
   /** Validates parsed options against the replicas' names, for example to detect a node that does not exist. */
   readonly problems: (options: unknown, replicas: readonly string[]) => readonly OptionProblem[];
+  /** Returns warnings about options that are valid but probably unintended, given the number of replicas. */
+  readonly warnings?: (options: unknown, replicas: number) => readonly OptionWarning[];
   /** Returns the other systems that the program calls, as named in its options. */
   readonly calls: (options: unknown) => readonly SystemCall[];
   /** The named metrics that the program adds to those of every scenario. */
@@ -42,6 +44,8 @@ export type OptionPath = readonly (string | number)[];
 
 /** The facts about endpoints that depend on the whole scenario. */
 export interface Linked {
+  /** The name of the program's own system. */
+  readonly system: string | undefined;
   /** The targets of the program's calls, as written, such as `stock.reserve`. */
   readonly targets: Readonly<Record<string, LinkedTarget>>;
   /** Whether each of the program's own endpoints reads or writes. Undefined for one that touches no data. */
@@ -165,6 +169,12 @@ export interface InFlightBound {
   readonly timeoutUs: number;
 }
 
+export interface OptionWarning {
+  readonly at: OptionPath;
+  /** A sentence without its initial capital and final period. */
+  readonly warning: string;
+}
+
 export interface OptionProblem {
   /** The name or path of the option that failed validation. */
   readonly option: string | OptionPath;
@@ -179,10 +189,11 @@ export interface OptionProblem {
 
 /** Creates a registry entry. The compiler checks that the program, the schema and the functions agree on the type of the options. */
 export function createProgramEntry<S, M extends Message, O>(
-  entry: Omit<ProgramEntry, "program" | "options" | "problems" | "calls" | "link"> & {
+  entry: Omit<ProgramEntry, "program" | "options" | "problems" | "warnings" | "calls" | "link"> & {
     readonly program: Program<S, M, O>;
     readonly options: z.ZodType<O>;
     readonly problems?: (options: O, replicas: readonly string[]) => readonly OptionProblem[];
+    readonly warnings?: (options: O, replicas: number) => readonly OptionWarning[];
     readonly calls?: (options: O) => readonly SystemCall[];
     readonly link?: (options: O, linked: Linked, written: readonly string[]) => O;
   },

@@ -2,7 +2,7 @@
 import { formatList, pushAll } from "../../base/index.ts";
 import { splitTarget, type Linked, type SystemCall } from "../../runtime/index.ts";
 import { KEY_VALUE_OPERATIONS, type EndpointMix } from "../../workloads/index.ts";
-import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
+import { MAX_REPORTED_ERRORS, unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
 import type { Sections } from "../parse/parsed-sections.ts";
 import { valueAtPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
@@ -48,6 +48,10 @@ export function linkSections(
   return { values, problems: [...linker.problems, ...linker.checkRecursion(systems)] };
 }
 
+function isStore({ program }: System): boolean {
+  return program.store?.contents !== undefined;
+}
+
 class Linker {
   readonly problems: Diagnostic[] = [];
   readonly #graph: EndpointGraph;
@@ -70,6 +74,7 @@ class Linker {
     pushAll(this.problems, checkCachedWrites(system, graph));
     const initialEntries = system.program.forwarding?.initialEntries?.(settings.options);
     const linked: Linked = {
+      system: system.name,
       targets: Object.fromEntries(
         calls.map(({ system: name, endpoint }) => {
           const callee = graph.system(name)!;
@@ -169,13 +174,15 @@ class Linker {
         accepted: [`calls: ${system.name}`],
       });
     const names = Array.from(service === undefined ? [] : graph.endpointsOf(service)!.keys());
-    const only = called ?? (written.length === 0 && names.length === 1 ? names[0] : undefined);
+    // If the clients also reach a store, their default mix of reads and writes is meant for it.
+    const isSole = written.length === 0 && names.length === 1 && !graph.reachedBy(system).some(isStore);
+    const only = called ?? (isSole ? names[0] : undefined);
     if (only === undefined && written.length === 0) {
       if (service !== undefined && isGenerated)
         this.problems.push({
           path,
           atKey: true,
-          problem: `"${service.name ?? "cluster"}" has several endpoints, so its clients need a "mix" that names them`,
+          problem: `"${service.name ?? "cluster"}" has ${names.length === 1 ? "an endpoint" : "several endpoints"}, so its clients need a "mix"`,
           accepted: [
             `mix: { ${names
               .slice(0, 3)
@@ -233,9 +240,10 @@ class Linker {
     const report = (problem: string, accepted: readonly string[]): void =>
       void this.problems.push({ path, problem, found, accepted });
     const reached = graph.reachedBy(callee);
-    const stores = reached.filter(({ program }) => program.store?.contents !== undefined);
+    const stores = reached.filter(isStore);
     if (use === "update" || use === "lease") {
-      if (stores.length === 0 || reached.some((one) => isAsync(one) || graph.endpointsOf(one) !== undefined))
+      const read = graph.reachedBy(callee, "reads");
+      if (!read.some(isStore) || read.some((one) => isAsync(one) || graph.endpointsOf(one) !== undefined))
         report(
           `${use === "lease" ? "a lease" : "an update"} requires a store, but "${found}" is neither a store nor a proxy for one`,
           [],
@@ -285,7 +293,8 @@ class Linker {
     const services = this.#graph.servicesBehind(system);
     const lacking =
       services.length === 0 ? system : services.find((one) => !this.#graph.endpointsOf(one)!.has(name));
-    if (lacking === undefined) return;
+    // Each problem lists all endpoints, of which there can be thousands.
+    if (lacking === undefined || this.problems.length >= MAX_REPORTED_ERRORS) return;
     const known = this.#graph.endpointsOf(lacking)?.keys();
     const noun = known === undefined ? "operation" : "endpoint";
     const unknown = unknownAt(path, noun, name, known ?? others);
@@ -303,7 +312,7 @@ class Linker {
    * endpoint with the operation's name, or to the service's only endpoint.
    */
   #checkOperation(system: System, f: string, path: Path, atKey = false): void {
-    for (const service of this.#graph.servicesBehind(system)) {
+    for (const service of this.#graph.servicesBehind(system, f === "read" ? "reads" : "any")) {
       const names = Array.from(this.#graph.endpointsOf(service)!.keys());
       const endpoint = names.length === 1 ? names[0] : names.find((name) => name === f);
       if (

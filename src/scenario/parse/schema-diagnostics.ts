@@ -25,6 +25,8 @@ const GUESSES_FOR_TO: ReadonlyMap<string, string> = new Map([
   ["set", "reconfigure"],
 ]);
 
+const DEFAULT_UNION_MESSAGE = "Invalid input";
+
 type Issue = z.core.$ZodIssue;
 
 /** Converts Zod issues for the data at `prefix` into diagnostics. */
@@ -312,6 +314,9 @@ function wrongUnion(
     );
   const problems = best.issues.flatMap(explain);
   if (best.depth > 0) return problems;
+  // A union's own message replaces the list of its forms, which is too long for a form with dozens of keys.
+  if (issue.message !== DEFAULT_UNION_MESSAGE)
+    return [{ path, problem: issue.message, ...foundAt(data, path) }];
   const others = forms.flatMap(({ issues }) => issues.flatMap(explain));
   const accepted = Array.from(new Set(others.flatMap((problem) => problem.accepted ?? [])));
   return [{ ...problems[0]!, accepted }];

@@ -41,7 +41,10 @@ export class EndpointGraph {
   readonly #systems: ReadonlyMap<string | undefined, System>;
   readonly #calls = new Map<System, ReadonlyMap<string | undefined, readonly SystemCall[]>>();
   readonly #endpoints = new Map<System, ReadonlyMap<string, EndpointInfo> | undefined>();
-  readonly #reached = new Map<System, readonly System[]>();
+  readonly #reached = {
+    any: new Map<System, readonly System[]>(),
+    reads: new Map<System, readonly System[]>(),
+  };
   readonly #access = new Map<string, Access>();
   /** The first cycle of synchronous calls that a query has encountered. */
   cycle: readonly Hop[] | undefined;
@@ -80,21 +83,27 @@ export class EndpointGraph {
     return (calls ?? []).filter((call) => this.#systems.has(call.system));
   }
 
-  /** Returns `system` and the systems to which it forwards a request unchanged, directly or indirectly. */
-  reachedBy(system: System): readonly System[] {
-    if (!this.#reached.has(system)) {
+  /**
+   * Returns `system` and the systems to which it forwards a request unchanged, directly or indirectly.
+   *
+   * @param kind - With `reads`, leaves out the systems that receive only writes, as in change data capture.
+   */
+  reachedBy(system: System, kind: "any" | "reads" = "any"): readonly System[] {
+    const reached = this.#reached[kind];
+    if (!reached.has(system)) {
       const found = new Set([system]);
       for (const caller of found)
-        for (const { system: name, endpoint } of this.#calls.get(caller)!.get(undefined) ?? [])
-          if (endpoint === undefined && this.#systems.has(name)) found.add(this.#systems.get(name)!);
-      this.#reached.set(system, Array.from(found));
+        for (const { system: name, endpoint, only } of this.#calls.get(caller)!.get(undefined) ?? [])
+          if (endpoint === undefined && this.#systems.has(name) && (kind === "any" || only !== "writes"))
+            found.add(this.#systems.get(name)!);
+      reached.set(system, Array.from(found));
     }
-    return this.#reached.get(system)!;
+    return reached.get(system)!;
   }
 
   /** Returns the services that interpret the endpoint name of a request to `system`. */
-  servicesBehind(system: System): readonly System[] {
-    return this.reachedBy(system).filter((one) => this.endpointsOf(one) !== undefined);
+  servicesBehind(system: System, kind: "any" | "reads" = "any"): readonly System[] {
+    return this.reachedBy(system, kind).filter((one) => this.endpointsOf(one) !== undefined);
   }
 
   /** Returns whether a service behind `system` has an endpoint with this name. */

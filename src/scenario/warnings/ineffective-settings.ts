@@ -555,9 +555,14 @@ function whyNoTokens(first: System, topology: Topology): string | false {
  */
 function policyFindings(topology: Topology, flows: ReadonlyMap<System, readonly Flow[]>): Findings[] {
   const byPath = new Map<string, Findings>();
+  const checked = new Map<unknown, Set<System>>();
   for (const edge of topology.edges) {
-    const { from, policy, policyAt } = edge;
-    if (policy === undefined) continue;
+    const { from, to, policy, policyAt } = edge;
+    // Thousands of steps can call the same system with the same policy.
+    const callees = checked.get(policy) ?? new Set();
+    if (policy === undefined || (isSystem(from) && callees.has(to) && byPath.has(formatPath(policyAt))))
+      continue;
+    checked.set(policy, callees.add(to));
     const reasons: Ineffective = {
       ...layerFindings(policy),
       ...firstRetryFindings(policy),

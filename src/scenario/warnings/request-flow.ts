@@ -26,7 +26,6 @@ export function traceFlows(topology: Topology): ReadonlyMap<System, readonly Flo
   for (const edge of topology.edges) addToGroup(outgoing, edge.from, edge);
   const pending: (readonly [System, Flow])[] = [];
   const send = (edge: Edge, flow: Omit<Flow, "contextFields">, inherited: readonly ContextField[]): void => {
-    if ((edge.only ?? flow.kind) !== flow.kind) return;
     const contextFields = new Set(contextOn(edge, inherited, topology));
     const key = `${flow.group.name} ${flow.kind} ${flow.via?.name} ${Array.from(contextFields).sort().join()}`;
     if (flows.get(edge.to)!.has(key)) return;
@@ -38,11 +37,12 @@ export function traceFlows(topology: Topology): ReadonlyMap<System, readonly Flo
       send(outgoing.get(group)![0]!, { group, kind, via: undefined }, ["tenant", "priority", "session"]);
   for (const [via, { group, kind, contextFields: carries }] of pending)
     for (const edge of outgoing.get(via) ?? [])
-      send(
-        edge,
-        { group, kind, via },
-        forwardedBy(via, topology).filter((field) => carries.has(field)),
-      );
+      for (const sent of kindsSent(edge, kind))
+        send(
+          edge,
+          { group, kind: sent, via },
+          forwardedBy(via, topology).filter((field) => carries.has(field)),
+        );
   return new Map(Array.from(flows, ([system, own]) => [system, Array.from(own.values())]));
 }
 
@@ -51,6 +51,13 @@ export function forwardedBy(system: System, topology: Topology): readonly Contex
   const { forwards = [], ignoresCancellation } = system.program.forwarding ?? {};
   const isIgnored = topology.optionsOf(system).every((options) => ignoresCancellation?.(options) === true);
   return isIgnored ? forwards.filter((field) => field !== "cancellation") : forwards;
+}
+
+/** Returns the kinds of request that may cross an edge when its caller serves a request of the given kind. */
+function kindsSent({ only, sends }: Edge, kind: RequestKind): readonly RequestKind[] {
+  if (sends === "reads") return [sends];
+  if ((only ?? kind) !== kind) return [];
+  return sends === "both" ? ["reads", "writes"] : [sends ?? kind];
 }
 
 /**
@@ -213,12 +220,12 @@ function concurrencyOf({ from, concurrency, policy }: Edge): InFlightBound {
  * bound.
  */
 function safeTimeoutUs(options: unknown): number {
-  const { serviceTime, pauses, coldStart, contention } = options as {
+  const { serviceTime, pauses, coldStart, contention, endpoints } = options as {
     readonly serviceTime?: Distribution;
   } & Record<string, unknown>;
   const isLightTailed =
     serviceTime !== undefined &&
     LIGHT_TAILS.has(serviceTime.kind) &&
-    (pauses ?? coldStart ?? contention) === undefined;
+    (pauses ?? coldStart ?? contention ?? endpoints) === undefined;
   return isLightTailed ? SAFE_TIMEOUT_FACTOR * meanUs(serviceTime) : Infinity;
 }

@@ -15,6 +15,7 @@ export interface Edge {
   readonly from: Owner;
   readonly to: System;
   readonly only?: RequestKind | undefined;
+  readonly sends?: SystemCall["sends"];
   readonly policy: CallPolicy | undefined;
   readonly policyAt: Path;
   readonly concurrency?: SystemCall["concurrency"];
@@ -104,10 +105,11 @@ export class Topology {
       ...this.systems.flatMap((from) =>
         this.optionsOf(from)
           .flatMap((options) => programs[from.settings.program]!.calls(options))
-          .map(({ system, only, policy, policyAt = [], concurrency, retriesByDefault }) => ({
+          .map(({ system, only, sends, policy, policyAt = [], concurrency, retriesByDefault }) => ({
             from,
             to: this.systemNamed(system),
             only,
+            sends,
             concurrency,
             retriesByDefault,
             policy: policy as CallPolicy | undefined,
@@ -197,7 +199,9 @@ export class Topology {
     const injected = this.faults.flatMap((fault) =>
       "operation" in fault && group.clients.includes(fault.operation) ? operationsIn(fault.do) : [],
     );
-    const scripted = script.flatMap(operationsIn).filter((key) => key !== "at" && key !== "client");
+    const scripted = script
+      .flatMap(operationsIn)
+      .filter((key) => !["at", "client", "endpoint"].includes(key));
     return new Set([...generated, ...scripted, ...injected]);
   }
 

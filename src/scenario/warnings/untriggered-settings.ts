@@ -188,7 +188,7 @@ function callersOfExpiredDeadlines(
  */
 function withoutPropagated(findings: Ineffective): Ineffective {
   const mayHaveActed = (option: string): boolean =>
-    /policy\.(propagateDeadline|timeout|deadline)$/.test(option) &&
+    /(policy|^policies\.[^.]+)\.(propagateDeadline|timeout|deadline)$/.test(option) &&
     typeof findings[`${option}.sent`] !== "string";
   return Object.fromEntries(Object.entries(findings).filter(([option]) => !mayHaveActed(option)));
 }
@@ -230,7 +230,9 @@ type Settings = Readonly<Record<string, unknown>>;
 function withPresets(findings: Ineffective, written: unknown, parsed: unknown): Ineffective {
   // Find the paths of the node's call policies, such as `calls.0.policy.`. Every policy has a key in `findings` that
   // ends in `policy.retry`, so take those keys and remove the final `retry`.
-  const policies = Object.keys(findings).flatMap((option) => /^(.*policy\.)retry$/.exec(option)?.[1] ?? []);
+  const policies = Object.keys(findings).flatMap(
+    (option) => /^(.*policy\.|policies\.[^.]+\.)retry$/.exec(option)?.[1] ?? [],
+  );
   const presets = ["", ...policies].flatMap((prefix) => {
     const option = `${prefix}preset`;
     const own = valueAtPath(written, optionPath([], option).slice(0, -1));

@@ -53,6 +53,7 @@ export function warningsOf(
       ...synchronizedClients(group, topology, minLatency),
     ]),
     ...topology.systems.flatMap((system) => [
+      ...optionWarnings(system),
       ...programCallWarnings(system, topology, minLatency),
       ...shortTtls(system, topology, minLatency),
       ...balancedStore(system, topology),
@@ -94,6 +95,12 @@ function missedCycles(scenario: Scenario): string[] {
       ({ path, description, mayActEarly }) =>
         `\`${formatPath(path)}\` ${mayActEarly ? "may have" : "has"} no effect within the run: ${description}, and \`run.until\` is ${formatDuration(scenario.untilUs)}.`,
     );
+}
+
+function optionWarnings({ settings: { program, options }, optionsAt, replicas }: System): string[] {
+  return (programs[program]!.warnings?.(options, replicas.length) ?? []).map(
+    ({ at, warning }) => `\`${formatPath([...optionsAt, ...at])}\`: ${warning}.`,
+  );
 }
 
 /**

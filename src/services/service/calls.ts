@@ -31,8 +31,9 @@ export function serviceEndpoints({
       );
       const info: EndpointInfo = {
         readOnly: whole?.readOnly,
-        writes: hasSaga,
-        isIdempotent: whole?.idempotent === true,
+        writes: hasSaga || visits.some(({ step }) => step.idempotent === true),
+        // With `repeat` or `fallback`, a request can have an effect although its own idempotency key is not stored.
+        isIdempotent: whole?.idempotent === true && (whole.repeat ?? whole.fallback) === undefined,
         holdsResources: visits.some(({ step }) => (step.pool ?? step.lock) !== undefined),
         hasSaga,
         sagaSteps: visits.flatMap(({ step, parents }) =>
@@ -78,9 +79,27 @@ export function linkService(
   return { ...options, linked, ...(hasNoCommonWork && { serviceTime: { kind: "constant", us: 0 } }) };
 }
 
+const callsByOptions = new WeakMap<ServiceOptions, readonly SystemCall[]>();
+
 export function serviceCalls(options: ServiceOptions): readonly SystemCall[] {
+  const calls = callsByOptions.get(options) ?? describeCalls(options);
+  callsByOptions.set(options, calls);
+  return calls;
+}
+
+function describeCalls(options: ServiceOptions): readonly SystemCall[] {
   const { sites, edges } = planOf(options);
-  const bySystem = groupBy(sites, ({ edge }) => edges[edge]!.to);
+  const names = Object.keys(options.endpoints ?? {});
+  const withFallback = new Set(names.filter((name) => hasFallback(options, name)));
+  const byKind = groupBy(names, (name) => kindOf(options, name));
+  const groupOf = (site: CallSite): string =>
+    `${kindOf(options, site.from)} ${kindSent(options, site)} ${edges[site.edge]!.to}`;
+  const certainCallers = new Map(
+    Array.from(groupBy(sites.filter(isAlwaysMade), groupOf), ([group, members]) => [
+      group,
+      new Set(members.map(({ from }) => from)).size,
+    ]),
+  );
   return sites.map((site): SystemCall => {
     const { at, from, target, use, probability, only, isFenced } = site;
     const { to: system, policy, policyAt } = edges[site.edge]!;
@@ -98,17 +117,9 @@ export function serviceCalls(options: ServiceOptions): readonly SystemCall[] {
     if (from === DEFAULT_ENDPOINT) return { ...call, sends, only: sends === "reads" ? sends : only };
     const kind = kindOf(options, from);
     // A call is certain for a kind of request only if every endpoint of that kind makes one like it.
-    const isCertain = Object.keys(options.endpoints!).every(
-      (name) =>
-        kindOf(options, name) !== kind ||
-        bySystem
-          .get(system)!
-          .some((other) => other.from === name && kindSent(options, other) === sends && isAlwaysMade(other)),
-    );
+    const isCertain = certainCallers.get(groupOf(site)) === byKind.get(kind)!.length;
     const isReplaced =
-      use !== "call" ||
-      site.hasOwnKey ||
-      (sends === "reads" && site.isSkippable && hasFallback(options, from));
+      use !== "call" || site.hasOwnKey || (sends === "reads" && site.isSkippable && withFallback.has(from));
     return {
       ...call,
       from,

@@ -7,7 +7,6 @@ import {
   type ClientRequest,
   type NodeId,
   type SessionTokens,
-  type Value,
 } from "../../runtime/index.ts";
 
 /** A request in a service. */
@@ -31,21 +30,12 @@ export interface Job extends Incoming {
   /** The request's server span, and the span of its wait in the queue. */
   span: number;
   queueSpan: number;
-  /** The number of writes that have started and have not definitely failed. If there are any, a failure is indeterminate. */
-  effects: number;
   /** The highest index of a call step that has started. */
   lastCall: number;
   /** Whether the comparison of a relayed `cas` has failed. The remaining calls are then skipped. */
   hasMismatch: boolean;
-  /**
-   * The value to return, and the index of the step that provided it, or -1. Only a call that reaches a system with data
-   * provides a value. If there are several, the one that is written last counts.
-   */
-  value: Value;
-  valueStep: number;
   /** The session tokens that the request's calls have received. */
   tokens: SessionTokens | undefined;
-  isDegraded: boolean;
   /** For a saga that resumes after a crash, its handle in `ServiceState.sagas`. No caller waits for such a job. */
   resumedSaga: number | undefined;
 }
@@ -67,13 +57,9 @@ export function createJob(client: NodeId, request: ClientRequest, arrivedUs: num
     lane: 0,
     span: serverSpanOf(request),
     queueSpan: NO_SPAN,
-    effects: 0,
     lastCall: -1,
     hasMismatch: false,
-    value: null,
-    valueStep: -1,
     tokens: undefined,
-    isDegraded: false,
     resumedSaga: undefined,
   };
 }

@@ -1,5 +1,5 @@
-import { usesDisk } from "./steps/step.ts";
-import { allSteps, stepProblems } from "./steps/validate.ts";
+import { hasBranches, usesDisk, type Step } from "./steps/step.ts";
+import { allSteps, ineffectiveStepKeys, stepProblems } from "./steps/validate.ts";
 import { planOf } from "./steps/compile.ts";
 import { endpoints, locks, pools, type LockConfig, type PoolConfig, type Steps } from "./steps/schema.ts";
 import type { Weights } from "../tenants.ts";
@@ -18,6 +18,7 @@ import {
   type Ineffective,
   type Linked,
   type OptionProblem,
+  type OptionWarning,
   type Usage,
 } from "../../runtime/index.ts";
 import { callPolicy, rateLimitSchema, type CallPolicy, type RateLimit } from "../../rpc/index.ts";
@@ -237,6 +238,26 @@ export function serviceHonors({
   ];
 }
 
+/** Returns whether a request never uses more than one slot at a time. */
+export function takesOneSlot(options: ServiceOptions): boolean {
+  return options.blocking || !planOf(options).hasParallelWork;
+}
+
+/** The kinds of step during which a request keeps its slot even with `blocking: false`. */
+const NEVER_WAITS: readonly Step["kind"][] = ["work", "sequence", "chance", "key", "fallback"];
+
+/** Warns about idempotency keys that are spread over several nodes. */
+export function serviceWarnings(options: ServiceOptions, replicas: number): readonly OptionWarning[] {
+  const visit = allSteps(options).find(({ step }) => step.idempotent === true || step.saga !== undefined);
+  if (visit === undefined || replicas === 1) return [];
+  return [
+    {
+      at: [...visit.at, visit.step.idempotent === true ? "idempotent" : "saga"],
+      warning: `each of the ${replicas} replicas keeps its own idempotency keys, so a retry or redelivery that reaches another replica runs again`,
+    },
+  ];
+}
+
 export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage): Ineffective {
   const {
     concurrency,
@@ -260,10 +281,12 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
       !steps.some((step) => step[kind] === name) && `no step has \`${kind}: ${name}\``,
     ]),
   );
+  const isOneSlot = takesOneSlot(options);
   const bounded = `its callers keep at most ${pluralize(usage.maxInFlight, "request")} in flight per node unless one times out`;
   const neverQueues =
     (queueSize === 0 && "no request ever waits, because `queueSize` is 0") ||
     (typeof maxInFlight === "number" &&
+      isOneSlot &&
       maxInFlight <= concurrency &&
       "no request ever waits, because `maxInFlight` does not exceed `concurrency`");
   const unused = options.calls.flat().map(({ at, only, probability }) => [
@@ -277,13 +300,14 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
         `${NEVER_APPLIES}no ${only} arrive`),
   ]);
   return {
-    concurrency: concurrency > 1 && usage.maxInFlight === 1 && bounded,
+    concurrency: concurrency > 1 && isOneSlot && usage.maxInFlight === 1 && bounded,
     queueDiscipline:
       neverQueues ||
       (queueDiscipline === "fair" && usage.tenantProblem) ||
       (queueDiscipline === "priority" && usage.priorityProblem),
     queueSize:
       typeof maxInFlight === "number" &&
+      isOneSlot &&
       maxInFlight - concurrency < queueSize &&
       "`maxInFlight` is always reached first",
     queueTimeout: !usage.mayStall && neverQueues,
@@ -292,6 +316,7 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
       (neverQueues ||
         (loadShedding?.algorithm === "codel" &&
           typeof maxInFlight === "number" &&
+          isOneSlot &&
           maxInFlight - concurrency <= 2 &&
           "CoDel sheds only if at least 3 requests wait, and `maxInFlight` leaves space for fewer")),
     "maxInFlight.latencyThreshold":
@@ -309,8 +334,9 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
       (warmUp?.initialSpeed === 1 && "with `initialSpeed: 100%`, the service starts at full speed"),
     pauses:
       pauses?.duration.kind === "constant" && pauses.duration.us === 0 && `${NEVER_APPLIES}\`duration\` is 0`,
-    cancellable: usage.cancellationProblem,
-    blocking: !blocking && plan.sites.length + steps.length === 0 && "the service makes no calls",
+    cancellable: !hasBranches(plan) && usage.cancellationProblem,
+    blocking:
+      !blocking && plan.steps.every(({ kind }) => NEVER_WAITS.includes(kind)) && "the service makes no calls",
     policy: plan.edges.every(({ policyAt }) => policyAt.length > 1) && "no call of this service uses it",
     idempotencyTtl: !usesDisk(plan) && "no step is `idempotent` or a `saga`",
     forwardSession:
@@ -318,6 +344,7 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
       (!usage.hasWrites && "no writes arrive"),
     errorRate: options.errorRate === 0 && "it is 0",
     ...(Object.fromEntries(unusedResources) as Ineffective),
+    ...ineffectiveStepKeys(options),
     "rateLimit.per": rateLimit?.per === "tenant" && usage.tenantProblem,
     "rateLimit.burst":
       rateLimit?.algorithm !== "token-bucket" && "it applies only to `algorithm: token-bucket`",

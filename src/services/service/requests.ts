@@ -1,5 +1,13 @@
 /** Admits requests, gives them worker slots and responds to them. */
-import { dequeue, enqueue, fifoLength, recordValue, slabInsert, slabRemove } from "../../base/index.ts";
+import {
+  dequeue,
+  enqueue,
+  fifoLength,
+  recordValue,
+  slabInsert,
+  slabRemove,
+  slabSize,
+} from "../../base/index.ts";
 import {
   addCancelable,
   deadlineOf,
@@ -11,7 +19,6 @@ import {
   type ServerResponse,
 } from "../../rpc/index.ts";
 import {
-  isReadOnly,
   isRetry,
   NO_NODE,
   NO_SPAN,
@@ -60,7 +67,7 @@ type DropReason = "deadline-exceeded" | "expired" | "shed";
 const WORKERS: Workers = { work, stopWork: abandonWork, yieldSlot, onTaskEnded };
 
 export function executionOf(state: ServiceState, ctx: Context): Execution {
-  return { rpc: state.rpc, ctx, state, workers: WORKERS };
+  return { rpc: state.rpc, ctx, state, workers: WORKERS, started: 0 };
 }
 
 /** Starts, queues or rejects a request. It may already have waited for the CPU or for a pause to end. */
@@ -330,6 +337,7 @@ function onTaskEnded(execution: Execution, task: Task, error: StepError | undefi
   job.tasks--;
   if (task.isRoot && !job.hasLeft) finish(state, job, task, error, ctx);
   if (job.tasks === 0) slabRemove(state.jobs, task.job);
+  scaleToZeroIfIdle(state);
   if (task.holdsSlot) freeSlot(execution, task);
 }
 
@@ -338,7 +346,7 @@ function finish(state: ServiceState, job: Job, task: Task, error: StepError | un
   const { maxInFlight } = state.options;
   const counts = countsOf(state, job);
   const nowUs = ctx.monotonicTime();
-  const result = responseTo(job, error);
+  const result = responseTo(job, task, error);
   const isFailure = result.error !== undefined;
   if (typeof maxInFlight === "object" && !task.isAborted)
     updateAdaptiveLimit(
@@ -361,16 +369,14 @@ function finish(state: ServiceState, job: Job, task: Task, error: StepError | un
 }
 
 /** Combines the outcomes of a request's steps. After any possible side effect, a failure is indeterminate. */
-function responseTo(job: Job, error: StepError | undefined): ServerResponse {
-  const { request, effects, tasks, hasMismatch, valueStep, value, tokens } = job;
-  if (error !== undefined && error !== "announced") {
-    const mayHaveEffect = effects > 0 || (tasks > 0 && !isReadOnly(request));
-    return { outcome: mayHaveEffect ? "info" : "fail", error, tokens };
-  }
+function responseTo({ hasMismatch, tokens }: Job, task: Task, error: StepError | undefined): ServerResponse {
+  const { effects, valueStep, value } = task;
+  if (error !== undefined && error !== "announced")
+    return { outcome: effects > 0 ? "info" : "fail", error, tokens };
   // A compare-and-set whose comparison failed in one system is partial if another system applied it.
   if (hasMismatch)
     return valueStep < 0 ? { outcome: "fail", tokens } : { outcome: "info", error: "partial", tokens };
-  const isDegraded = job.isDegraded || undefined;
+  const isDegraded = task.isDegraded || undefined;
   if (valueStep >= 0) return { outcome: "ok", value, tokens, isDegraded };
   return (tokens ?? isDegraded) === undefined ? DONE : { ...DONE, tokens, isDegraded };
 }
@@ -436,5 +442,11 @@ function depart(state: ServiceState, { arrivedUs, request, root, isProbe }: Job,
     changeOccupancy(state.occupancy, -1, nowUs);
     state.arrivalTimeSumUs = (state.arrivalTimeSumUs - arrivedUs) | 0;
   }
-  if (state.options.coldStart !== undefined && inFlightCount(state) === 0) state.isScaledToZero = true;
+  scaleToZeroIfIdle(state);
+}
+
+/** Tasks that outlive their request, such as a saga that resumes, keep the node running. */
+function scaleToZeroIfIdle(state: ServiceState): void {
+  if (state.options.coldStart !== undefined && inFlightCount(state) + slabSize(state.tasks) === 0)
+    state.isScaledToZero = true;
 }

@@ -58,6 +58,8 @@ import {
   serviceHonors,
   serviceOptions,
   serviceProblems,
+  serviceWarnings,
+  takesOneSlot,
   type ServiceOptions,
 } from "./options.ts";
 import { needsProcessorSharing, takeCompleted } from "./processor-sharing.ts";
@@ -275,6 +277,7 @@ export const entry = createProgramEntry({
   program: service,
   options: serviceOptions,
   problems: serviceProblems,
+  warnings: serviceWarnings,
   calls: serviceCalls,
   link: linkService,
   metrics: serviceMetrics,
@@ -294,21 +297,10 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
       ),
     ),
   );
-  const resources = (["pools", "locks"] as const).flatMap((kind) =>
-    Object.keys(options[kind]).flatMap((name) => [
-      [
-        `${kind}.${name}.acquireTimeout`,
-        !state.acquireTimeouts.has(`${kind}.${name}`) && "never expired",
-      ] as const,
-      [
-        `${kind}.${name}.size`,
-        !state.contended.has(`${kind}.${name}`) && "no step waited for a connection",
-      ] as const,
-    ]),
-  );
+  const isOneSlot = takesOneSlot(options);
   const noWork = !hadWork && "no request had any service time";
   return {
-    concurrency: options.concurrency > 1 && !state.hadOverlap && "never two concurrent requests",
+    concurrency: options.concurrency > 1 && isOneSlot && !state.hadOverlap && "never two concurrent requests",
     maxInFlight: refused === 0 && "no request rejected",
     queueSize: refused === 0 && "no request rejected",
     "maxInFlight.minLimit":
@@ -317,7 +309,7 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
       adaptiveLimit !== undefined && !adaptiveLimit.triggered.most && "stopped no increase",
     "maxInFlight.latencyThreshold":
       adaptiveLimit !== undefined && !adaptiveLimit.triggered.timeout && "no request exceeded it",
-    blocking: !options.blocking && !state.hadExcess && "never more requests than slots",
+    blocking: !options.blocking && isOneSlot && !state.hadExcess && "never more requests than slots",
     pauses: neverFired("pause") && "no pause began",
     rateLimit: throttled === 0 && "no request throttled",
     loadShedding: shed === 0 && !state.hadLifoOvertake && "no request shed",
@@ -332,7 +324,8 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     cores: (!state.hadSharedCore && "never more requests in service than cores") || noWork,
     contention: noWork,
     warmUp: !state.hadWarmUpWork && "no request had any service time during a warm-up",
-    ...Object.fromEntries([...policies, ...resources]),
+    ...Object.fromEntries(policies),
+    ...untriggeredResources(state),
     // Not a scenario option: this entry reports whether the service ever used all of its `concurrency` slots. The value
     // is false if it did, and an explanation if it did not. The report of unused settings needs this to tell the user
     // when a caller's bulkhead or similar limit kept the service from reaching its `concurrency`.
@@ -342,6 +335,23 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     // needs this to decide whether the callers' `propagateDeadline` option was used.
     inheritedDeadline: expired === 0 && untriggeredDeadline(rpc.edges),
   };
+}
+
+function untriggeredResources({ options, contended, acquireTimeouts }: ServiceState): Ineffective {
+  const entries = (["pools", "locks"] as const).flatMap((kind) =>
+    Object.entries<{ readonly store?: string | undefined; readonly size?: number }>(options[kind]).flatMap(
+      ([name, { store }]) => {
+        const path = `${kind}.${name}`;
+        // A lease costs calls to its store even if no step waits for it.
+        const waitPath = store === undefined ? path : `${path}.retryInterval`;
+        return [
+          [waitPath, !contended.has(path) && "no step had to wait"] as const,
+          [`${path}.acquireTimeout`, !acquireTimeouts.has(path) && "never expired"] as const,
+        ];
+      },
+    ),
+  );
+  return Object.fromEntries(entries);
 }
 
 /** Handles all requests whose service time ends now. */

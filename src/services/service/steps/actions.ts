@@ -50,7 +50,7 @@ export const onCall: Handler<StepOf<"call">> = (execution, task, frame, step, er
   const job = jobOf(state, task);
   if (frame.phase++ > 0) {
     const { type, value, call, response } = task.result!;
-    if (type === "fail" && !call.isReadOnly) job.effects--;
+    if (type === "fail" && !call.isReadOnly) task.effects--;
     if (error !== undefined) return error;
     if (type === "fail") job.hasMismatch = true;
     else if (
@@ -58,7 +58,7 @@ export const onCall: Handler<StepOf<"call">> = (execution, task, frame, step, er
       step.returnsValue &&
       (step.f ?? job.request.f) === job.request.f
     )
-      provideValue(job, frame.step, value);
+      provideValue(task, frame.step, value);
     return DONE;
   }
   job.lastCall = Math.max(job.lastCall, frame.step);
@@ -68,7 +68,7 @@ export const onCall: Handler<StepOf<"call">> = (execution, task, frame, step, er
   }
   if (isPastDeadline(execution, task, job)) return "deadline-exceeded";
   const operation = operationOf(job, task, step);
-  if (!isReadOnly(operation)) job.effects++;
+  if (!isReadOnly(operation)) task.effects++;
   const origin = step.relays && state.options.forwardSession ? originOf(job.request) : undefined;
   // Each call has its own session, so that a store does not mistake two calls for one request as duplicates.
   return startCall(
@@ -116,7 +116,7 @@ export const onUpdate: Handler<StepOf<"update">> = (execution, task, frame, step
   if (frame.phase === UPDATE.written) {
     const { type } = task.result!;
     closeSpan(execution, task, frame, { ok: undefined, fail: "not-applied", info: "unknown" }[type]);
-    if (type === "fail") job.effects--;
+    if (type === "fail") task.effects--;
     if (error !== undefined || type === "ok") return error ?? DONE;
     execution.state.conflicts++;
     if (++frame.count === step.maxAttempts) return "conflict";
@@ -141,7 +141,7 @@ export const onUpdate: Handler<StepOf<"update">> = (execution, task, frame, step
   const after = (typeof before === "number" ? before : 0) + step.amount;
   const system = execution.rpc.edges[step.edge]!.options.to!;
   frame.phase = UPDATE.written;
-  job.effects++;
+  task.effects++;
   openSpan(execution, task, frame, "write", {
     system,
     key,

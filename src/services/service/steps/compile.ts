@@ -37,6 +37,7 @@ class Compiler {
   readonly #steps: Step[] = [];
   readonly #edges = new Map<unknown, Plan["edges"][number] & { readonly index: number }>();
   readonly #sites: CallSite[] = [];
+  readonly #writers = new Set<number>();
   #hasParallelWork = false;
 
   constructor(options: ServiceOptions) {
@@ -53,7 +54,7 @@ class Compiler {
         ? [[DEFAULT_ENDPOINT, root(calls.map((group) => this.#shortForm(group)))] as const]
         : Object.entries(endpoints).map(([name, steps]) => {
             const listed = listSteps(steps, ["endpoints", name]);
-            const isWhole = listed.length === 1;
+            const isWhole = listed.length === 1 && listed[0]![0].repeat === undefined;
             return [
               name,
               root(listed.map(([step, at]) => this.#step(step, at, scopeOf(name), isWhole))),
@@ -64,12 +65,38 @@ class Compiler {
       endpoints: new Map(roots),
       edges: Array.from(this.#edges.values()),
       sites: this.#sites,
+      writers: this.#writers,
       hasParallelWork: this.#hasParallelWork,
     };
   }
 
   #add(step: Step): number {
+    if (this.#mayWrite(step)) this.#writers.add(this.#steps.length);
     return this.#steps.push(step) - 1;
+  }
+
+  #mayWrite(step: Step): boolean {
+    const writes = (inner: number | undefined): boolean => inner !== undefined && this.#writers.has(inner);
+    switch (step.kind) {
+      case "work":
+      case "renew":
+        return false;
+      case "call":
+        return step.f !== "read";
+      case "update":
+      case "idempotent":
+      case "saga":
+      case "span":
+        return true;
+      case "sequence":
+        return step.steps.some(writes);
+      case "parallel":
+        return step.branches.some(writes);
+      case "fallback":
+        return writes(step.body) || writes(step.fallback);
+      default:
+        return writes(step.body);
+    }
   }
 
   #shortForm(group: readonly DownstreamCall[]): number {
@@ -89,7 +116,17 @@ class Compiler {
 
   /** Compiles a step's action and wraps it in its modifiers, innermost first. */
   #step(config: StepConfig, at: OptionPath, outer: Scope, isWholeEndpoint = false): number {
-    const { probability, optional, fallback, repeat, cache, sagaStep, sagaCompensation, onFailure } = config;
+    const {
+      probability,
+      optional,
+      fallback,
+      repeat,
+      cache,
+      sagaStep,
+      sagaCompensation,
+      key: ownKey,
+      keys,
+    } = config;
     const scope = this.#scopeInside(config, outer);
     const lock = config.lock === undefined ? undefined : this.#options.locks[config.lock];
     let body = this.#action(config, at, { ...scope, isFenced: scope.isFenced || lock?.fencing === true });
@@ -103,19 +140,23 @@ class Compiler {
       const storesFailure = (config.saga ?? sagaStep) !== undefined;
       body = this.#add({ kind: "idempotent", salt: isWholeEndpoint ? 0 : saltOf(at), storesFailure, body });
     }
-    const alternative = (steps: Steps | undefined, key: string): number | undefined =>
-      steps === undefined
+    const alternative = (key: "onFailure" | "fallback", around: Scope): number | undefined =>
+      config[key] === undefined
         ? undefined
-        : this.#sequence(steps, [...at, key], { ...outer, hasOwnKey: scope.hasOwnKey, isSkippable: true });
+        : this.#sequence(config[key], [...at, key], { ...around, isSkippable: true });
     if (sagaStep !== undefined)
-      body = this.#add({ kind: "announce", body, onFailure: alternative(onFailure, "onFailure") });
+      body = this.#add({ kind: "announce", body, onFailure: alternative("onFailure", scope) });
     if (cache !== undefined) body = this.#add({ kind: "cache", ...cache, body });
     if (repeat !== undefined) {
       const { batch = 1, concurrency = 1 } = config;
       body = this.#add({ kind: "repeat", items: repeat, batch, concurrency, body });
     }
     if (optional === true || fallback !== undefined)
-      body = this.#add({ kind: "fallback", body, fallback: alternative(fallback, "fallback") });
+      body = this.#add({
+        kind: "fallback",
+        body,
+        fallback: alternative("fallback", this.#scopeInside({ probability, key: ownKey, keys }, outer)),
+      });
     body = this.#withKey(config, at, body);
     return probability === undefined
       ? body
@@ -174,9 +215,14 @@ class Compiler {
       f,
       relays,
       returnsValue: !scope.hasOwnKey,
-      salt: saltOf(at),
+      salt: this.#callSalt(at),
       undoes,
     });
+  }
+
+  /** Includes the system's name, because two services can receive the same request and have the same steps. */
+  #callSalt(at: OptionPath): number {
+    return saltOf([this.#options.linked?.system ?? "", ...at]);
   }
 
   /**
@@ -261,7 +307,7 @@ class Compiler {
     );
     const sharesKeys =
       forward?.deduplicatedBy !== undefined && forward.deduplicatedBy === backward?.deduplicatedBy;
-    const undoes = sharesKeys ? saltOf([...at, "call"]) : undefined;
+    const undoes = sharesKeys ? this.#callSalt([...at, "call"]) : undefined;
     return this.#withKey(
       step,
       at,

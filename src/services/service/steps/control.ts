@@ -8,13 +8,18 @@ import {
   createTask,
   DONE,
   jobOf,
+  mayWrite,
+  mergeOutput,
   openSpan,
   stepKey,
+  WAIT,
   waitFor,
   wake,
   type Execution,
+  type Fork,
   type Frame,
   type Handler,
+  type Next,
   type StepError,
   type Task,
 } from "./task.ts";
@@ -56,16 +61,20 @@ export const onFallback: Handler<StepOf<"fallback">> = (
   const phase = frame.phase++;
   if (phase === 0) return body;
   if (phase > 1 || error === undefined || error === "announced" || task.isAborted) return error ?? DONE;
-  jobOf(execution.state, task).isDegraded = true;
+  task.isDegraded = true;
   openSpan(execution, task, frame, "fallback", { cause: error });
   return fallback ?? DONE;
 };
 
+/**
+ * The number of branches and repeated runs that start in one event. The rest start in further events at the same
+ * instant. A run's limits are checked only between events, so this is what lets them stop a fan-out that explodes.
+ */
+const MAX_STARTS_PER_EVENT = 100;
+
 export const onParallel: Handler<StepOf<"parallel">> = (execution, task, frame, { branches }, error) => {
-  if (frame.phase++ > 0) return error ?? DONE;
-  frame.data = new Set();
-  for (const branch of branches) spawn(execution, task, branch);
-  return waitFor(execution, task, "children");
+  frame.phase = 1;
+  return fork(execution, task, frame, error, branches);
 };
 
 const REPEAT = { start: 0, inSequence: 1, inParallel: 2, lane: 3 };
@@ -77,23 +86,25 @@ type Base = Pick<Task, "key" | "iteration" | "batchSize">;
 export const onRepeat: Handler<StepOf<"repeat">> = (execution, task, frame, step, error) => {
   const { items, batch, concurrency, body } = step;
   const runs = Math.ceil(items / batch);
-  if (frame.phase === REPEAT.inParallel) return error ?? DONE;
-  if (frame.phase === REPEAT.start && Math.min(runs, concurrency) > 1) {
-    Object.assign(frame, { phase: REPEAT.inParallel, data: new Set() });
-    for (let lane = 0; lane < Math.min(runs, concurrency); lane++)
-      spawn(execution, task, frame.step).frames[0]!.phase = REPEAT.lane;
-    return waitFor(execution, task, "children");
-  }
-  if (frame.phase === REPEAT.start) frame.phase = REPEAT.inSequence;
+  const lanes = Math.min(runs, concurrency);
+  if (frame.phase === REPEAT.start) frame.phase = lanes > 1 ? REPEAT.inParallel : REPEAT.inSequence;
+  if (frame.phase === REPEAT.inParallel) return fork(execution, task, frame, error, lanes);
+  const isFirstRun = frame.data === undefined;
   const base = (frame.data ??= {
     key: task.key,
     iteration: task.iteration,
     batchSize: task.batchSize,
   }) as Base;
   const counter = frame.phase === REPEAT.lane ? parentFrame(execution, task) : frame;
-  if (error !== undefined || counter === undefined || counter.count === runs) {
+  if (error !== undefined || counter === undefined || counter.error !== undefined || counter.count === runs) {
     Object.assign(task, base);
     return error ?? DONE;
+  }
+  if (!isFirstRun && ++execution.started > MAX_STARTS_PER_EVENT) {
+    // Unlike `sleep`, this keeps the task's slot.
+    execution.ctx.setTimer("step", 0, task.handle);
+    task.waitsFor = "timer";
+    return WAIT;
   }
   const run = counter.count++;
   task.key = `${base.key}/${run + 1}`;
@@ -107,12 +118,41 @@ function parentFrame({ state }: Execution, { parent }: Task): Frame | undefined 
   return parent === undefined ? undefined : state.tasks.items[parent]!.frames.at(-1);
 }
 
-function spawn(execution: Execution, parent: Task, step: number): Task {
-  const child = createTask(execution, parent.job, step, parent);
-  child.parent = parent.handle;
-  childrenOf(parent).add(child.handle);
-  wake(execution.state, child);
-  return child;
+/**
+ * Starts child tasks and waits until all have ended or one has failed.
+ *
+ * @param branches - The step of each child, or the number of lanes of the frame's own `repeat`.
+ */
+function fork(
+  execution: Execution,
+  task: Task,
+  frame: Frame,
+  error: StepError | undefined,
+  branches: readonly number[] | number,
+): Next {
+  const { state, ctx } = execution;
+  const areLanes = typeof branches === "number";
+  const count = areLanes ? branches : branches.length;
+  const progress = (frame.data ??= { children: new Set(), started: 0 } satisfies Fork) as Fork;
+  if (progress.started < count) ctx.cancelTimer("step", task.handle);
+  if (error !== undefined) {
+    for (const handle of progress.children) {
+      const child = state.tasks.items[handle]!;
+      child.parent = undefined;
+      if (mayWrite(state, child, child.frames[0]!.step)) task.effects++;
+    }
+    return error;
+  }
+  for (; progress.started < count && execution.started++ < MAX_STARTS_PER_EVENT; progress.started++) {
+    const child = createTask(execution, task.job, areLanes ? frame.step : branches[progress.started]!, task);
+    if (areLanes) child.frames[0]!.phase = REPEAT.lane;
+    child.parent = task.handle;
+    progress.children.add(child.handle);
+    wake(state, child);
+  }
+  if (progress.started < count) ctx.setTimer("step", 0, task.handle);
+  else if (progress.children.size === 0) return DONE;
+  return waitFor(execution, task, "children");
 }
 
 /**
@@ -124,12 +164,11 @@ export function onChildEnded(execution: Execution, child: Task, error: StepError
   const parent = state.tasks.items[child.parent!]!;
   const siblings = childrenOf(parent);
   siblings.delete(child.handle);
-  if (siblings.size > 0 && (error === undefined || parent.isAborted)) return;
-  for (const handle of siblings) {
-    const sibling = state.tasks.items[handle]!;
-    sibling.parent = undefined;
-    if (state.options.cancellable) abort(execution, sibling);
-  }
+  parent.effects += child.effects;
+  mergeOutput(parent, child);
+  if (parent.waitsFor === "ready" || (siblings.size > 0 && (error === undefined || parent.isAborted))) return;
+  parent.frames.at(-1)!.error = error;
+  if (state.options.cancellable) for (const handle of siblings) abort(execution, state.tasks.items[handle]!);
   child.latency.forEach((us, component) => (parent.latency[component]! += us));
   parent.recordedUs = ctx.monotonicTime();
   wake(state, parent, error);

@@ -6,7 +6,7 @@
  * skew: expiration is judged by true time, as if by the store. A holder is not told that its lease has expired.
  */
 import { LATENCY_COMPONENT } from "../../../rpc/index.ts";
-import type { Fence, Value } from "../../../runtime/index.ts";
+import type { Fence } from "../../../runtime/index.ts";
 import type { StepOf } from "./step.ts";
 import {
   abort,
@@ -33,8 +33,11 @@ interface Lease {
   readonly key: string;
   readonly giveUpUs: number;
   token: number;
-  /** The record that this node last wrote or tried to write. */
-  record: string;
+  /**
+   * The records that the store may have, oldest first: the last that this node is known to have written, and those of
+   * the renewals since then whose outcome is unknown.
+   */
+  records: string[];
   readonly outerFence: Fence | undefined;
   /** The handle of the task that renews the lease. */
   renewer: number | undefined;
@@ -53,7 +56,7 @@ export const onLease: Handler<StepOf<"lease">> = (execution, task, frame, step, 
       key,
       giveUpUs,
       token: 0,
-      record: "",
+      records: [],
       outerFence: task.fence,
       renewer: undefined,
     } satisfies Lease;
@@ -65,7 +68,10 @@ export const onLease: Handler<StepOf<"lease">> = (execution, task, frame, step, 
   }
   const lease = frame.data as Lease;
   if (frame.phase === LEASE.holding) return releaseLease(execution, task, frame, step, error);
-  if (frame.phase === LEASE.release) return frame.error ?? DONE;
+  if (frame.phase === LEASE.release)
+    return dropMismatch(task, lease)
+      ? swapOwn(execution, task, step, lease, `${lease.token}@0`)
+      : (frame.error ?? DONE);
   if (frame.phase === LEASE.sleep) recordLatency(task, LATENCY_COMPONENT["pool-wait"], nowUs);
   if (error !== undefined) return error;
   if (frame.phase === LEASE.claim && task.result!.type === "ok") return hold(execution, task, frame, step);
@@ -79,8 +85,12 @@ export const onLease: Handler<StepOf<"lease">> = (execution, task, frame, step, 
     if (expiresUs <= nowUs) {
       frame.phase = LEASE.claim;
       lease.token = token + 1;
-      lease.record = recordOf(lease, step, nowUs);
-      return swap(execution, task, step, lease, value, lease.record);
+      lease.records = [recordOf(lease, step, nowUs)];
+      return startCall(execution, task, edge, {
+        f: "cas",
+        key: lease.key,
+        value: [value, lease.records[0]!],
+      });
     }
   }
   if (frame.count++ === 0) state.resourceWaits++;
@@ -116,7 +126,6 @@ function hold(execution: Execution, task: Task, frame: Frame, step: StepOf<"leas
     renewer.frames[0]!.data = {
       holder: task.handle,
       depth: task.frames.length - 1,
-      record: "",
     } satisfies Renewal;
     lease.renewer = renewer.handle;
     wake(execution.state, renewer);
@@ -138,20 +147,16 @@ function releaseLease(
   if (lease.renewer !== undefined) abort(execution, execution.state.tasks.items[lease.renewer]!);
   frame.phase = LEASE.release;
   frame.error = error;
-  // The release must not fail merely because the request's deadline has passed.
-  const { isShielded } = task;
-  task.isShielded = true;
-  const next = swap(execution, task, step, lease, lease.record, `${lease.token}@0`);
-  task.isShielded = isShielded;
-  return next;
+  return swapOwn(execution, task, step, lease, `${lease.token}@0`);
 }
 
 interface Renewal {
   /** The holder's task, and the position of the lease in its frames. */
   readonly holder: number;
   readonly depth: number;
-  record: string;
 }
+
+const RENEW = { start: 0, sleep: 1, swap: 2 };
 
 /** Extends a lease periodically, until its holder aborts this task. */
 export const onRenew: Handler<StepOf<"renew">> = (execution, task, frame, { lease: leaseStep }) => {
@@ -160,12 +165,17 @@ export const onRenew: Handler<StepOf<"renew">> = (execution, task, frame, { leas
   const step = state.plan.steps[leaseStep] as StepOf<"lease">;
   const renewal = frame.data as Renewal;
   const lease = state.tasks.items[renewal.holder]!.frames[renewal.depth]!.data as Lease;
-  const phase = frame.phase++;
-  if (phase % 2 === 1) {
-    renewal.record = recordOf(lease, step, ctx.monotonicTime());
-    return swap(execution, task, step, lease, lease.record, renewal.record);
+  if (frame.phase === RENEW.swap) {
+    const { type } = task.result!;
+    if (type === "ok") lease.records = lease.records.slice(-1);
+    else if (type === "fail") lease.records.pop();
   }
-  if (phase > 0 && task.result!.type === "ok") lease.record = renewal.record;
+  if (frame.phase === RENEW.sleep || (frame.phase === RENEW.swap && dropMismatch(task, lease))) {
+    frame.phase = RENEW.swap;
+    lease.records.push(recordOf(lease, step, ctx.monotonicTime()));
+    return swapOwn(execution, task, step, lease, lease.records.at(-1)!);
+  }
+  frame.phase = RENEW.sleep;
   return sleep(execution, task, step.lock.renewInterval!);
 };
 
@@ -173,15 +183,26 @@ function recordOf({ token }: Lease, { lock }: StepOf<"lease">, nowUs: number): s
   return `${token}@${nowUs + (lock.ttl ?? DEFAULT_TTL_US)}`;
 }
 
-function swap(
+/** Replaces the holder's record. That must not fail merely because the request's deadline has passed. */
+function swapOwn(
   execution: Execution,
   task: Task,
   { edge }: StepOf<"lease">,
-  { key }: Lease,
-  from: Value,
+  { key, records }: Lease,
   to: string,
 ): Next {
-  return startCall(execution, task, edge, { f: "cas", key, value: [from, to] });
+  const { isShielded } = task;
+  task.isShielded = true;
+  const next = startCall(execution, task, edge, { f: "cas", key, value: [records[0]!, to] });
+  task.isShielded = isShielded;
+  return next;
+}
+
+/** If the store did not have the expected record and may have a later one of this holder, moves on and returns true. */
+function dropMismatch({ result }: Task, { records }: Lease): boolean {
+  if (result!.type !== "fail" || result!.error !== undefined || records.length === 1) return false;
+  records.shift();
+  return true;
 }
 
 function resourceOf({ rpc }: Execution, { edge }: StepOf<"lease">, frame: Frame): string {

@@ -8,6 +8,8 @@ import {
   createTask,
   DONE,
   jobOf,
+  mayWrite,
+  mergeOutput,
   openSpan,
   provideValue,
   recordLatency,
@@ -19,6 +21,7 @@ import {
   type Frame,
   type Handler,
   type Next,
+  type Output,
   type StepError,
   type Task,
 } from "./task.ts";
@@ -27,6 +30,7 @@ export interface CachedResult {
   readonly storedUs: number;
   /** The value that the step provided for the response, if any. */
   readonly value: Value | undefined;
+  readonly isDegraded: boolean;
   readonly isRefreshing: boolean;
 }
 
@@ -40,9 +44,11 @@ export const onCache: Handler<StepOf<"cache">> = (execution, task, frame, step, 
   const name = `${frame.step} ${owner}`;
   const entry = state.cachedResults.get(name);
   if (frame.phase === CACHE.running) {
-    // The steps inside this one come after `frame.count` and before this step.
-    const value = job.valueStep !== frame.count && job.valueStep < frame.step ? job.value : undefined;
-    if (error === undefined) state.cachedResults.set(name, { storedUs: nowUs, value, isRefreshing: false });
+    const { isDegraded } = task;
+    const value = task.valueStep >= 0 && job.request.f === "read" ? task.value : undefined;
+    mergeOutput(task, frame.data as Output);
+    if (error === undefined)
+      state.cachedResults.set(name, { storedUs: nowUs, value, isDegraded, isRefreshing: false });
     else if (entry !== undefined) state.cachedResults.set(name, { ...entry, isRefreshing: false });
     return error ?? DONE;
   }
@@ -50,18 +56,27 @@ export const onCache: Handler<StepOf<"cache">> = (execution, task, frame, step, 
   if (frame.phase === CACHE.refresh || ageUs >= step.ttl) {
     if (frame.phase === CACHE.lookUp) state.cacheMisses++;
     frame.phase = CACHE.running;
-    frame.count = job.valueStep;
+    // Set aside the output of earlier steps, so that the entry gets only that of this one.
+    frame.data = {
+      value: task.value,
+      valueStep: task.valueStep,
+      isDegraded: task.isDegraded,
+    } satisfies Output;
+    task.valueStep = -1;
+    task.isDegraded = false;
     return step.body;
   }
   state.cacheHits++;
   state.cachedAgeUs += ageUs;
-  if (entry!.value !== undefined) provideValue(job, step.body, entry!.value);
+  if (entry!.value !== undefined) provideValue(task, step.body, entry!.value);
+  task.isDegraded ||= entry!.isDegraded;
   if (ageUs >= (step.refreshAhead ?? 1) * step.ttl && !entry!.isRefreshing) {
     state.cachedResults.set(name, { ...entry!, isRefreshing: true });
     const refresh = createTask(execution, task.job, frame.step, task);
     refresh.isShielded = true;
     refresh.frames[0]!.phase = CACHE.refresh;
     wake(state, refresh);
+    if (mayWrite(state, task, step.body)) task.effects++;
   }
   return DONE;
 };
@@ -89,9 +104,11 @@ export const onIdempotent: Handler<StepOf<"idempotent">> = (execution, task, fra
   }
   if (frame.phase === IDEMPOTENT.running) {
     const isFinal =
-      error === undefined || (step.storesFailure && (error === "compensated" || job.effects === frame.count));
+      error === undefined ||
+      (step.storesFailure && (error === "compensated" || task.effects === frame.count));
     if (!isFinal || task.isAborted) return finish(execution, frame, error);
     frame.error = error;
+    if (error === undefined) task.effects++;
     return remember(execution, task, frame, error === undefined ? [key] : [deriveKey(key, FAILURE_SALT)]);
   }
   const isSyncing = frame.phase === IDEMPOTENT.syncing;
@@ -103,14 +120,14 @@ export const onIdempotent: Handler<StepOf<"idempotent">> = (execution, task, fra
   const hasNothingToUndo = undone !== undefined && !isKnown(undone);
   if (!isKnown(key) && !hasFailed && !hasNothingToUndo) {
     frame.phase = IDEMPOTENT.running;
-    frame.count = job.effects;
+    frame.count = task.effects;
     return step.body;
   }
   openSpan(execution, task, frame, "deduplicated");
   if (hasNothingToUndo && !isKnown(key)) return remember(execution, task, frame, [undone, key]);
   state.deduplicated++;
   // The original request had its effects, so a later failure of this one is indeterminate.
-  if (!hasFailed || state.plan.steps[step.body]!.kind === "saga") job.effects++;
+  if (!hasFailed || state.plan.steps[step.body]!.kind === "saga") task.effects++;
   return finish(execution, frame, hasFailed ? "compensated" : undefined);
 };
 

@@ -46,7 +46,7 @@ function onCallEnded(execution: Execution, task: Task, result: CallResult): void
     task.recordedUs = nowUs;
   } else recordLatency(task, LATENCY_COMPONENT.retry, nowUs);
   if (call.newTokens !== undefined) job.tokens = { ...job.tokens, ...call.newTokens };
-  if (response?.isDegraded === true) job.isDegraded = true;
+  if (response?.isDegraded === true) task.isDegraded = true;
   task.result = result;
   advance(execution, task, error);
 }

@@ -39,7 +39,7 @@ interface Progress {
   readonly wasShielded: boolean;
   /** The saga's own span, and its parent. The frame's span is that of the current action. */
   readonly spans: Frame;
-  /** The request's effects before the current action. */
+  /** The task's effects before the current action. */
   effects: number;
 }
 
@@ -78,7 +78,7 @@ export const onSaga: Handler<StepOf<"saga">> = (execution, task, frame, step, er
   if (error === undefined)
     return moveTo(execution, task, frame, step, position + (isCompensating ? -1 : 1), isCompensating);
   if (!isCompensating) {
-    const mayHaveEffect = jobOf(state, task).effects > progress.effects || frame.count > 0;
+    const mayHaveEffect = task.effects > progress.effects || frame.count > 0;
     const includesFailed =
       step.compensateFailedStep === "always" || (step.compensateFailedStep !== "never" && mayHaveEffect);
     return moveTo(execution, task, frame, step, includesFailed ? position : position - 1, true);
@@ -157,7 +157,7 @@ function act(execution: Execution, task: Task, frame: Frame, step: StepOf<"saga"
   const { action, compensation, label } = step.steps[position]!;
   if (isCompensating && frame.phase !== SAGA.slept) state.compensations++;
   frame.phase = SAGA.acted;
-  progress.effects = jobOf(state, task).effects;
+  progress.effects = task.effects;
   const attributes = { position, step: label, compensable: compensation === undefined ? 0 : 1 };
   openSpan(execution, task, frame, isCompensating ? "saga-undo" : "saga-action", attributes);
   return isCompensating ? compensation! : action;
@@ -168,7 +168,7 @@ export const onSagaSpan: Handler<StepOf<"span">> = (execution, task, frame, { na
   const { state } = execution;
   const job = jobOf(state, task);
   if (frame.phase++ === 0) {
-    frame.count = job.effects;
+    frame.count = task.effects;
     openSpan(execution, task, frame, name, {
       saga,
       instance: job.request.operationId ?? -1,
@@ -177,10 +177,10 @@ export const onSagaSpan: Handler<StepOf<"span">> = (execution, task, frame, { na
     return body;
   }
   if (error !== undefined)
-    closeSpan(execution, task, frame, job.effects > frame.count ? "unknown" : "not-applied");
+    closeSpan(execution, task, frame, task.effects > frame.count ? "unknown" : "not-applied");
   else if (name === "saga-compensation") state.compensations++;
   // The step has committed, so a later failure of the request is indeterminate.
-  if (error === undefined) job.effects++;
+  if (error === undefined) task.effects++;
   return error ?? DONE;
 };
 
@@ -189,13 +189,13 @@ export const onSagaSpan: Handler<StepOf<"span">> = (execution, task, frame, { na
  * instead, so that its message is redelivered.
  */
 export const onAnnounce: Handler<StepOf<"announce">> = (
-  { state },
+  _execution,
   task,
   frame,
   { body, onFailure },
   error,
 ) => {
-  const { effects } = jobOf(state, task);
+  const { effects } = task;
   const phase = frame.phase++;
   if (phase === 0) {
     frame.count = effects;

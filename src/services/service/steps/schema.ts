@@ -70,7 +70,10 @@ export type Steps = string | StepConfig | readonly (string | StepConfig)[];
 
 const nestedStep = z.lazy(() => step);
 const steps: z.ZodType<Steps> = z
-  .union([target, nestedStep, z.array(z.union([target, nestedStep]))])
+  .union(
+    [target, nestedStep, z.array(z.union([target, nestedStep], "a step is expected here"))],
+    "a step or a list of steps is expected here",
+  )
   .meta({ id: "steps" });
 
 const step: z.ZodType<StepConfig> = z

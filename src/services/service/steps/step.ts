@@ -15,6 +15,8 @@ export interface Plan {
   }[];
   /** The steps that make calls, in the order in which they are written. */
   readonly sites: readonly CallSite[];
+  /** The steps that can have a side effect, themselves or through a step inside them. */
+  readonly writers: ReadonlySet<number>;
   /** Whether one request can work in several branches at the same time. */
   readonly hasParallelWork: boolean;
 }
@@ -150,6 +152,11 @@ interface SagaStep {
 
 export function isZero(time: Distribution): boolean {
   return time.kind === "constant" && time.us === 0;
+}
+
+/** Returns whether a request can have several branches, of which `cancellable` cancels the rest if one fails. */
+export function hasBranches({ steps }: Plan): boolean {
+  return steps.some((step) => step.kind === "parallel" || (step.kind === "repeat" && step.concurrency > 1));
 }
 
 /** Returns whether a service stores idempotency keys or sagas on its disk. */

@@ -16,6 +16,7 @@ import {
   type RequestContext,
 } from "../../../rpc/index.ts";
 import {
+  isReadOnly,
   NO_SPAN,
   type CallId,
   type ErrorCode,
@@ -28,7 +29,18 @@ import type { Job } from "../job.ts";
 import type { ServiceState } from "../state.ts";
 import type { Step } from "./step.ts";
 
-export interface Task {
+/** What a task's steps have produced. Each branch has its own, which its parent takes over when the branch ends. */
+export interface Output {
+  /**
+   * The value to return, and the index of the step that provided it, or -1. Only a call that reaches a system with data
+   * provides a value. If there are several, the one that is written last counts.
+   */
+  value: Value;
+  valueStep: number;
+  isDegraded: boolean;
+}
+
+export interface Task extends Output {
   readonly handle: number;
   /** The handle of the request. */
   readonly job: number;
@@ -38,6 +50,8 @@ export interface Task {
   readonly frames: Frame[];
   /** What the task waits for. `ready` means that it is in the service's queue of tasks to run. */
   waitsFor: "ready" | "work" | "slot" | "call" | "timer" | "resource" | "children" | "disk" | undefined;
+  /** The number of writes that have started and have not definitely failed. If there are any, a failure is indeterminate. */
+  effects: number;
   /** The slot of the call in flight. */
   call: number;
   /** The input for the top frame when the task resumes. */
@@ -84,6 +98,8 @@ export interface Frame {
 export interface Execution extends Caller {
   readonly state: ServiceState;
   readonly workers: Workers;
+  /** The number of branches and repeated runs that have started during this event. */
+  started: number;
 }
 
 /** The service's worker slots and requests, which the steps cannot import without a cycle. */
@@ -133,6 +149,10 @@ export function createTask({ state, ctx }: Execution, job: number, step: number,
     isRoot: from === undefined,
     frames: [createFrame(step)],
     waitsFor: undefined,
+    effects: 0,
+    value: null,
+    valueStep: -1,
+    isDegraded: false,
     call: 0,
     error: undefined,
     result: undefined,
@@ -240,7 +260,18 @@ export function abort(execution: Execution, task: Task): void {
 
 /** Returns the handles of the running children of a task whose top frame is a `parallel` or a concurrent `repeat`. */
 export function childrenOf({ frames }: Task): Set<number> {
-  return frames.at(-1)!.data as Set<number>;
+  return (frames.at(-1)!.data as Fork).children;
+}
+
+/** The data of a frame that runs branches as child tasks. */
+export interface Fork {
+  readonly children: Set<number>;
+  started: number;
+}
+
+/** Returns whether a step that runs without anyone waiting for it may have a side effect. */
+export function mayWrite(state: ServiceState, task: Task, step: number): boolean {
+  return state.plan.writers.has(step) && !isReadOnly(jobOf(state, task).request);
 }
 
 /** Opens a span that encloses the rest of a step. It ends when the step does, unless `closeSpan` ends it earlier. */
@@ -279,8 +310,13 @@ export function stepKey({ request }: Job, { iteration }: Task, salt: number): nu
 }
 
 /** Sets the value that the request returns, unless a step that is written later has already provided one. */
-export function provideValue(job: Job, step: number, value: Value): void {
-  if (step < job.valueStep) return;
-  job.valueStep = step;
-  job.value = value;
+export function provideValue(output: Output, step: number, value: Value): void {
+  if (step < output.valueStep) return;
+  output.valueStep = step;
+  output.value = value;
+}
+
+export function mergeOutput(output: Output, { value, valueStep, isDegraded }: Output): void {
+  provideValue(output, valueStep, value);
+  output.isDegraded ||= isDegraded;
 }

@@ -1,17 +1,28 @@
 /** Validates the steps of a service. Calls between services are validated with the whole scenario. */
 import { formatList, groupDigits } from "../../../base/index.ts";
-import type { OptionPath, OptionProblem } from "../../../runtime/index.ts";
+import type { Ineffective, OptionPath, OptionProblem } from "../../../runtime/index.ts";
 import type { ServiceOptions } from "../options.ts";
 import { listSteps, planOf } from "./compile.ts";
 import type { StepConfig, Steps } from "./schema.ts";
 
 type Key = keyof StepConfig;
 
-/** The number of steps that one request may run in one endpoint. Some steps take no time, so no run limit would stop them. */
+/** The number of times that one request may run a step in one endpoint. */
 const MAX_STEP_RUNS = 1_000_000;
 
 const WORK: readonly Key[] = ["serviceTime", "serviceTimePerItem", "errorRate"];
 const ACTIONS: readonly Key[] = ["call", "update", "saga", "parallel", "steps", ...WORK];
+
+/** The keys of a step that only works: it calls nothing, holds nothing and stores nothing. */
+const PLAIN_WORK: readonly Key[] = [
+  ...WORK,
+  "optional",
+  "fallback",
+  "key",
+  "keys",
+  "probability",
+  "readOnly",
+];
 
 /** The keys that apply only together with one of some other keys. */
 const REQUIRES: Partial<Readonly<Record<Key, readonly Key[]>>> = {
@@ -56,27 +67,43 @@ const NOT_AROUND_SAGA: readonly Key[] = [
 export interface Visit {
   readonly step: StepConfig;
   readonly at: OptionPath;
-  /** The enclosing steps, outermost first. */
+  /** The enclosing steps, outermost first. A `fallback` runs after its step has ended, so that step does not count. */
   readonly parents: readonly StepConfig[];
+  /** Whether the step is one of the `steps` of a saga. */
+  readonly isSagaStep: boolean;
 }
 
 /** Returns every step of an endpoint, each before the steps inside it. */
-export function visitSteps(steps: Steps, at: OptionPath, parents: readonly StepConfig[] = []): Visit[] {
+export function visitSteps(
+  steps: Steps | undefined,
+  at: OptionPath,
+  parents: readonly StepConfig[] = [],
+  isSagaStep = false,
+): Visit[] {
+  if (steps === undefined) return [];
   return listSteps(steps, at).flatMap(([step, path]) => {
-    const inside = (inner: Steps | undefined, ...keys: OptionPath): Visit[] =>
-      inner === undefined ? [] : visitSteps(inner, [...path, ...keys], [...parents, step]);
+    const inside = [...parents, step];
     return [
-      { step, at: path, parents },
-      ...inside(step.steps, "steps"),
-      ...(step.parallel ?? []).flatMap((branch, index) => inside(branch, "parallel", index)),
-      ...inside(step.fallback, "fallback"),
-      ...inside(step.onFailure, "onFailure"),
+      { step, at: path, parents, isSagaStep },
+      ...visitSteps(step.steps, [...path, "steps"], inside, step.saga !== undefined),
+      ...(step.parallel ?? []).flatMap((branch, index) =>
+        visitSteps(branch, [...path, "parallel", index], inside),
+      ),
+      ...visitSteps(step.fallback, [...path, "fallback"], parents),
+      ...visitSteps(step.onFailure, [...path, "onFailure"], inside),
     ];
   });
 }
 
-export function allSteps({ endpoints = {} }: Pick<ServiceOptions, "endpoints">): Visit[] {
-  return Object.entries(endpoints).flatMap(([name, steps]) => visitSteps(steps, ["endpoints", name]));
+const visitsByEndpoints = new WeakMap<object, readonly Visit[]>();
+
+export function allSteps({ endpoints }: Pick<ServiceOptions, "endpoints">): readonly Visit[] {
+  if (endpoints === undefined) return [];
+  const visits =
+    visitsByEndpoints.get(endpoints) ??
+    Object.entries(endpoints).flatMap(([name, steps]) => visitSteps(steps, ["endpoints", name]));
+  visitsByEndpoints.set(endpoints, visits);
+  return visits;
 }
 
 export function stepProblems(options: ServiceOptions): OptionProblem[] {
@@ -157,9 +184,8 @@ function checkKeys({ step, at }: Visit): OptionProblem[] {
   ];
 }
 
-function checkNesting({ step, at, parents }: Visit): OptionProblem[] {
+function checkNesting({ step, at, parents, isSagaStep }: Visit): OptionProblem[] {
   const problems: OptionProblem[] = [];
-  const isSagaStep = parents.at(-1)?.saga !== undefined && at.slice(-2).includes("steps");
   if (step.compensate !== undefined && !isSagaStep)
     problems.push(
       problemAt(at, "compensate", "a compensation must belong to one of the `steps` of a `saga`"),
@@ -239,6 +265,39 @@ function checkNames(
       `sagaStep: ${step.sagaCompensation} in this service`,
     ),
   ];
+}
+
+/** Returns the keys of steps that can have no effect, by their dotted paths. */
+export function ineffectiveStepKeys(options: ServiceOptions): Ineffective {
+  const entries = allSteps(options).flatMap(({ step, at }) => {
+    const { saga, repeat = 1, batch = 1, cache, compensateFailedStep } = step;
+    const sagaSteps = saga === undefined ? [] : listSteps(step.steps!, ["steps"]);
+    const noUndo = sagaSteps.every(([one]) => one.compensate === undefined) && "no step has `compensate`";
+    const isPlainWork = Object.keys(step).every((key) => PLAIN_WORK.includes(key as Key));
+    const cannotFail = isPlainWork && (step.errorRate ?? 0) === 0 && "this step cannot fail";
+    const noKey = isPlainWork && step.fallback === undefined && "this step uses no key";
+    const [, lastAt] = sagaSteps.at(-1) ?? [];
+    const reasons: Ineffective = {
+      optional: cannotFail,
+      fallback: cannotFail,
+      key: noKey,
+      keys: noKey,
+      concurrency: repeat <= batch && "the step runs only once",
+      "cache.refreshAhead": cache?.refreshAhead === 1 && "at 100%, the entry has already expired",
+      compensateFailedStep: noUndo,
+      onCompensationFailure: noUndo,
+      retryInterval: noUndo,
+      ...(lastAt !== undefined && {
+        [`${lastAt.join(".")}.compensate`]:
+          compensateFailedStep === "never" &&
+          "with `compensateFailedStep: never`, the last step is never undone",
+      }),
+    };
+    return Object.entries(reasons).flatMap(([key, reason]) =>
+      reason !== false && key.split(".")[0]! in step ? [[[...at, key].join("."), reason] as const] : [],
+    );
+  });
+  return Object.fromEntries(entries);
 }
 
 function checkLocks({ locks }: ServiceOptions): OptionProblem[] {

@@ -1,0 +1,127 @@
+import { expect, it } from "vitest";
+import { createRun, untriggeredSettings, warningsOf } from "../../../src/scenario/index.ts";
+import { open } from "../open.ts";
+
+function scenarioOf(s: string, clients = "rate: 10/s", others = "b: { serviceTime: 1ms }") {
+  return open(`lightcone: 2
+title: T
+services:
+  s: { ${s} }
+  ${/\b(b|db)\b/.test(s) ? others : ""}
+clients:
+  c: { calls: s, ${clients} }
+run: { until: 2s }`);
+}
+
+const PARALLEL_WORK = "endpoints: { go: { serviceTime: 1ms, repeat: 4, concurrency: 4 } }";
+
+it.each<[string, string, string?, string?]>([
+  ["`cancellable` with branches", "cancellable: true, endpoints: { go: { parallel: [b, b] } }"],
+  [
+    "slots for the branches of one client's request",
+    `blocking: false, concurrency: 4, ${PARALLEL_WORK}`,
+    "thinkTime: 1ms, timeout: 9s, deadline: 9s",
+  ],
+  [
+    "a queue behind branches",
+    `blocking: false, concurrency: 2, maxInFlight: 2, queueTimeout: 1s, ${PARALLEL_WORK}`,
+  ],
+  ["`cores` for branches", `cores: 1, ${PARALLEL_WORK}`],
+  [
+    "slots for requests that time out",
+    "concurrency: 4, endpoints: { go: { serviceTime: 1s } }",
+    "thinkTime: 1ms",
+  ],
+  [
+    "the disk of a saga",
+    "disk: { fsyncLatency: 1ms }, idempotencyTtl: 1s, endpoints: { go: { saga: o, steps: b } }",
+  ],
+  [
+    "a cache that only an endpoint that writes reads",
+    "endpoints: { go: [b.read, db.write] }",
+    "rate: 10/s",
+    "b: { program: cache, calls: db, ttl: 1s }\n  db: { program: single-node }",
+  ],
+  [
+    "the reads of an update",
+    "endpoints: { go: { update: b } }",
+    "rate: 10/s",
+    "b: { calls: [{ to: db, only: reads }, { to: db, only: writes }] }\n  db: { program: single-node }",
+  ],
+])("says nothing about %s", (_what, s, clients, others) => {
+  expect(warningsOf(scenarioOf(s, clients, others))).toEqual([]);
+});
+
+it.each([
+  ["pools: { p: 1 }, endpoints: { go: b }", "pools.p` has no effect: no step has `pool: p`."],
+  ["locks: { m: {} }, endpoints: { go: b }", "locks.m` has no effect: no step has `lock: m`."],
+  [
+    "idempotencyTtl: 1s, endpoints: { go: b }",
+    "idempotencyTtl` has no effect: no step is `idempotent` or a `saga`.",
+  ],
+  [
+    "forwardSession: true, endpoints: { go: b }",
+    "forwardSession` has no effect: the service has no `calls`.",
+  ],
+  [
+    "policy: {}, policies: { b: {} }, endpoints: { go: b }",
+    "policy` has no effect: no call of this service uses it.",
+  ],
+  [
+    "blocking: false, endpoints: { go: { serviceTime: 1ms } }",
+    "blocking` has no effect: the service makes no calls.",
+  ],
+  [
+    "endpoints: { go: [{ serviceTime: 1ms, optional: true }] }",
+    "endpoints.go[0].optional` has no effect: this step cannot fail.",
+  ],
+  [
+    "endpoints: { go: { serviceTime: 1ms, keys: 5 } }",
+    "endpoints.go.keys` has no effect: this step uses no key.",
+  ],
+  [
+    "endpoints: { go: { call: b, repeat: 4, batch: 4, concurrency: 2 } }",
+    "endpoints.go.concurrency` has no effect: the step runs only once.",
+  ],
+  [
+    "endpoints: { go: { call: b, cache: { ttl: 1s, refreshAhead: 100% } } }",
+    "endpoints.go.cache.refreshAhead` has no effect: at 100%, the entry has already expired.",
+  ],
+  [
+    "endpoints: { go: { saga: o, steps: b, retryInterval: 2s } }",
+    "endpoints.go.retryInterval` has no effect: no step has `compensate`.",
+  ],
+  [
+    "endpoints: { go: { saga: o, steps: [{ call: b, compensate: b }], compensateFailedStep: never } }",
+    "endpoints.go.steps[0].compensate` has no effect: with `compensateFailedStep: never`, the last step is never undone.",
+  ],
+  [
+    "replicas: 3, endpoints: { go: [b, { call: b, idempotent: true }] }",
+    "endpoints.go[1].idempotent`: each of the 3 replicas keeps its own idempotency keys, so a retry or redelivery that reaches another replica runs again.",
+  ],
+  [
+    "replicas: 2, endpoints: { go: { saga: o, steps: b } }",
+    "endpoints.go.saga`: each of the 2 replicas keeps its own idempotency keys, so a retry or redelivery that reaches another replica runs again.",
+  ],
+])("warns about %s", (s, warning) => {
+  expect(warningsOf(scenarioOf(s))).toEqual([`\`services.s.${warning}`]);
+});
+
+it.each([
+  ["pools: { p: 1 }, endpoints: { go: { call: b, pool: p } }", ["pools.p"]],
+  ["locks: { m: {} }, endpoints: { go: { call: b, lock: m } }", ["locks.m"]],
+  ["pools: { p: 1 }, endpoints: { go: { call: b, pool: p, repeat: 2, concurrency: 2 } }", []],
+  [
+    "locks: { m: { acquireTimeout: 1s } }, endpoints: { go: { parallel: [{ call: b, lock: m }, { call: b, lock: m }] } }",
+    ["locks.m.acquireTimeout"],
+  ],
+  ["policies: { b: { timeout: 1s } }, endpoints: { go: b }", ["policies.b.timeout"]],
+  [`blocking: false, concurrency: 2, ${PARALLEL_WORK}`, []],
+])("lists the settings that a run of %s never triggers", (s, settings) => {
+  const scenario = scenarioOf(s, "script: [{ at: 0, client: c1, call: go }]");
+  const run = createRun(scenario);
+  run.advance();
+  expect(untriggeredSettings(scenario, run.cluster, []).map(({ setting }) => setting)).toEqual(
+    settings.map((setting) => `services.s.${setting}`),
+  );
+});

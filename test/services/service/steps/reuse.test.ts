@@ -1,0 +1,111 @@
+import { describe, expect, it } from "vitest";
+import { retryAfter, simulate } from "./harness.ts";
+
+describe("a cached step", () => {
+  it.each([
+    ["until its TTL", "", ["0 go", "59 go", "60 go"], ["ok 10", "ok 59", "ok 70"]],
+    ["per key", "per: key", ["0 go a", "20 go b", "40 go a"], ["ok 10", "ok 30", "ok 40"]],
+    ["per tenant", "per: tenant", ["0 go", "20 go"], ["ok 10", "ok 30"]],
+    ["for all", "per: all", ["0 go a", "20 go b"], ["ok 10", "ok 20"]],
+    ["after a refresh", "refreshAhead: 50%", ["0 go", "40 go", "99 go"], ["ok 10", "ok 40", "ok 99"]],
+  ])("is reused %s", (_what, options, requests, responses) => {
+    const s = `endpoints: { go: { call: fast, cache: { ttl: 50ms, ${options} } } }`;
+    expect(simulate({ s, requests })).toMatchObject({ responses, leaks: [] });
+  });
+
+  it.each(["{ at: 20ms, crash: s, for: 1ms }", "{ at: 20ms, admin: s1, command: purge }"])(
+    "is forgotten at %s",
+    (faults) => {
+      const s = "endpoints: { go: { call: fast, cache: { ttl: 1s } } }";
+      expect(simulate({ s, requests: ["0 go", "30 go"], faults }).responses).toEqual(["ok 10", "ok 40"]);
+    },
+  );
+
+  it("does not store a failure", () => {
+    const s = "endpoints: { go: { call: broken, cache: { ttl: 1s } } }";
+    expect(simulate({ s, requests: ["0 go", "10 go"] }).responses).toEqual([
+      "fail 5 internal",
+      "fail 15 internal",
+    ]);
+  });
+
+  it("returns the stale value, and then the refreshed one", () => {
+    const { values } = simulate({
+      s: "endpoints: { add: { update: db }, get: { call: db.read, cache: { ttl: 100ms, refreshAhead: 50% } } }",
+      requests: ["0 add", "10 get", "20 add", "70 get", "80 get"],
+    });
+    expect(values).toEqual([1, 1, 2]);
+  });
+
+  it("does not store the value of another branch", () => {
+    const { values } = simulate({
+      s: `endpoints: { add: { update: db },
+        get: { parallel: [[{ serviceTime: 1ms }, db.read], { call: fast, cache: { ttl: 1s } }] } }`,
+      requests: ["0 add", "10 get", "30 add", "40 get"],
+    });
+    expect(values).toEqual([1, 2]);
+  });
+
+  it("stays degraded while it is reused", () => {
+    const s = "endpoints: { go: { steps: { call: broken, optional: true }, cache: { ttl: 1s } } }";
+    expect(simulate({ s, requests: ["0 go", "10 go"] }).stateOf()).toMatchObject({
+      degraded: 2,
+      cacheHits: 1,
+    });
+  });
+});
+
+describe("an idempotent step", () => {
+  const counter = (idempotent: boolean, options = ""): string =>
+    `concurrency: 9, ${options} endpoints: { get: db.read,
+      go: [{ update: db, idempotent: ${idempotent} }, { serviceTime: 30ms }] }`;
+  const requests = ["0 go", "500 get"];
+
+  it("runs once for all retries", () => {
+    const policy = retryAfter(20);
+    expect(simulate({ s: counter(false), requests, policy }).values).toEqual([2]);
+    expect(simulate({ s: counter(true), requests, policy }).values).toEqual([1]);
+  });
+
+  it("runs once for a duplicated message", () => {
+    const network = "latency: 0, duplicate: 100%";
+    expect(simulate({ s: counter(true), requests, network })).toMatchObject({ values: [1], leaks: [] });
+  });
+
+  it("remembers its key across a crash, but not beyond `idempotencyTtl`", () => {
+    const setup = { requests, policy: retryAfter(20), faults: "{ at: 5ms, crash: s, for: 5ms }" };
+    expect(simulate({ ...setup, s: counter(true) }).values).toEqual([1]);
+    expect(simulate({ ...setup, s: counter(true, "idempotencyTtl: 15ms,") }).values).toEqual([2]);
+  });
+
+  it("makes a duplicate wait for the original and for the disk", () => {
+    const { received } = simulate({
+      s: "concurrency: 9, disk: { fsyncLatency: 3ms }, endpoints: { go: { serviceTime: 30ms, idempotent: true } }",
+      policy: retryAfter(20),
+    });
+    expect(received("s")).toEqual(["go 0-33", "go 21-33"]);
+  });
+
+  it("runs again after a failure", () => {
+    const s = "endpoints: { go: { call: broken, idempotent: true } }";
+    expect(simulate({ s, policy: retryAfter(20) }).received("broken")).toHaveLength(2);
+  });
+
+  it("runs for each call and each item of one request", () => {
+    const { stateOf } = simulate({
+      s: "endpoints: { go: [b, b, { call: b, repeat: 3 }] }",
+      others: "b: { endpoints: { add: { serviceTime: 1ms, idempotent: true } } }",
+    });
+    expect(stateOf("b")).toMatchObject({ served: 5, deduplicated: 0 });
+  });
+
+  it("runs for each of two services that have the same steps", () => {
+    const { stateOf } = simulate({
+      s: "calls: [a, b]",
+      others: `a: { endpoints: { go: ledger } }
+        b: { endpoints: { go: ledger } }
+        ledger: { endpoints: { add: { serviceTime: 1ms, idempotent: true } } }`,
+    });
+    expect(stateOf("ledger")).toMatchObject({ served: 2, deduplicated: 0 });
+  });
+});
