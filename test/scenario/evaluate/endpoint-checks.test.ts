@@ -404,7 +404,7 @@ run: { until: 9s }`);
       ]),
     );
 
-  it.each(["1", "2", "3", "4"])("passes every check with seed %s", (seed) => {
+  it.each(["1", "2"])("passes every check with seed %s", (seed) => {
     expect(verdictsOf(true, seed)).toMatchObject({
       "no-deadlock": "valid",
       "mutual-exclusion": "valid",

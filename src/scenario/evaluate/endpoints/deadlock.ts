@@ -17,7 +17,8 @@ const NONE: ReadonlySet<Span> = new Set();
 
 export function checkDeadlock(traces: Traces): Outcome {
   const graph = new WaitGraph(traces);
-  const timeline = traces.timeline();
+  const hasWaits = [...traces.named("wait"), ...traces.named("queue")].some(isWait);
+  const timeline = hasWaits ? traces.timeline() : [];
   let changed: Span[] = [];
   for (const [index, boundary] of timeline.entries()) {
     const suspect = graph.apply(boundary);
@@ -151,7 +152,7 @@ class WaitGraph {
 
   #onHold(span: Span, isStart: boolean): void {
     const resource = this.resourceOf(span);
-    // A holder whose lease has been taken over blocks nobody.
+    // A holder whose lease has been taken over blocks no request.
     if (isStart && isLease(span)) {
       const token = Number(span.attributes!["token"]);
       if (token < (this.#tokens.get(resource) ?? 0)) return;

@@ -2,7 +2,7 @@
  * Checks the guarantee of a saga (Garcia-Molina & Salem 1987): either every step takes effect once, or every step that
  * takes effect is then compensated once.
  */
-import { formatInstant, groupBy, pluralize } from "../../../base/index.ts";
+import { formatInstant, groupBy, groupDigits, pluralize } from "../../../base/index.ts";
 import type { Span } from "../../../runtime/index.ts";
 import type { EndpointFeatures } from "../../topology/endpoint-features.ts";
 import { executionsOf, type Executions } from "./executions.ts";
@@ -53,7 +53,7 @@ export function checkSagas(traces: Traces, features: EndpointFeatures): Outcome 
   if (broken.length > 0) {
     const first = broken[0]!;
     const [problem, span] = describeViolation(first.results);
-    const why = `in ${nameOf(first)}, ${problem}; ${broken.length} of ${pluralize(judged.length, "finished saga")} ${broken.length === 1 ? "is" : "are"} not atomic`;
+    const why = `in ${nameOf(first)}, ${problem}; ${groupDigits(broken.length)} of ${pluralize(judged.length, "finished saga")} ${broken.length === 1 ? "is" : "are"} not atomic`;
     return traces.violation(why, span?.end?.event, [first.start]);
   }
   for (const instance of judged) {
@@ -65,10 +65,11 @@ export function checkSagas(traces: Traces, features: EndpointFeatures): Outcome 
       };
   }
   const completed = judged.filter(({ results }) => results.every(isComplete)).length;
-  const running = all.length > judged.length ? `, ${all.length - judged.length} still running` : "";
+  const running =
+    all.length > judged.length ? `, ${groupDigits(all.length - judged.length)} still running` : "";
   return {
     verdict: "valid",
-    why: `${pluralize(all.length, "saga")}: ${completed} completed, ${judged.length - completed} rolled back${running}`,
+    why: `${pluralize(all.length, "saga")}: ${groupDigits(completed)} completed, ${groupDigits(judged.length - completed)} rolled back${running}`,
   };
 }
 
