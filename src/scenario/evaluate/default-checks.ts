@@ -17,6 +17,7 @@ export function groupsWithDefaultChecks(
   const called = systems.filter((system) => callersOf(system, groups).length > 0);
   const behindQueues = new Set(
     called
+      .map((system) => servingSystem(system, systems))
       .filter(({ program }) => program.forwarding?.isAsync === true)
       .flatMap((system) => systemsBehind(system, systems)),
   );
@@ -24,7 +25,7 @@ export function groupsWithDefaultChecks(
   return called
     .filter((system) => {
       if (mismatches.has(system.name)) return false;
-      const served = [system, ...systemsBehind(system, systems, isOpaque)].find(isOpaque) ?? system;
+      const served = servingSystem(system, systems);
       const shown = served.program.forwarding?.isProxy === true ? systemsBehind(served, systems) : [served];
       const data = shown.filter(isStore);
       return data.length > 0 && !data.some((one) => behindQueues.has(one));
@@ -43,6 +44,11 @@ export function defaultEndpointChecks(systems: readonly System[]): EndpointCheck
     "no-lost-updates": features.uses("update"),
   };
   return (Object.keys(applies) as EndpointCheck[]).filter((name) => applies[name]);
+}
+
+/** Returns the first system on the path of a request to `system` that is not a transparent proxy. */
+function servingSystem(system: System, systems: readonly System[]): System {
+  return [system, ...systemsBehind(system, systems, isOpaque)].find(isOpaque) ?? system;
 }
 
 function isOpaque({ program, settings }: System): boolean {

@@ -169,7 +169,8 @@ export class EndpointGraph {
     return calls.flatMap((call) => {
       const callee = this.#systems.get(call.system);
       const endpoint = call.endpoint ?? (isNamed ? undefined : from.endpoint);
-      return callee === undefined ? [] : [{ from, call, to: this.siteAt(callee, endpoint) }];
+      // A callee that the program cannot call is reported as such, and not as part of a cycle.
+      return callee === undefined || call.accepts?.(callee.program) === false ? [] : [{ from, call, to: this.siteAt(callee, endpoint) }];
     });
   }
 
