@@ -93,3 +93,29 @@ it.each([
   const services = `s: { program: load-balancer, calls: db }\ndb: { program: ${program} }`;
   expect(() => runOf(services, `p: { calls: s, rate: 1/s, ${setting} }`)).toThrow(problem);
 });
+
+it("a service does not turn a read into a message for the queue that it calls", () => {
+  const services = "s: { calls: q }\nq: { program: queue, consumer: db }\ndb: { program: single-node }";
+  expect(outcomesOf(services, script(["write: [x, 1]", "read: x"]))).toEqual(["ok 1", "fail null"]);
+});
+
+it("a service passes an endpoint on to the queue that it calls", () => {
+  const services = `s: { calls: q }
+q: { program: queue, consumer: stock }
+stock: { endpoints: { add: { update: db, add: 5 }, take: { update: db, add: -2 } } }
+db: { program: single-node, nodes: 1 }`;
+  const { cluster } = runOf(services, script(["call: add", "call: take"]), "", "5s");
+  const { program, state } = cluster.nodes.find(({ name }) => name === "db1")!;
+  expect(program.store!.contents!(state)!.get("x")).toBe(3);
+});
+
+it("a load balancer in front of a queue adds no default check for the store behind the queue", () => {
+  const services = `s: { program: load-balancer, calls: q }
+q: { program: queue, consumer: db }
+db: { program: single-node }`;
+  const clients = `${script(["write: [x, 1]"])}\nreaders: { calls: db, rate: 1/s, mix: { read: 1 } }`;
+  const { checks } = runOf(services, clients, "", "5s").result();
+  expect(checks.filter(({ name, verdict }) => name === "linearizable" && verdict !== "inapplicable")).toEqual(
+    [],
+  );
+});

@@ -170,7 +170,9 @@ export class EndpointGraph {
       const callee = this.#systems.get(call.system);
       const endpoint = call.endpoint ?? (isNamed ? undefined : from.endpoint);
       // A callee that the program cannot call is reported as such, and not as part of a cycle.
-      return callee === undefined || call.accepts?.(callee.program) === false ? [] : [{ from, call, to: this.siteAt(callee, endpoint) }];
+      return callee === undefined || call.accepts?.(callee.program) === false
+        ? []
+        : [{ from, call, to: this.siteAt(callee, endpoint) }];
     });
   }
 

@@ -12,7 +12,7 @@ import {
 } from "../../runtime/index.ts";
 import type { ServiceOptions } from "./options.ts";
 import type { ServiceState } from "./state.ts";
-import { listSteps, planOf } from "./steps/compile.ts";
+import { listSteps, planOf, resolveTarget } from "./steps/compile.ts";
 import type { StepConfig, Steps } from "./steps/schema.ts";
 import { DEFAULT_ENDPOINT, type CallSite } from "./steps/step.ts";
 import { visitSteps } from "./steps/validate.ts";
@@ -148,9 +148,9 @@ function kindOf({ linked }: ServiceOptions, endpoint: string): SystemCall["only"
   return f && `${f}s`;
 }
 
-function kindSent({ linked }: ServiceOptions, { use, target }: CallSite): SystemCall["sends"] {
+function kindSent(options: ServiceOptions, { use, target, from }: CallSite): SystemCall["sends"] {
   if (use === "update" || use === "lease") return "both";
-  const f = linked?.targets[target]?.f;
+  const { f } = resolveTarget(options, target, from);
   return f && `${f}s`;
 }
 

@@ -1,7 +1,7 @@
 /** Compiles a service's endpoints, or its short form, into a `Plan`. The options must have passed `stepProblems`. */
 import { hashText } from "../../../base/index.ts";
 import type { CallPolicy } from "../../../rpc/index.ts";
-import { splitTarget, type OptionPath } from "../../../runtime/index.ts";
+import { splitTarget, type LinkedTarget, type OptionPath } from "../../../runtime/index.ts";
 import type { DownstreamCall } from "../call-list.ts";
 import type { ServiceOptions } from "../options.ts";
 import type { StepConfig, Steps } from "./schema.ts";
@@ -205,7 +205,7 @@ class Compiler {
     use: CallSite["use"],
     undoes?: number,
   ): number {
-    const { endpoint, f } = this.#options.linked?.targets[target] ?? splitTarget(target);
+    const { endpoint, f } = resolveTarget(this.#options, target, scope.from);
     const edge = this.#site(target, policy, at, scope, use);
     const relays = scope.from === DEFAULT_ENDPOINT;
     return this.#add({
@@ -330,4 +330,15 @@ function scopeOf(from: string): Scope {
 
 function saltOf(at: OptionPath): number {
   return hashText(at.join(".")) || 1;
+}
+
+/** Returns what a call in the endpoint `from` sends. The short form relays the request unless it names an endpoint. */
+export function resolveTarget(
+  { linked }: Pick<ServiceOptions, "linked">,
+  target: string,
+  from: string,
+): LinkedTarget {
+  const written = splitTarget(target);
+  if (from === DEFAULT_ENDPOINT && written.endpoint === undefined) return written;
+  return linked?.targets[target] ?? written;
 }
