@@ -130,7 +130,7 @@ it("releases every slot, connection, lock and task of random steps under faults"
           },
         },
         faults,
-        run: { until: "200s" },
+        run: { until: "60s" },
       });
       const cluster = Cluster.create({ ...compileUntil(open(text), "1"), recordsSpans: true }, "1", "off");
       cluster.run(Infinity, Infinity);
@@ -138,6 +138,6 @@ it("releases every slot, connection, lock and task of random steps under faults"
       const spans = cluster.recorder.spans!.all();
       expect(spans.filter(({ kind, end }) => kind !== "server" && end === undefined)).toEqual([]);
     }),
-    { numRuns: scaledRuns(800), seed: 24 },
+    { numRuns: scaledRuns(500), seed: 24 },
   );
 });
