@@ -369,6 +369,70 @@ export const terms: readonly Term[] = [
     lesson: "consensus/unsynced-entries",
   },
   {
+    names: ["saga", "sagas"],
+    description:
+      "A sequence of steps that each commit in their own service. If one fails, compensations undo the earlier ones.",
+    lesson: "services/orchestrated-saga",
+  },
+  {
+    names: ["idempotency key", "idempotency keys"],
+    description:
+      "An ID that stays the same across retries and redeliveries of a request. The receiver stores it to recognize duplicates.",
+    lesson: "services/choreographed-saga",
+  },
+  {
+    names: ["deadlock", "deadlocks"],
+    description:
+      "A state in which requests wait for locks or connections that only the other waiting requests can release.",
+    lesson: "services/lock-order-deadlock",
+  },
+  {
+    names: ["connection pool"],
+    description:
+      "A fixed number of open connections that requests borrow and return. A request waits if all are in use.",
+    lesson: "services/pool-deadlock",
+  },
+  {
+    names: ["fencing token", "fencing tokens"],
+    description:
+      "A number that increases with each grant of a lock. A store rejects requests whose token is lower than one it has seen.",
+    lesson: "services/lock-without-fencing",
+  },
+  {
+    names: ["Amdahl's law"],
+    description:
+      "If a fraction of the work is serial, parallelism cannot speed it up by more than the inverse of that fraction.",
+    lesson: "services/lock-contention",
+  },
+  {
+    names: ["Erlang C"],
+    description:
+      "The formula for the probability that a request must wait, given the load and the number of workers that share a queue.",
+    lesson: "services/capacity-estimation",
+  },
+  {
+    names: ["graceful degradation"],
+    description: "Serving a reduced response instead of an error when a nonessential dependency fails.",
+    lesson: "services/graceful-degradation",
+  },
+  {
+    names: ["event sourcing"],
+    description:
+      "Storing every change as an event in a log, and deriving the current state by replaying the log.",
+    lesson: "services/snapshots-and-replay",
+  },
+  {
+    names: ["error budget"],
+    description: "The fraction of requests that an SLO allows to be bad.",
+    lesson: "services/burn-rate-alerts",
+  },
+  {
+    names: ["burn rate"],
+    description:
+      "How fast a service spends its error budget. At a rate of 1, the budget lasts exactly as long as the SLO's period.",
+    lesson: "services/burn-rate-alerts",
+  },
+  {
     names: ["raft/election-safety"],
     description: "At most one leader is elected in a term.",
     lesson: "consensus/split-vote",

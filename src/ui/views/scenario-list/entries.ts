@@ -16,6 +16,7 @@ const TOPICS = [
   "overload",
   "caches",
   "messages",
+  "services",
 ];
 
 const ORDER = TOPICS.flatMap((topic) => findCourse(topic)?.steps.map(({ lesson }) => lesson) ?? []);

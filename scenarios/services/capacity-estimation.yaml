@@ -1,0 +1,28 @@
+lightcone: 2
+title: Capacity estimation
+concept: services
+summary: A service needs five workers on average and gets six. More than half of its requests still wait in the queue.
+keywords: [capacity planning, Erlang C, headroom, back of the envelope, Little's law, M/M/c]
+services:
+  api: { concurrency: 6, serviceTime: exponential(50ms) }
+clients:
+  people: { calls: api, count: 10, rate: 100/s, mix: { read: 100 }, policy: { timeout: 5s } }
+network: { latency: 0 }
+run: { until: 75s }
+params:
+  workers: { path: services.api.concurrency, choices: [6, 8, 10, 64], label: workers }
+  rate: { path: clients.people.rate, choices: [100/s, 1000/s], label: request rate }
+metrics: [requests, requests-queued, utilization, latency p99]
+predict:
+  question: "The load keeps five workers busy on average, and the service has six. How many requests have to wait for a worker?"
+  choices: ["Almost none", "About one in six", "More than half"]
+  answer: 3
+  revealAt: 8s
+  explanation: "Requests arrive at random, so all six workers are often busy at once. The Erlang C formula predicts that 59% wait."
+claims:
+  - { description: "Five of six workers are busy on average, and about 53% of requests wait.", expect: "metric(utilization) > 0.79 and metric(utilization) < 0.87 and metric(requests-queued) > 0.52 * metric(requests) and metric(requests-queued) < 0.545 * metric(requests)" }
+  - { description: "With eight workers, about 15% wait.", with: { workers: 8 }, expect: "metric(requests-queued) > 0.145 * metric(requests) and metric(requests-queued) < 0.16 * metric(requests)" }
+  - { description: "With ten workers, about 4% wait, and half of the capacity is spare.", with: { workers: 10 }, expect: "metric(requests-queued) > 0.035 * metric(requests) and metric(requests-queued) < 0.045 * metric(requests) and metric(utilization) > 0.47 and metric(utilization) < 0.53" }
+  - { description: "At ten times the load, 64 workers keep the waiting share below 5%, with less than a quarter spare.", with: { workers: 64, rate: 1000/s, run.until: 8s }, expect: "metric(requests-queued) < 0.05 * metric(requests) and metric(utilization) > 0.75" }
+lesson: ./capacity-estimation.md
+next: services/availability-chain

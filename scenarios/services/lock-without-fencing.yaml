@@ -1,0 +1,41 @@
+lightcone: 2
+title: A lock without fencing
+concept: services
+summary: A worker pauses while it holds a distributed lock. Its lease expires, and its late write erases another worker's update.
+keywords: [fencing token, distributed lock, lease, Redlock, garbage collection pause, mutual exclusion]
+services:
+  workers:
+    replicas: 2
+    concurrency: 10
+    locks: { counter: { store: locks, ttl: 2s, fencing: false } }
+    endpoints:
+      increment: { lock: counter, steps: { update: db, steps: { serviceTime: 200ms } } }
+  locks: { program: single-node, nodes: 1 }
+  db: { program: single-node, nodes: 1 }
+clients:
+  first: { calls: workers, target: workers1, count: [c1], script: [{ at: 1s, client: c1, call: increment }], policy: { timeout: 10s } }
+  second: { calls: workers, target: workers2, count: [c2], script: [{ at: 2s, client: c2, call: increment }], policy: { timeout: 10s } }
+network: { latency: 1ms }
+faults:
+  - { at: 1100ms, pause: workers1, for: 5s }
+run: { until: 8s }
+params:
+  fencing: { path: services.workers.locks.counter.fencing, choices: [false, true], label: fencing tokens }
+  ttl: { path: services.workers.locks.counter.ttl, choices: [2s, 10s], label: lease duration }
+  renew: { path: services.workers.locks.counter.renewInterval, choices: [500ms], label: renewal interval }
+checks: [mutual-exclusion: invalid, no-lost-updates: invalid]
+metrics: [operations, operations-ok, operations-fail]
+predict:
+  question: "The first worker has read the counter, 0, and is about to pause for longer than its lease. A second worker will increment the counter meanwhile. What happens when the first one resumes?"
+  at: 1050ms
+  choices: ["It notices that its lease has expired, and stops", "The database rejects its write", "It writes 1, and an increment is lost"]
+  answer: 3
+  revealAt: 7s
+  explanation: "The worker does not know that it was paused, and the database knows nothing about the lock. Both increments succeed, but the counter is 1."
+claims:
+  - { description: "Both increments succeed, but their critical sections overlap, and one is lost.", expect: "metric(operations-ok) == 2 and violated(mutual-exclusion) and violated(no-lost-updates)" }
+  - { description: "With fencing, the late write fails, and no acknowledged increment is lost.", with: { fencing: true }, expect: "metric(operations-ok) == 1 and metric(operations-fail) == 1 and check(mutual-exclusion) == valid and check(no-lost-updates) == valid" }
+  - { description: "Renewing the lease does not help.", with: { renew: 500ms }, expect: "violated(no-lost-updates)" }
+  - { description: "A 10 s lease outlasts this pause, but the second request waits for more than four seconds.", with: { ttl: 10s }, expect: "check(no-lost-updates) == valid and metric(latency min) > 4s" }
+lesson: ./lock-without-fencing.md
+next: services/orchestrated-saga

@@ -1,0 +1,41 @@
+lightcone: 2
+title: Pool deadlock
+concept: services
+summary: Each request holds one connection while it asks for a second. A brief burst takes all ten, and the service never recovers.
+keywords: [connection pool, pool exhaustion, deadlock, HikariCP, nested transaction, hold and wait]
+services:
+  orders:
+    concurrency: 50
+    pools: { connections: { size: 10 } }
+    endpoints:
+      place:
+        pool: connections
+        steps:
+          - db.insert
+          - { pool: connections, call: db.audit }
+  db: { concurrency: 100, endpoints: { insert: { serviceTime: 20ms }, audit: { serviceTime: 2ms } } }
+clients:
+  people: { calls: orders.place, count: 10, rate: 50/s, policy: { timeout: 2s } }
+network: { latency: 500us }
+faults:
+  - { at: 5s, load: people, to: 1500/s, for: 100ms }
+run: { until: 15s }
+params:
+  size: { path: services.orders.pools.connections.size, choices: [10, 20, 51], label: pool size }
+  workers: { path: services.orders.concurrency, choices: [9, 50], label: workers }
+checks: [no-deadlock: invalid]
+metrics: [availability to 4900ms, operations-ok from 5100ms, availability]
+predict:
+  question: "Each request holds one of ten connections while it asks for a second. A burst of about 150 requests is coming. What happens?"
+  at: 4900ms
+  choices: ["The burst is served after a short delay", "Part of the burst fails, and then the service recovers", "The service stops permanently"]
+  answer: 3
+  revealAt: 9s
+  explanation: "Ten requests take one connection each and wait for another. None can finish, so no connection is ever returned."
+claims:
+  - { description: "Every request succeeds before the burst of about 150 requests, and none after it.", expect: "violated(no-deadlock) and metric(availability to 4900ms) == 1 and metric(operations-ok from 5100ms) == 0 and metric(operations from 5s to 5100ms) > 120 and metric(operations from 5s to 5100ms) < 180" }
+  - { description: "With nine workers, every request succeeds.", with: { workers: 9 }, expect: "check(no-deadlock) == valid and metric(availability) == 1" }
+  - { description: "A pool of 20 deadlocks too.", with: { size: 20 }, expect: "violated(no-deadlock)" }
+  - { description: "With a pool of 51, every request succeeds.", with: { size: 51 }, expect: "check(no-deadlock) == valid and metric(availability) == 1" }
+lesson: ./pool-deadlock.md
+next: services/lock-without-fencing

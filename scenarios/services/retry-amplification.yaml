@@ -1,0 +1,31 @@
+lightcone: 2
+title: Retry amplification across tiers
+concept: services
+summary: Three tiers each make three attempts. The database fails and receives 27 requests for every user request.
+keywords: [retry amplification, nested retries, retry budget, multi-tier, work amplification]
+services:
+  gateway: { concurrency: 100, serviceTime: 1ms, calls: orders, policy: { retry: { maxAttempts: 3, initialBackoff: 10ms } } }
+  orders: { concurrency: 100, serviceTime: 1ms, calls: db, policy: { retry: { maxAttempts: 3, initialBackoff: 10ms } } }
+  db: { concurrency: 100, serviceTime: 1ms, errorRate: 100% }
+clients:
+  people: { calls: gateway, count: 1, rate: 10/s, arrivals: constant, until: 10050ms, mix: { read: 100 }, policy: { retry: { maxAttempts: 3, initialBackoff: 10ms } } }
+network: { latency: 1ms }
+run: { until: 12s }
+params:
+  client: { path: clients.people.policy.retry.maxAttempts, choices: [1, 3], label: attempts of the client }
+  gateway: { path: services.gateway.policy.retry.maxAttempts, choices: [1, 3], label: attempts of the gateway }
+  budget: { path: services.orders.policy.retryBudget.maxTokens, choices: [50], label: retry budget of orders }
+metrics: [operations, requests of gateway, requests of orders, requests of db]
+predict:
+  question: "The client, the gateway and the orders service each make up to three attempts. The database fails every request. How many does it receive for one user request?"
+  choices: ["3", "9", "27"]
+  answer: 3
+  revealAt: 2s
+  explanation: "Each attempt of one tier starts three attempts of the next, so the database receives 3 × 3 × 3 requests."
+claims:
+  - { description: "100 user requests become 300 at the gateway, 900 at orders, and 2,700 at the database.", expect: "metric(operations) == 100 and metric(operations-ok) == 0 and metric(requests of gateway) == 300 and metric(requests of orders) == 900 and metric(requests of db) == 2700" }
+  - { description: "If only orders retries, the database receives 300 requests.", with: { client: 1, gateway: 1 }, expect: "metric(requests of db) == 300" }
+  - { description: "With a retry budget at orders alone, it receives 910.", with: { budget: 50 }, expect: "metric(requests of db) == 910" }
+  - { description: "With both changes, it receives 110.", with: { client: 1, gateway: 1, budget: 50 }, expect: "metric(requests of db) == 110" }
+lesson: ./retry-amplification.md
+next: services/token-lifetime
