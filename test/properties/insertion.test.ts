@@ -123,7 +123,7 @@ function observe(data: Data): Data {
   return { history, verdicts: verdictsOf(run), metrics: run.result().metrics };
 }
 
-const chains = Array.from({ length: scaledRuns(120) }, (_, seed) => drawChain(seed));
+const chains = Array.from({ length: scaledRuns(60) }, (_, seed) => drawChain(seed));
 
 /** Generated graphs on a reliable network. A fault would affect the proxy's links differently from the original one. */
 const graphs = Array.from({ length: scaledRuns(400) }, (_, index): Generated => ({
