@@ -357,7 +357,8 @@ function releaseSession({ rpc }: Caller, edge: Edge, call: Call, type: CallResul
     newer.previous = call.previous;
   }
   if (session.newest !== undefined) return;
-  if (session.isForwarded || type === "info") {
+  // A health check has no effect, so its session is kept. A late response is then still recognized as one to a check.
+  if (session.isForwarded || (type === "info" && edge.options.isProbe !== true)) {
     rpc.sessions.delete(call.session);
     return;
   }

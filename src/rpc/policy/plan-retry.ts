@@ -25,7 +25,7 @@ export function planRetry(
   skipsBackoff: boolean,
 ): number {
   const { layers } = edge;
-  const { retry, retryBudget } = edge.options.policy;
+  const { retry } = edge.options.policy;
   if (retry === undefined || !matchesFailure(retry.retryOn, failure)) return NO_RETRY;
   const { triggered } = layers;
   if (call.rounds >= Math.min(2, retry.maxAttempts) || retry.target === "same-then-algorithm")
@@ -37,20 +37,26 @@ export function planRetry(
   }
   const wasThrottled = failure === "throttled";
   if (wasThrottled) triggered["retryBudget.throttledRetryCost"] = true;
-  const waitUs = skipsBackoff ? IMMEDIATELY : planBackoff(edge, retry, call, wasThrottled, retryAfterUs);
-  if (waitUs === NO_RETRY) return NO_RETRY;
+  if (skipsBackoff) return chargeRetry(edge, call, wasThrottled) ? IMMEDIATELY : NO_RETRY;
+  return planBackoff(edge, retry, call, wasThrottled, retryAfterUs);
+}
+
+/** Counts a retry. Returns false if the retry budget denies it. */
+function chargeRetry({ options, layers }: Edge, call: Call, wasThrottled: boolean): boolean {
+  const { retryBudget } = options.policy;
+  const { triggered } = layers;
   if (retryBudget !== undefined) {
     // Compare the costs instead of checking `wasThrottled`, because `throttledRetryCost` defaults to `retryCost`.
     triggered["retryBudget.retryCost"] ||= retryCostOf(retryBudget, wasThrottled) === retryBudget.retryCost;
     if (!tryChargeRetry(layers.budget, retryBudget, wasThrottled)) {
       layers.counts.retryBudget++;
       triggered["retryBudget.threshold"] ||= layers.budget.tokens >= retryCostOf(retryBudget, wasThrottled);
-      return NO_RETRY;
+      return false;
     }
     call.lastRetryCost = retryCostOf(retryBudget, wasThrottled);
   }
   layers.counts.retries++;
-  return waitUs;
+  return true;
 }
 
 /** A write to an endpoint is not idempotent, like an HTTP POST. A plain write of a key is, like a PUT. */
@@ -65,15 +71,16 @@ function isRetriedMethod(
   );
 }
 
-/** Returns the backoff before a call's next retry in microseconds, or `NO_RETRY` if Retry-After exceeds its cap. */
+/** Returns the backoff before a call's next retry in microseconds, or `NO_RETRY` if Retry-After exceeds its cap or the budget denies the retry. */
 function planBackoff(
-  { options: { ordinal }, layers }: Edge,
+  edge: Edge,
   retry: RetryPolicy,
   call: Call,
   wasThrottled: boolean,
   retryAfterUs: number | undefined,
 ): number {
-  const { triggered } = layers;
+  const { ordinal } = edge.options;
+  const { triggered } = edge.layers;
   const number = ++call.backoffs;
   const jitterRandom =
     retry.target === "failover" ? call.jitter : callRandom(call.jitter, ordinal, call.id, 3 * number + 1);
@@ -82,16 +89,18 @@ function planBackoff(
   const backoffOf = (policy: RetryPolicy): number =>
     retryBackoffUs(policy, number, wasThrottled, previousUs, jitterRandom, additiveRandom);
   const backoffUs = (call.lastBackoffUs = backoffOf(retry));
+  triggered["retry.throttledBackoff"] ||= wasThrottled;
+  if (retryAfterUs !== undefined) observeRetryAfter(edge.layers, retry, backoffUs, retryAfterUs);
+  const waitUs =
+    retryAfterUs === undefined ? backoffUs : applyRetryAfter(retry.retryAfter, backoffUs, retryAfterUs);
+  if (waitUs !== NO_RETRY && !chargeRetry(edge, call, wasThrottled)) return NO_RETRY;
   const differs = (other: Partial<RetryPolicy>): boolean => backoffOf({ ...retry, ...other }) !== backoffUs;
   triggered["retry.initialBackoff"] = true;
-  triggered["retry.throttledBackoff"] ||= wasThrottled;
   triggered["retry.maxBackoff"] ||= differs({ maxBackoffUs: Infinity });
   triggered["retry.capAfterJitter"] ||= retry.capAfterJitter && differs({ capAfterJitter: false });
   triggered["retry.compoundJitter"] ||= retry.compoundJitter && differs({ compoundJitter: false });
   triggered["retry.multiplier"] ||= number > 1 || retry.jitter === "decorrelated";
-  if (retryAfterUs === undefined) return backoffUs;
-  observeRetryAfter(layers, retry, backoffUs, retryAfterUs);
-  return applyRetryAfter(retry.retryAfter, backoffUs, retryAfterUs);
+  return waitUs;
 }
 
 /**

@@ -23,6 +23,7 @@ import {
   type Cancel,
   type ClientReply,
   type ClientRequest,
+  type Ineffective,
   type Measure,
   type NodeDescription,
   type NodeNames,
@@ -101,7 +102,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       inheritedDeadline: untriggeredDeadline(edges),
       rateLimit: throttled === 0 && "no request throttled",
       "healthCheck.timeout": edges[EDGES.healthChecks]!.layers.counts.timeouts === 0 && "never expired",
-      ...untriggeredLayers("policy", [edges[EDGES.requests]!.layers, edges[EDGES.relayedProbes]!.layers]),
+      ...untriggeredRetries(edges),
       ...Object.fromEntries(
         Object.entries(EVIDENCE).map(([key, text]) => [key, !(key in triggered) && text]),
       ),
@@ -224,6 +225,21 @@ export const entry = createProgramEntry({
   ],
   isFlat: true,
 });
+
+/** Reports the settings that configure the policy of relayed requests. */
+function untriggeredRetries(edges: readonly Edge[]): Ineffective {
+  const evidence = untriggeredLayers("policy", [
+    edges[EDGES.requests]!.layers,
+    edges[EDGES.relayedProbes]!.layers,
+  ]);
+  return {
+    timeout: evidence["policy.timeout"]!,
+    retries: evidence["policy.retry"]!,
+    "retries.most": evidence["policy.retry.maxAttempts"]!,
+    "retries.wait": evidence["policy.retry.initialBackoff"]!,
+    "retries.onlyIdempotent": evidence["policy.retry.retryMethods"]!,
+  };
+}
 
 function requestEdge({ rpc }: BalancerState): Edge {
   return rpc.edges[EDGES.requests]!;
