@@ -3,7 +3,6 @@ export {
   RETRY_CONTEXT,
   type Call,
   type Caller,
-  type CallOptions,
   type CallResult,
   type Edge,
   type EdgeOptions,

@@ -55,7 +55,7 @@ export {
   type CallOutcome,
   type CallWindow,
 } from "./recording/calls.ts";
-export { NO_SPAN, serverSpanOf, type Span, type SpanAttributes, type SpanStart } from "./recording/spans.ts";
+export { NO_SPAN, serverSpanOf, type Span, type SpanAttributes } from "./recording/spans.ts";
 export { isRandom, resolveNodes } from "./faults/select-nodes.ts";
 export { stateBytes } from "./recording/state-size.ts";
 export * from "./node/sync-queue.ts";

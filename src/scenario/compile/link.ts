@@ -131,7 +131,7 @@ class Linker {
           path: [...path, "calls"],
           problem: `the workload "${kind}" cannot call an endpoint`,
           found: calls!,
-          accepted: [name!],
+          accepted: [name],
         });
       else if (kind === "write-then-read")
         for (const f of ["write", "read"]) this.#checkOperation(system, f, [...path, "kind"]);

@@ -138,7 +138,7 @@ function isAlwaysMade({ probability = 1, isSkippable }: CallSite): boolean {
 }
 
 function hasFallback({ endpoints }: ServiceOptions, name: string): boolean {
-  return visitSteps(endpoints![name]!, []).some(
+  return visitSteps(endpoints![name], []).some(
     ({ step }) => step.optional === true || step.fallback !== undefined,
   );
 }

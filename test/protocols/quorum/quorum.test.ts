@@ -15,7 +15,7 @@ function endings(setup: StoreSetup): string[] {
 function problemsOf(options: object): string[] {
   const { options: schema, problems } = programs["quorum"]!;
   return problems(schema.parse(options), ["n1", "n2", "n3"]).map(
-    ({ option, problem }) => `${option}: ${problem}`,
+    ({ option, problem }) => `${String(option)}: ${problem}`,
   );
 }
 

@@ -143,7 +143,8 @@ function fork(
     }
     return error;
   }
-  for (; progress.started < count && execution.started++ < MAX_STARTS_PER_EVENT; progress.started++) {
+  for (; progress.started < count; progress.started++) {
+    if (execution.started++ >= MAX_STARTS_PER_EVENT) break;
     const child = createTask(execution, task.job, areLanes ? frame.step : branches[progress.started]!, task);
     if (areLanes) child.frames[0]!.phase = REPEAT.lane;
     child.parent = task.handle;

@@ -61,7 +61,7 @@ export function advance(execution: Execution, task: Task, error?: StepError): vo
     const frame = frames[frames.length - 1]!;
     if (task.isAborted) input ??= "canceled";
     const isSkipped = task.isAborted && frame.phase === 0 && frame.count === 0;
-    const next = isSkipped ? "canceled" : handle(execution, task, frame, steps[frame.step]!, input);
+    const next = isSkipped ? "canceled" : advanceStep(execution, task, frame, steps[frame.step]!, input);
     if (next === WAIT) return;
     input = typeof next === "string" ? next : undefined;
     if (typeof next === "number" && next >= 0) {
@@ -76,7 +76,7 @@ export function advance(execution: Execution, task: Task, error?: StepError): vo
   execution.workers.onTaskEnded(execution, task, input);
 }
 
-function handle(
+function advanceStep(
   execution: Execution,
   task: Task,
   frame: Frame,

@@ -294,7 +294,9 @@ export function ineffectiveStepKeys(options: ServiceOptions): Ineffective {
       }),
     };
     return Object.entries(reasons).flatMap(([key, reason]) =>
-      reason !== false && key.split(".")[0]! in step ? [[[...at, key].join("."), reason] as const] : [],
+      reason !== false && Object.hasOwn(step, key.split(".")[0]!)
+        ? [[[...at, key].join("."), reason] as const]
+        : [],
     );
   });
   return Object.fromEntries(entries);

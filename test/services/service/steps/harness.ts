@@ -54,7 +54,7 @@ export function simulate(setup: Setup) {
   const ended = valuesOf(cluster.history).filter(({ type }) => type !== "invoke");
   return {
     /** The clients' results in time order, such as `ok 10` or `fail 5 internal`. */
-    responses: ended.map(({ type, timeUs, error }) => `${type} ${timeUs! / 1000} ${error ?? ""}`.trim()),
+    responses: ended.map(({ type, timeUs, error }) => `${type} ${timeUs / 1000} ${error ?? ""}`.trim()),
     /** The values that the successful reads returned. */
     values: ended.filter(({ type, f }) => type === "ok" && f === "read").map(({ value }) => value),
     /** Returns the requests that a system received, such as `reserve 0-10` or `write 0-5 canceled`. */
