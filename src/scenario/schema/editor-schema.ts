@@ -27,7 +27,7 @@ export function serializeScenarioSchema(): string {
     isPolicy(value) ? { $ref: "#/$defs/callPolicy", description: value.description } : value,
   );
   const { $defs, ...rest } = JSON.parse(shared) as JsonSchema;
-  return `${JSON.stringify({ $defs: { callPolicy, ...$defs }, ...rest }, null, 2)}\n`;
+  return `${JSON.stringify({ $defs: { callPolicy, ...$defs }, ...rest }, null, "\t")}\n`;
 }
 
 function isPolicy(value: unknown): value is JsonSchema {

@@ -269,7 +269,9 @@ describe("the wording of a check", () => {
         (verdict) => summarize({ checks: [check(name, verdict)], requests }).title,
       );
       expect(new Set(titles).size, name).toBe(4);
-      expect(titles[1]).toMatch(/^Not |violated|diverged$|^Update lost$|^Duplicate|^Out-of-order/);
+      expect(titles[1]).toMatch(
+        /^Not | not |violated|diverged$|^Update lost$|^Lost update$|^Deadlock$|^Duplicate|^Out-of-order/,
+      );
     }
   });
 
