@@ -235,7 +235,7 @@ function recordFailedRequest(
     recordFailure(layers.budget, retryBudget);
     layers.triggered["retryBudget.failureCost"] = true;
   }
-  if (error !== "no-leader" && error !== "deadline-exceeded")
+  if (response?.outcome !== "redirect" && error !== "deadline-exceeded")
     selectorOf(caller, call)?.onFailure(attempt.node, failureOf(error, response));
   if (response !== undefined) return;
   forgetNode(edge, attempt.node, caller.ctx);

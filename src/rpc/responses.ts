@@ -78,9 +78,14 @@ function onCallResponse(
  * 1. A service's response has an attempt number, which must match.
  * 2. A store's response has none. It answers the newest attempt that was sent to the responding node.
  * 3. If there is none, another node has responded in its place, such as the tail of a chain. A success answers the newest
- *    attempt, because a store executes a call at most once. So does any response to a call that is pinned to one node.
+ *    attempt, because a store executes a call at most once. So does any response to a call that is pinned to one node,
+ *    and a failure of a call that has made only one attempt in its own session.
  */
-function findAttempt({ open, pinned }: Call, from: NodeId, response: ClientResponse): Attempt | undefined {
+function findAttempt(
+  { open, pinned, attempts, context }: Call,
+  from: NodeId,
+  response: ClientResponse,
+): Attempt | undefined {
   const number = response.attempt;
   let newest: Attempt | undefined;
   for (let attempt = open; attempt !== undefined; attempt = attempt.next) {
@@ -88,7 +93,10 @@ function findAttempt({ open, pinned }: Call, from: NodeId, response: ClientRespo
     if (number === undefined ? attempt.node === from : attempt.number === number) return attempt;
     newest ??= attempt;
   }
-  return number === undefined && (isSuccess(response) || pinned !== undefined) ? newest : undefined;
+  const isOnlyAttempt = attempts === 1 && context?.origin === undefined && response.outcome === "fail";
+  return number === undefined && (isSuccess(response) || pinned !== undefined || isOnlyAttempt)
+    ? newest
+    : undefined;
 }
 
 /**

@@ -10,13 +10,16 @@ import { workloads } from "../../src/workloads/registry.ts";
 import { tryParse } from "./components.ts";
 import type { Data } from "./draw-value.ts";
 
+const SLO_OPTIONS = ["slo", "slo.target", "slo.latency", "priorRate"];
+
 /** Options that may leave a healthy run unchanged without being reported, by test subject. */
 const EXCEPTIONS: Record<string, readonly string[]> = {
   // These change only measurements: the error budget, utilization, and the numbers of acknowledged and retained
   // messages.
-  clients: ["slo", "priorRate"],
-  ...Object.fromEntries(workloads.slice(1).map(({ name }) => [`${name} clients`, ["slo", "priorRate"]])),
-  service: ["concurrency"],
+  clients: SLO_OPTIONS,
+  ...Object.fromEntries(workloads.slice(1).map(({ name }) => [`${name} clients`, SLO_OPTIONS])),
+  // `forwardSession` matters only if a store receives a retried write.
+  service: ["concurrency", "forwardSession"],
   stream: ["retention"],
   queue: ["delivery"],
   // These change the timestamps in every message, but no decision.

@@ -122,6 +122,8 @@ describe("the latency breakdown sums to the mean", () => {
       "queue",
       "service",
       "network",
+      // A retry without a backoff still waits 1 µs.
+      "backoff",
       "pool-wait",
       "retry",
     ]);
