@@ -27,7 +27,7 @@ it.each([
   [
     "register writes that reach a store of counters",
     "services: { api: { calls: db }, db: { program: multi-leader, options: { crdt: g-counter } } }\nclients: { a: { calls: db, kind: counter, rate: 1/s }, b: { calls: api, rate: 1/s } }",
-    '"db" is already called by clients of the kind "counter"',
+    'which is behind "api", does not support the workload "key-value"',
   ],
   [
     "a period of 0",
