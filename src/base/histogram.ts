@@ -74,9 +74,11 @@ export function quantileValue({ counts, count, min, max }: Histogram, fraction: 
 
 function bucketOf(value: number): number {
   if (value < LINEAR) return value;
-  const high = Math.floor(value / TWO_32);
-  const leadingBit = high === 0 ? 31 - Math.clz32(value >>> 0) : 63 - Math.clz32(high);
-  const shift = leadingBit - SUB_BITS;
+  if (value < TWO_32) {
+    const shift = 31 - Math.clz32(value) - SUB_BITS;
+    return (shift << SUB_BITS) + (value >>> shift);
+  }
+  const shift = 63 - Math.clz32(Math.floor(value / TWO_32)) - SUB_BITS;
   return (shift << SUB_BITS) + Math.floor(value / POWERS[shift]!);
 }
 

@@ -40,6 +40,7 @@ const DIGIT_MASK = 15;
 const LEVELS = 14;
 const LOW_LEVELS = 8;
 const TWO_32 = 4294967296;
+const MAX_INT32 = 2147483647;
 const WORDS = 6;
 const STALE_SLOT = "cannot cancel or reschedule a slot that has no pending event";
 
@@ -207,7 +208,8 @@ export class EventQueue {
     const timeUs = this.time[slot]!;
     if (timeUs > untilUs) return NONE;
     this.#runHead++;
-    this.nowUs = timeUs;
+    // A value from a Float64Array stays a double in V8, so every object that stored the time would allocate a box for it.
+    this.nowUs = timeUs <= MAX_INT32 ? timeUs | 0 : timeUs;
     this.count--;
     return slot;
   }

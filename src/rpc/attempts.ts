@@ -14,7 +14,9 @@ import {
   type Value,
 } from "../runtime/index.ts";
 import {
+  copiesOf,
   edgeOf,
+  retriesOf,
   selectorOf,
   type Attempt,
   type Call,
@@ -40,11 +42,11 @@ export function startCall(caller: Caller, call: Call, from = 0): void {
   const { policy } = options;
   if (from < policy.outerGates.length) {
     const nowUs = caller.ctx.monotonicTime();
-    const permit = (call.permit ??= { breakerPermit: 0, bulkheadState: "outside" });
+    const permit = (call.permit ??= { breakerPermit: 0, bulkheadState: "outside", dueUs: Infinity });
     const random = callRandom(call.jitter, options.ordinal, call.id, 0);
     const entered = enterLayers(layers, policy, policy.outerGates, from, permit, call, random, nowUs);
     if (entered === "waits") {
-      call.queueDeadlineUs = nowUs + policy.bulkhead!.queueTimeoutUs;
+      permit.dueUs = nowUs + policy.bulkhead!.queueTimeoutUs;
       armTimer(caller, call);
     } else if (entered !== undefined) failCall(caller, call, entered);
     if (entered !== undefined) return;
@@ -59,12 +61,10 @@ export function beginRound(caller: Caller, call: Call): void {
   const nowUs = caller.ctx.monotonicTime();
   // Only a bulkhead can delay the first round, and only a backoff can delay the others.
   if (call.rounds === 0) call.poolWaitUs = nowUs - call.sinceUs;
-  else call.pausedUs += nowUs - call.pausedSinceUs;
+  else call.retries!.pausedUs += nowUs - call.retries!.pausedSinceUs;
   call.rounds++;
   if (attemptTimeoutUs(policy, call) !== policy.timeoutUs) layers.triggered.timeoutMultipliers = true;
-  call.copies = 1;
-  call.hedgedNodes = undefined;
-  if (policy.hedging !== undefined) call.hedgeUs = nowUs + policy.hedging.delayUs;
+  call.hedges = policy.hedging && { nodes: [], dueUs: nowUs + policy.hedging.delayUs };
   beginAttempt(caller, call);
 }
 
@@ -72,12 +72,13 @@ export function beginRound(caller: Caller, call: Call): void {
 export function sendHedge(caller: Caller, call: Call): void {
   const { options, layers } = edgeOf(caller, call);
   const { delayUs, maxAttempts } = options.policy.hedging!;
-  call.copies++;
+  const hedges = (call.hedges ??= { nodes: [], dueUs: Infinity });
+  hedges.nodes.push(call.node);
+  const copies = copiesOf(call);
   layers.counts.hedges++;
   // Merely reaching `maxAttempts` counts as an effect, because a higher limit might have allowed another hedge.
-  layers.triggered["hedging.maxAttempts"] ||= call.copies > 2 || call.copies === maxAttempts;
-  call.hedgeUs = call.copies < maxAttempts ? caller.ctx.monotonicTime() + delayUs : Infinity;
-  (call.hedgedNodes ??= []).push(call.node);
+  layers.triggered["hedging.maxAttempts"] ||= copies > 2 || copies === maxAttempts;
+  hedges.dueUs = copies < maxAttempts ? caller.ctx.monotonicTime() + delayUs : Infinity;
   beginAttempt(caller, call);
 }
 
@@ -109,15 +110,19 @@ export function advanceAttempt(caller: Caller, call: Call, attempt: Attempt, fro
   const { policy, ordinal } = edge.options;
   const nowUs = caller.ctx.monotonicTime();
   if (from < policy.innerGates.length) {
-    const random = callRandom(call.jitter, ordinal, call.id, 3 * (call.rounds + call.copies));
+    const random = callRandom(call.jitter, ordinal, call.id, 3 * (call.rounds + copiesOf(call)));
     const entered = enterLayers(edge.layers, policy, policy.innerGates, from, attempt, call, random, nowUs);
     if (entered === "waits") waitUntil(caller, call, attempt, nowUs + policy.bulkhead!.queueTimeoutUs);
     else if (entered !== undefined) failAttempt(caller, call, attempt, entered);
     if (entered !== undefined) return;
   }
   const selector = selectorOf(caller, call);
-  const node = call.staysOnNode ? call.node : (selector?.acquire(call) ?? chooseNode(edge, call, caller.ctx));
-  call.staysOnNode = false;
+  const { retries } = call;
+  const node =
+    retries?.staysOnNode === true
+      ? call.node
+      : (selector?.acquire(call) ?? chooseNode(edge, call, caller.ctx));
+  if (retries !== undefined) retries.staysOnNode = false;
   if (node === "none") {
     dropAttempt(caller, call, attempt);
   } else if (node === "wait") {
@@ -190,7 +195,8 @@ function unlink(call: Call, attempt: Attempt): void {
 
 /** Remembers the timing of an attempt that has ended, in case its response arrives late. */
 export function saveTiming(call: Call, { number, sentUs }: Attempt): void {
-  (call.earlierAttempts ??= []).push({ number, sentUs, pausedUs: call.pausedUs });
+  const { earlierAttempts, pausedUs } = retriesOf(call);
+  earlierAttempts.push({ number, sentUs, pausedUs });
 }
 
 /** Handles a failed attempt by sending the next hedge, retrying or ending the call. */
@@ -204,9 +210,9 @@ export function failAttempt(
   const { options, layers } = edgeOf(caller, call);
   const { hedging } = options.policy;
   closeAttempt(caller, call, attempt, error);
-  call.lastError = error;
+  retriesOf(call).lastError = error;
   if (attempt.number > 0) recordFailedRequest(caller, call, attempt, error, response);
-  if (hedging !== undefined && call.copies < hedging.maxAttempts) {
+  if (hedging !== undefined && copiesOf(call) < hedging.maxAttempts) {
     layers.triggered["hedging.onFailure"] = true;
     if (hedging.onFailure) {
       sendHedge(caller, call);
@@ -228,8 +234,9 @@ function recordFailedRequest(
   const { layers } = edge;
   const { retryBudget, adaptiveThrottling } = edge.options.policy;
   saveTiming(call, attempt);
-  if (call.failedNodes.at(-1) !== attempt.node)
-    call.failedNodes = [...call.failedNodes.filter((node) => node !== attempt.node), attempt.node];
+  const retries = retriesOf(call);
+  if (retries.failedNodes.at(-1) !== attempt.node)
+    retries.failedNodes = [...retries.failedNodes.filter((node) => node !== attempt.node), attempt.node];
   call.isUncertain ||= response === undefined ? !errorInfo(error).definite : response.outcome !== "fail";
   if (retryBudget !== undefined) {
     recordFailure(layers.budget, retryBudget);
@@ -256,7 +263,8 @@ function retryOrFail(
   const failure = failureOf(error, response);
   const wasSent = attempt.number > 0;
   const isRedispatch = retry?.target === "same-then-algorithm" && call.rounds + 1 === retry.maxAttempts;
-  call.hedgeUs = Infinity;
+  const retries = retriesOf(call);
+  if (call.hedges !== undefined) call.hedges.dueUs = Infinity;
   const canRetry =
     errorInfo(error).retryable && (retry?.target !== "another" || hasUntriedNode(caller, edge, call));
   const skipsBackoff =
@@ -269,22 +277,23 @@ function retryOrFail(
   // As in HAProxy, a call that waits to retry on the same node counts as in flight there. Otherwise, a dead node would
   // always be the least loaded.
   if (wasSent && !isRedispatch && retry!.target.startsWith("same"))
-    call.staysOnNode = selectorOf(caller, call)?.acquireNode(call.node) ?? true;
-  call.hops = waitUs === IMMEDIATELY && failure !== "timeout" ? call.hops + 1 : 0;
-  call.pausedSinceUs = ctx.monotonicTime();
+    retries.staysOnNode = selectorOf(caller, call)?.acquireNode(call.node) ?? true;
+  retries.hops = waitUs === IMMEDIATELY && failure !== "timeout" ? retries.hops + 1 : 0;
+  retries.pausedSinceUs = ctx.monotonicTime();
   if (waitUs === IMMEDIATELY) {
     beginRound(caller, call);
     return;
   }
-  call.isBackingOff = true;
+  retries.isBackingOff = true;
   ctx.setTimer("backoff", Math.max(1, Math.round(waitUs)), call.slot);
   armTimer(caller, call);
 }
 
 function hasUntriedNode(caller: Caller, edge: Edge, call: Call): boolean {
+  const { failedNodes } = retriesOf(call);
   return (
     selectorOf(caller, call)?.hasUntriedNode(call) ??
-    !call.failedNodes.includes(nextNode(edge, call, replicasOf(edge, caller.ctx), 0, call.failedNodes))
+    !failedNodes.includes(nextNode(edge, call, replicasOf(edge, caller.ctx), 0, failedNodes))
   );
 }
 
@@ -294,7 +303,7 @@ function canFailOver({ ctx }: Caller, edge: Edge, call: Call, failure: Failure):
   return (
     failure === "timeout" ||
     (matchesFailure(["disconnected"], failure) &&
-      call.hops + 1 < replicas.length &&
+      retriesOf(call).hops + 1 < replicas.length &&
       nextNode(edge, call, replicas) !== call.node)
   );
 }
@@ -334,9 +343,9 @@ export function endCall(
   }
   if (call.permit !== undefined)
     leaveLayers(edge.layers, edge.options.policy, call.permit, reported, ctx.monotonicTime());
-  if (call.staysOnNode) selectorOf(caller, call)?.release(call.node);
+  if (call.retries?.staysOnNode === true) selectorOf(caller, call)?.release(call.node);
   if (call.armedUs < Infinity) ctx.cancelTimer("timeout", call.slot);
-  if (call.isBackingOff) ctx.cancelTimer("backoff", call.slot);
+  if (call.retries?.isBackingOff === true) ctx.cancelTimer("backoff", call.slot);
   call.hasEnded = true;
   edge.inFlight--;
   slabRemove(rpc.calls, call.slot);
@@ -368,7 +377,7 @@ function releaseSession({ rpc }: Caller, edge: Edge, call: Call, type: CallResul
 
 /** Sets the call's single timer to the earliest of its deadline, queue timeout, attempt timeouts and next hedge. */
 export function armTimer({ ctx }: Caller, call: Call): void {
-  let dueUs = Math.min(call.untilUs, call.hedgeUs, call.queueDeadlineUs);
+  let dueUs = Math.min(call.untilUs, call.hedges?.dueUs ?? Infinity, call.permit?.dueUs ?? Infinity);
   for (let attempt = call.open; attempt !== undefined; attempt = attempt.next)
     if (attempt.dueUs < dueUs) dueUs = attempt.dueUs;
   if (dueUs === call.armedUs) return;
@@ -389,7 +398,7 @@ export function admit(caller: Caller, { options: { policy }, layers }: Edge): vo
     layers.waiting--;
     layers.inFlight++;
     permit.bulkheadState = "inside";
-    call.queueDeadlineUs = Infinity;
+    if (call.permit !== undefined) call.permit.dueUs = Infinity;
     if (attempt === undefined) startCall(caller, call, policy.outerGates.indexOf("bulkhead") + 1);
     else advanceAttempt(caller, call, attempt, policy.innerGates.indexOf("bulkhead") + 1);
   }

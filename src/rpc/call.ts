@@ -156,50 +156,64 @@ export interface Call extends Omit<CallOptions, "id">, CallId {
   readonly untilUs: number;
   /** The node of the latest attempt, or `NO_NODE` before the first. */
   node: NodeId;
-  /** Whether the next attempt goes to `node` again. The call meanwhile keeps its place there (see `Selector`). */
-  staysOnNode: boolean;
-  /** The nodes at which an attempt has failed, oldest first. */
-  failedNodes: readonly NodeId[];
   /** The tokens to send, and those among them that responses to this call have updated. */
   tokens: SessionTokens | undefined;
   newTokens: SessionTokens | undefined;
   /** A linked list of unfinished attempts, newest first. */
   open: Attempt | undefined;
-  /** What the call holds in the layers outside the retry loop. Undefined if the policy has none. */
-  permit: Permit | undefined;
-  /** The end of the wait for a bulkhead outside the retry loop. For one inside, see `Attempt.dueUs`. */
-  queueDeadlineUs: number;
+  /**
+   * What the call holds in the layers outside the retry loop, and the end of its wait for a bulkhead there. Undefined
+   * if the policy has no such layers.
+   */
+  permit: (Permit & { dueUs: number }) | undefined;
   /** The number of requests sent. */
   attempts: number;
   /** The number of rounds. A round is the first attempt or a retry, together with any hedges that follow it. */
   rounds: number;
-  /** The number of redirects followed and unreachable nodes skipped since the last backoff or timeout. */
-  hops: number;
-  /** The number of attempts in this round, the nodes that they went to, and the time of the next hedge. */
-  copies: number;
-  hedgedNodes: NodeId[] | undefined;
-  hedgeUs: number;
-  backoffs: number;
-  isBackingOff: boolean;
-  /** The length of the last backoff, and the cost of the last retry in budget tokens. */
-  lastBackoffUs: number;
-  lastRetryCost: number;
-  lastError: ErrorCode | undefined;
+  /** Undefined until an attempt fails or is redirected. Most calls never need it, and allocation dominates their cost. */
+  retries: Retries | undefined;
+  /** Undefined if the current round has no hedging. */
+  hedges: Hedges | undefined;
   /** Whether some attempt may have taken effect without a definite response. */
   isUncertain: boolean;
   /** The time at which the `timeout` timer fires. */
   armedUs: number;
   hasEnded: boolean;
   /**
-   * The inputs of the latency breakdown: the send time of the attempt that got the response, and the time spent before
-   * it in backoff and waiting for a bulkhead or connection. `pausedSinceUs` is the start of the current backoff.
+   * For the latency breakdown: the send time of the attempt that got the response, and the time that it waited for a
+   * bulkhead or connection.
    */
   sentUs: number;
+  poolWaitUs: number;
+}
+
+/** The history of a call that has needed more than one attempt. */
+export interface Retries {
+  /** Whether the next attempt goes to `Call.node` again. The call meanwhile keeps its place there (see `Selector`). */
+  staysOnNode: boolean;
+  /** The nodes at which an attempt has failed, oldest first. */
+  failedNodes: readonly NodeId[];
+  /** The number of redirects followed and unreachable nodes skipped since the last backoff or timeout. */
+  hops: number;
+  backoffs: number;
+  isBackingOff: boolean;
+  /** The length of the last backoff, and the cost of the last retry in budget tokens. */
+  lastBackoffUs: number;
+  lastRetryCost: number;
+  lastError: ErrorCode | undefined;
+  /** The time spent in backoff before the attempt that got the response, and the start of the current backoff. */
   pausedUs: number;
   pausedSinceUs: number;
-  poolWaitUs: number;
   /** The timing of the attempts that have ended, oldest first. A late response can belong to one of them. */
-  earlierAttempts: AttemptTiming[] | undefined;
+  readonly earlierAttempts: AttemptTiming[];
+}
+
+/** The hedging of one round. */
+interface Hedges {
+  /** The nodes of the round's attempts before the latest one. */
+  readonly nodes: NodeId[];
+  /** The time of the next hedge. */
+  dueUs: number;
 }
 
 /** One request: in flight, or waiting for the bulkhead or a connection. */
@@ -217,7 +231,7 @@ export interface Attempt extends Permit {
   next: Attempt | undefined;
 }
 
-export type AttemptTiming = Pick<Attempt, "number" | "sentUs"> & Pick<Call, "pausedUs">;
+export type AttemptTiming = Pick<Attempt, "number" | "sentUs"> & Pick<Retries, "pausedUs">;
 
 export interface CallResult {
   readonly call: Call;
@@ -263,6 +277,32 @@ export interface Caller {
 
 export function edgeOf({ rpc }: Caller, { edge }: Call): Edge {
   return rpc.edges[edge]!;
+}
+
+/** Returns a call's `retries`, creating them if necessary. */
+export function retriesOf(call: Call): Retries {
+  return (call.retries ??= {
+    staysOnNode: false,
+    failedNodes: [],
+    hops: 0,
+    backoffs: 0,
+    isBackingOff: false,
+    lastBackoffUs: 0,
+    lastRetryCost: 0,
+    lastError: undefined,
+    pausedUs: 0,
+    pausedSinceUs: 0,
+    earlierAttempts: [],
+  });
+}
+
+/** Returns the number of attempts in a call's current round. */
+export function copiesOf({ hedges }: Call): number {
+  return 1 + (hedges?.nodes.length ?? 0);
+}
+
+export function isHedgeDue({ hedges }: Call, nowUs: number): boolean {
+  return hedges !== undefined && nowUs >= hedges.dueUs;
 }
 
 /** Returns the selector that chooses the nodes of a call, if any. */

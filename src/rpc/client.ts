@@ -25,8 +25,10 @@ import {
 } from "./attempts.ts";
 import {
   callsInFlight,
+  copiesOf,
   edgeOf,
   openAttempts,
+  retriesOf,
   type Call,
   type Caller,
   type CallOptions,
@@ -42,7 +44,6 @@ import { createPolicyState } from "./policy/layers.ts";
 import { replicasOf } from "./target.ts";
 import { sendRequest } from "./wire.ts";
 
-const NO_NODES: readonly NodeId[] = [];
 const NO_TOKENS = {};
 
 /**
@@ -140,32 +141,19 @@ export function beginCall(
     sinceUs: nowUs,
     untilUs: Math.min(nowUs + policy.deadlineUs, inheritedUs),
     node: NO_NODE,
-    staysOnNode: false,
-    failedNodes: NO_NODES,
     tokens: hasToken === true ? (session.tokens ?? NO_TOKENS) : context?.tokens,
     newTokens: undefined,
     open: undefined,
     permit: undefined,
-    queueDeadlineUs: Infinity,
     attempts: 0,
     rounds: 0,
-    hops: 0,
-    copies: 0,
-    hedgedNodes: undefined,
-    hedgeUs: Infinity,
-    backoffs: 0,
-    isBackingOff: false,
-    lastBackoffUs: 0,
-    lastRetryCost: 0,
-    lastError: undefined,
+    retries: undefined,
+    hedges: undefined,
     isUncertain: false,
     armedUs: Infinity,
     hasEnded: false,
     sentUs: nowUs,
-    pausedUs: 0,
-    pausedSinceUs: 0,
     poolWaitUs: 0,
-    earlierAttempts: undefined,
   };
   call.slot = slabInsert(rpc.calls, call);
   session.newest = call.slot;
@@ -260,10 +248,10 @@ export function changePolicy(caller: Caller, edgeIndex: number, policy: CallPoli
   const calls = callsInFlight(caller.rpc, (call) => call.edge === edgeIndex);
   for (const call of calls) {
     const holdsBulkhead = policy.outerGates.includes("bulkhead") && call.attempts > 0;
-    call.permit = holdsBulkhead ? { breakerPermit: 0, bulkheadState: "inside" } : undefined;
-    call.queueDeadlineUs = Infinity;
+    call.permit = holdsBulkhead ? { breakerPermit: 0, bulkheadState: "inside", dueUs: Infinity } : undefined;
     if (holdsBulkhead) layers.inFlight++;
-    if (call.copies >= (policy.hedging?.maxAttempts ?? 0)) call.hedgeUs = Infinity;
+    if (call.hedges !== undefined && copiesOf(call) >= (policy.hedging?.maxAttempts ?? 0))
+      call.hedges.dueUs = Infinity;
     for (const attempt of openAttempts(call)) {
       attempt.breakerPermit = 0;
       attempt.bulkheadState =
@@ -277,8 +265,9 @@ export function changePolicy(caller: Caller, edgeIndex: number, policy: CallPoli
 /** Moves a call to a new policy. A call that has sent nothing starts over. */
 function reenter(caller: Caller, call: Call, policy: CallPolicy): void {
   if (call.attempts === 0) {
-    if (call.isBackingOff) caller.ctx.cancelTimer("backoff", call.slot);
-    Object.assign(call, { open: undefined, rounds: 0, pausedUs: 0, hedgeUs: Infinity, isBackingOff: false });
+    if (call.retries?.isBackingOff === true) caller.ctx.cancelTimer("backoff", call.slot);
+    Object.assign(retriesOf(call), { pausedUs: 0, isBackingOff: false });
+    Object.assign(call, { open: undefined, rounds: 0, hedges: undefined });
     startCall(caller, call);
     return;
   }

@@ -28,9 +28,10 @@ export function createLatencyBreakdown(queueUs = 0): LatencyBreakdown {
 /** Splits the latency of a call that completed at `nowUs` into its components, and adds them to the breakdown `sum`. */
 export function addCallLatency(
   sum: LatencyBreakdown,
-  { call: { sinceUs, sentUs, pausedUs, poolWaitUs }, response }: CallResult,
+  { call: { sinceUs, sentUs, retries, poolWaitUs }, response }: CallResult,
   nowUs: number,
 ): void {
+  const pausedUs = retries?.pausedUs ?? 0;
   sum[LATENCY_COMPONENT.backoff]! += pausedUs;
   sum[LATENCY_COMPONENT["pool-wait"]]! += poolWaitUs;
   sum[LATENCY_COMPONENT.retry]! += sentUs - sinceUs - pausedUs - poolWaitUs;

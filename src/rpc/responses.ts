@@ -9,7 +9,16 @@ import {
   saveTiming,
   sendAttempt,
 } from "./attempts.ts";
-import { edgeOf, openAttempts, selectorOf, type Attempt, type Call, type Caller, type Edge } from "./call.ts";
+import {
+  edgeOf,
+  openAttempts,
+  retriesOf,
+  selectorOf,
+  type Attempt,
+  type Call,
+  type Caller,
+  type Edge,
+} from "./call.ts";
 import { recordSuccess } from "./policy/retry.ts";
 import { recordThrottleResult } from "./policy/throttle.ts";
 import { setLeaderHint } from "./target.ts";
@@ -119,7 +128,7 @@ function onRedirect(caller: Caller, call: Call, attempt: Attempt, response: Clie
   if (
     leader === undefined ||
     (leader === node && token === undefined) ||
-    call.hops >= MAX_HOPS ||
+    retriesOf(call).hops >= MAX_HOPS ||
     edge.options.target === "named" ||
     (leader !== node && selector?.acquireNode(leader) === false)
   ) {
@@ -130,7 +139,7 @@ function onRedirect(caller: Caller, call: Call, attempt: Attempt, response: Clie
   if (attempt.span !== NO_SPAN) caller.ctx.endSpan(attempt.span, "redirected");
   // The network may have duplicated the request, and the other copy may already be in the node's log.
   call.isUncertain = true;
-  call.hops++;
+  retriesOf(call).hops++;
   saveTiming(call, attempt);
   attempt.startedUs += caller.ctx.monotonicTime() - attempt.sentUs;
   sendAttempt(caller, call, attempt, leader);
@@ -142,9 +151,10 @@ function complete(caller: Caller, call: Call, attempt: Attempt | undefined, resp
   const { retryBudget } = options.policy;
   const { outcome, value, error, spent, executesRetries } = response;
   if (retryBudget !== undefined) {
+    const lastRetryCost = call.retries?.lastRetryCost ?? 0;
     layers.triggered["retryBudget.successCredit"] ||=
-      layers.budget.tokens < retryBudget.maxTokens && !(retryBudget.refund && call.lastRetryCost > 0);
-    recordSuccess(layers.budget, retryBudget, call.lastRetryCost);
+      layers.budget.tokens < retryBudget.maxTokens && !(retryBudget.refund && lastRetryCost > 0);
+    recordSuccess(layers.budget, retryBudget, lastRetryCost);
     layers.triggered["retryBudget.refund"] ||= call.rounds > 1;
   }
   attributeResponse(call, attempt, response, caller.ctx.monotonicTime());
@@ -181,18 +191,28 @@ function attributeResponse(
   nowUs: number,
 ): void {
   const arrivedUs = nowUs - (response.queuedUs ?? 0) - (response.cpuUs ?? 0);
-  let attempt = matched;
-  if (attempt === undefined || attempt.sentUs > arrivedUs) {
-    const isAnswered = ({ number, sentUs }: Pick<Attempt, "number" | "sentUs">): boolean =>
-      number > 0 && sentUs <= arrivedUs && number === (response.attempt ?? number);
-    attempt = openAttempts(call).findLast(isAnswered);
-    if (attempt === undefined) {
-      const earlier = call.earlierAttempts?.findLast(isAnswered);
-      call.sentUs = earlier?.sentUs ?? arrivedUs;
-      call.pausedUs = earlier?.pausedUs ?? call.pausedUs;
-      return;
-    }
+  const attempt =
+    matched !== undefined && matched.sentUs <= arrivedUs
+      ? matched
+      : findAnswered(openAttempts(call), response, arrivedUs);
+  if (attempt !== undefined) {
+    call.sentUs = attempt.sentUs;
+    call.poolWaitUs += attempt.sentUs - attempt.startedUs;
+    return;
   }
-  call.sentUs = attempt.sentUs;
-  call.poolWaitUs += attempt.sentUs - attempt.startedUs;
+  const retries = retriesOf(call);
+  const earlier = findAnswered(retries.earlierAttempts, response, arrivedUs);
+  call.sentUs = earlier?.sentUs ?? arrivedUs;
+  retries.pausedUs = earlier?.pausedUs ?? retries.pausedUs;
+}
+
+/** Returns the newest of the attempts that a response can belong to. */
+function findAnswered<A extends Pick<Attempt, "number" | "sentUs">>(
+  attempts: readonly A[],
+  { attempt }: ClientResponse,
+  arrivedUs: number,
+): A | undefined {
+  return attempts.findLast(
+    ({ number, sentUs }) => number > 0 && sentUs <= arrivedUs && number === (attempt ?? number),
+  );
 }

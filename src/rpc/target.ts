@@ -1,6 +1,6 @@
 /** Chooses the node of each attempt. */
 import { NO_NODE, type Context, type Message, type MessageStyle, type NodeId } from "../runtime/index.ts";
-import type { Call, Edge, Target } from "./call.ts";
+import { copiesOf, retriesOf, type Call, type Edge, type Target } from "./call.ts";
 import { callRandom } from "./policy/plan-retry.ts";
 
 /** Returns the replicas of the system that an edge calls, in order. Never empty. */
@@ -16,16 +16,15 @@ export function chooseNode(edge: Edge, call: Call, ctx: Context): NodeId {
   if (call.pinned !== undefined) return call.pinned;
   if (call.node === NO_NODE) return firstNode(edge, target, replicas, call.nodeDraw);
   const retryTarget = options.policy.retry?.target;
-  const isHedge = call.copies > 1;
+  const { hops, lastError, failedNodes } = retriesOf(call);
+  const isHedge = copiesOf(call) > 1;
   if (!isHedge && retryTarget === "failover")
-    return (
-      (call.hops === 0 && call.lastError !== "timeout" ? hint : undefined) ?? nextNode(edge, call, replicas)
-    );
-  const excluded = retryTarget === "another" ? call.failedNodes : [];
+    return (hops === 0 && lastError !== "timeout" ? hint : undefined) ?? nextNode(edge, call, replicas);
+  const excluded = retryTarget === "another" ? failedNodes : [];
   if (!isHedge && options.target === "leader-hint" && hint !== undefined && !excluded.includes(hint))
     return hint;
   const random = callRandom(call.jitter, options.ordinal, call.id, -2 - call.attempts);
-  return nextNode(edge, call, replicas, random, [...excluded, ...(call.hedgedNodes ?? [])]);
+  return nextNode(edge, call, replicas, random, [...excluded, ...(call.hedges?.nodes ?? [])]);
 }
 
 function firstNode(

@@ -14,8 +14,11 @@ import {
 } from "./attempts.ts";
 import {
   callsInFlight,
+  copiesOf,
   edgeOf,
+  isHedgeDue,
   openAttempts,
+  retriesOf,
   selectorOf,
   type Attempt,
   type Call,
@@ -36,7 +39,7 @@ export function onCallTimer(caller: Caller, name: string, slot: number): void {
     call.armedUs = Infinity;
     onDue(caller, call);
   } else {
-    call.isBackingOff = false;
+    retriesOf(call).isBackingOff = false;
     // The deadline's timer can be due too, if both expire in the same instant or during a pause.
     if (caller.ctx.monotonicTime() >= call.untilUs) onDeadline(caller, call);
     else beginRound(caller, call);
@@ -48,20 +51,21 @@ export function onCallTimer(caller: Caller, name: string, slot: number): void {
 function onDue(caller: Caller, call: Call): void {
   const { layers } = edgeOf(caller, call);
   const nowUs = caller.ctx.monotonicTime();
-  if (nowUs >= call.hedgeUs) {
+  if (isHedgeDue(call, nowUs)) {
     layers.triggered["hedging.delay"] = true;
-    layers.triggered["hedging.maxAttempts"] ||= call.copies > 1;
+    layers.triggered["hedging.maxAttempts"] ||= copiesOf(call) > 1;
   }
-  if (nowUs >= call.queueDeadlineUs) layers.triggered["bulkhead.queueTimeout"] = true;
+  const isQueueTimeout = nowUs >= (call.permit?.dueUs ?? Infinity);
+  if (isQueueTimeout) layers.triggered["bulkhead.queueTimeout"] = true;
   if (nowUs >= call.untilUs) {
     onDeadline(caller, call);
-  } else if (nowUs >= call.queueDeadlineUs) {
+  } else if (isQueueTimeout) {
     layers.counts.bulkhead++;
     failCall(caller, call, "bulkhead-full");
   } else {
     for (let due = findDue(call, nowUs); due !== undefined; due = findDue(call, nowUs))
       onAttemptTimeout(caller, call, due);
-    if (!call.hasEnded && nowUs >= call.hedgeUs) sendHedge(caller, call);
+    if (!call.hasEnded && isHedgeDue(call, nowUs)) sendHedge(caller, call);
     if (!call.hasEnded) armTimer(caller, call);
   }
 }
@@ -96,7 +100,7 @@ function onDeadline(caller: Caller, call: Call): void {
   const { adaptiveThrottling } = edge.options.policy;
   const nowUs = ctx.monotonicTime();
   const isInherited = hasInheritedDeadline(call);
-  const isLeaderless = call.open === undefined && call.lastError === "no-leader";
+  const isLeaderless = call.open === undefined && call.retries?.lastError === "no-leader";
   layers.triggered[isInherited ? "propagateDeadline" : "deadline"] = true;
   for (const attempt of openAttempts(call).reverse()) {
     if (attempt.dueUs < call.untilUs) layers.triggered.timeout = true;

@@ -31,6 +31,7 @@ export function sendRequest(
     key,
     value,
     operationId,
+    tenant: context?.tenant,
   };
   if (endpoint !== undefined) request.endpoint = endpoint;
   if (idempotencyKey !== undefined) request.idempotencyKey = idempotencyKey;
@@ -42,8 +43,7 @@ export function sendRequest(
     request.token = tokens[edge.options.to ?? ""] ?? null;
   }
   if (context !== undefined) {
-    const { tenant, priority, origin, isResent, process } = context;
-    if (tenant !== undefined) request.tenant = tenant;
+    const { priority, origin, isResent, process } = context;
     if (priority !== undefined) request.priority = priority;
     if (origin !== undefined && origin.session !== session) request.origin = origin;
     if (isResent === true) request.isResent = true;

@@ -445,7 +445,8 @@ class Client {
         `a "fail" response to a ${operation.f} requires an \`error\`; only a cas can fail without one`,
       );
     state.outcomes[type]++;
-    if (type === "ok") state.seen.set(operation.key, this.#workload.generator.resultOf(operation, value));
+    const { resultOf } = this.#workload.generator;
+    if (type === "ok" && resultOf !== undefined) state.seen.set(operation.key, resultOf(operation, value));
     const entry = entryOf(type, session, operation, value);
     if (type === "ok" && response?.isDegraded === true) {
       entry.isDegraded = true;

@@ -169,8 +169,12 @@ function createChoices(
     },
     ...(hasUpdates && { freshValue: (memory: ClientMemory) => freshNumber(memory, largestScripted) }),
     isReadOnly: ({ f }) => f === "read",
-    resultOf: ({ f, value: input }, result) => (f === "cas" ? (input as readonly Value[])[1]! : result),
+    ...(mix.some(({ f, weight }) => f === "cas" && weight > 0) && { resultOf }),
   };
+}
+
+function resultOf({ f, value: input }: Operation, response: Value): Value {
+  return f === "cas" ? (input as readonly Value[])[1]! : response;
 }
 
 function inputOf(f: string, key: string, memory: ClientMemory, largestScripted: number): Value {

@@ -158,7 +158,6 @@ function choicesOf({
       return { f: TRANSACTION, key: "", value };
     },
     isReadOnly: ({ value }) => isReadOnlyTransaction(value),
-    resultOf: () => null,
   };
 }
 

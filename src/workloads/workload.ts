@@ -65,8 +65,11 @@ export interface OperationGenerator {
   readonly freshValue?: (memory: ClientMemory) => Value;
   /** Whether the operation has no side effects, so that a missing response counts as a definite failure. */
   isReadOnly(operation: Operation): boolean;
-  /** Returns the key's value after a successful operation, as far as the client knows. */
-  resultOf(operation: Operation, response: Value): Value;
+  /**
+   * Returns the key's value after a successful operation, as far as the client knows. Defined only if `draw` reads
+   * `ClientMemory.seen`.
+   */
+  readonly resultOf?: (operation: Operation, response: Value) => Value;
 }
 
 /**

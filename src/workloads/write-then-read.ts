@@ -44,5 +44,4 @@ const generator: OperationGenerator = {
     return step % 2 === 0 ? { f: "write", key, value: round } : { f: "read", key, value: null };
   },
   isReadOnly: ({ f }) => f === "read",
-  resultOf: (_operation, result) => result,
 };

@@ -1,4 +1,4 @@
-import type { Call, Edge } from "../call.ts";
+import { retriesOf, type Call, type Edge } from "../call.ts";
 import {
   applyRetryAfter,
   matchesFailure,
@@ -53,7 +53,7 @@ function chargeRetry({ options, layers }: Edge, call: Call, wasThrottled: boolea
       triggered["retryBudget.threshold"] ||= layers.budget.tokens >= retryCostOf(retryBudget, wasThrottled);
       return false;
     }
-    call.lastRetryCost = retryCostOf(retryBudget, wasThrottled);
+    retriesOf(call).lastRetryCost = retryCostOf(retryBudget, wasThrottled);
   }
   layers.counts.retries++;
   return true;
@@ -81,14 +81,15 @@ function planBackoff(
 ): number {
   const { ordinal } = edge.options;
   const { triggered } = edge.layers;
-  const number = ++call.backoffs;
+  const retries = retriesOf(call);
+  const number = ++retries.backoffs;
   const jitterRandom =
     retry.target === "failover" ? call.jitter : callRandom(call.jitter, ordinal, call.id, 3 * number + 1);
   const additiveRandom = callRandom(call.jitter, ordinal, call.id, 3 * number + 2);
-  const previousUs = call.lastBackoffUs;
+  const previousUs = retries.lastBackoffUs;
   const backoffOf = (policy: RetryPolicy): number =>
     retryBackoffUs(policy, number, wasThrottled, previousUs, jitterRandom, additiveRandom);
-  const backoffUs = (call.lastBackoffUs = backoffOf(retry));
+  const backoffUs = (retries.lastBackoffUs = backoffOf(retry));
   triggered["retry.throttledBackoff"] ||= wasThrottled;
   if (retryAfterUs !== undefined) observeRetryAfter(edge.layers, retry, backoffUs, retryAfterUs);
   const waitUs =

@@ -328,7 +328,7 @@ export interface ClientRequest extends Message, ReceiverTime, CallId, Operation 
    */
   readonly isResent?: true;
   /** The tenant, for servers that distinguish tenants. Default: the sender. */
-  readonly tenant?: string;
+  readonly tenant?: string | undefined;
   /** From 0 (highest) to 9 (lowest). Default: 5. */
   readonly priority?: number;
   /**

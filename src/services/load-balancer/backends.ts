@@ -120,15 +120,16 @@ export class Backends implements Caller, Selector {
     if (edge === EDGES.requests) this.state.waitingLoad += by;
   }
 
-  #routed({ handle, failedNodes, hedgedNodes }: Call): Routed {
-    const { pending, servers } = this.state;
-    const toIndexes = (nodes: readonly NodeId[] = NONE): readonly number[] =>
-      nodes.length === 0 ? NONE : nodes.flatMap((node) => indexOf(servers, node) ?? []);
+  #routed({ handle, retries, hedges }: Call): Routed {
     return {
-      incoming: pending.items[handle]!,
-      failed: toIndexes(failedNodes),
-      hedged: toIndexes(hedgedNodes),
+      incoming: this.state.pending.items[handle]!,
+      failed: retries === undefined ? NONE : this.#indexesOf(retries.failedNodes),
+      hedged: hedges === undefined ? NONE : this.#indexesOf(hedges.nodes),
     };
+  }
+
+  #indexesOf(nodes: readonly NodeId[]): readonly number[] {
+    return nodes.flatMap((node) => indexOf(this.state.servers, node) ?? []);
   }
 }
 

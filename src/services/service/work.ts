@@ -42,8 +42,8 @@ export function beginWork(execution: Execution, task: Task): void {
   ctx.setTimer("work", workUs, task.handle);
 }
 
-function workStepOf({ plan }: ServiceState, { frames }: Task): StepOf<"work"> {
-  return plan.steps[frames[frames.length - 1]!.step] as StepOf<"work">;
+function workStepOf({ plan }: ServiceState, { frame }: Task): StepOf<"work"> {
+  return plan.steps[frame.step] as StepOf<"work">;
 }
 
 export function changeRunning(state: ServiceState, by: 1 | -1, nowUs: number): void {

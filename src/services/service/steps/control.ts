@@ -7,6 +7,7 @@ import {
   childrenOf,
   createTask,
   DONE,
+  findFrame,
   jobOf,
   mayWrite,
   mergeOutput,
@@ -115,7 +116,7 @@ export const onRepeat: Handler<StepOf<"repeat">> = (execution, task, frame, step
 
 /** Returns the frame that waits for a task, or undefined if it has stopped waiting. */
 function parentFrame({ state }: Execution, { parent }: Task): Frame | undefined {
-  return parent === undefined ? undefined : state.tasks.items[parent]!.frames.at(-1);
+  return parent === undefined ? undefined : state.tasks.items[parent]!.frame;
 }
 
 /**
@@ -139,14 +140,14 @@ function fork(
     for (const handle of progress.children) {
       const child = state.tasks.items[handle]!;
       child.parent = undefined;
-      if (mayWrite(state, child, child.frames[0]!.step)) task.effects++;
+      if (mayWrite(state, child, findFrame(child).step)) task.effects++;
     }
     return error;
   }
   for (; progress.started < count; progress.started++) {
     if (execution.started++ >= MAX_STARTS_PER_EVENT) break;
     const child = createTask(execution, task.job, areLanes ? frame.step : branches[progress.started]!, task);
-    if (areLanes) child.frames[0]!.phase = REPEAT.lane;
+    if (areLanes) child.frame.phase = REPEAT.lane;
     child.parent = task.handle;
     progress.children.add(child.handle);
     wake(state, child);
@@ -168,7 +169,7 @@ export function onChildEnded(execution: Execution, child: Task, error: StepError
   parent.effects += child.effects;
   mergeOutput(parent, child);
   if (parent.waitsFor === "ready" || (siblings.size > 0 && (error === undefined || parent.isAborted))) return;
-  parent.frames.at(-1)!.error = error;
+  parent.frame.error = error;
   if (state.options.cancellable) for (const handle of siblings) abort(execution, state.tasks.items[handle]!);
   child.latency.forEach((us, component) => (parent.latency[component]! += us));
   parent.recordedUs = ctx.monotonicTime();

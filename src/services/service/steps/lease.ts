@@ -13,6 +13,7 @@ import {
   closeSpan,
   createTask,
   DONE,
+  findFrame,
   openSpan,
   recordLatency,
   sleep,
@@ -123,10 +124,7 @@ function hold(execution: Execution, task: Task, frame: Frame, step: StepOf<"leas
   if (step.renew !== undefined) {
     const renewer = createTask(execution, task.job, step.renew, task);
     renewer.isShielded = false;
-    renewer.frames[0]!.data = {
-      holder: task.handle,
-      depth: task.frames.length - 1,
-    } satisfies Renewal;
+    renewer.frame.data = task.handle;
     lease.renewer = renewer.handle;
     wake(execution.state, renewer);
   }
@@ -150,21 +148,14 @@ function releaseLease(
   return swapOwn(execution, task, step, lease, `${lease.token}@0`);
 }
 
-interface Renewal {
-  /** The holder's task, and the position of the lease in its frames. */
-  readonly holder: number;
-  readonly depth: number;
-}
-
 const RENEW = { start: 0, sleep: 1, swap: 2 };
 
-/** Extends a lease periodically, until its holder aborts this task. */
+/** Extends a lease periodically, until its holder aborts this task. `frame.data` is the handle of the holder's task. */
 export const onRenew: Handler<StepOf<"renew">> = (execution, task, frame, { lease: leaseStep }) => {
   if (task.isAborted) return DONE;
   const { state, ctx } = execution;
   const step = state.plan.steps[leaseStep] as StepOf<"lease">;
-  const renewal = frame.data as Renewal;
-  const lease = state.tasks.items[renewal.holder]!.frames[renewal.depth]!.data as Lease;
+  const lease = findFrame(state.tasks.items[frame.data as number]!, leaseStep).data as Lease;
   if (frame.phase === RENEW.swap) {
     const { type } = task.result!;
     if (type === "ok") lease.records = lease.records.slice(-1);

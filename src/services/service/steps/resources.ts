@@ -72,7 +72,7 @@ function grant({ state, ctx }: Execution, semaphore: Semaphore): void {
     const next = dequeue(semaphore.queue);
     if (next === undefined) return;
     const task = state.tasks.items[next.task];
-    const claim = task?.frames.at(-1)!.data as Claim | undefined;
+    const claim = task?.frame.data as Claim | undefined;
     if (task?.waitsFor !== "resource" || claim!.ticket !== next.ticket) continue;
     semaphore.held++;
     semaphore.waiting--;

@@ -74,7 +74,7 @@ export const onCache: Handler<StepOf<"cache">> = (execution, task, frame, step, 
     state.cachedResults.set(name, { ...entry!, isRefreshing: true });
     const refresh = createTask(execution, task.job, frame.step, task);
     refresh.isShielded = true;
-    refresh.frames[0]!.phase = CACHE.refresh;
+    refresh.frame.phase = CACHE.refresh;
     wake(state, refresh);
     if (mayWrite(state, task, step.body)) task.effects++;
   }

@@ -53,23 +53,23 @@ function onCallEnded(execution: Execution, task: Task, result: CallResult): void
 
 /** Runs a task until it waits or ends. `error` is the outcome of the wait that has ended. */
 export function advance(execution: Execution, task: Task, error?: StepError): void {
-  const { frames } = task;
   const { steps } = execution.state.plan;
   task.waitsFor = undefined;
   let input = error;
-  while (frames.length > 0) {
-    const frame = frames[frames.length - 1]!;
+  for (;;) {
+    const { frame } = task;
     if (task.isAborted) input ??= "canceled";
     const isSkipped = task.isAborted && frame.phase === 0 && frame.count === 0;
     const next = isSkipped ? "canceled" : advanceStep(execution, task, frame, steps[frame.step]!, input);
     if (next === WAIT) return;
     input = typeof next === "string" ? next : undefined;
     if (typeof next === "number" && next >= 0) {
-      frames.push(createFrame(next));
-    } else {
-      if (frame.outerSpan !== undefined) closeSpan(execution, task, frame, input);
-      frames.pop();
+      task.frame = createFrame(next, frame);
+      continue;
     }
+    if (frame.outerSpan !== undefined) closeSpan(execution, task, frame, input);
+    if (frame.outer === undefined) break;
+    task.frame = frame.outer;
   }
   slabRemove(execution.state.tasks, task.handle);
   if (task.parent !== undefined) onChildEnded(execution, task, input);

@@ -104,7 +104,7 @@ function begin(execution: Execution, task: Task, frame: Frame, step: StepOf<"sag
   const record = {
     request: job.request,
     key: task.key,
-    entry: task.frames.at(-2)!.step,
+    entry: task.frame.outer!.step,
     position: 0,
     isCompensating: false,
   };

@@ -47,7 +47,8 @@ export interface Task extends Output {
   /** The handle of the task that waits for this one. Undefined for a root task, and for one that runs in the background. */
   parent: number | undefined;
   readonly isRoot: boolean;
-  readonly frames: Frame[];
+  /** The top of the stack. */
+  frame: Frame;
   /** What the task waits for. `ready` means that it is in the service's queue of tasks to run. */
   waitsFor: "ready" | "work" | "slot" | "call" | "timer" | "resource" | "children" | "disk" | undefined;
   /** The number of writes that have started and have not definitely failed. If there are any, a failure is indeterminate. */
@@ -83,6 +84,8 @@ export type StepError = ErrorCode | "announced";
 /** A step in progress. Each kind of step defines its own phases and uses only some of the fields. */
 export interface Frame {
   readonly step: number;
+  /** The frame of the enclosing step, or undefined for the step that the task was created for. */
+  readonly outer: Frame | undefined;
   /** 0 when the step is entered. */
   phase: number;
   /** A position or count, such as the next item of a `repeat`. */
@@ -134,8 +137,15 @@ export type Handler<S extends Step> = (
   error: StepError | undefined,
 ) => Next;
 
-export function createFrame(step: number): Frame {
-  return { step, phase: 0, count: 0, outerSpan: undefined, error: undefined, data: undefined };
+export function createFrame(step: number, outer?: Frame): Frame {
+  return { step, outer, phase: 0, count: 0, outerSpan: undefined, error: undefined, data: undefined };
+}
+
+/** Returns a task's frame for a step that it has entered. By default, returns its outermost frame. */
+export function findFrame(task: Task, step?: number): Frame {
+  let { frame } = task;
+  while (frame.outer !== undefined && frame.step !== step) frame = frame.outer;
+  return frame;
 }
 
 /** Creates a task that will run a step. It inherits the settings of `from`, or else starts from the request. */
@@ -147,7 +157,7 @@ export function createTask({ state, ctx }: Execution, job: number, step: number,
     job,
     parent: undefined,
     isRoot: from === undefined,
-    frames: [createFrame(step)],
+    frame: createFrame(step),
     waitsFor: undefined,
     effects: 0,
     value: null,
@@ -259,8 +269,8 @@ export function abort(execution: Execution, task: Task): void {
 }
 
 /** Returns the handles of the running children of a task whose top frame is a `parallel` or a concurrent `repeat`. */
-export function childrenOf({ frames }: Task): Set<number> {
-  return (frames.at(-1)!.data as Fork).children;
+export function childrenOf({ frame }: Task): Set<number> {
+  return (frame.data as Fork).children;
 }
 
 /** The data of a frame that runs branches as child tasks. */
