@@ -170,7 +170,7 @@ faults: [{ at: 10s, reconfigure: s, to: { concurrency: 999 } }]
 run: { until: 30s }
 `,
     );
-    const { code, out } = await run("run", "late-load.yaml", "--time-limit", "1s");
+    const { code, out } = await run("run", "late-load.yaml", "--time-limit", "4s");
     expect(out).toMatch(/the lookahead was interrupted/);
     expect(code).toBe(2);
   });
