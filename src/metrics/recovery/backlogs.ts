@@ -972,7 +972,7 @@ function growingFinding(label: string, level: GaugeSummary): Finding {
   // getting smaller.
   const drawdown = maximum(level.late) - level.late.at(-1)!;
   const noise = Math.max(standardDeviation(differences(level.late)), standardDeviation(steps.slice(0, -1)));
-  const hasTurned = drawdown > mean(steps) / 4 + 3 * noise;
+  const hasTurned = drawdown > Math.max(mean(steps) / 4 + 3 * noise, 1.5 * deepestDip(level.late));
   const isSlowing = hasTurned || decline(steps, 2) > mean(steps) / 4;
   return isSlowing
     ? {
@@ -980,6 +980,16 @@ function growingFinding(label: string, level: GaugeSummary): Finding {
         description: `${description}, but it is unclear whether the growth will continue`,
       }
     : { state: "growing", description };
+}
+
+/** Returns the largest fall after which a gauge reached a new peak. A rising sawtooth falls that far in every cycle. */
+function deepestDip(values: readonly number[]): number {
+  let [peak, dip] = [0, 0];
+  for (const value of values.slice(0, values.indexOf(maximum(values)))) {
+    peak = Math.max(peak, value);
+    dip = Math.max(dip, peak - value);
+  }
+  return dip;
 }
 
 /**
