@@ -285,7 +285,10 @@ function retryOrFail(
     return;
   }
   retries.isBackingOff = true;
-  ctx.setTimer("backoff", Math.max(1, Math.round(waitUs)), call.slot);
+  // An attempt can fail in no time, for example at an open circuit breaker. Without a minimum backoff, unlimited retries
+  // would then stop virtual time.
+  const minWaitUs = attempt.startedUs < retries.pausedSinceUs ? 0 : 1;
+  ctx.setTimer("backoff", Math.max(minWaitUs, Math.round(waitUs)), call.slot);
   armTimer(caller, call);
 }
 

@@ -24,6 +24,18 @@ function retriedFailures(options: object, ...operation: Parameters<RpcClientHarn
   });
 }
 
+it.each([
+  ["immediately after an attempt that took time", "timeout", 0],
+  ["after 1 µs if the attempt took no time", "internal", 1],
+] as const)("retries with a backoff of 0 %s", (_, failure, waitUs) => {
+  const lone = new RpcClientHarness({ timeout: "100us", retry: { ...retry, initialBackoff: 0 } });
+  lone.begin("read");
+  FAIL[failure](lone);
+  const failedUs = lone.localUs;
+  lone.fire("backoff");
+  expect(lone.localUs - failedUs).toBe(waitUs);
+});
+
 describe("retry.target", () => {
   /** Lets every attempt time out, and returns each as `node@time`. */
   function attemptsOf(target: string): string[] {
