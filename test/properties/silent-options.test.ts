@@ -18,8 +18,7 @@ const EXCEPTIONS: Record<string, readonly string[]> = {
   // messages.
   clients: SLO_OPTIONS,
   ...Object.fromEntries(workloads.slice(1).map(({ name }) => [`${name} clients`, SLO_OPTIONS])),
-  // `forwardSession` matters only if a store receives a retried write.
-  service: ["concurrency", "forwardSession"],
+  service: ["concurrency"],
   stream: ["retention"],
   queue: ["delivery"],
   // These change the timestamps in every message, but no decision.

@@ -463,6 +463,8 @@ export interface Usage {
   readonly replicas: number;
   /** The number of nodes in the downstream system, if this system calls exactly one other system. Otherwise 0. */
   readonly calleeReplicas: number;
+  /** Whether this system's calls can lead to a store without passing through a queue or stream. */
+  readonly reachesStore: boolean;
   /**
    * The maximum number of requests that callers have in flight at one node of this system, or Infinity if no bound is
    * known.

@@ -6,7 +6,14 @@ import type { FaultEntry } from "../schema/fault-schema.ts";
 import { requestedMetrics } from "../compile/recording.ts";
 import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
-import { tokenReceivers, sparesOf, type ClientGroup, type System } from "../topology/systems.ts";
+import {
+  isStore,
+  systemsBehind,
+  tokenReceivers,
+  sparesOf,
+  type ClientGroup,
+  type System,
+} from "../topology/systems.ts";
 import {
   forwardedBy,
   isSequential,
@@ -365,6 +372,12 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
   return {
     replicas: system.replicas.length,
     calleeReplicas: callees.size === 1 ? Array.from(callees)[0]!.replicas.length : 0,
+    reachesStore: Array.from(callees)
+      .flatMap((callee) => [
+        callee,
+        ...systemsBehind(callee, topology.systems, ({ program }) => program.forwarding?.isAsync === true),
+      ])
+      .some(isStore),
     maxInFlight: addsFaults ? Infinity : maxInFlight(system, topology),
     mayStall: addsFaults || mayDelayTimers(system, topology),
     restarts:

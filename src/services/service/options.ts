@@ -341,7 +341,8 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
     idempotencyTtl: !usesDisk(plan) && "no step is `idempotent` or a `saga`",
     forwardSession:
       (options.calls.length === 0 && "the service has no `calls`") ||
-      (!usage.hasWrites && "no writes arrive"),
+      (!usage.hasWrites && "no writes arrive") ||
+      (!usage.reachesStore && "no call reaches a store, except through a queue or stream"),
     errorRate: options.errorRate === 0 && "it is 0",
     ...(Object.fromEntries(unusedResources) as Ineffective),
     ...ineffectiveStepKeys(options),

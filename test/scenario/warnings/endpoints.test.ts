@@ -16,6 +16,12 @@ run: { until: 2s }`);
 const PARALLEL_WORK = "endpoints: { go: { serviceTime: 1ms, repeat: 4, concurrency: 4 } }";
 
 it.each<[string, string, string?, string?]>([
+  [
+    "`forwardSession` with a store behind a load balancer",
+    "forwardSession: true, calls: b",
+    "rate: 10/s",
+    "b: { program: load-balancer, calls: db }\n  db: { program: single-node, nodes: 1 }",
+  ],
   ["`cancellable` with branches", "cancellable: true, endpoints: { go: { parallel: [b, b] } }"],
   [
     "slots for the branches of one client's request",
@@ -62,6 +68,10 @@ it.each([
   [
     "forwardSession: true, endpoints: { go: b }",
     "forwardSession` has no effect: the service has no `calls`.",
+  ],
+  [
+    "forwardSession: true, calls: b",
+    "forwardSession` has no effect: no call reaches a store, except through a queue or stream.",
   ],
   [
     "policy: {}, policies: { b: {} }, endpoints: { go: b }",
