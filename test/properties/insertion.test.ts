@@ -45,11 +45,49 @@ function edgesOf({ services, clients }: Generated): Edge[] {
   ];
 }
 
-/** Inserts a proxy next to the caller, so that a request takes as long as it did before. */
+/** Inserts a proxy next to the caller, so that a request takes as long and meets the same partitions as it did before. */
 function insert(data: Generated, { from, to, path }: Edge, proxy: Data): Generated {
   const links = [...((data.network["links"] ?? []) as Data[]), { between: [from, "proxy"], latency: 0 }];
   const services = { ...data.services, proxy: { ...proxy, calls: to } };
-  return withValueAt({ ...data, services, network: { ...data.network, links } }, path, "proxy") as Generated;
+  const faults = data.faults.map((fault) => {
+    const sides = fault["partition"] as string[][] | undefined;
+    if (sides === undefined) return fault;
+    return { ...fault, partition: sides.map((side) => (side.includes(from) ? [...side, "proxy"] : side)) };
+  });
+  return withValueAt(
+    { ...data, services, faults, network: { ...data.network, links } },
+    path,
+    "proxy",
+  ) as Generated;
+}
+
+/**
+ * Gives a scenario up to two crashes, pauses or partitions that begin before `untilMs`. A partition separates either a
+ * system from everything else or a node from its peers, because a proxy cannot be on both sides.
+ */
+function withFaults(data: Generated, untilMs: number): Generated {
+  const random = new FuzzRandom(String(data["seed"]), "faults");
+  const systems = Object.keys(data.services);
+  const separate = (one: string, all: string[]): Data => ({
+    partition: [[one], all.filter((name) => name !== one)],
+  });
+  const faults = Array.from({ length: random.between(0, 2) }, (): Data => {
+    const system = random.pick(systems);
+    const length = Number(nodeCount(data.services[system]!) ?? 1);
+    const nodes = Array.from({ length }, (_, index) => `${system}${index + 1}`);
+    const node = length > 1 ? random.pick(nodes) : system;
+    const partition =
+      length > 1 && random.chance(0.5)
+        ? separate(node, nodes)
+        : separate(system, [...systems, ...Object.keys(data.clients)]);
+    return {
+      // An odd instant avoids ties with requests, whose order the proxy's extra events would change.
+      at: `${1_000 * random.between(50, untilMs) + 137}us`,
+      for: `${random.between(5, untilMs / 2)}ms`,
+      ...random.pick<Data>([{ crash: node }, { pause: node }, partition]),
+    };
+  });
+  return { ...data, faults };
 }
 
 function runToEnd(data: Data): Run {
@@ -123,14 +161,16 @@ function observe(data: Data): Data {
   return { history, verdicts: verdictsOf(run), metrics: run.result().metrics };
 }
 
-const chains = Array.from({ length: scaledRuns(60) }, (_, seed) => drawChain(seed));
+const chains = Array.from({ length: scaledRuns(60) }, (_, seed) => withFaults(drawChain(seed), 400));
 
-/** Generated graphs on a reliable network. A fault would affect the proxy's links differently from the original one. */
+/** Generated graphs without random loss or delay, which would affect the proxy's links differently from the original one. */
 const graphs = Array.from({ length: scaledRuns(400) }, (_, index): Generated => ({
   ...drawScenario(200_000 + index),
   network: { latency: "1ms" },
   faults: [],
-})).filter((data) => tryParse(data) !== undefined);
+}))
+  .filter((data) => tryParse(data) !== undefined)
+  .map((data) => withFaults(data, 1_200));
 
 function nodeCount({ nodes, replicas }: Data): unknown {
   return nodes ?? replicas;
