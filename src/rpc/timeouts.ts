@@ -123,12 +123,24 @@ function onDeadline(caller: Caller, call: Call): void {
   endCall(caller, call, type, call.operation.value, error, undefined, error);
 }
 
-/** Fails the attempts in flight to a node whose connection was lost. */
-export function onDisconnect(caller: Caller, node: NodeId, reason: DisconnectReason): void {
+/**
+ * Fails the attempts in flight to a node whose connection was lost.
+ *
+ * @param isRetransmitted - Selects the calls that stay in flight, because the program uses `retransmitCall` for them.
+ */
+export function onDisconnect(
+  caller: Caller,
+  node: NodeId,
+  reason: DisconnectReason,
+  isRetransmitted?: (call: Call) => boolean,
+): void {
   const { rpc, ctx } = caller;
   const error = reason === "refused" ? "unreachable" : "disconnected";
   for (const edge of rpc.edges) forgetNode(edge, node, ctx);
-  const affected = callsInFlight(rpc, (call) => hasAttemptAt(call, node)).flatMap((call) =>
+  const affected = callsInFlight(
+    rpc,
+    (call) => hasAttemptAt(call, node) && isRetransmitted?.(call) !== true,
+  ).flatMap((call) =>
     openAttempts(call)
       .filter((attempt) => attempt.node === node)
       .map((attempt) => [call, attempt] as const),

@@ -163,14 +163,70 @@ w: { errorRate: 100% }`;
   expect(metricsOf(["dead-letters", "requests-failed"], services, THREE_WRITES, "", "5s")).toEqual([1, 1]);
 });
 
-it("moves a message to another consumer instead of retrying after a lost connection", () => {
+describe("after a lost connection", () => {
+  const retry = (more = "") =>
+    `policy: { retry: { maxAttempts: 3, initialBackoff: 200ms, multiplier: 1, jitter: 100%${more} } }`;
+  const crash = (duration: string) =>
+    `${WITH_CONNECTIONS}\nfaults: [{ at: 1500ms, crash: w1, for: ${duration} }]`;
+  const queue = (policy: string, replicas = 2) =>
+    `s: { program: queue, durable: false, consumer: w, ${policy} }\nw: { replicas: ${replicas}, serviceTime: 1s }`;
+  const stream = (group: string) =>
+    `s: { program: stream, consumerGroups: { g: { consumer: w, ${group} } } }\nw: { serviceTime: 1s }`;
+  /** Returns the requests that have arrived as `attempt@milliseconds`, relative to the first. */
+  function attemptsOf(services: string, faults: string, clients = ONE_WRITE): string[] {
+    const requests = requestsAt("w", runOf(services, clients, faults, "10s"));
+    return offsetsOf(requests).map((ms, index) => `${requests[index]!.attempt}@${ms}`);
+  }
+
+  it.each([
+    ["retries at the same consumer", retry(), "10ms", ["1@0", "2@700"]],
+    ["retries a refused connection", retry(), "300ms", ["1@0", "3@900"]],
+    ["moves the message to another consumer after the last attempt", retry(), "5s", ["1@0", "1@900"]],
+    [
+      "moves the message at once if the policy does not retry",
+      retry(", retryOn: [error]"),
+      "10ms",
+      ["1@0", "1@500"],
+    ],
+  ])("a queue %s", (_, policy, duration, expected) => {
+    expect(attemptsOf(queue(policy), crash(duration))).toEqual(expected);
+  });
+
+  it("a queue keeps the prefetch slot of a delivery that it retries", () => {
+    const writes = script(["write: [x, 1]", "write: [y, 2]"]);
+    expect(attemptsOf(queue(retry(), 1), crash("10ms"), writes)).toEqual(["1@0", "2@700", "1@1700"]);
+  });
+
+  it("a stream retries, and redelivers once the restarted consumer has joined", () => {
+    const run = runOf(stream(retry()), ONE_WRITE, `${crash("10ms")}\nmetrics: [messages-processed]`, "20s");
+    expect(requestsAt("w", run).map(({ attempt }) => attempt)).toEqual([1, 2, 1]);
+    expect(run.result().metrics).toEqual({ "messages-processed": 1 });
+  });
+
+  it("a stream with `commit: before` does not send its backlog to a consumer that refuses connections", () => {
+    const writes = script(["write: [x, 1]", "write: [x, 2]", "write: [x, 3]", "write: [x, 4]"]);
+    const run = runOf(stream("commit: before, policy: {}"), writes, crash("3s"), "20s");
+    expect(requestsAt("w", run).map(({ value }) => value)).toEqual(expect.arrayContaining([3, 4]));
+  });
+});
+
+it.each([
+  ["the delivery", "at: 900ms"],
+  ["its response", "at: 1200ms"],
+])("records one server span if a stream retransmits after losing %s", (_, at) => {
   const run = runOf(
-    `s: { program: queue, consumer: w, policy: { retry: { maxAttempts: 5 } } }
-w: { replicas: 2, serviceTime: 1s }`,
+    "s: { program: stream, consumerGroups: { g: { consumer: w } } }\nw: { serviceTime: 500ms, calls: b }\nb: { serviceTime: 1ms }",
     ONE_WRITE,
-    `${WITH_CONNECTIONS}\nfaults: [{ at: 1500ms, crash: w1, for: 10ms }]`,
+    `faults: [{ ${at}, partition: [[s1, c], [w1, b1]], for: 500ms }]`,
+    "5s",
   );
-  expect(requestsAt("w", run).map(({ attempt }) => attempt)).toEqual([1, 1]);
+  const cluster = record(run);
+  const spans = cluster.recorder.spans!.all();
+  const served = spans.filter(({ kind }) => kind === "server");
+  expect(served.map(({ node, end }) => [cluster.nameOf(node), end?.outcome])).toEqual(
+    ["s1", "w1", "b1"].map((node) => [node, "ok"]),
+  );
+  expect(spans.filter(({ parent }) => !spans.some(({ id }) => id === parent))).toHaveLength(1);
 });
 
 it("stores two publishes of one request despite a deduplication window", () => {

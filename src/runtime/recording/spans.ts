@@ -52,6 +52,7 @@ export interface SpansCheckpoint {
   readonly ended: AppendList<Span>;
   readonly open: ReadonlyMap<number, Span>;
   readonly unanswered: ReadonlyMap<string, readonly Unanswered[]>;
+  readonly arrived: ReadonlySet<number>;
   readonly order: number;
 }
 
@@ -74,6 +75,8 @@ export class SpanRecorder {
   #open = new Map<number, Span>();
   /** The open server spans, by node, session and call ID. */
   #unanswered = new Map<string, readonly Unanswered[]>();
+  /** The client spans of the requests with a `process` that have reached their server. */
+  #arrived = new Set<number>();
   #order = 0;
   readonly #kernel: Kernel;
 
@@ -124,7 +127,12 @@ export class SpanRecorder {
   /** Starts the server span of a request that is being delivered. The span includes the request's wait at the node. */
   onRequest(node: NodeId, from: NodeId, request: ClientRequest): void {
     const { span: parent, session, attempt, endpoint, f, queuedUs = 0, cpuUs = 0 } = request;
-    if (parent === undefined || request.isRetransmission === true) return;
+    if (parent === undefined) return;
+    // The server executes only the first copy of such a request that arrives, which may be a retransmission.
+    if (request.process !== undefined) {
+      if (this.#arrived.has(parent)) return;
+      this.#arrived.add(parent);
+    }
     const id = serverSpanOf(request);
     const startUs = this.#kernel.queue.nowUs - queuedUs - cpuUs;
     const name = endpoint ?? f;
@@ -164,14 +172,16 @@ export class SpanRecorder {
       ended: forkList(this.#ended),
       open: new Map(this.#open),
       unanswered: new Map(this.#unanswered),
+      arrived: new Set(this.#arrived),
       order: this.#order,
     };
   }
 
-  restore({ ended, open, unanswered, order }: SpansCheckpoint): void {
+  restore({ ended, open, unanswered, arrived, order }: SpansCheckpoint): void {
     this.#ended = forkList(ended);
     this.#open = new Map(open);
     this.#unanswered = new Map(unanswered);
+    this.#arrived = new Set(arrived);
     this.#order = order;
   }
 }

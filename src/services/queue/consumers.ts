@@ -1,7 +1,7 @@
 import { isSessionOf } from "../../rpc/index.ts";
 import type { Context, HeartbeatReply, NodeId } from "../../runtime/index.ts";
 import { beginHeartbeat } from "../broker.ts";
-import { endDelivery, expire } from "./failures.ts";
+import { callOf, endDelivery, expire } from "./failures.ts";
 import { releaseSlots } from "./free-slots.ts";
 import type { Consumer, Delivery, QueueState } from "./state.ts";
 
@@ -94,6 +94,7 @@ function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ct
   let inDoubt: ReadonlySet<number> | undefined;
   state.deliveries.items.forEach((delivery, handle) => {
     if (delivery?.consumer !== index || delivery.isOrphaned || delivery.sentUs >= beforeUs) return;
+    if (!delivery.isDetached && isRetriedSince(state, delivery, state.consumers[index]!.startedUs!)) return;
     orphan(state, delivery, handle);
     if (!delivery.isDetached) return;
     expire(state, delivery, ctx);
@@ -110,6 +111,13 @@ function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ct
   });
 }
 
+/** Returns whether the policy has sent a delivery again since `sinceUs`, or is about to. */
+function isRetriedSince(state: QueueState, delivery: Delivery, sinceUs: number): boolean {
+  const call = callOf(state, delivery);
+  if (call === undefined) return false;
+  return call.retries?.isBackingOff === true || (call.attempts > 1 && (call.open?.sentUs ?? 0) >= sinceUs);
+}
+
 /**
  * Handles a heartbeat response, which carries the start time of the consumer's process. Deliveries sent before that
  * time were lost in a restart, so they stop counting against the consumer's prefetch limit.
@@ -123,9 +131,10 @@ export function onHeartbeatReply(
   const consumer = state.consumers[index]!;
   const startedUs = value as number;
   const hasRestarted = consumer.startedUs !== undefined && consumer.startedUs !== startedUs;
-  if (startedUs !== consumer.startedUs)
+  if (startedUs !== consumer.startedUs) {
+    consumer.startedUs = startedUs;
     orphanDeliveries(state, index, hasRestarted && consumer.isSuspended ? Infinity : startedUs, ctx);
-  consumer.startedUs = startedUs;
+  }
   consumer.pendingHeartbeats = 0;
   if (consumer.isSuspended) clearSuspicion(state, index, ctx);
 }
@@ -150,15 +159,6 @@ export function resume(state: QueueState, index: number): void {
   consumer.isSuspended = false;
   releaseSlots(state, index, consumer.withheld);
   consumer.withheld = 0;
-}
-
-/** Expires all deliveries to a consumer and frees their slots. */
-export function expireAllDeliveries(state: QueueState, index: number, ctx: Context): void {
-  state.deliveries.items.forEach((delivery, handle) => {
-    if (delivery?.consumer !== index) return;
-    expire(state, delivery, ctx);
-    endDelivery(state, handle, ctx);
-  });
 }
 
 // The rest of this file handles a consumer that is a replicated store, such as a Raft cluster to which the queue writes

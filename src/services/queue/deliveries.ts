@@ -1,12 +1,5 @@
 import { slabInsert, slabSize } from "../../base/index.ts";
-import {
-  cancelCall,
-  isFinalResponse,
-  onDisconnect,
-  onResponse,
-  takeResult,
-  type CallResult,
-} from "../../rpc/index.ts";
+import { isFinalResponse, onDisconnect, onResponse, takeResult, type CallResult } from "../../rpc/index.ts";
 import type {
   ClientReply,
   ClientResponse,
@@ -16,14 +9,8 @@ import type {
   NodeId,
 } from "../../runtime/index.ts";
 import { beginDelivery, REFUSAL_PAUSE_US } from "../broker.ts";
-import {
-  expireAllDeliveries,
-  findLeader,
-  HEARTBEAT_INTERVAL_US,
-  suspect,
-  suspectStore,
-} from "./consumers.ts";
-import { endDelivery, expire, requeueOrDeadLetter } from "./failures.ts";
+import { findLeader, HEARTBEAT_INTERVAL_US, suspect, suspectStore } from "./consumers.ts";
+import { callOf, endDelivery, expire, requeueOrDeadLetter } from "./failures.ts";
 import { nextConsumer, takeSlot } from "./free-slots.ts";
 import { putBack, requeueMessage, remove, removeWaiting, takeReady } from "./messages.ts";
 import type { Delivery, QueueState } from "./state.ts";
@@ -120,7 +107,7 @@ export function onDeliveryResponse(state: QueueState, from: NodeId, reply: Clien
   if (expired === undefined) return;
   const delivery = deliveries.items[expired.handle];
   if (delivery?.id !== reply.id) onAnswered(state, undefined, reply, ctx);
-  else if (rpc.calls.items[delivery.call]?.id !== reply.id) onAnswered(state, delivery, reply, ctx);
+  else if (callOf(state, delivery) === undefined) onAnswered(state, delivery, reply, ctx);
 }
 
 function onCallEnded(state: QueueState, { call, error, response }: CallResult, ctx: Context): void {
@@ -257,26 +244,22 @@ export function overdueCooldowns({ deliveries, overdue, options }: QueueState): 
     : [];
 }
 
-/** Handles a lost connection to a consumer by expiring its deliveries immediately. Their calls are not retried. */
+/** Handles a lost connection to a consumer. A delivery expires immediately unless its policy makes another attempt. */
 export function onConsumerDisconnect(
   state: QueueState,
   node: NodeId,
   reason: DisconnectReason,
   ctx: Context,
 ): void {
+  const isReplicated = ctx.hasRoles(state.options.consumer);
+  onDisconnect({ rpc: state.rpc, ctx }, node, reason);
+  for (const delivery of state.deliveries.items) {
+    if (delivery?.node !== node || callOf(state, delivery) !== undefined) continue;
+    expire(state, delivery, ctx);
+    if (isReplicated) endDelivery(state, delivery.handle, ctx);
+  }
   const index = state.consumers.findIndex((consumer) => consumer.node === node);
   if (index < 0) return;
-  const caller = { rpc: state.rpc, ctx };
-  onDisconnect(caller, node, reason);
-  if (ctx.hasRoles(state.options.consumer)) {
-    expireAllDeliveries(state, index, ctx);
-    suspectStore(state, ctx);
-    return;
-  }
-  for (const delivery of state.deliveries.items) {
-    if (delivery?.consumer !== index) continue;
-    cancelCall(caller, delivery.call, delivery.handle);
-    expire(state, delivery, ctx);
-  }
-  suspect(state, index, ctx);
+  if (isReplicated) suspectStore(state, ctx);
+  else suspect(state, index, ctx);
 }

@@ -1,10 +1,16 @@
 import { slabRemove, slabSize } from "../../base/index.ts";
-import { cancelCall } from "../../rpc/index.ts";
+import { cancelCall, type Call } from "../../rpc/index.ts";
 import type { Context, Durable } from "../../runtime/index.ts";
 import type { Published } from "../broker.ts";
 import { releaseSlots } from "./free-slots.ts";
 import { remove, requeueMessage, scheduleFlush, store } from "./messages.ts";
 import type { Delivery, QueueState } from "./state.ts";
+
+/** Returns the call of a delivery, or undefined if it has ended. */
+export function callOf({ rpc }: QueueState, { call: slot, id }: Delivery): Call | undefined {
+  const call = rpc.calls.items[slot];
+  return call?.id === id ? call : undefined;
+}
 
 /** Removes a delivery, abandons its call and frees its prefetch slot. */
 export function endDelivery(state: QueueState, handle: number, ctx: Context): void {

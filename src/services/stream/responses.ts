@@ -72,14 +72,16 @@ function onProcessed(state: StreamState, group: ConsumerGroup, handle: number, c
 function onError(
   state: StreamState,
   group: ConsumerGroup,
-  { call, response }: CallResult,
+  { call, error, response }: CallResult,
   ctx: Context,
 ): void {
   const { handle, id, attempts } = call;
   const delivery = group.deliveries.items[handle]!;
   // A message that the policy has refused to send, for example at an open circuit breaker, has not been delivered yet.
   const wasSent = attempts > 0;
-  if (group.options.commit === "after" || !wasSent) {
+  // Neither has one whose connection was refused, so even `commit: before` can send it again.
+  const wasRefused = error === "unreachable" && response === undefined;
+  if (group.options.commit === "after" || !wasSent || wasRefused) {
     ctx.cancelTimer("poll", timerKey(group, handle));
     if (wasSent) group.retried++;
     delivery.isRedelivery ||= wasSent;
@@ -99,7 +101,7 @@ export function onRetry(state: StreamState, group: ConsumerGroup, handle: number
   const { partition, offset, member } = group.deliveries.items[handle]!;
   const isRetained = offset >= state.logs[partition]!.first;
   const isOwned = group.owner[partition] === member && group.isPaused[partition] === 0;
-  // With `commit: before`, the message was never sent. Its offset is committed, so the partition must not rewind.
+  // With `commit: before`, the message never arrived. Its offset is committed, so the partition must not rewind.
   if ((isRetained && isOwned) || group.options.commit === "before") {
     send(state, group, handle, ctx);
     return;

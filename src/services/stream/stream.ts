@@ -16,7 +16,14 @@ import {
   type PendingUpdate,
   type Program,
 } from "../../runtime/index.ts";
-import { onCallTimer, recordArrival, respond, RPC_TIMERS, untriggeredLayers } from "../../rpc/index.ts";
+import {
+  onCallTimer,
+  onDisconnect,
+  recordArrival,
+  respond,
+  RPC_TIMERS,
+  untriggeredLayers,
+} from "../../rpc/index.ts";
 import { policyRecovery, publishedOf } from "../broker.ts";
 import { onPoll, onReply, onRetry, replay, takeResults } from "./responses.ts";
 import { setCommitTimer } from "./commits.ts";
@@ -173,6 +180,13 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     takeResults(state, ctx);
   },
   disk: { onDisk: onSynced },
+  network: {
+    onDisconnect(state, peer, reason, ctx) {
+      const { rpc, groups } = state;
+      onDisconnect({ rpc, ctx }, peer, reason, ({ edge }) => groups[edge]?.options.policy === undefined);
+      takeResults(state, ctx);
+    },
+  },
   timing: { ignoresWallClock: true },
   admin: {
     commands: ["replay"],
