@@ -56,6 +56,6 @@ export {
 } from "./policy/limit.ts";
 export { rateLimitSchema, type RateLimit } from "./policy/limit-fields.ts";
 export { callRandom } from "./policy/plan-retry.ts";
-export { matchesFailure, retryBackoffUs, type Failure } from "./policy/retry.ts";
+export { FAILURES, failureOf, matchesFailure, retryBackoffUs, type Failure } from "./policy/retry.ts";
 export { PRESETS as policyPresets } from "./policy/presets.ts";
 export { findPreset, override, type Versioned } from "./preset.ts";

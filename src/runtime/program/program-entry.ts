@@ -109,6 +109,8 @@ export interface SystemCall {
   readonly changesOperation?: boolean;
   /** Whether the call carries a fencing token. */
   readonly isFenced?: boolean;
+  /** Whether a hit in a step's `cache` skips the call. */
+  readonly isCached?: boolean;
   /**
    * Set if the program makes this downstream call only when it serves reads, or only when it serves writes. By default,
    * it makes the call for both.

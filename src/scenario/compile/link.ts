@@ -272,6 +272,11 @@ class Linker {
     const access = graph.accessOfCall(call);
     if (from !== undefined && access === "write" && graph.endpointsOf(caller)!.get(from)!.readOnly === true)
       report(`the endpoint "${from}" is \`readOnly\`, but this step writes`, []);
+    if (call.isCached === true && access === "write")
+      report(
+        "this step writes, and a hit in `cache` would discard the write; cache only the steps that read",
+        [],
+      );
     const buffer = reached.find(({ program, settings }) =>
       program.forwarding?.defersWrites?.(settings.options),
     );

@@ -1,5 +1,6 @@
 import type * as z from "zod";
 import { nearestName } from "../../base/index.ts";
+import { NAME } from "../../runtime/index.ts";
 import { keysAt, schemasAt } from "../schema/json-schema.ts";
 import { findTermAlias } from "../schema/aliases.ts";
 import { programs } from "../programs.ts";
@@ -51,6 +52,7 @@ function issueToDiagnostics(issue: Issue, path: Path, data: unknown): Diagnostic
           atKey: true,
           problem: issue.issues[0]?.message ?? "the key is not a valid name",
           found: String(path.at(-1)),
+          nearest: toName(String(path.at(-1))),
         },
       ];
     case "custom":
@@ -74,6 +76,12 @@ function issueToDiagnostics(issue: Issue, path: Path, data: unknown): Diagnostic
     default:
       return [{ path, ...foundAt(data, path), problem: issue.message }];
   }
+}
+
+/** Suggests a valid name in place of an invalid one, such as `get-orders-id` for `GET /orders/{id}`. */
+function toName(text: string): string | undefined {
+  const name = text.toLowerCase().match(/\w+/g)?.join("-") ?? "";
+  return NAME.test(name) && !NAME.test(text) ? name : undefined;
 }
 
 export function unknownKey(path: Path, data: unknown): Diagnostic {
@@ -121,7 +129,7 @@ export function unknownKey(path: Path, data: unknown): Diagnostic {
       nearest: findTermAlias(key, (name) => settings.includes(name)),
     };
   }
-  const suggestion = findTermAlias(key, (name) => schemasAt([...map, ...name.split(".")], data).length > 0);
+  const suggestion = findTermAlias(key, (name) => appliesAt(map, name, data));
   if (suggestion === undefined)
     return {
       ...unknown,
@@ -137,6 +145,13 @@ export function unknownKey(path: Path, data: unknown): Diagnostic {
   return suggestion.includes(".")
     ? { ...unknown, getHint: () => nestedKeyHint(map, suggestion.split("."), data) }
     : { ...unknown, nearest: suggestion };
+}
+
+/** Returns whether a map can have a key, which may be dotted. A step's own `maxAttempts` applies only to `write: cas`. */
+function appliesAt(map: Path, name: string, data: unknown): boolean {
+  if (name === "maxAttempts" && keysAt(map, data).includes("update"))
+    return valueAtPath(data, [...map, "write"]) === "cas";
+  return schemasAt([...map, ...name.split(".")], data).length > 0;
 }
 
 /**

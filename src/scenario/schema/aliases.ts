@@ -11,6 +11,7 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   backoffmultiplier: ["multiplier"],
   retryablestatuscodes: ["retryOn"],
   maxpendingrequests: ["queueSize", "maxInFlight"],
+  retry: ["policy.retry"],
   retrypolicy: ["retry", "retries", "policy.retry"],
   slidingwindowsize: ["window"],
   waitdurationinopenstate: ["openDuration"],

@@ -7,7 +7,8 @@ import { STATISTICS } from "../metrics/summary-statistics.ts";
 import { programs } from "../programs.ts";
 import { code, describeSection, describeStep, table } from "./reference-tables.ts";
 import { MAX_SCENARIO_BYTES } from "../parse/yaml-text.ts";
-import { type Program } from "../../runtime/index.ts";
+import { FAILURES, failureOf, matchesFailure } from "../../rpc/index.ts";
+import { ERRORS, type ErrorCode, type Program } from "../../runtime/index.ts";
 import { supportedWorkloads } from "../validate/systems.ts";
 
 const EXAMPLE = `lightcone: 2
@@ -61,6 +62,7 @@ export function scenarioReference(): string {
     ...head(),
     ...sectionsPart(),
     ...describeStep(documentJsonSchema().$defs!["step"]!),
+    ...errorsPart(),
     ...clientsPart(),
     ...settingsPart(),
     ...checksPart(),
@@ -114,6 +116,27 @@ const SECTION_CROSS_REFERENCES: Readonly<Record<string, string>> = {
     "A map of names to client groups. Each has the keys of `workload` except `clients`, and three more: `calls` (required) is the " +
     "system or endpoint that the clients call, `discovery` is a system that directs them to a node, and `count` (default: 1) is the number of clients, named people1 to peopleN for the group `people`, or a list of their names.",
 };
+
+function errorsPart(): string[] {
+  const rows = Object.entries(ERRORS).map(([name, { description, definite, retryable }]) => {
+    const failure = failureOf(name as ErrorCode, undefined);
+    const classes = FAILURES.filter((one) => retryable && matchesFailure([one], failure));
+    const flags = [definite, retryable].map((flag) => (flag ? "yes" : "no"));
+    return [code(name), description, ...flags, classes.map(code).join(", ")];
+  });
+  return [
+    "## Errors",
+    "",
+    "A failed call ends with one of these errors. A _definite_ error proves that the attempt had no effect, unless the server had already",
+    "completed a step that writes. A [policy](policies.md) retries a _retryable_ error if `retry.retryOn` lists one of its classes. No policy",
+    "retries the other errors.",
+    "",
+    "A service or proxy passes on the error of its own failed call. If that call got no response or was not sent, as with `timeout` or",
+    "`circuit-open`, the upstream caller sees the class `error`, as with HTTP 502 and 504.",
+    "",
+    ...table(["error", "meaning", "definite", "retryable", "`retryOn` class"], rows),
+  ];
+}
 
 function formatWorkloads(program: Program, options: unknown): string {
   const operations = ["read", "write", "cas"].filter(

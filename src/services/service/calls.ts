@@ -48,8 +48,8 @@ export function serviceEndpoints({
   );
 }
 
-function isSkippedAtTimes({ probability = 1, cache }: StepConfig): boolean {
-  return probability < 1 || cache !== undefined;
+function isSkippedAtTimes({ probability = 1 }: StepConfig): boolean {
+  return probability < 1;
 }
 
 function amountsOf(steps: Steps, ofTarget: (target: string) => Amounts): Amounts {
@@ -101,7 +101,7 @@ function describeCalls(options: ServiceOptions): readonly SystemCall[] {
     ]),
   );
   return sites.map((site): SystemCall => {
-    const { at, from, target, use, probability, only, isFenced } = site;
+    const { at, from, target, use, probability, only, isFenced, isCached } = site;
     const { to: system, policy, policyAt } = edges[site.edge]!;
     const call = {
       at,
@@ -125,6 +125,7 @@ function describeCalls(options: ServiceOptions): readonly SystemCall[] {
       from,
       use,
       isFenced,
+      isCached,
       sends,
       only: sends === "reads" ? sends : kind,
       isConditional: !isCertain || !isAlwaysMade(site) || (sends === "reads" && kind !== "reads"),

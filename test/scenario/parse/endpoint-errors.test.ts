@@ -88,7 +88,31 @@ describe("an error in a step", () => {
     ["{ steps: [{ update: db, write: ^cass }] }", 'unknown write "cass" → cas'],
     ["{ parallel: [[{ call: db.read, optional: ^maybe }]] }", "true or false is expected here"],
     ["{ steps: [{ parallel: ^db.read }] }", "a list is expected here"],
-    ["{ steps: [{ call: db.read, cache: ^5s }] }", "a map is expected here"],
+    ["{ steps: [{ call: db.read, cache: ^5 }] }", "the duration 5 has no unit"],
+    ["{ call: db.read, ^cache: { per: all } }", '"ttl" is missing'],
+    ["{ call: db.read, cache: { ttl: ^5 } }", "the duration 5 has no unit"],
+    ...["update: ^db", "call: ^db.write", "steps: [db.read, { parallel: [^stock.reserve] }]"].map(
+      (action) => [
+        `{ cache: 1s, ${action} }`,
+        "this step writes, and a hit in `cache` would discard the write; cache only the steps that read",
+      ],
+    ),
+    [
+      "{ cache: 1s, steps: { serviceTime: 1ms, ^idempotent: true } }",
+      "a step with `idempotent` counts as a write, so a `cache` must not skip it",
+    ],
+    [
+      "{ call: db.read, repeat: 50, ^cache: { ttl: 1s, per: tenant } }",
+      "with `per: tenant`, all runs of `repeat` would share one cache entry; nest the steps to cache either the whole loop or each run → { cache: …, steps: { repeat: …, call: … } }",
+    ],
+    [
+      "{ saga: o, steps: { call: stock.reserve, compensate: stock.release, ^repeat: 2 } }",
+      "`repeat` cannot be combined with `compensate`; to undo all runs with one call, nest the steps: { compensate: …, steps: { repeat: …, call: … } }",
+    ],
+    [
+      "{ update: db, write: cas, ^retries: 3 }",
+      'unknown key "retries": "maxAttempts" includes the first attempt, so add 1 → maxAttempts',
+    ],
     ["{ steps: [{ call: db.read, repeat: ^0 }] }", "expected a whole number from 1 to 100000, found 0"],
     ["{ steps: [{ call: ^[db.read] }] }", "text is expected here"],
     ["{ steps: [db.read, ^5] }", "a step is expected here"],
@@ -96,6 +120,28 @@ describe("an error in a step", () => {
     ["^5", "a step or a list of steps is expected here"],
   ])("is reported once, at its place, in %s", (go, message) => {
     expect(errorOf({ go })).toBe(message);
+  });
+
+  it.each([
+    ["retries: 3", 'use "maxAttempts" in "policy.retry"'],
+    ["attempts: 3", 'use "maxAttempts" in "policy.retry"'],
+    ["maxAttempts: 3", "use `policy.retry.maxAttempts`"],
+    ["retry: {}", 'use "retry" in "policy"'],
+    ["timeout: 1s", 'use "timeout" in "policy"'],
+    ["deadline: 1s", '"deadline" belongs in "policy"'],
+  ])("points to the policy for `%s`", (entry, hint) => {
+    expect(errorOf({ go: `{ call: db.read, ^${entry} }` })).toContain(hint);
+  });
+
+  it.each([
+    "{ call: db.read, cache: 1s, fallback: db.write }",
+    "{ call: db.read, cache: 1s, repeat: 2 }",
+    "{ cache: { ttl: 1s, per: all }, steps: { repeat: 2, call: db.read } }",
+    "{ repeat: 2, steps: { cache: { ttl: 1s, per: all }, call: db.read } }",
+    "{ saga: o, steps: { compensate: stock.release, steps: { repeat: 2, call: stock.reserve } } }",
+  ])("is not reported for %s", (go) => {
+    const parsed = parseScenario(textOf({ go }), "test.yaml");
+    expect(parsed.ok || parsed.error).toBe(true);
   });
 
   it("is found at the greatest depth, beyond which nesting is an error", () => {
@@ -119,6 +165,10 @@ it.each<[Parts, string]>([
   [{ options: "pools: { main: 1 }", go: "{ call: db.read, pool: ^mian }" }, 'unknown pool "mian" → main'],
   [{ options: "locks: { main: {} }", go: "{ call: db.read, lock: ^mian }" }, 'unknown lock "mian" → main'],
   [{ options: "locks: { main: { ^ttl: 1s } }" }, "`ttl` requires `store`, because only a lease has it"],
+  [
+    { others: "b: { endpoints: { ^GET /dispatch: db.read } }" },
+    "a name must start with a letter and contain only letters, digits, _ and - → get-dispatch",
+  ],
   [{ options: "policies: { ^stok: {} }" }, 'this service does not call "stok" → stock'],
   [
     { go: "^b", others: "b: { endpoints: { x: shop.go } }" },

@@ -1,11 +1,12 @@
 /** The steps that work, call other systems and update a value. */
-import { deriveKey, deadlineOf, originOf } from "../../../rpc/index.ts";
+import { deriveKey, originOf } from "../../../rpc/index.ts";
 import { FENCED_READ, isReadOnly, type Operation } from "../../../runtime/index.ts";
 import type { Job } from "../job.ts";
 import { isZero, type StepOf } from "./step.ts";
 import {
   closeSpan,
   DONE,
+  isPastDeadline,
   jobOf,
   openSpan,
   provideValue,
@@ -66,7 +67,7 @@ export const onCall: Handler<StepOf<"call">> = (execution, task, frame, step, er
     ctx.annotate("skipped-call", rpc.edges[step.edge]!.options.to!, job.request.operationId);
     return DONE;
   }
-  if (isPastDeadline(execution, task, job)) return "deadline-exceeded";
+  if (isPastDeadline(execution, task)) return "deadline-exceeded";
   const operation = operationOf(job, task, step);
   if (!isReadOnly(operation)) task.effects++;
   const origin = step.relays && state.options.forwardSession ? originOf(job.request) : undefined;
@@ -79,12 +80,6 @@ export const onCall: Handler<StepOf<"call">> = (execution, task, frame, step, er
     origin && { ...origin, session: deriveKey(origin.session, step.salt) },
   );
 };
-
-function isPastDeadline({ ctx }: Execution, { isShielded }: Task, { request, arrivedUs }: Job): boolean {
-  return (
-    request.deadlineUs !== undefined && !isShielded && ctx.monotonicTime() >= deadlineOf(request, arrivedUs)
-  );
-}
 
 function operationOf(job: Job, task: Task, step: StepOf<"call">): Operation {
   const { request } = job;
@@ -124,9 +119,7 @@ export const onUpdate: Handler<StepOf<"update">> = (execution, task, frame, step
   }
   if (error !== undefined) return error;
   const send = (operation: Operation): Next =>
-    isPastDeadline(execution, task, job)
-      ? "deadline-exceeded"
-      : startCall(execution, task, step.edge, operation);
+    isPastDeadline(execution, task) ? "deadline-exceeded" : startCall(execution, task, step.edge, operation);
   if (frame.phase === UPDATE.read) {
     frame.phase = UPDATE.modify;
     return send({ f: fence === undefined ? "read" : FENCED_READ, key, value: null, fence });
@@ -136,7 +129,7 @@ export const onUpdate: Handler<StepOf<"update">> = (execution, task, frame, step
     frame.phase = UPDATE.write;
     if (step.body !== undefined) return step.body;
   }
-  if (isPastDeadline(execution, task, job)) return "deadline-exceeded";
+  if (isPastDeadline(execution, task)) return "deadline-exceeded";
   const before = frame.data as Operation["value"];
   const after = (typeof before === "number" ? before : 0) + step.amount;
   const system = execution.rpc.edges[step.edge]!.options.to!;

@@ -27,9 +27,10 @@ export function listSteps(steps: Steps, at: OptionPath): (readonly [step: StepCo
 /** What the enclosing steps imply for a step. */
 interface Scope extends Pick<
   CallSite,
-  "from" | "probability" | "only" | "isSkippable" | "hasOwnKey" | "isFenced"
+  "from" | "probability" | "only" | "isSkippable" | "hasOwnKey" | "isFenced" | "isCached"
 > {
   readonly isConcurrent: boolean;
+  readonly waitsForAll: boolean;
 }
 
 class Compiler {
@@ -106,7 +107,9 @@ class Compiler {
       const isConditional = probability !== undefined || only !== undefined;
       return isConditional ? this.#add({ kind: "chance", probability: probability ?? 1, only, body }) : body;
     });
-    return branches.length === 1 ? branches[0]! : this.#add({ kind: "parallel", branches });
+    return branches.length === 1
+      ? branches[0]!
+      : this.#add({ kind: "parallel", branches, waitsForAll: false });
   }
 
   #sequence(steps: Steps, at: OptionPath, scope: Scope): number {
@@ -128,8 +131,7 @@ class Compiler {
       keys,
     } = config;
     const scope = this.#scopeInside(config, outer);
-    const lock = config.lock === undefined ? undefined : this.#options.locks[config.lock];
-    let body = this.#action(config, at, { ...scope, isFenced: scope.isFenced || lock?.fencing === true });
+    let body = this.#action(config, at, this.#scopeOfAction(config, scope));
     if (config.pool !== undefined)
       body = this.#add({ kind: "hold", resource: "pool", name: config.pool, body });
     if (config.lock !== undefined) body = this.#lock(config.lock, body, scope);
@@ -149,7 +151,14 @@ class Compiler {
     if (cache !== undefined) body = this.#add({ kind: "cache", ...cache, body });
     if (repeat !== undefined) {
       const { batch = 1, concurrency = 1 } = config;
-      body = this.#add({ kind: "repeat", items: repeat, batch, concurrency, body });
+      body = this.#add({
+        kind: "repeat",
+        items: repeat,
+        batch,
+        concurrency,
+        body,
+        waitsForAll: outer.waitsForAll,
+      });
     }
     if (optional === true || fallback !== undefined)
       body = this.#add({
@@ -171,6 +180,21 @@ class Compiler {
       isSkippable: outer.isSkippable || optional === true || (fallback ?? cache ?? sagaStep) !== undefined,
       hasOwnKey: outer.hasOwnKey || (key ?? keys ?? repeat) !== undefined,
       isConcurrent: outer.isConcurrent || concurrency > 1 || cache?.refreshAhead !== undefined,
+      isCached: outer.isCached || cache !== undefined,
+    };
+  }
+
+  /** Adds the modifiers that enclose a step's action, but not its `onFailure` or compensation. */
+  #scopeOfAction(
+    { lock, pool, idempotent, saga, sagaStep, sagaCompensation }: StepConfig,
+    scope: Scope,
+  ): Scope {
+    const isGuarded =
+      idempotent === true || (lock ?? pool ?? saga ?? sagaStep ?? sagaCompensation) !== undefined;
+    return {
+      ...scope,
+      isFenced: scope.isFenced || (lock !== undefined && this.#options.locks[lock]?.fencing === true),
+      waitsForAll: scope.waitsForAll || isGuarded,
     };
   }
 
@@ -191,7 +215,7 @@ class Compiler {
       const branches = parallel.map((branch, index) =>
         this.#sequence(branch, [...at, "parallel", index], inner),
       );
-      return this.#add({ kind: "parallel", branches });
+      return this.#add({ kind: "parallel", branches, waitsForAll: scope.waitsForAll });
     }
     this.#hasParallelWork ||= scope.isConcurrent;
     return this.#add({ kind: "work", isCommon: false, serviceTime, serviceTimePerItem, errorRate });
@@ -247,7 +271,7 @@ class Compiler {
     const name = own === undefined ? to : `${to} ${policyAt.join(".")}`;
     if (!this.#edges.has(name)) this.#edges.set(name, { to, policy, policyAt, index: this.#edges.size });
     const edge = this.#edges.get(name)!.index;
-    const { isConcurrent: _, ...inherited } = scope;
+    const { isConcurrent: _, waitsForAll: __, ...inherited } = scope;
     this.#sites.push({ ...inherited, step: this.#steps.length, edge, at, target, use });
     return edge;
   }
@@ -324,7 +348,9 @@ function scopeOf(from: string): Scope {
     isSkippable: false,
     hasOwnKey: false,
     isFenced: false,
+    isCached: false,
     isConcurrent: false,
+    waitsForAll: false,
   };
 }
 

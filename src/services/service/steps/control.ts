@@ -1,7 +1,7 @@
 /** The steps that only decide which other steps run. */
 import { deriveKey } from "../../../rpc/index.ts";
 import { isReadOnly, keyName } from "../../../runtime/index.ts";
-import type { StepOf } from "./step.ts";
+import type { Forking, StepOf } from "./step.ts";
 import {
   abort,
   childrenOf,
@@ -120,7 +120,7 @@ function parentFrame({ state }: Execution, { parent }: Task): Frame | undefined 
 }
 
 /**
- * Starts child tasks and waits until all have ended or one has failed.
+ * Starts child tasks and waits until all have ended or, unless the step `waitsForAll`, one has failed.
  *
  * @param branches - The step of each child, or the number of lanes of the frame's own `repeat`.
  */
@@ -136,13 +136,16 @@ function fork(
   const count = areLanes ? branches : branches.length;
   const progress = (frame.data ??= { children: new Set(), started: 0 } satisfies Fork) as Fork;
   if (progress.started < count) ctx.cancelTimer("step", task.handle);
-  if (error !== undefined) {
+  const failure = frame.error ?? error;
+  if (failure !== undefined) {
+    if (progress.children.size > 0 && waitsForAll(execution, frame))
+      return waitFor(execution, task, "children");
     for (const handle of progress.children) {
       const child = state.tasks.items[handle]!;
       child.parent = undefined;
       if (mayWrite(state, child, findFrame(child).step)) task.effects++;
     }
-    return error;
+    return failure;
   }
   for (; progress.started < count; progress.started++) {
     if (execution.started++ >= MAX_STARTS_PER_EVENT) break;
@@ -157,9 +160,13 @@ function fork(
   return waitFor(execution, task, "children");
 }
 
+function waitsForAll({ state }: Execution, { step }: Frame): boolean {
+  return (state.plan.steps[step] as Forking).waitsForAll;
+}
+
 /**
- * Resumes a task when its last child has ended or its first child has failed. The child that resumes it was on the
- * critical path, so its latency breakdown counts.
+ * Resumes a task that has no more children to wait for, with the first error of any child. The child that resumes it
+ * was on the critical path, so its latency breakdown counts.
  */
 export function onChildEnded(execution: Execution, child: Task, error: StepError | undefined): void {
   const { state, ctx } = execution;
@@ -168,10 +175,16 @@ export function onChildEnded(execution: Execution, child: Task, error: StepError
   siblings.delete(child.handle);
   parent.effects += child.effects;
   mergeOutput(parent, child);
-  if (parent.waitsFor === "ready" || (siblings.size > 0 && (error === undefined || parent.isAborted))) return;
-  parent.frame.error = error;
-  if (state.options.cancellable) for (const handle of siblings) abort(execution, state.tasks.items[handle]!);
+  if (parent.waitsFor === "ready") return;
+  const { frame } = parent;
+  if (error !== undefined && frame.error === undefined) {
+    frame.error = error;
+    if (state.options.cancellable)
+      for (const handle of siblings) abort(execution, state.tasks.items[handle]!);
+  }
+  if (siblings.size > 0 && (frame.error === undefined || parent.isAborted || waitsForAll(execution, frame)))
+    return;
   child.latency.forEach((us, component) => (parent.latency[component]! += us));
   parent.recordedUs = ctx.monotonicTime();
-  wake(state, parent, error);
+  wake(state, parent, frame.error);
 }

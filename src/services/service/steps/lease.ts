@@ -14,10 +14,12 @@ import {
   createTask,
   DONE,
   findFrame,
+  isPastDeadline,
   openSpan,
   recordLatency,
   sleep,
   startCall,
+  timeLeftUs,
   wake,
   type Execution,
   type Frame,
@@ -47,9 +49,8 @@ interface Lease {
 const LEASE = { start: 0, read: 1, claim: 2, sleep: 3, holding: 4, release: 5 };
 
 export const onLease: Handler<StepOf<"lease">> = (execution, task, frame, step, error) => {
-  const { state, ctx } = execution;
   const { name, lock, edge } = step;
-  const nowUs = ctx.monotonicTime();
+  const nowUs = execution.ctx.monotonicTime();
   if (frame.phase === LEASE.start) {
     const key = lock.perKey ? `lock:${name}/${task.key}` : `lock:${name}`;
     const giveUpUs = nowUs + (lock.acquireTimeout ?? Infinity);
@@ -76,6 +77,7 @@ export const onLease: Handler<StepOf<"lease">> = (execution, task, frame, step, 
   if (frame.phase === LEASE.sleep) recordLatency(task, LATENCY_COMPONENT["pool-wait"], nowUs);
   if (error !== undefined) return error;
   if (frame.phase === LEASE.claim && task.result!.type === "ok") return hold(execution, task, frame, step);
+  if (isPastDeadline(execution, task)) return "deadline-exceeded";
   if (frame.phase === LEASE.start || (frame.phase === LEASE.sleep && nowUs < lease.giveUpUs)) {
     frame.phase = LEASE.read;
     return startCall(execution, task, edge, { f: "read", key: lease.key, value: null });
@@ -94,9 +96,15 @@ export const onLease: Handler<StepOf<"lease">> = (execution, task, frame, step, 
       });
     }
   }
+  return waitToRetry(execution, task, frame, step);
+};
+
+function waitToRetry(execution: Execution, task: Task, frame: Frame, { name, lock }: StepOf<"lease">): Next {
+  const { state, ctx } = execution;
+  const remainingUs = (frame.data as Lease).giveUpUs - ctx.monotonicTime();
   if (frame.count++ === 0) state.resourceWaits++;
   state.contended.add(`locks.${name}`);
-  if (nowUs >= lease.giveUpUs) {
+  if (remainingUs <= 0) {
     state.acquireTimeouts.add(`locks.${name}`);
     state.acquireTimeoutCount++;
     return "lock-timeout";
@@ -105,11 +113,12 @@ export const onLease: Handler<StepOf<"lease">> = (execution, task, frame, step, 
   return sleep(
     execution,
     task,
-    Math.min(lock.retryInterval ?? DEFAULT_RETRY_INTERVAL_US, lease.giveUpUs - nowUs),
+    Math.min(lock.retryInterval ?? DEFAULT_RETRY_INTERVAL_US, remainingUs, timeLeftUs(execution, task)),
   );
-};
+}
 
 function hold(execution: Execution, task: Task, frame: Frame, step: StepOf<"lease">): Next {
+  if (isPastDeadline(execution, task)) return releaseLease(execution, task, frame, step, "deadline-exceeded");
   const lease = frame.data as Lease;
   const resource = resourceOf(execution, step, frame);
   closeSpan(execution, task, frame);

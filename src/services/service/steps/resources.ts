@@ -6,14 +6,16 @@ import type { StepOf } from "./step.ts";
 import {
   closeSpan,
   DONE,
+  isPastDeadline,
   openSpan,
   recordLatency,
+  timeLeftUs,
   waitFor,
   wake,
   type Execution,
   type Frame,
   type Handler,
-  type StepError,
+  type Next,
   type Task,
 } from "./task.ts";
 
@@ -35,7 +37,7 @@ export interface Claim {
   isHeld: boolean;
 }
 
-/** Takes a permit if one is free. Otherwise, queues the task, which must then wait for `resource`. */
+/** Takes a permit if one is free. Otherwise, queues the task, which must then call `waitForPermit`. */
 export function acquire(state: ServiceState, task: Task, resource: string, permits: number): Claim {
   let semaphore = state.semaphores.get(resource);
   if (semaphore === undefined) {
@@ -50,6 +52,13 @@ export function acquire(state: ServiceState, task: Task, resource: string, permi
   state.resourceWaiters++;
   enqueue(semaphore.queue, { task: task.handle, ticket: ++state.lastTicket });
   return { resource, ticket: state.lastTicket, isHeld: false };
+}
+
+/** Waits for a permit. After `timeoutUs` or at the request's deadline, the task resumes without one. */
+export function waitForPermit(execution: Execution, task: Task, timeoutUs = Infinity): Next {
+  const limitUs = Math.min(timeoutUs, timeLeftUs(execution, task));
+  if (limitUs < Infinity) execution.ctx.setTimer("step", limitUs, task.handle);
+  return waitFor(execution, task, "resource");
 }
 
 /** Gives up a permit, or a place in the queue. */
@@ -85,20 +94,31 @@ function grant({ state, ctx }: Execution, semaphore: Semaphore): void {
 
 const HOLD = { acquire: 0, waiting: 1, holding: 2 };
 
+/** As with a context in Go's database/sql, a request whose deadline has passed does not acquire the resource. */
 export const onHold: Handler<StepOf<"hold">> = (execution, task, frame, step, error) => {
   const { state, ctx } = execution;
   const isPool = step.resource === "pool";
-  if (frame.phase === HOLD.acquire && !tryAcquire(execution, task, frame, step))
-    return waitFor(execution, task, "resource");
+  if (frame.phase === HOLD.acquire) {
+    if (isPastDeadline(execution, task)) return "deadline-exceeded";
+    if (!tryAcquire(execution, task, frame, step)) {
+      const { acquireTimeout = Infinity } = state.options[`${step.resource}s`][step.name]!;
+      frame.error =
+        acquireTimeout < timeLeftUs(execution, task) ? `${step.resource}-timeout` : "deadline-exceeded";
+      return waitForPermit(execution, task, acquireTimeout);
+    }
+  }
   const claim = frame.data as Claim;
   if (frame.phase === HOLD.waiting) {
     recordLatency(task, LATENCY_COMPONENT["pool-wait"], ctx.monotonicTime());
-    // The `step` timer wakes the task without a permit.
-    const failure: StepError | undefined = error ?? (claim.isHeld ? undefined : `${step.resource}-timeout`);
+    // A permit can arrive after the deadline if the timer is due but not yet handled.
+    const lateError = isPastDeadline(execution, task) ? "deadline-exceeded" : undefined;
+    const failure = error ?? (claim.isHeld ? lateError : frame.error);
     closeSpan(execution, task, frame, failure);
     if (failure !== undefined) {
-      if (error === undefined) state.acquireTimeouts.add(`${step.resource}s.${step.name}`);
-      if (error === undefined) state.acquireTimeoutCount++;
+      if (failure === `${step.resource}-timeout`) {
+        state.acquireTimeouts.add(`${step.resource}s.${step.name}`);
+        state.acquireTimeoutCount++;
+      }
       release(execution, claim, isPool);
       return failure;
     }
@@ -135,8 +155,6 @@ function tryAcquire(
     const index = Object.keys(state.options.pools).indexOf(name);
     ctx.setTimer("connect", ctx.sampleUs(pool.connectTime), index * CONNECTIONS_PER_POOL + open + connecting);
   }
-  const { acquireTimeout } = (pool ?? lock)!;
-  if (acquireTimeout !== undefined) ctx.setTimer("step", acquireTimeout, task.handle);
   frame.phase = HOLD.waiting;
   openSpan(execution, task, frame, "wait", { resource, size });
   return false;

@@ -2,7 +2,7 @@
 import { deriveKey, addIdempotencyKey, findOriginal, LATENCY_COMPONENT } from "../../../rpc/index.ts";
 import type { Value } from "../../../runtime/index.ts";
 import { tenantOf } from "../../tenants.ts";
-import { acquire, release, type Claim } from "./resources.ts";
+import { acquire, release, waitForPermit, type Claim } from "./resources.ts";
 import type { StepOf } from "./step.ts";
 import {
   createTask,
@@ -15,7 +15,6 @@ import {
   recordLatency,
   stepKey,
   syncDisk,
-  waitFor,
   wake,
   type Execution,
   type Frame,
@@ -30,7 +29,6 @@ export interface CachedResult {
   readonly storedUs: number;
   /** The value that the step provided for the response, if any. */
   readonly value: Value | undefined;
-  readonly isDegraded: boolean;
   readonly isRefreshing: boolean;
 }
 
@@ -47,8 +45,9 @@ export const onCache: Handler<StepOf<"cache">> = (execution, task, frame, step, 
     const { isDegraded } = task;
     const value = task.valueStep >= 0 && job.request.f === "read" ? task.value : undefined;
     mergeOutput(task, frame.data as Output);
-    if (error === undefined)
-      state.cachedResults.set(name, { storedUs: nowUs, value, isDegraded, isRefreshing: false });
+    // A degraded result is not cached, because it would outlast the failure that caused it.
+    if (error === undefined && !isDegraded)
+      state.cachedResults.set(name, { storedUs: nowUs, value, isRefreshing: false });
     else if (entry !== undefined) state.cachedResults.set(name, { ...entry, isRefreshing: false });
     return error ?? DONE;
   }
@@ -69,7 +68,6 @@ export const onCache: Handler<StepOf<"cache">> = (execution, task, frame, step, 
   state.cacheHits++;
   state.cachedAgeUs += ageUs;
   if (entry!.value !== undefined) provideValue(task, step.body, entry!.value);
-  task.isDegraded ||= entry!.isDegraded;
   if (ageUs >= (step.refreshAhead ?? 1) * step.ttl && !entry!.isRefreshing) {
     state.cachedResults.set(name, { ...entry!, isRefreshing: true });
     const refresh = createTask(execution, task.job, frame.step, task);
@@ -100,7 +98,7 @@ export const onIdempotent: Handler<StepOf<"idempotent">> = (execution, task, fra
   if (frame.phase === IDEMPOTENT.start) {
     frame.phase = IDEMPOTENT.claimed;
     frame.data = acquire(state, task, `key ${undone ?? key}`, 1);
-    if (!(frame.data as Claim).isHeld) return waitFor(execution, task, "resource");
+    if (!(frame.data as Claim).isHeld) return waitForPermit(execution, task);
   }
   if (frame.phase === IDEMPOTENT.running) {
     const isFinal =
@@ -114,6 +112,7 @@ export const onIdempotent: Handler<StepOf<"idempotent">> = (execution, task, fra
   const isSyncing = frame.phase === IDEMPOTENT.syncing;
   recordLatency(task, LATENCY_COMPONENT[isSyncing ? "store" : "pool-wait"], ctx.monotonicTime());
   if (isSyncing || error !== undefined) return finish(execution, frame, frame.error ?? error);
+  if (!(frame.data as Claim).isHeld) return finish(execution, frame, "deadline-exceeded");
   const isKnown = (idempotencyKey: number): boolean =>
     findOriginal(state.idempotencyKeys!, { idempotencyKey }, ctx.monotonicTime()) !== undefined;
   const hasFailed = step.storesFailure && isKnown(deriveKey(key, FAILURE_SALT));

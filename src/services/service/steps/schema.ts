@@ -94,7 +94,7 @@ const step: z.ZodType<StepConfig> = z
       .array(steps)
       .min(1)
       .describe(
-        "Action: runs branches in parallel, each a step or a list of steps. It fails as soon as one branch fails. The others continue unless the service is `cancellable`.",
+        "Action: runs branches in parallel, each a step or a list of steps. It fails as soon as one branch fails. The others continue unless the service is `cancellable`. Inside a `lock`, `pool`, `idempotent` step or saga, it first waits for them to end.",
       ),
     saga: identifier.describe(
       "Action: runs `steps` as an orchestrated saga with this name. If a step fails, the `compensate` calls of the earlier steps run in reverse order. A saga ignores the request's deadline and cancellation, and runs once per idempotency key.",
@@ -157,9 +157,11 @@ const step: z.ZodType<StepConfig> = z
     batch: wholeNumber(1, MAX_REPEAT).describe(
       "With `repeat`: the number of items that one run handles. Default: 1.",
     ),
-    cache: cache.describe(
-      "Reuses the step's last success instead of running it. Each node has its own entries.",
-    ),
+    cache: z
+      .union([positiveDuration.transform((ttl): z.output<typeof cache> => ({ ttl, per: "key" })), cache])
+      .describe(
+        "Reuses the step's last success instead of running it, unless that was degraded. The step must not write. Each node has its own entries. A duration is short for `{ ttl: … }`.",
+      ),
     idempotent: z
       .boolean()
       .describe(
@@ -182,7 +184,11 @@ export const endpoints = z
   .record(identifier, steps)
   .refine((all) => Object.keys(all).length > 0, "at least one endpoint is required");
 
-const acquireTimeout = positiveDuration.optional().describe("Maximum time to wait. Default: unlimited.");
+const acquireTimeout = positiveDuration
+  .optional()
+  .describe(
+    "Maximum time to wait. A wait also ends at the request's propagated deadline. Default: unlimited.",
+  );
 
 const pool = z.strictObject({
   size: wholeNumber(1, 100_000).describe("Number of connections on each node."),

@@ -43,11 +43,13 @@ export interface CallSite {
   /** Whether the call uses a key other than the request's. */
   readonly hasOwnKey: boolean;
   readonly isFenced: boolean;
+  /** Whether a hit in a step's `cache` skips the call. */
+  readonly isCached: boolean;
 }
 
 export type Step =
   | { readonly kind: "sequence"; readonly steps: readonly number[] }
-  | { readonly kind: "parallel"; readonly branches: readonly number[] }
+  | ParallelStep
   | RepeatStep
   | {
       readonly kind: "chance";
@@ -76,7 +78,20 @@ export type Step =
 
 export type StepOf<Kind extends Step["kind"]> = Extract<Step, { readonly kind: Kind }>;
 
-interface RepeatStep {
+export interface Forking {
+  /**
+   * Whether the step waits for its other branches after one has failed. A branch must not outlive an enclosing lock,
+   * connection, idempotency key or saga step.
+   */
+  readonly waitsForAll: boolean;
+}
+
+interface ParallelStep extends Forking {
+  readonly kind: "parallel";
+  readonly branches: readonly number[];
+}
+
+interface RepeatStep extends Forking {
   readonly kind: "repeat";
   readonly items: number;
   readonly batch: number;

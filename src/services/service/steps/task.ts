@@ -8,6 +8,7 @@ import {
   cancelCall,
   contextOf,
   createLatencyBreakdown,
+  deadlineOf,
   deriveKey,
   idempotencyKeyOf,
   type Caller,
@@ -192,6 +193,17 @@ export function wake({ ready }: ServiceState, task: Task, error?: StepError): vo
 
 export function jobOf({ jobs }: ServiceState, task: Task): Job {
   return jobs.items[task.job]!;
+}
+
+/** Returns the time until the request's deadline, in microseconds, or Infinity if none applies to the task. */
+export function timeLeftUs({ state, ctx }: Execution, task: Task): number {
+  const { request, arrivedUs } = jobOf(state, task);
+  if (request.deadlineUs === undefined || task.isShielded) return Infinity;
+  return Math.max(0, deadlineOf(request, arrivedUs) - ctx.monotonicTime());
+}
+
+export function isPastDeadline(execution: Execution, task: Task): boolean {
+  return timeLeftUs(execution, task) === 0;
 }
 
 /** Suspends a task for something other than its own work. */

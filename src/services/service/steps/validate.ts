@@ -29,7 +29,6 @@ const REQUIRES: Partial<Readonly<Record<Key, readonly Key[]>>> = {
   policy: ["call", "update"],
   add: ["update"],
   write: ["update"],
-  maxAttempts: ["update"],
   saga: ["steps"],
   durable: ["saga"],
   compensateFailedStep: ["saga"],
@@ -40,16 +39,23 @@ const REQUIRES: Partial<Readonly<Record<Key, readonly Key[]>>> = {
   batch: ["repeat"],
 };
 
-const EXCLUSIVE: readonly (readonly [Key, Key])[] = [
+const EXCLUSIVE: readonly (readonly [Key, Key, advice?: string])[] = [
   ["key", "keys"],
   ["optional", "fallback"],
   ["sagaStep", "sagaCompensation"],
   ["compensate", "probability"],
-  ["compensate", "repeat"],
+  [
+    "compensate",
+    "repeat",
+    "to undo all runs with one call, nest the steps: { compensate: …, steps: { repeat: …, call: … } }",
+  ],
   ["compensate", "optional"],
   ["compensate", "fallback"],
   ["compensate", "cache"],
 ];
+
+/** The keys that give a step a side effect apart from its calls, which are validated with the whole scenario. */
+const OWN_EFFECTS: readonly Key[] = ["idempotent", "sagaStep", "sagaCompensation"];
 
 /** The keys that cannot enclose a saga, because a saga that resumes after a crash would not have their state. */
 const NOT_AROUND_SAGA: readonly Key[] = [
@@ -112,6 +118,8 @@ export function stepProblems(options: ServiceOptions): OptionProblem[] {
   const problems = [
     ...visits.flatMap((visit) => [
       ...checkKeys(visit),
+      ...checkRetries(visit),
+      ...checkCache(visit),
       ...checkNesting(visit),
       ...checkNames(visit, options, sagas),
     ]),
@@ -166,22 +174,48 @@ function checkKeys({ step, at }: Visit): OptionProblem[] {
       .map(([key, needed]) =>
         problemAt(at, key, `\`${key}\` requires \`${needed.join("` or `")}\` in the same step`),
       ),
-    ...EXCLUSIVE.filter((pair) => pair.every(has)).map(([one, other]) =>
-      problemAt(at, other, `\`${other}\` cannot be combined with \`${one}\``),
+    ...EXCLUSIVE.filter(([one, other]) => has(one) && has(other)).map(([one, other, advice]) =>
+      problemAt(
+        at,
+        other,
+        `\`${other}\` cannot be combined with \`${one}\`${advice === undefined ? "" : `; ${advice}`}`,
+      ),
     ),
-    ...(has("maxAttempts") && has("update") && step.write !== "cas"
-      ? [
-          problemAt(
-            at,
-            "maxAttempts",
-            "`maxAttempts` requires `write: cas`, because a plain write never conflicts",
-          ),
-        ]
-      : []),
-    ...(has("retryInterval") && (step.onCompensationFailure ?? "retry") !== "retry"
-      ? [problemAt(at, "retryInterval", "`retryInterval` requires `onCompensationFailure: retry`")]
-      : []),
   ];
+}
+
+function checkRetries({ step, at }: Visit): OptionProblem[] {
+  const problems: OptionProblem[] = [];
+  if (step.maxAttempts !== undefined && step.write !== "cas")
+    problems.push(
+      problemAt(
+        at,
+        "maxAttempts",
+        "`maxAttempts` retries only the conflicts of an `update` with `write: cas`; to retry a failed call, use `policy.retry.maxAttempts`",
+        [`policy: { retry: { maxAttempts: ${step.maxAttempts} } }`],
+      ),
+    );
+  if (step.retryInterval !== undefined && (step.onCompensationFailure ?? "retry") !== "retry")
+    problems.push(problemAt(at, "retryInterval", "`retryInterval` requires `onCompensationFailure: retry`"));
+  return problems;
+}
+
+function checkCache({ step, at, parents }: Visit): OptionProblem[] {
+  if ([step, ...parents].every(({ cache }) => cache === undefined)) return [];
+  const problems = OWN_EFFECTS.filter((key) => (step[key] ?? false) !== false).map((key) =>
+    problemAt(at, key, `a step with \`${key}\` counts as a write, so a \`cache\` must not skip it`),
+  );
+  const { per = "key" } = step.cache ?? {};
+  if (step.repeat !== undefined && per !== "key")
+    problems.push(
+      problemAt(
+        at,
+        "cache",
+        `with \`per: ${per}\`, all runs of \`repeat\` would share one cache entry; nest the steps to cache either the whole loop or each run`,
+        ["{ cache: …, steps: { repeat: …, call: … } }", "{ repeat: …, steps: { cache: …, call: … } }"],
+      ),
+    );
+  return problems;
 }
 
 function checkNesting({ step, at, parents, isSagaStep }: Visit): OptionProblem[] {

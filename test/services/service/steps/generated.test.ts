@@ -37,7 +37,8 @@ function step(depth: number): fc.Arbitrary<object> {
   const recovery = fc.oneof(fc.constant({}), fc.constant({ optional: true }), fc.record({ fallback: inner }));
   return fc
     .tuple(body, recovery, fc.array(modifier, { maxLength: 2 }))
-    .map(([first, second, modifiers]) => Object.assign({}, first, second, ...modifiers) as object);
+    .map(([first, second, modifiers]) => Object.assign({}, first, second, ...modifiers) as object)
+    .filter((one) => !("cache" in one) || !/put|update|idempotent/.test(JSON.stringify(one)));
 }
 
 const saga = fc.record({

@@ -144,6 +144,79 @@ describe("a lease", () => {
   });
 });
 
+describe("a step with a failed branch", () => {
+  const options =
+    "concurrency: 9, pools: { p: 1 }, locks: { m: {}, lease: { store: db, retryInterval: 50ms } }";
+  const branches = "parallel: [broken, { serviceTime: 40ms }]";
+
+  it.each([
+    ["pool: p", 80],
+    ["lock: m", 80],
+    ["lock: lease", 91],
+    ["idempotent: true", 41],
+  ])("keeps `%s` until the other branches end", (hold, secondMs) => {
+    const s = `${options}, endpoints: { get: db.read, go: { ${hold}, steps: [{ ${branches} }] } }`;
+    expect(simulate({ s, requests: ["0 go", "1 go"] })).toMatchObject({
+      responses: ["fail 40 internal", `fail ${secondMs} internal`],
+      leaks: [],
+    });
+  });
+
+  it("does not wait for branches that it can cancel", () => {
+    const s = `${options}, cancellable: true, endpoints: { get: db.read, go: { lock: m, ${branches} } }`;
+    expect(simulate({ s, requests: ["0 go", "1 go"] })).toMatchObject({
+      responses: ["fail 5 internal", "fail 10 internal"],
+      leaks: [],
+    });
+  });
+
+  it("waits for the started runs of a concurrent `repeat`, and starts no more", () => {
+    const { responses, received } = simulate({
+      s: `${options}, endpoints: { get: db.read, go: { lock: m, steps: { call: broken, pool: p, repeat: 9, concurrency: 3 } } }`,
+    });
+    expect([responses, received("broken").length]).toEqual([["fail 15 internal"], 3]);
+  });
+
+  it("loses no update under a lock", () => {
+    const { values } = simulate({
+      s: `${options}, endpoints: { get: db.read,
+        go: { lock: m, parallel: [broken, { update: db, steps: { serviceTime: 40ms } }] } }`,
+      requests: [...THREE, "500 get"],
+    });
+    expect(values).toEqual([3]);
+  });
+});
+
+describe("a propagated deadline", () => {
+  const policy = "{ timeout: 30ms, propagateDeadline: true }";
+  const serve = (steps: string): string =>
+    `concurrency: 9, pools: { p: 1, patient: { size: 1, acquireTimeout: 31ms } },
+      locks: { m: {}, lease: { store: db } }, endpoints: { get: db.read, go: ${steps} }`;
+
+  it.each(["pool: p", "pool: patient", "lock: m", "lock: lease"])("ends a wait for `%s`", (hold) => {
+    const { received, stateOf, leaks } = simulate({
+      s: serve(`{ serviceTime: 50ms, ${hold} }`),
+      requests: ["0 go", "1 go", "60 go"],
+      policy,
+    });
+    expect([received("s"), leaks]).toEqual([["go 0-50", "go 1-31 deadline-exceeded", "go 60-110"], []]);
+    expect(stateOf()).toMatchObject({ expired: 1, acquireTimeoutCount: 0 });
+  });
+
+  it.each(["pool: p", "lock: lease"])("keeps an expired request from taking a free `%s`", (hold) => {
+    const s = serve(`[{ serviceTime: 40ms }, { serviceTime: 50ms, ${hold} }]`);
+    expect(simulate({ s, policy }).received("s")).toEqual(["go 0-40 deadline-exceeded"]);
+  });
+
+  it("does not end a wait in a saga", () => {
+    const s = serve("{ saga: order, steps: { serviceTime: 50ms, pool: p } }");
+    expect(simulate({ s, requests: ["0 go", "1 go"], policy }).received("s")).toEqual([
+      "go 0-50",
+      "go 1-100",
+    ]);
+  });
+});
+
 describe("an update", () => {
   it.each([
     ["loses a concurrent update", "", ["ok 10", "ok 11"], 1],

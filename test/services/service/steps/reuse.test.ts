@@ -46,12 +46,23 @@ describe("a cached step", () => {
     expect(values).toEqual([1, 2]);
   });
 
-  it("stays degraded while it is reused", () => {
-    const s = "endpoints: { go: { steps: { call: broken, optional: true }, cache: { ttl: 1s } } }";
-    expect(simulate({ s, requests: ["0 go", "10 go"] }).stateOf()).toMatchObject({
-      degraded: 2,
-      cacheHits: 1,
-    });
+  it.each(["steps: { call: fast, optional: true, policy: { timeout: 15ms } }", "call: b"])(
+    "does not store the degraded result of %s",
+    (action) => {
+      const { stateOf } = simulate({
+        s: `endpoints: { go: { ${action}, cache: 1s } }`,
+        others: "b: { policy: { timeout: 15ms }, endpoints: { get: { call: fast, optional: true } } }",
+        requests: ["1 go", "100 go", "200 go"],
+        faults: "{ at: 0ms, crash: fast, for: 50ms }",
+      });
+      expect(stateOf()).toMatchObject({ degraded: 1, cacheMisses: 2, cacheHits: 1 });
+    },
+  );
+
+  it("has an entry per key in its short form", () => {
+    const s = "endpoints: { go: { call: fast, cache: 50ms } }";
+    const { responses } = simulate({ s, requests: ["0 go a", "20 go b", "59 go a", "60 go a"] });
+    expect(responses).toEqual(["ok 10", "ok 30", "ok 59", "ok 70"]);
   });
 });
 
@@ -84,6 +95,14 @@ describe("an idempotent step", () => {
       policy: retryAfter(20),
     });
     expect(received("s")).toEqual(["go 0-33", "go 21-33"]);
+  });
+
+  it("makes a duplicate wait only until its deadline", () => {
+    const { received, leaks } = simulate({
+      s: "concurrency: 9, endpoints: { go: { serviceTime: 90ms, idempotent: true } }",
+      policy: retryAfter(20).replace("{", "{ propagateDeadline: true,"),
+    });
+    expect([received("s"), leaks]).toEqual([["go 0-90", "go 21-41 deadline-exceeded"], []]);
   });
 
   it("runs again after a failure", () => {

@@ -73,14 +73,14 @@ describe("an orchestrated saga", () => {
       "info 10 compensated",
     ],
     [
-      "compensates a step whose other branch may still write",
+      "compensates a step only after all of its branches have ended",
       saga(["{ parallel: [b.fails, [{ serviceTime: 11ms }, b.two]], compensate: b.undoTwo }"]),
-      "fails undoTwo two",
-      "info 20 compensated",
+      "fails two undoTwo",
+      "info 31 compensated",
     ],
     [
       "can be the fallback of a step with a cache",
-      `{ call: b.fails, cache: { ttl: 1s }, fallback: ${saga([ONE])} }`,
+      `{ call: b.fails, cache: 1s, fallback: ${saga([ONE])} }`,
       "fails one",
       "ok 20",
     ],
