@@ -1,4 +1,11 @@
-import type { ClientLoadPlan, Coverage, Recovery, Summary } from "../scenario/index.ts";
+import type {
+  ClientLoadPlan,
+  Coverage,
+  EdgeTotals,
+  EndpointTotals,
+  Recovery,
+  Summary,
+} from "../scenario/index.ts";
 import type { InputError, Result } from "../base/index.ts";
 import {
   type DisplayKind,
@@ -6,6 +13,7 @@ import {
   type PartitionView,
   type PendingMessage,
   type RecordedEntry,
+  type ResourceView,
 } from "../runtime/index.ts";
 import type { TraceColumns } from "../kernel/index.ts";
 import type { ExportedFile, ExportFormat } from "./exports/format.ts";
@@ -78,6 +86,8 @@ export interface SessionApi {
   story(of: Pick<CheckView, "event" | "witness">, branch?: number): Promise<readonly StoryLine[]>;
   /** Returns the requests that a client sent for an operation, in order. */
   attempts(of: AttemptsQuery, branch?: number): Promise<readonly AttemptInfo[]>;
+  /** Returns the calls, work and waits that an operation caused in all systems. */
+  steps(of: StepsQuery, branch?: number): Promise<RequestSteps>;
   /**
    * Traces an update through all systems if `operationId` is set. Otherwise, returns the latest requests for the key.
    */
@@ -465,6 +475,38 @@ export interface AttemptInfo {
   readonly result?: string;
 }
 
+/** Identifies a client operation. `completeUs` is Infinity until it completes. */
+export interface StepsQuery {
+  readonly index: number;
+  readonly invokeEvent: number;
+  readonly completeUs: number;
+}
+
+export interface RequestSteps {
+  /** The first steps of the request, each followed by those inside it. */
+  readonly steps: readonly StepInfo[];
+  /** The number of further steps. */
+  readonly omitted: number;
+  /** The time up to which the steps are known. */
+  readonly untilUs: number;
+}
+
+/** A span of a request's trace. */
+export interface StepInfo {
+  readonly id: number;
+  /** The number of steps that enclose this one. */
+  readonly depth: number;
+  /** A `scope`, such as a saga or a held lock, only encloses other steps. */
+  readonly kind: "call" | "work" | "wait" | "scope";
+  /** A description, such as `call stock.reserve` or `wait for pool db`. */
+  readonly text: string;
+  readonly event: number;
+  readonly startUs: number;
+  /** Infinity if the step has not ended. */
+  readonly endUs: number;
+  readonly error: string | undefined;
+}
+
 export interface FollowQuery {
   readonly key: string;
   /**
@@ -537,6 +579,9 @@ export interface Frame {
   readonly partitions: readonly (readonly (readonly number[])[])[];
   /** Directed links that are cut or degraded. */
   readonly links: readonly LinkFrame[];
+  /** The requests that have ended so far, by endpoint and by edge. Absent if the scenario has no `services`. */
+  readonly endpoints?: readonly EndpointTotals[];
+  readonly edges?: readonly EdgeTotals[];
   /** A hash of all node states as 16 hexadecimal digits, if requested. */
   readonly stateHash?: string;
 }
@@ -552,6 +597,8 @@ export interface NodeFrame {
   readonly queuedFrom?: Readonly<Record<number, number>>;
   /** For a stream, its partitions. */
   readonly partitions?: readonly PartitionView[];
+  /** For a service, its pools and locks. */
+  readonly resources?: readonly ResourceView[];
   /** The latest entries of the node's log. */
   readonly log?: readonly {
     readonly index: number;

@@ -374,12 +374,19 @@ const tooManyBranches: InputError = {
   problem: `there are ${MAX_BRANCHES} branches already: delete a branch or reopen the scenario`,
 };
 
-/** Compiles a branch, adding peak tracking for the gauges that the charts show. Tracking does not affect the run. */
+/**
+ * Compiles a branch, adding what the web app shows: the peaks of the charted gauges, and the totals of endpoints and
+ * edges. Neither affects the run.
+ */
 function specOf({ scenario, seed }: Branch): ClusterSpec {
   const spec = compile(scenario, seed);
   const charted = ["queued", "consumer-lag", "age", "entries"].map((measure) => ({
     measure,
     isAge: measure === "age",
   }));
-  return { ...spec, trackedGauges: [...spec.trackedGauges!, ...charted] };
+  return {
+    ...spec,
+    trackedGauges: [...spec.trackedGauges!, ...charted],
+    callWindows: spec.callWindows ?? (scenario.document.services === undefined ? undefined : []),
+  };
 }

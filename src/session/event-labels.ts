@@ -1,5 +1,12 @@
 import { formatDisconnect, formatFaultLabel, isAppendList, isRecord } from "../base/index.ts";
-import { EventKind, type Cluster, type FaultPayload, type Message, type Note } from "../runtime/index.ts";
+import {
+  EventKind,
+  type ClientRequest,
+  type Cluster,
+  type FaultPayload,
+  type Message,
+  type Note,
+} from "../runtime/index.ts";
 import { NO_CAUSE, type Trace } from "../kernel/index.ts";
 import type { EventDetail } from "./api.ts";
 
@@ -12,9 +19,16 @@ const MAX_CAUSES = 5_000;
 const TEXT_LIMIT = 200;
 /**
  * The message fields to omit from a description. `kind` is shown separately, and the other fields in this set are only
- * timing measurements.
+ * measurements.
  */
-const HIDDEN_FIELDS: ReadonlySet<string> = new Set(["kind", "spent", "queuedUs", "cpuUs", "pausedUs"]);
+const HIDDEN_FIELDS: ReadonlySet<string> = new Set([
+  "kind",
+  "spent",
+  "queuedUs",
+  "cpuUs",
+  "pausedUs",
+  "span",
+]);
 
 /** Describes an event and its causal chain, newest first. */
 export function eventDetail(
@@ -107,7 +121,10 @@ export function formatMessagePayload(cluster: Names, sender: number, payload: un
       (id) => cluster.nameOf(id),
       cluster.nodes[sender]!.context.replicas,
     );
-  return formatFields(Object.entries(message).filter(([name]) => !HIDDEN_FIELDS.has(name)));
+  const fields = Object.entries(message).filter(([name]) => !HIDDEN_FIELDS.has(name));
+  const { f, endpoint = f } = message as Partial<ClientRequest>;
+  if (endpoint === f) return formatFields(fields);
+  return `${endpoint}, ${formatFields(fields.filter(([name]) => !["endpoint", "f", "value"].includes(name)))}`;
 }
 
 /** Describes a disk cell using the node's program, falling back to its fields. */

@@ -13,6 +13,7 @@ import {
   type NodeDescription,
 } from "../runtime/index.ts";
 import { NO_CAUSE, type Trace } from "../kernel/index.ts";
+import { callTotalsOf } from "../scenario/index.ts";
 import type { Frame, InFlight, LinkFrame, NodeFrame } from "./api.ts";
 import { formatDiskCell, formatMessagePayload } from "./event-labels.ts";
 
@@ -36,6 +37,7 @@ export function frameOf(cluster: Cluster, trace: Trace | undefined, hash: boolea
       condition.groups === undefined ? [] : [condition.groups],
     ),
     links: linkFrames(cluster),
+    ...callTotalsOf(cluster),
     ...(hash ? { stateHash: cluster.stateHash() } : {}),
   };
 }

@@ -19,11 +19,13 @@ import {
   type FollowResult,
   type Frame,
   type Progress,
+  type RequestSteps,
   type RunInfo,
   type RunReport,
   type SampleRows,
   type ScenarioSource,
   type SessionApi,
+  type StepsQuery,
   type StoryLine,
 } from "./api.ts";
 import { questionWrittenFor, type Branch } from "./branch.ts";
@@ -115,6 +117,7 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
     evaluate: (branch) => enqueue(() => evaluate(current(), shownBranch(branch))),
     story: (of, branch) => enqueue(() => story(current(), shownBranch(branch), of)),
     attempts: (of, branch) => enqueue(() => attempts(current(), shownBranch(branch), of)),
+    steps: (of, branch) => enqueue(() => steps(current(), shownBranch(branch), of)),
     follow: (of, branch) => enqueue(() => followRequests(current(), shownBranch(branch), of)),
     divergence: (a, b) => enqueue(() => divergence(current(), shownBranch(a), shownBranch(b))),
     check: (text) =>
@@ -364,6 +367,11 @@ async function attempts(
   const { attemptsOf } = await import("./attempts.ts");
   const { frontier, trace } = open.branches.timelineOf(branch);
   return attemptsOf(of, frontier, trace);
+}
+
+async function steps(open: SessionState, branch: Branch, of: StepsQuery): Promise<RequestSteps> {
+  const { stepsOf } = await import("./request-steps.ts");
+  return stepsOf(of, open.branches.timelineOf(branch));
 }
 
 async function followRequests(open: SessionState, branch: Branch, of: FollowQuery): Promise<FollowResult> {

@@ -2,7 +2,14 @@ import { addToGroup, formatFaultLabel, isLeadingRole, valueAt, valuesOf } from "
 import { EventKind, type Cluster, type Note, type RecordedEntry } from "../runtime/index.ts";
 import { TRANSACTION, formatTransactionSteps } from "../history/index.ts";
 import { NO_CAUSE, type Trace } from "../kernel/index.ts";
-import { convergingCopies, copiesOf, copiesWith, type Copy } from "../scenario/index.ts";
+import {
+  convergingCopies,
+  copiesOf,
+  copiesWith,
+  hasNoStore,
+  historyMismatchOf,
+  type Copy,
+} from "../scenario/index.ts";
 import type { CheckView, StoryLine } from "./api.ts";
 import { lastingFaults } from "./exports/trace-event.ts";
 import { faultSpansOf } from "./fault-spans.ts";
@@ -136,11 +143,13 @@ function leadersAt(cluster: Cluster, event: number): StoryLine[] {
 
 function callLines({ invoke, completion }: Call, { cluster, trace }: RecordedRun): StoryLine[] {
   const client = cluster.nameOf(invoke.node);
+  const endpoint =
+    hasNoStore(cluster) || historyMismatchOf(cluster) !== undefined ? invoke.endpoint : undefined;
   const requestLine: StoryLine = {
     kind: "call",
     timeUs: invoke.timeUs,
     event: invoke.event,
-    text: `${client} requests: ${formatCall(invoke)}`,
+    text: `${client} requests: ${endpoint ?? formatCall(invoke)}`,
   };
   if (completion === undefined) return [requestLine];
   const replica = trace.kind(completion.event) === EventKind.deliver ? trace.peer(completion.event) : -1;
@@ -151,7 +160,7 @@ function callLines({ invoke, completion }: Call, { cluster, trace }: RecordedRun
       kind: "call",
       timeUs: completion.timeUs,
       event: completion.event,
-      text: `${by}${client}: ${formatResponse(invoke, completion)}`,
+      text: `${by}${client}: ${endpoint !== undefined && completion.type === "ok" ? "ok" : formatResponse(invoke, completion)}`,
     },
   ];
 }

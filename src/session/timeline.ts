@@ -224,6 +224,20 @@ export class Timeline {
     return cursor;
   }
 
+  /**
+   * Returns a cluster that has the spans of the requests that start at or after `event`, at least up to `untilUs` or for
+   * `maxEvents` events. Unless the run records spans anyway, this replays that part of it.
+   */
+  withSpans(event: number, untilUs: number, maxEvents: number): Cluster {
+    const { frontier } = this;
+    if (frontier.recorder.spans !== undefined) return frontier;
+    const spec = { ...this.spec, recordsSpans: true };
+    const start = this.#nearest(event);
+    const replay = Cluster.restore(spec, this.seed, start, new Trace("off"), this.#counting?.(spec));
+    replay.run(Math.min(untilUs, frontier.nowUs), event + maxEvents);
+    return replay;
+  }
+
   /** Returns the last checkpoint with at most `events` events. */
   #nearest(events: number): Checkpoint {
     const checkpoints = this.#checkpoints;

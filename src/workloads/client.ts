@@ -436,7 +436,7 @@ class Client {
   #onEnd(state: ClientState, ended: CallResult, ctx: Context): void {
     const { call, type, value, error, response } = ended;
     const { session, operation } = call;
-    if (ctx.recordsSpans) ctx.endSpan(call.context!.span!, error);
+    if (ctx.recordsSpans) ctx.endSpan(call.context?.span ?? NO_SPAN, error);
     // A `fail` response without an `error` means that the comparison of a `cas` failed, and the metrics count it as a
     // successful request. For any other operation, such a response is a bug in the store and would inflate the success
     // count, so throw.

@@ -265,3 +265,30 @@ browserTest("abridges a scenario with many groups, and shows any group on reques
   await page.getByRole("slider", { name: "Load of c49x" }).waitFor();
   expect(problems).toEqual([]);
 });
+
+browserTest(
+  "shows a service's pool and endpoints, and the steps of a deadlocked request",
+  async ({ visit }) => {
+    const source = `lightcone: 2
+title: Deadlock
+services: { api: { concurrency: 2, pools: { db: 1 }, endpoints: { ping: { serviceTime: 5ms }, save: { pool: db, steps: { pool: db, serviceTime: 1ms } } } } }
+clients: { users: { calls: api, count: 1, script: [{ at: 100ms, client: users1, call: ping }, { at: 200ms, client: users1, call: save }] } }
+run: { until: 1s }
+`;
+    const { page, problems } = await visit(await scenarioUrl("deadlock.yaml", source, 500_000));
+    await inspector(page).getByRole("row", { name: "pool db 1 of 1 1" }).waitFor();
+    await page
+      .getByRole("table", { name: "Endpoints of api" })
+      .getByRole("row", { name: "1 0 0 5 ms 5 ms" })
+      .waitFor();
+    expect(await axeFindings(inspector(page))).toEqual([]);
+    await inspector(page).getByRole("button", { name: "users1 save" }).click();
+    await scrubTo(page, 0.9);
+    await page
+      .getByRole("list", { name: "Steps" })
+      .getByRole("button", { name: /^wait for pool db .* so far/ })
+      .waitFor();
+    expect(await axeFindings(inspector(page))).toEqual([]);
+    expect(problems).toEqual([]);
+  },
+);

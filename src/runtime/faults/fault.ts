@@ -268,9 +268,10 @@ function describeSetting([name, value]: readonly [string, unknown]): string {
 
 /**
  * Formats an operation, such as `read x`, `write x 7`, `delete x`, `cas x 7 to 9`, `insert x "a" at 0` or
- * `r x, append y 7`.
+ * `r x, append y 7`. A request to a named endpoint is `checkout, key x`.
  */
-export function describeOperation({ f, key, value }: Operation): string {
+export function describeOperation({ f, key, value, endpoint = f }: Operation): string {
+  if (endpoint !== f) return `${endpoint}, key ${key}`;
   if (f === "read") return `read ${key}`;
   if (f === TRANSACTION) return formatTransactionSteps(value, false);
   if (f === "cas") return `cas ${key} ${(value as readonly Value[]).map(toCanonicalJson).join(" to ")}`;

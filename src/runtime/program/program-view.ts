@@ -283,6 +283,18 @@ export interface NodeDescription extends Partial<Role> {
   readonly log?: readonly LogCell[];
   /** The partitions of a stream. */
   readonly partitions?: readonly PartitionView[];
+  /** The pools and locks of a service. */
+  readonly resources?: readonly ResourceView[];
+}
+
+/** The use of a connection pool, lock or lease. A lock that exists per key is summed over its keys. */
+export interface ResourceView {
+  /** The kind and name, such as `pool db`. */
+  readonly name: string;
+  readonly held: number;
+  /** The number of connections of a pool. */
+  readonly size?: number;
+  readonly waiting: number;
 }
 
 /** A partition of a stream: its end offset and the progress of each consumer group. */

@@ -1,7 +1,9 @@
 import { hashValue } from "../../base/index.ts";
 import type { PlannedFault } from "../../runtime/index.ts";
-import { samplingOf, trackedGaugesOf } from "../compile/recording.ts";
+import { checksReferencedBy } from "../claims/claim.ts";
+import { callWindowsOf, samplingOf, trackedGaugesOf } from "../compile/recording.ts";
 import { planOf, enabledFaults } from "../compile/plan.ts";
+import { isEndpointCheck } from "../evaluate/checks.ts";
 import type { Scenario } from "../scenario.ts";
 
 /** A scenario and the seed that it runs with. */
@@ -35,8 +37,13 @@ export function divergeUs(before: SeededScenario, after: SeededScenario): number
  * their recorded data is part of a checkpoint.
  */
 function hashInputs({ scenario }: SeededScenario): string {
-  const { document, checks } = scenario;
-  const measured = JSON.stringify([samplingOf(scenario), trackedGaugesOf(scenario)]);
+  const { document, checks, claims } = scenario;
+  const measured = JSON.stringify([
+    samplingOf(scenario),
+    trackedGaugesOf(scenario),
+    callWindowsOf(scenario),
+    checksReferencedBy(claims).filter(isEndpointCheck),
+  ]);
   const { lightcone, cluster, services, network, workload, clients, run } = document;
   return hashValue([lightcone, cluster, services, network, workload, clients, run, checks, measured]);
 }

@@ -1,5 +1,6 @@
 import { planOf } from "./steps/compile.ts";
 import { usesDisk } from "./steps/step.ts";
+import { describeResources } from "./steps/resource-use.ts";
 import { onConnected } from "./steps/resources.ts";
 import { wake, type Execution } from "./steps/task.ts";
 import { settle } from "./steps/run.ts";
@@ -370,7 +371,9 @@ function describeService(state: ServiceState): NodeDescription {
   const { options, queue, sojourn, arrived, repeated, refused, throttled, shed, expired, failed } = state;
   const busy = state.inUse.count;
   const waiting = queue.length - queue.checks;
+  const resources = describeResources(state);
   return {
+    ...(resources.length > 0 && { resources }),
     brief: waiting > 0 ? `${busy} active, ${waiting} queued` : `${busy} of ${options.concurrency} active`,
     rows: [
       ["active", `${busy} of ${options.concurrency}`],
@@ -388,9 +391,9 @@ function describeService(state: ServiceState): NodeDescription {
       ["mean time in system", formatMs(meanValue(sojourn))],
       ["p99 time in system", formatMs(quantileValue(sojourn, 0.99))],
       ...(state.degraded > 0 ? [["degraded", String(state.degraded)] as const] : []),
-      ...Object.entries(options.pools).map(([name, { size }]) => {
-        const { held = 0, waiting: waiters = 0 } = state.semaphores.get(`pool ${name}`) ?? {};
-        return [`pool ${name}`, `${held} of ${size} in use, ${waiters} waiting`] as const;
+      ...resources.map(({ name, held, size, waiting: waiters }) => {
+        const use = size === undefined ? `${held} held` : `${held} of ${size} in use`;
+        return [name, `${use}, ${waiters} waiting`] as const;
       }),
       ...state.rpc.edges.map(
         ({ options: { to }, inFlight }) => [`calls to ${to}`, String(inFlight)] as const,

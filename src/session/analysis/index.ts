@@ -33,6 +33,7 @@ export {
   servicePoint,
   type ServicePoint,
 } from "./load/bottleneck.ts";
+export { sumResources } from "./load/resources.ts";
 export { callGraphOf, isMeasured, layersOf, type CallGroup } from "./load/call-graph.ts";
 export {
   cacheLoad,

@@ -33,7 +33,7 @@ export class RunData {
   readonly nodes: NodeHistory;
   readonly faults: FaultSpans = { spans: [], texts: new Map() };
   readonly backendHealth = new BackendHealthHistory();
-  readonly operations = new Operations();
+  readonly operations: Operations;
   readonly keyEvents: KeyEventIndex;
   readonly violations: ViolationInfo[] = [];
   /** Time series samples. Undefined if the run has no services. */
@@ -62,6 +62,7 @@ export class RunData {
 
   constructor(info: RunInfo) {
     const names = info.nodes.map((node) => node.name);
+    this.operations = new Operations(info.historyModel !== undefined);
     this.lanes = new LaneIndex(names.length);
     this.classes = new EventClasses(names.length, info.tags.length);
     this.nodes = new NodeHistory(

@@ -7,6 +7,7 @@
  */
 import { LATENCY_COMPONENT } from "../../../rpc/index.ts";
 import type { Fence } from "../../../runtime/index.ts";
+import type { ServiceState } from "../state.ts";
 import type { StepOf } from "./step.ts";
 import {
   abort,
@@ -156,6 +157,22 @@ function releaseLease(
   frame.error = error;
   return swapOwn(execution, task, step, lease, `${lease.token}@0`);
 }
+
+/** Counts a node's steps that hold a lease, even an expired one, and those that are trying to acquire it. */
+export function leaseUseOf({ plan, tasks }: ServiceState, name: string): { held: number; waiting: number } {
+  const phases = tasks.items
+    .flatMap((task) => task?.frames ?? [])
+    .filter((frame) => {
+      const step = plan.steps[frame.step]!;
+      return step.kind === "lease" && step.name === name;
+    })
+    .map(({ phase }) => phase);
+  return {
+    held: phases.filter((phase) => phase === LEASE.holding).length,
+    waiting: phases.filter((phase) => phase < LEASE.holding).length,
+  };
+}
+
 
 const RENEW = { start: 0, sleep: 1, swap: 2 };
 

@@ -39,6 +39,10 @@ export interface Operation {
   readonly f: string;
   readonly key: string;
   readonly input: unknown;
+  /** The named endpoint that the operation calls. */
+  readonly endpoint?: string;
+  /** Whether `f`, `input` and `output` are only placeholders, because the endpoint does not just read or write the key. */
+  readonly isOpaque?: boolean;
   readonly invokeUs: number;
   readonly invokeEvent: number;
   readonly invokeEntry: number;
@@ -60,6 +64,13 @@ export class Operations {
   /** Indexed by history entry. Undefined for a completion without a matching invocation. */
   readonly #byEntry: (Operation | undefined)[] = [];
   readonly #outcomes = new Map<number, OutcomeCounts>();
+
+  readonly #describesData: boolean;
+
+  /** @param describesData - Whether requests to endpoints read and write their keys in a store. */
+  constructor(describesData: boolean) {
+    this.#describesData = describesData;
+  }
 
   /** Adds the next history entry. Returns the operation that it completes, if any. */
   add(entry: RecordedEntry): Operation | undefined {
@@ -108,6 +119,10 @@ export class Operations {
       f: entry.f,
       key: entry.key ?? "",
       input: entry.value,
+      ...((entry.endpoint ?? entry.f) !== entry.f && {
+        endpoint: entry.endpoint!,
+        isOpaque: !this.#describesData,
+      }),
       invokeUs: entry.timeUs,
       invokeEvent: entry.event,
       invokeEntry: at,
@@ -156,10 +171,15 @@ export function outcomeAt(operation: Operation, event: number): Outcome {
 
 /**
  * Formats an operation, such as `write x 7`, `delete x`, `read x = 3`, `cas x 3 to 4`, `insert x "ab" at 0`, or
- * `r x = 1 2, append y 3`.
+ * `r x = 1 2, append y 3`. A request to an endpoint is `checkout`, or `get: read x = 3` if that is all it does.
  */
 export function formatClientOperation(operation: Operation, outcome: Outcome): string {
-  const { f, key, input, output } = operation;
+  const { endpoint, isOpaque } = operation;
+  if (endpoint === undefined) return formatAccess(operation, outcome);
+  return isOpaque === true ? endpoint : `${endpoint}: ${formatAccess(operation, outcome)}`;
+}
+
+function formatAccess({ f, key, input, output }: Operation, outcome: Outcome): string {
   if (f === TRANSACTION)
     return outcome === "ok"
       ? formatTransactionSteps(output as Value, true)

@@ -10,9 +10,11 @@ import type {
   ExportFormat,
   FollowQuery,
   FollowResult,
+  RequestSteps,
   RunInfo,
   SavedRun,
   ScenarioSource,
+  StepsQuery,
   StoryLine,
 } from "../../../session/index.ts";
 import { playheadNow } from "../state/playhead-store.ts";
@@ -233,6 +235,10 @@ export async function explainViolation({ event, witness }: CheckView): Promise<r
 
 export async function attemptsOf(of: AttemptsQuery): Promise<readonly AttemptInfo[]> {
   return (await queryEngine((api) => api.attempts(of))) ?? [];
+}
+
+export function stepsOf(of: StepsQuery): Promise<RequestSteps | undefined> {
+  return queryEngine((api) => api.steps(of));
 }
 
 /**

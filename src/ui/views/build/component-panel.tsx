@@ -4,7 +4,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
 import { applyBuilderEdit, EditError } from "./edits.tsx";
 import { PolicyPanel } from "./policy-panel.tsx";
-import { componentsOf, hasEditableCalls, type Component } from "./systems.ts";
+import { componentsOf, hasEditableCalls, hasEndpoints, type Component } from "./systems.ts";
 import { ValueField } from "./value-field.tsx";
 import { connect, disconnect, removeComponent, renameComponent } from "./wiring.ts";
 import "./build.css";
@@ -41,7 +41,8 @@ interface Props {
   readonly all: readonly Component[];
 }
 
-function Wiring({ component: { name, kind, calls }, all }: Props): ReactNode {
+function Wiring({ component, all }: Props): ReactNode {
+  const { name, kind, calls } = component;
   const others = all.filter((one) => one.kind !== "clients" && one.name !== name);
   const rename = async (next: string): Promise<void> => {
     if (next === "") return;
@@ -66,7 +67,12 @@ function Wiring({ component: { name, kind, calls }, all }: Props): ReactNode {
   };
   return (
     <section className="build-component" aria-label={`${name} in the scenario`}>
-      {hasEditableCalls(kind) && others.length > 0 && (
+      {hasEndpoints(component) && (
+        <p className="quiet">
+          The steps of its endpoints make the calls of {name}. Edit them in the scenario text.
+        </p>
+      )}
+      {hasEditableCalls(kind) && !hasEndpoints(component) && others.length > 0 && (
         <fieldset className="build-calls">
           <legend>{name} calls</legend>
           {others.map(({ name: to }) => (

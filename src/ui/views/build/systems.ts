@@ -53,7 +53,42 @@ export function hasEditableCalls(kind: Component["kind"]): boolean {
 
 function componentOf(name: string, kind: Component["kind"], value: unknown): Component {
   const settings = entryOf(value);
-  return { name, kind, calls: hasEditableCalls(kind) ? calleeNames(settings[callsKey(kind)]) : [], settings };
+  const calls = new Set(hasEditableCalls(kind) ? calleeNames(settings[callsKey(kind)]) : []);
+  withStepTargets(settings, (target) => {
+    calls.add(systemOf(target));
+    return target;
+  });
+  return { name, kind, calls: [...calls], settings };
+}
+
+/** Returns whether a component's calls are steps of its endpoints, which the builder cannot add or remove. */
+export function hasEndpoints({ settings }: Component): boolean {
+  return settings["endpoints"] !== undefined;
+}
+
+/** Returns the system of a target such as `shop` or `shop.page`. */
+export function systemOf(target: string): string {
+  return target.split(".", 1)[0]!;
+}
+
+/** The keys of a step whose value is a target or other steps. */
+const STEP_KEYS = ["call", "compensate", "update", "steps", "parallel", "fallback", "onFailure"];
+
+/** Returns a service's settings with `replace` applied to the target of each step and the store of each lease. */
+export function withStepTargets(settings: Data, replace: (target: string) => string): Data {
+  const visit = (value: unknown, keys: readonly string[]): unknown => {
+    if (typeof value === "string") return replace(value);
+    if (Array.isArray(value)) return value.map((item) => visit(item, keys));
+    return mapValues(value, (part, key) => (keys.includes(key) ? visit(part, keys) : part));
+  };
+  return mapValues(settings, (value, key) => {
+    if (key === "endpoints") return mapValues(value, (steps) => visit(steps, STEP_KEYS));
+    return key === "locks" ? mapValues(value, (lock) => visit(lock, ["store"])) : value;
+  });
+}
+
+function mapValues(map: unknown, change: (value: unknown, key: string) => unknown): Data {
+  return Object.fromEntries(Object.entries(entryOf(map)).map(([key, value]) => [key, change(value, key)]));
 }
 
 /**
@@ -61,10 +96,10 @@ function componentOf(name: string, kind: Component["kind"], value: unknown): Com
  * probability: 10% }]`.
  */
 function calleeNames(calls: unknown): readonly string[] {
-  if (typeof calls === "string") return [calls];
+  if (typeof calls === "string") return [systemOf(calls)];
   if (Array.isArray(calls)) return calls.flatMap(calleeNames);
   const { to } = entryOf(calls);
-  return typeof to === "string" ? [to] : [];
+  return typeof to === "string" ? [systemOf(to)] : [];
 }
 
 /** Returns the scenario section that defines components of this kind. */

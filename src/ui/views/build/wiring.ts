@@ -1,10 +1,13 @@
 import {
   callsKey,
   componentsOf,
+  hasEndpoints,
   mapAt,
   PALETTE,
   sectionOf,
+  systemOf,
   withSettings,
+  withStepTargets,
   type Component,
   type Data,
   type Kind,
@@ -45,6 +48,11 @@ export function removeComponent(data: Data, name: string): Data | string {
   const callers = componentsOf(data).filter(({ calls }) => calls.includes(name));
   const stranded = callers.find(({ kind }) => kind !== "service" && removed.calls.length === 0);
   if (stranded !== undefined) return `${stranded.name} would have no system to call`;
+  const dependent = callers.find(
+    (one) => hasEndpoints(removed) || (hasEndpoints(one) && removed.calls.length === 0),
+  );
+  if (dependent !== undefined)
+    return `${dependent.name} calls ${name}; remove those calls in the scenario text first`;
   const rewired = callers.reduce((all, caller) => rewire(all, caller, name, removed.calls[0]), data);
   const { faults, ...rest } = withSettings(rewired, removed, undefined);
   if (!Array.isArray(faults)) return rest;
@@ -72,6 +80,7 @@ export function renameComponent(data: Data, name: string, next: string): Data | 
 }
 
 function rewire(data: Data, caller: Component, from: string, to: string | undefined): Data {
+  if (hasEndpoints(caller)) return to === undefined ? data : rewireSteps(data, caller, from, to);
   const { [callsKey(caller.kind)]: _, ...settings } = caller.settings;
   const calls = withCall(
     caller.settings[callsKey(caller.kind)],
@@ -85,12 +94,25 @@ function rewire(data: Data, caller: Component, from: string, to: string | undefi
   );
 }
 
+function rewireSteps(data: Data, caller: Component, from: string, to: string): Data {
+  const settings = withStepTargets(caller.settings, (target) => withCall(target, from, to) as string);
+  const policies = Object.entries(mapAt(settings, "policies")).map(([key, policy]) => [
+    withCall(key, from, to),
+    policy,
+  ]);
+  return withSettings(data, caller, {
+    ...settings,
+    ...(policies.length > 0 && { policies: Object.fromEntries(policies) }),
+  });
+}
+
 /**
  * Returns a `calls` value with `from` replaced by `to`, or removed if `to` is undefined. Returns undefined if no calls
- * remain.
+ * remain. A call keeps its endpoint.
  */
 function withCall(calls: unknown, from: string, to: string | undefined): unknown {
-  if (calls === from) return to;
+  if (typeof calls === "string")
+    return systemOf(calls) === from ? to?.concat(calls.slice(from.length)) : calls;
   if (Array.isArray(calls)) {
     const remaining = calls.map((call) => withCall(call, from, to)).filter((call) => call !== undefined);
     return remaining.length === 0
@@ -99,8 +121,9 @@ function withCall(calls: unknown, from: string, to: string | undefined): unknown
         ? remaining[0]
         : remaining;
   }
-  if (typeof calls !== "object" || calls === null || (calls as Data)["to"] !== from) return calls;
-  return to === undefined ? undefined : { ...calls, to };
+  if (typeof calls !== "object" || calls === null) return calls;
+  const target = withCall((calls as Data)["to"], from, to);
+  return target === undefined ? undefined : { ...calls, to: target };
 }
 
 /** Keys that hold free text, which a rename must not change. */

@@ -9,6 +9,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { OUTCOME_LABELS } from "../common/outcome-labels.ts";
 
 const Journey = onDemandWithoutSuspense(async () => (await import("../services/data/journey.tsx")).Journey);
+const Steps = onDemandWithoutSuspense(async () => (await import("../services/data/request-steps.tsx")).Steps);
 const Waterfall = onDemandWithoutSuspense(async () => (await import("../services/waterfall.tsx")).Waterfall);
 
 /** Shows a client operation's request, result, and duration. */
@@ -36,6 +37,12 @@ export function OperationPanel({ index }: { readonly index: number }): ReactNode
             {hasSeveral === true && `, process ${operation.process}`}
           </dd>
         </div>
+        {operation.isOpaque === true && (
+          <div className="long">
+            <dt>key</dt>
+            <dd>{operation.key}</dd>
+          </div>
+        )}
         <div className="long">
           <dt>invoked</dt>
           <dd>{formatSeconds(operation.invokeUs, 6)} s</dd>
@@ -57,7 +64,10 @@ export function OperationPanel({ index }: { readonly index: number }): ReactNode
         )}
       </dl>
       {hasServices && <Waterfall operation={operation} />}
-      {hasServices && operation.key !== "" && <Journey key={index} operation={operation} />}
+      {hasServices && <Steps key={`steps of ${index}`} operation={operation} />}
+      {hasServices && operation.key !== "" && operation.isOpaque !== true && (
+        <Journey key={index} operation={operation} />
+      )}
       <p className="panel-actions">
         <button type="button" className="textual" onClick={() => goToEvent(operation.invokeEvent)}>
           Go to invocation

@@ -53,7 +53,21 @@ function clientFacts(load: RunLoad, name: string, row: number): readonly Sampled
     { label: "retries", value: formatRate(repeated) },
     { label: "goodput", value: formatRate(ok) },
     { label: "errors", value: formatRate(failed) },
+    ...nonzeroRates(load, name, row, { degraded: "degraded responses", slow: "slower than the SLO" }),
   ];
+}
+
+/** Returns the rates of the counters that are increasing, given their labels by measure. */
+function nonzeroRates(
+  load: RunLoad,
+  name: string,
+  row: number,
+  labels: Readonly<Record<string, string>>,
+): Fact[] {
+  return Object.entries(labels).flatMap(([measure, label]) => {
+    const rate = load.rate(name, measure, row) ?? 0;
+    return rate > 0 ? [{ label, value: formatRate(rate), isLong: true }] : [];
+  });
 }
 
 function balancerFacts(load: RunLoad, name: string, row: number): readonly SampledFact[] {
@@ -123,5 +137,6 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Sample
     },
     { label: "retries", value: formatRate(repeated) },
     { label: "rejected", value: formatRate(rejected) },
+    ...nonzeroRates(load, name, row, { degraded: "degraded responses" }),
   ];
 }

@@ -14,6 +14,7 @@ import {
   type CallGroup,
   type RunLoad,
 } from "../../../session/index.ts";
+import { CallTables, Resources } from "./data/call-tables.tsx";
 import { MAX_SHOWN_GROUPS } from "./data/shown-groups.ts";
 import { groupFacts } from "./group-facts.ts";
 import { LoadDial } from "./load-dial.tsx";
@@ -48,12 +49,14 @@ export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode
       {tools !== undefined && dials}
       {tools}
       {group.kind === "store" ? <StoreFacts group={group} measured={facts} /> : <Facts facts={facts} />}
+      {group.kind === "service" && <Resources group={group} />}
       {group.kind === "service" && group.nodes.length > 1 && <Replicas {...now} group={group} />}
       {group.kind === "stream" && <Partitions group={group} />}
       {group.kind === "cache" && <CacheReadBreakdown now={cacheLoad(load, group, row)} />}
       {["service", "cache", "clients"].includes(group.kind) && (
         <LatencyBreakdownBar {...{ load, group, row }} />
       )}
+      <CallTables group={group} />
       {isMeasured(group) && <IncidentList {...now} service={group.name} />}
       {tools === undefined && dials}
     </>
@@ -213,7 +216,13 @@ function LatencyBreakdownBar({ load, group, row }: Props): ReactNode {
         <span>{components === clientComponents ? "Latency breakdown" : "Breakdown of time in system"}</span>
         <span>{formatTime(totalUs)}</span>
       </h3>
-      <StackedBar parts={components.map(({ name, us }) => ({ name, size: us, text: formatTime(us) }))} />
+      <StackedBar
+        parts={components.map(({ name, us }) => ({
+          name: name === "pool-wait" ? "pool or lock wait" : name,
+          size: us,
+          text: formatTime(us),
+        }))}
+      />
     </>
   );
 }

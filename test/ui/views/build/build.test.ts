@@ -132,3 +132,37 @@ it("puts a new cache in front of a store, not a stream", () => {
     services: { api: { calls: ["log", "cache"] }, cache: { calls: "db" } },
   });
 });
+
+describe("a scenario with endpoints", () => {
+  const text = `lightcone: 2
+title: Endpoints
+services:
+  shop:
+    locks: { cart: { store: db } }
+    endpoints:
+      page: [stock.count, { lock: cart, update: db, fallback: { call: stock.count, key: stock } }]
+  stock: { endpoints: { count: { serviceTime: 1ms } } }
+  db: { program: single-node, nodes: 1 }
+clients:
+  people: { calls: shop.page, rate: 1/s }
+run: { until: 1s }
+`;
+  const rename = (name: string, next: string) => (data: Data) => renameComponent(data, name, next);
+
+  it("has the calls of its steps", () => expect(wires(text)).toBe("people>shop shop>db shop>stock"));
+
+  it("keeps its steps when systems are renamed", () => {
+    const renamed = after(text, rename("stock", "depot"), rename("db", "ledger"), rename("shop", "site"));
+    const expected = text
+      .replaceAll(/(?<!key: )stock/g, "depot")
+      .replaceAll("db", "ledger")
+      .replaceAll("shop", "site");
+    expect(dataOf(renamed)).toEqual(dataOf(expected));
+  });
+
+  it("keeps the endpoint of a call when a load balancer is inserted", () =>
+    expect(after(text, add("load-balancer", "shop"))).toContain("calls: gateway.page"));
+
+  it("refuses to remove a system that a step calls", () =>
+    expect(removeComponent(dataOf(text), "db")).toContain("shop calls db"));
+});

@@ -22,6 +22,10 @@ describe("the scenario settings form", () => {
   });
   test("shows the default of an omitted setting", () =>
     expect(settings().get("network.loss")).toMatchObject({ value: "0", range: ["0", "0.5"] }));
+  test("shows no service time for a service whose endpoints do all its work", () => {
+    const shop: unknown = parse("services: { shop: { endpoints: { page: { serviceTime: 5ms } } } }");
+    expect(settings(shop).get("services.shop.serviceTime")).toMatchObject({ value: "0ms" });
+  });
   test("shows enums and booleans as choices", () => {
     expect(settings().get("cluster.options.reads")?.choices).toEqual(["read-index", "lease", "log", "local"]);
     expect(settings().get("cluster.options.preVote")?.choices).toEqual(["false", "true"]);

@@ -80,19 +80,25 @@ function settingAt(root: JsonSchema, path: Path, data: unknown, opened: unknown)
   const scalar = forms.find(isScalarForm);
   const now = valueAt(data, path);
   if (scalar === undefined || (typeof now === "object" && now !== null)) return undefined;
-  const value = formatValue(now ?? declared.default);
+  const value = formatValue(now ?? defaultAt(declared, path, data));
   const range = rangeOf(scalar, value);
   const choices = choicesOf(scalar, path, data);
   return {
     label: path.at(-1)!,
     path: path.join("."),
     value,
-    initialValue: formatValue(valueAt(opened, path) ?? declared.default),
+    initialValue: formatValue(valueAt(opened, path) ?? defaultAt(declared, path, opened)),
     ...(declared.description === undefined ? {} : { description: declared.description }),
     ...(range === undefined ? {} : { range }),
     ...(choices === undefined ? {} : { choices }),
     ...(scalar.examples?.[0] === undefined ? {} : { example: formatValue(scalar.examples[0]) }),
   };
+}
+
+/** Returns the default of a setting. The schema cannot express that `endpoints` changes that of `serviceTime`. */
+function defaultAt(declared: JsonSchema, path: Path, data: unknown): unknown {
+  const hasEndpoints = valueAt(data, [...path.slice(0, -1), "endpoints"]) !== undefined;
+  return hasEndpoints && path.at(-1) === "serviceTime" ? "0ms" : declared.default;
 }
 
 function formsOf(schema: JsonSchema): readonly JsonSchema[] {

@@ -85,9 +85,13 @@ function useContent({ group, bar }: Card, { load, row, timeUs }: LoadNow): Conte
   const isStale = load.isStale(group.nodes, timeUs);
   if (group.kind === "service") {
     const now = load.service(group.name, row);
+    const blocked = load.series(group.name).at("acquire-queue-length", row) ?? 0;
+    const degraded = load.rate(group.name, "degraded", row) ?? 0;
     return {
       drawing: <ServiceRows {...{ group, load, row, timeUs, now }} box={bar} />,
-      labels: isDown ? status : [...status, ...(isStale ? [NO_COUNTS] : formatServiceLabels(now))],
+      labels: isDown
+        ? status
+        : [...status, ...(isStale ? [NO_COUNTS] : formatServiceLabels(now, blocked, degraded))],
     };
   }
   if (isStale && !isDown && group.kind !== "store") {
@@ -147,17 +151,19 @@ function formatClientLabels(flows: ReturnType<typeof exchangeOf>): readonly Labe
   ];
 }
 
-function formatServiceLabels({
-  waiting,
-  busy,
-  slots,
-  rejected,
-  capacity,
-}: ReturnType<RunLoad["service"]>): readonly LabelVariants[] {
+function formatServiceLabels(
+  { waiting, busy, slots, rejected, capacity }: ReturnType<RunLoad["service"]>,
+  blocked: number,
+  degraded: number,
+): readonly LabelVariants[] {
   const full = `${formatInteger(busy)} of ${formatInteger(slots)}`;
   return [
     waiting < 0.5 ? [] : [`${formatInteger(waiting)} queued`],
     [`${full} active`, full, `${formatInteger(busy)} active`],
+    blocked === 0
+      ? []
+      : [`${formatInteger(blocked)} waiting for a pool or lock`, `${formatInteger(blocked)} blocked`],
+    degraded === 0 ? [] : [`${formatRate(degraded)} degraded`],
     rejected === 0 ? [] : [`${formatRate(rejected)} rejected`],
     capacity === undefined ? [] : [`capacity ≈ ${formatRate(capacity)}`, `≈ ${formatRate(capacity)}`],
   ];

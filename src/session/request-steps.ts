@@ -1,0 +1,78 @@
+/** Describes the trace of one request for the web app. This module is loaded on demand. */
+import { groupBy } from "../base/index.ts";
+import { UNNAMED, type Cluster, type Span } from "../runtime/index.ts";
+import type { RequestSteps, StepInfo, StepsQuery } from "./api.ts";
+import type { Timeline } from "./timeline.ts";
+
+/** How long after a request completes to look for its steps, such as abandoned work or a queue's deliveries. */
+const LATE_STEP_WINDOW_US = 10_000_000;
+/** The maximum length of a replay, which blocks all other calls to the session. */
+const MAX_REPLAYED_EVENTS = 100_000;
+const MAX_STEPS = 200;
+
+/** Returns the steps of a client operation. A call stands for both its client span and its server span. */
+export function stepsOf({ index, invokeEvent, completeUs }: StepsQuery, timeline: Timeline): RequestSteps {
+  const cluster = timeline.withSpans(invokeEvent, completeUs + LATE_STEP_WINDOW_US, MAX_REPLAYED_EVENTS);
+  const spans = cluster.recorder.spans!.all().filter(({ startEvent }) => startEvent >= invokeEvent);
+  const children = groupBy(spans, ({ parent }) => parent);
+  const stepsIn = ({ id }: Span, depth: number): StepInfo[] =>
+    (children.get(id) ?? []).flatMap((span) =>
+      span.kind === "server"
+        ? stepsIn(span, depth)
+        : [stepOf(span, depth, cluster), ...stepsIn(span, depth + 1)],
+    );
+  const root = spans.find(
+    ({ name, attributes }) => name === "request" && attributes?.["operation"] === index,
+  );
+  const all = root === undefined ? [] : stepsIn(root, 0);
+  return {
+    steps: all.slice(0, MAX_STEPS),
+    omitted: Math.max(0, all.length - MAX_STEPS),
+    untilUs: cluster.nowUs,
+  };
+}
+
+function stepOf(span: Span, depth: number, cluster: Cluster): StepInfo {
+  const { id, startEvent: event, startUs, end } = span;
+  const [kind, text] =
+    span.kind === "client" ? (["call", describeCall(span, cluster)] as const) : describe(span);
+  return { id, depth, kind, text, event, startUs, endUs: end?.timeUs ?? Infinity, error: end?.error };
+}
+
+function describeCall({ name, peer, attributes }: Span, { nodes }: Cluster): string {
+  const { program, spec } = nodes[peer!]!;
+  // A system without endpoints serves every request alike, so the request's name would only be its caller's.
+  const isNamed = program.store !== undefined || program.server?.endpoints?.(spec.options) !== undefined;
+  const attempt = Number(attributes!["attempt"]);
+  return `call ${spec.group ?? UNNAMED.replica}${isNamed ? `.${name}` : ""}${attempt > 1 ? `, attempt ${attempt}` : ""}`;
+}
+
+function describe({ name, attributes = {} }: Span): readonly [kind: StepInfo["kind"], text: string] {
+  const { resource, cause, saga, position, key, value } = attributes;
+  switch (name) {
+    case "work":
+      return ["work", name];
+    case "queue":
+      return ["wait", "wait in the queue"];
+    case "wait":
+      return ["wait", `wait for ${resource}`];
+    case "hold":
+      return ["scope", `hold ${resource}`];
+    case "fallback":
+      return ["scope", `fall back after ${cause}`];
+    case "write":
+      return ["scope", `update ${key} to ${value}`];
+    case "saga":
+      return ["scope", `saga ${saga}`];
+    case "saga-action":
+      return ["scope", `step ${Number(position) + 1}`];
+    case "saga-undo":
+      return ["scope", `compensate step ${Number(position) + 1}`];
+    case "saga-step":
+      return ["scope", `step of saga ${saga}`];
+    case "saga-compensation":
+      return ["scope", `compensation of saga ${saga}`];
+    default:
+      return ["scope", name];
+  }
+}

@@ -1,0 +1,103 @@
+import { useEffect, useState, type ReactNode } from "react";
+import { formatTime } from "../../../../base/index.ts";
+import type { Operation, RequestSteps, StepInfo } from "../../../../session/index.ts";
+import { stepsOf } from "../../../run/engine/run-controller.ts";
+import { goToEvent } from "../../../run/state/player.ts";
+import { usePlayhead } from "../../../run/state/playhead-store.ts";
+import { useRun } from "../../../run/state/run-store.ts";
+import { formatInteger } from "../../../shared/format/time.ts";
+import "../waterfall.css";
+
+interface Props {
+  readonly operation: Operation;
+}
+
+/** Deeper steps are not indented further, so that their text still fits. */
+const MAX_INDENT = 8;
+
+/** Shows the trace of a request as a waterfall. Finding it may take a replay, so it is open only for an endpoint. */
+export function Steps({ operation }: Props): ReactNode {
+  const [isOpen, setOpen] = useState(operation.endpoint !== undefined);
+  return (
+    <details className="all-settings" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <summary>Steps</summary>
+      {isOpen && <StepList operation={operation} />}
+    </details>
+  );
+}
+
+/** Lists the steps that playback has reached. Clicking one seeks to its start. */
+function StepList({ operation }: Props): ReactNode {
+  const found = useSteps(operation);
+  const lastUs = Math.max(operation.invokeUs, ...(found?.steps ?? []).map(({ endUs }) => endUs));
+  const nowUs = usePlayhead(({ seenUs }) => Math.min(seenUs, lastUs, found?.untilUs ?? 0));
+  if (found === undefined) return <p className="quiet">Loading…</p>;
+  const { index, invokeUs } = operation;
+  const steps = found.steps.filter(({ startUs }) => startUs <= nowUs);
+  const percentOf = (us: number): number =>
+    (100 * (Math.min(us, nowUs) - invokeUs)) / Math.max(1, nowUs - invokeUs);
+  return (
+    <>
+      <ol className="waterfall steps" aria-label="Steps">
+        {steps.map((step) => (
+          <li key={step.id}>
+            <button type="button" onClick={() => goToEvent(step.event, { kind: "operation", index })}>
+              <span className="step-text" style={{ paddingLeft: 8 * Math.min(step.depth, MAX_INDENT) }}>
+                <span>{step.text}</span> <StepOutcome step={step} nowUs={nowUs} />
+              </span>
+              <span className="waterfall-lane" aria-hidden="true">
+                <i
+                  data-step={step.kind}
+                  style={{ left: `${percentOf(step.startUs)}%`, right: `${100 - percentOf(step.endUs)}%` }}
+                />
+              </span>
+            </button>
+          </li>
+        ))}
+      </ol>
+      {found.omitted > 0 && steps.length === found.steps.length && (
+        <p className="quiet">and {formatInteger(found.omitted)} more</p>
+      )}
+    </>
+  );
+}
+
+function StepOutcome({
+  step: { startUs, endUs, error },
+  nowUs,
+}: {
+  readonly step: StepInfo;
+  readonly nowUs: number;
+}): ReactNode {
+  if (endUs > nowUs) return <span className="second">{formatTime(nowUs - startUs)} so far</span>;
+  const duration = formatTime(endUs - startUs);
+  return error === undefined ? (
+    <span className="second">{duration}</span>
+  ) : (
+    <span className="look-fault">
+      {error}, {duration}
+    </span>
+  );
+}
+
+function useSteps(operation: Operation): RequestSteps | undefined {
+  const [found, setFound] = useState<{
+    readonly of: Operation;
+    readonly isFinal: boolean;
+    readonly steps: RequestSteps;
+  }>();
+  const isFinal = useRun((state) => state.done);
+  const { index, invokeEvent, completeUs } = operation;
+  const isCurrent = found?.of === operation && found.isFinal;
+  useEffect(() => {
+    if (isCurrent) return;
+    let isStale = false;
+    void stepsOf({ index, invokeEvent, completeUs }).then((steps) => {
+      if (!isStale && steps !== undefined) setFound({ of: operation, isFinal, steps });
+    });
+    return () => {
+      isStale = true;
+    };
+  }, [operation, index, invokeEvent, completeUs, isFinal, isCurrent]);
+  return found?.of === operation ? found.steps : undefined;
+}
