@@ -24,12 +24,17 @@ export function stepsOf({ index, invokeEvent, completeUs }: StepsQuery, timeline
   const root = spans.find(
     ({ name, attributes }) => name === "request" && attributes?.["operation"] === index,
   );
-  const all = root === undefined ? [] : stepsIn(root, 0);
+  const all = root === undefined ? [] : stepsIn(root, 0).filter(isNotable);
   return {
     steps: all.slice(0, MAX_STEPS),
     omitted: Math.max(0, all.length - MAX_STEPS),
     untilUs: cluster.nowUs,
   };
+}
+
+/** Work that takes no time and succeeds would only make the list longer. */
+function isNotable({ kind, startUs, endUs, error }: StepInfo): boolean {
+  return kind !== "work" || endUs > startUs || error !== undefined;
 }
 
 function stepOf(span: Span, depth: number, cluster: Cluster): StepInfo {

@@ -1,6 +1,13 @@
 import { expect, test } from "vitest";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
-import { createSession, formatClientOperation, RunData, sumResources } from "../../src/session/index.ts";
+import {
+  createSession,
+  exportFactsOf,
+  exportParts,
+  formatClientOperation,
+  RunData,
+  sumResources,
+} from "../../src/session/index.ts";
 import { applyValidEdit, finish } from "./small-run.ts";
 
 /** Two requests compete for one connection. Messages take no time, so all durations follow from the service times. */
@@ -26,7 +33,7 @@ checks: [${checks}]
 
 async function open(text: string) {
   const session = createSession(() => 0, { interval: 3 });
-  const opened = await session.open({ file: "steps.yaml", text });
+  const opened = await session.open({ file: "lessons/steps.yaml", text });
   if (!opened.ok) throw new Error(opened.error[0]!.problem);
   const data = new RunData(opened.value);
   const progress = await session.advance(5);
@@ -56,12 +63,12 @@ test.each([
     [3, "call catalog.item", 10, "ok"],
     [4, "work", 10, "ok"],
     [1, "call reviews", 2, "internal"],
-    [2, "work", 2, "ok"],
+    [2, "work", 2, "internal"],
     [1, "fall back after internal", 0, "ok"],
   ]);
 });
 
-test("reports pools and locks at the playhead, and the totals of a batch run at the end", async () => {
+test("reports pools and locks at the playhead, and the totals and traces of a batch run at the end", async () => {
   const text = scenarioWith("");
   const { session, operations, events } = await open(text);
   const waiting = await session.frame({ event: operations[1]!.invokeEvent + 1 });
@@ -71,11 +78,16 @@ test("reports pools and locks at the playhead, and the totals of a batch run at 
   ]);
   const scenario = parseScenario(text, "steps.yaml");
   if (!scenario.ok) throw new Error(scenario.error[0]!.problem);
-  const run = createRun(scenario.value, { recordsCalls: true });
+  const run = createRun(scenario.value, { recordsCalls: true, trace: "full" });
   run.advance();
   const { endpoints, edges } = run.result();
   expect(endpoints![0]).toMatchObject({ endpoint: "page", requests: 2, degraded: 2 });
   expect(await session.frame({ event: events - 1 })).toMatchObject({ endpoints, edges });
+  // The first resource holds the data for reopening the run, which differs.
+  const withoutHeader = (otlp: string): string[] => otlp.split("\n").slice(2);
+  expect(withoutHeader(await (await session.exportRun("otlp")).content.text())).toEqual(
+    withoutHeader([...exportParts("otlp", exportFactsOf(run, "done"))].join("")),
+  );
 });
 
 test("runs again from the start when an edit adds a metric of endpoints with a time span", async () => {

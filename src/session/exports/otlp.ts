@@ -41,7 +41,7 @@ function* resource(
 ): Generator<string> {
   const attributes = formatAttributes({
     "service.namespace": "lightcone",
-    "lightcone.scenario": scenario.file,
+    "lightcone.scenario": scenario.file.replace(/^.*[\\/]/, ""),
     "lightcone.seed": seed,
     ...own,
   });

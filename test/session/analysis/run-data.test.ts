@@ -175,7 +175,7 @@ test("lists key events in order", () => {
 });
 
 test("treats a client as several processes once its operations overlap", () => {
-  const operations = new Operations();
+  const operations = new Operations(true);
   const call = { f: "read", key: "x", value: null, timeUs: 1, event: 1 };
   operations.add({ type: "invoke", process: 0, node: 3, ...call });
   operations.add({ type: "invoke", process: 1, node: 4, ...call });

@@ -160,19 +160,15 @@ function releaseLease(
 
 /** Counts a node's steps that hold a lease, even an expired one, and those that are trying to acquire it. */
 export function leaseUseOf({ plan, tasks }: ServiceState, name: string): { held: number; waiting: number } {
-  const phases = tasks.items
-    .flatMap((task) => task?.frames ?? [])
-    .filter((frame) => {
+  const use = { held: 0, waiting: 0 };
+  for (const task of tasks.items)
+    for (let frame = task?.frame; frame !== undefined; frame = frame.outer) {
       const step = plan.steps[frame.step]!;
-      return step.kind === "lease" && step.name === name;
-    })
-    .map(({ phase }) => phase);
-  return {
-    held: phases.filter((phase) => phase === LEASE.holding).length,
-    waiting: phases.filter((phase) => phase < LEASE.holding).length,
-  };
+      if (step.kind !== "lease" || step.name !== name || frame.phase === LEASE.release) continue;
+      use[frame.phase === LEASE.holding ? "held" : "waiting"]++;
+    }
+  return use;
 }
-
 
 const RENEW = { start: 0, sleep: 1, swap: 2 };
 

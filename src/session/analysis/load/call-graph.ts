@@ -1,4 +1,4 @@
-import { addToGroup } from "../../../base/index.ts";
+import { addToGroup, groupBy } from "../../../base/index.ts";
 import type { RunInfo } from "../../api.ts";
 
 /** A system or client group in the call graph. */
@@ -87,20 +87,28 @@ function resolveBackend(
 
 /**
  * Returns the layer of each named group in the call graph, which is the length of the longest chain of calls that leads
- * to the group. Layers are capped below the number of groups, so that the computation terminates even if the graph has
- * a cycle.
+ * to the group. The call that closes a cycle is ignored, so a cycle starts at the group through which it is entered.
  */
 export function layersOf(names: readonly string[], edges: readonly Edge[]): ReadonlyMap<string, number> {
+  const outgoing = groupBy(edges, ({ from }) => from);
+  const called = new Set(edges.map(({ to }) => to));
+  const visited = new Set<string>();
+  const postorder: string[] = [];
+  const visit = (name: string): void => {
+    if (visited.has(name)) return;
+    visited.add(name);
+    for (const { to } of outgoing.get(name) ?? []) visit(to);
+    postorder.push(name);
+  };
+  for (const name of [...outgoing.keys()].sort((a, b) => Number(called.has(a)) - Number(called.has(b))))
+    visit(name);
+  // In reverse postorder, only the calls that close a cycle lead to an earlier group.
   const layers = new Map(names.map((name) => [name, 0]));
-  for (let round = 1, hasChanged = true; hasChanged && round < names.length; round++) {
-    hasChanged = false;
-    for (const { from, to } of edges) {
-      const next = (layers.get(from) ?? 0) + 1;
-      if (next > (layers.get(to) ?? Infinity) && next < names.length) {
-        layers.set(to, next);
-        hasChanged = true;
-      }
-    }
+  for (const name of postorder.toReversed()) {
+    visited.delete(name);
+    for (const { to } of outgoing.get(name) ?? [])
+      if (visited.has(to) && layers.has(to))
+        layers.set(to, Math.max(layers.get(to)!, (layers.get(name) ?? 0) + 1));
   }
   return layers;
 }

@@ -30,7 +30,7 @@ test("assigns layers to services that call each other in a cycle", () => {
       { name: "people", kind: "clients", calls: ["a"] },
     ]),
   );
-  for (const { name, layer } of graph) expect(layer, name).toBeLessThan(graph.length);
+  expect(graph.map(({ name, layer }) => `${name} ${layer}`)).toEqual(["a 1", "b 2", "people 0"]);
 });
 
 test("connects clients to a single ungrouped service", () => {

@@ -103,7 +103,7 @@ function TotalsTable({ label, counted, rows }: TableProps): ReactNode {
                 <th scope="rowgroup" colSpan={5}>
                   {name}{" "}
                   <span className="second">
-                    <MeanRate count={requests} />
+                    mean <MeanRate count={requests} />
                     {attempts !== requests && `, ${formatInteger(attempts)} attempts`}
                   </span>
                 </th>

@@ -152,7 +152,7 @@ function formatClientLabels(flows: ReturnType<typeof exchangeOf>): readonly Labe
 }
 
 function formatServiceLabels(
-  { waiting, busy, slots, rejected, capacity }: ReturnType<RunLoad["service"]>,
+  { waiting, busy, slots, rejected, failed, capacity }: ReturnType<RunLoad["service"]>,
   blocked: number,
   degraded: number,
 ): readonly LabelVariants[] {
@@ -165,6 +165,7 @@ function formatServiceLabels(
       : [`${formatInteger(blocked)} waiting for a pool or lock`, `${formatInteger(blocked)} blocked`],
     degraded === 0 ? [] : [`${formatRate(degraded)} degraded`],
     rejected === 0 ? [] : [`${formatRate(rejected)} rejected`],
+    failed === 0 ? [] : [`${formatMean(failed)} errors/s`, `${formatMean(failed)} err/s`],
     capacity === undefined ? [] : [`capacity ≈ ${formatRate(capacity)}`, `≈ ${formatRate(capacity)}`],
   ];
 }
