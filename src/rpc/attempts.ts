@@ -76,7 +76,7 @@ export function sendHedge(caller: Caller, call: Call): void {
   hedges.nodes.push(call.node);
   const copies = copiesOf(call);
   layers.counts.hedges++;
-  // Merely reaching `maxAttempts` counts as an effect, because a higher limit might have allowed another hedge.
+  // Reaching `maxAttempts` marks that setting as triggered, because a higher limit might have allowed another hedge.
   layers.triggered["hedging.maxAttempts"] ||= copies > 2 || copies === maxAttempts;
   hedges.dueUs = copies < maxAttempts ? caller.ctx.monotonicTime() + delayUs : Infinity;
   beginAttempt(caller, call);
@@ -160,14 +160,19 @@ export function attemptTimeoutUs({ timeoutUs, timeoutMultipliers }: CallPolicy, 
   return timeoutUs * timeoutMultipliers[Math.min(rounds, timeoutMultipliers.length) - 1]!;
 }
 
-/** Ends an attempt for which the selector has no node. It is not retried, because the next would fare no better. */
+/**
+ * Ends an attempt for which the selector has no eligible node. There is no retry, because it would find none either.
+ */
 export function dropAttempt(caller: Caller, call: Call, attempt: Attempt): void {
   closeAttempt(caller, call, attempt, "rejected");
   if (call.open === undefined) failCall(caller, call, "rejected");
   else armTimer(caller, call);
 }
 
-/** Removes an attempt from its call and releases what it holds. `unused` counts as neither a success nor a failure. */
+/**
+ * Removes an attempt from its call, and releases the attempt's permits and connection. The result `unused` counts as
+ * neither a success nor a failure.
+ */
 export function closeAttempt(
   caller: Caller,
   call: Call,
@@ -300,7 +305,7 @@ function hasUntriedNode(caller: Caller, edge: Edge, call: Call): boolean {
   );
 }
 
-/** Returns whether a call can move to the next node without a backoff. It backs off once it has tried every node. */
+/** Returns whether a call can move to the next node without a backoff. A call backs off after trying every node. */
 function canFailOver({ ctx }: Caller, edge: Edge, call: Call, failure: Failure): boolean {
   const replicas = replicasOf(edge, ctx);
   return (
@@ -317,7 +322,7 @@ export function failCall(caller: Caller, call: Call, error: ErrorCode, response?
   endCall(caller, call, type, call.operation.value, error, response, error === "canceled" ? "unused" : error);
 }
 
-/** Returns whether an attempt of the call may have taken effect, or still may. */
+/** Returns whether an attempt of the call is still in flight or may already have taken effect. */
 export function mayHaveEffect(call: Call): boolean {
   for (let attempt = call.open; attempt !== undefined; attempt = attempt.next)
     if (attempt.number > 0) return true;
@@ -369,7 +374,8 @@ function releaseSession({ rpc }: Caller, edge: Edge, call: Call, type: CallResul
     newer.previous = call.previous;
   }
   if (session.newest !== undefined) return;
-  // A health check has no effect, so its session is kept. A late response is then still recognized as one to a check.
+  // Health checks have no side effects, so their session is kept. This lets the client recognize a late response to a
+  // health check.
   if (session.isForwarded || (type === "info" && edge.options.isProbe !== true)) {
     rpc.sessions.delete(call.session);
     return;
@@ -409,7 +415,8 @@ export function admit(caller: Caller, { options: { policy }, layers }: Edge): vo
 
 /**
  * Finds the call's attempt that joined the bulkhead queue at `queuedUs`, if it is still waiting. An attempt that times
- * out leaves a stale entry in the queue. Later attempts are skipped, so that a retry cannot use it to jump the queue.
+ * out leaves a stale entry in the queue. Later attempts are skipped, so that a retry cannot jump the queue by using the
+ * stale entry.
  */
 function findWaiting({ open }: Call, queuedUs: number): Attempt | undefined {
   for (let attempt = open; attempt !== undefined; attempt = attempt.next)

@@ -23,17 +23,19 @@ import type { Permit, PolicyState } from "./policy/layers.ts";
  */
 export interface RpcClient {
   readonly edges: readonly Edge[];
-  /** The calls in flight. A call's handle in this table is its slot, which is also the key of its timers. */
+  /** The calls in flight, indexed by `Call.slot`. */
   readonly calls: Slab<Call>;
   /** The sessions that are in use or idle, by ID. */
   readonly sessions: Map<number, Session>;
-  /** The ID of the next new session, and the step to the one after it. They keep IDs unique across nodes. */
+  /** The ID of the next new session. */
   nextSession: number;
+  /** The increment between session IDs, which keeps the IDs of different nodes distinct. */
   readonly sessionStep: number;
-  /** The results that the program has yet to take. */
+  /** The results of finished calls, until the program collects them with `takeResult`. */
   readonly results: Fifo<CallResult>;
-  /** Counts of successful responses: those that completed a call, and those that arrived for an abandoned attempt. */
+  /** The number of successful responses that completed a call. */
   timely: number;
+  /** The number of successful responses that arrived after their attempt was abandoned. */
   late: number;
 }
 
@@ -76,7 +78,7 @@ export interface Edge {
   /** The ID of the latest call. IDs increase, so they also increase within every session. */
   lastId: number;
   inFlight: number;
-  /** The number of attempts after the first of each call, including those that follow a redirect. Counted when sent. */
+  /** The number of attempts sent, excluding each call's first attempt. Includes attempts that follow a redirect. */
   resent: number;
   /** The number of read attempts sent. */
   readsSent: number;
@@ -115,13 +117,13 @@ export interface RequestContext {
   readonly tenant?: string | undefined;
   readonly priority?: number | undefined;
   readonly tokens?: SessionTokens | undefined;
-  /** The upstream call whose session a write continues, so that a store deduplicates the upstream caller's retries. */
+  /** The upstream call that this write relays. A store uses it to deduplicate the upstream caller's retries. */
   readonly origin?: CallId | undefined;
   /** The parent of the call's spans. */
   readonly span?: number | undefined;
-  /** Whether the call repeats an earlier one, as after a failed cache flush. Even its first attempt counts as a retry. */
+  /** Whether the call repeats a failed call, such as a cache flush. If so, its first attempt counts as a retry. */
   readonly isResent?: boolean | undefined;
-  /** The incarnation of the server that alone may execute the call. See `ClientRequest.process`. */
+  /** If set, only this incarnation of the server may execute the call. See `ClientRequest.process`. */
   readonly process?: number | undefined;
 }
 
@@ -133,18 +135,23 @@ export interface CallOptions {
   readonly handle: number;
   /** Whether the operation has no side effects, so that a missing response counts as a definite failure. */
   readonly isReadOnly: boolean;
-  /** Random numbers in [0, 1). They select the first node, if the target leaves a choice, and the backoff jitter. */
+  /** A random number in [0, 1) that selects the first node, if the target allows more than one. */
   readonly nodeDraw: number;
+  /** A random number in [0, 1) that determines the backoff jitter. */
   readonly jitter: number;
   readonly context: RequestContext | undefined;
   /** The node to call, regardless of the edge's target. */
   readonly pinned?: NodeId | undefined;
-  /** The call's ID, if the program needs to recognize a response after the call has ended. Default: the edge's next. */
+  /**
+   * The call's ID. A program sets it to recognize responses that arrive after the call has ended. By default, the edge
+   * assigns the ID.
+   */
   readonly id?: number;
 }
 
 /** An operation in flight. Times are in microseconds on the monotonic clock, and Infinity if not set. */
 export interface Call extends Omit<CallOptions, "id">, CallId {
+  /** The call's index in `RpcClient.calls`. Also used as the key of the call's timers. */
   readonly slot: number;
   /** The slot of the next older call in the same session, if there is one. */
   previous: number | undefined;
@@ -156,21 +163,22 @@ export interface Call extends Omit<CallOptions, "id">, CallId {
   readonly untilUs: number;
   /** The node of the latest attempt, or `NO_NODE` before the first. */
   node: NodeId;
-  /** The tokens to send, and those among them that responses to this call have updated. */
+  /** The session tokens to send. */
   tokens: SessionTokens | undefined;
+  /** The session tokens that responses to this call have updated. */
   newTokens: SessionTokens | undefined;
   /** A linked list of unfinished attempts, newest first. */
   open: Attempt | undefined;
   /**
-   * What the call holds in the layers outside the retry loop, and the end of its wait for a bulkhead there. Undefined
-   * if the policy has no such layers.
+   * The call's permit for the policy layers outside the retry loop, or undefined if there are no such layers. `dueUs`
+   * is the time at which a wait for the bulkhead times out.
    */
   permit: (Permit & { dueUs: number }) | undefined;
   /** The number of requests sent. */
   attempts: number;
   /** The number of rounds. A round is the first attempt or a retry, together with any hedges that follow it. */
   rounds: number;
-  /** Undefined until an attempt fails or is redirected. Most calls never need it, and allocation dominates their cost. */
+  /** The retry state. Most calls never need it, so it is allocated only when an attempt fails or is redirected. */
   retries: Retries | undefined;
   /** Undefined if the current round has no hedging. */
   hedges: Hedges | undefined;
@@ -179,17 +187,15 @@ export interface Call extends Omit<CallOptions, "id">, CallId {
   /** The time at which the `timeout` timer fires. */
   armedUs: number;
   hasEnded: boolean;
-  /**
-   * For the latency breakdown: the send time of the attempt that got the response, and the time that it waited for a
-   * bulkhead or connection.
-   */
+  /** The send time of the attempt that got the response. Used for the latency breakdown. */
   sentUs: number;
+  /** The time spent waiting for a bulkhead or connection. Used for the latency breakdown. */
   poolWaitUs: number;
 }
 
 /** The history of a call that has needed more than one attempt. */
 export interface Retries {
-  /** Whether the next attempt goes to `Call.node` again. The call meanwhile keeps its place there (see `Selector`). */
+  /** Whether the next attempt goes to `Call.node` again. If so, the call keeps its connection (see `Selector`). */
   staysOnNode: boolean;
   /** The nodes at which an attempt has failed, oldest first. */
   failedNodes: readonly NodeId[];
@@ -197,26 +203,28 @@ export interface Retries {
   hops: number;
   backoffs: number;
   isBackingOff: boolean;
-  /** The length of the last backoff, and the cost of the last retry in budget tokens. */
+  /** The duration of the last backoff. */
   lastBackoffUs: number;
+  /** The number of retry budget tokens that the last retry cost. */
   lastRetryCost: number;
   lastError: ErrorCode | undefined;
-  /** The time spent in backoff before the attempt that got the response, and the start of the current backoff. */
+  /** The time spent in backoff before the attempt that got the response. */
   pausedUs: number;
+  /** The start time of the current backoff. */
   pausedSinceUs: number;
   /** The timing of the attempts that have ended, oldest first. A late response can belong to one of them. */
   readonly earlierAttempts: AttemptTiming[];
 }
 
-/** The hedging of one round. */
+/** The hedging state of one round. */
 interface Hedges {
-  /** The nodes of the round's attempts before the latest one. */
+  /** The nodes that the round's earlier attempts were sent to. */
   readonly nodes: NodeId[];
   /** The time of the next hedge. */
   dueUs: number;
 }
 
-/** One request: in flight, or waiting for the bulkhead or a connection. */
+/** One attempt of a call. It is either in flight or waiting for the bulkhead or a connection. */
 export interface Attempt extends Permit {
   /** The attempt number within the call, or 0 until it is sent. */
   number: number;
@@ -224,7 +232,7 @@ export interface Attempt extends Permit {
   awaitsConnection: boolean;
   /** The time at which the attempt times out. */
   dueUs: number;
-  /** The times at which the attempt entered the policy's layers and was sent. */
+  /** The time at which the attempt entered the policy's layers. */
   startedUs: number;
   sentUs: number;
   span: number;
@@ -242,32 +250,33 @@ export interface CallResult {
    */
   readonly type: "ok" | "fail" | "info";
   readonly value: Value;
-  /** Undefined if `type` is `ok`, and for a `cas` whose comparison failed. */
+  /** The error code. Undefined if the call succeeded or if a `cas` failed its comparison. */
   readonly error: ErrorCode | undefined;
-  /** The response that ended the call, if one did. */
+  /** The response that ended the call, if any. */
   readonly response: ClientResponse | undefined;
 }
 
-/** Chooses the nodes of an edge whose target is `selector`, and tracks the attempts in flight at each. */
+/** Selects nodes for an edge whose target is `selector`, and tracks the attempts in flight at each node. */
 export interface Selector {
   /**
-   * Takes a place at a node for the call's next attempt. Returns `none` if there is no eligible node. Returns `wait` if
-   * all are at their connection limit, in which case the program calls `resumeCall` when one becomes free.
+   * Selects a node for the call's next attempt and reserves a connection to it. Returns `none` if no node is eligible.
+   * Returns `wait` if all eligible nodes are at their connection limit. The program then calls `resumeCall` when a
+   * connection becomes free.
    */
   acquire(call: Call): NodeId | "wait" | "none";
-  /** Takes a place at the node that a redirect names. Returns false if that is impossible. */
+  /** Reserves a connection to a specific node, such as the target of a redirect. Returns whether this succeeded. */
   acquireNode(node: NodeId): boolean;
   release(node: NodeId): void;
   /** Returns whether an eligible node remains at which the call has not failed. */
   hasUntriedNode(call: Call): boolean;
   onFailure(node: NodeId, failure: Failure): void;
-  /** Called when an attempt stops waiting without a connection. */
+  /** Called when an attempt leaves the queue without getting a connection. */
   onWaitEnded(call: Call, hasTimedOut: boolean): void;
   /** The longest wait for a connection, in microseconds. */
   readonly queueTimeoutUs: number;
 }
 
-/** What the client's functions need while they handle one event. */
+/** The state and context that the RPC client's functions need to handle one event. */
 export interface Caller {
   readonly rpc: RpcClient;
   readonly ctx: Context;

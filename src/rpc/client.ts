@@ -2,7 +2,7 @@
  * The RPC client that every workload and component uses.
  *
  * A program starts calls with `beginCall`, and passes responses, `RPC_TIMERS` and disconnects to the client. After any
- * of these, it takes the results of the calls that have ended with `takeResult`.
+ * of these, the program calls `takeResult` to collect the results of finished calls.
  */
 import { createFifo, createSlab, dequeue, slabInsert } from "../base/index.ts";
 import {
@@ -49,7 +49,7 @@ const NO_TOKENS = {};
 /**
  * Creates a node's RPC client.
  *
- * @param sessions - The ID of the first session, and the step between IDs. A workload passes these, because its
+ * @param sessions - The ID of the first session, and the increment between IDs. A workload sets them, because its
  *   sessions are the processes of the history. By default, IDs are negative and unique to the node.
  */
 export function createRpcClient(
@@ -83,7 +83,10 @@ export function createRpcClient(
   };
 }
 
-/** Copies options into an object with a fixed hidden class. Every step of a call reads them, which is slow if the classes vary. */
+/**
+ * Copies the options into an object with a fixed V8 hidden class. The options are read on the hot path, and property
+ * access is slow if their hidden class varies.
+ */
 function withUniformShape({
   to,
   policy,
@@ -97,17 +100,22 @@ function withUniformShape({
   return { to, policy, target, reads, ordinal, hasToken, isProbe, returnsRedirects };
 }
 
-/** Returns whether a session is one of those that the RPC client of a component on `node` creates. */
+/** Returns whether a session ID belongs to the RPC client of the component on `node`. */
 export function isSessionOf(node: NodeId, session: number, nodeCount: number): boolean {
   return session < 0 && (-1 - session) % nodeCount === node;
 }
 
-/** Returns the options of an edge that finds the leader of a replicated store, and otherwise picks a random replica. */
+/**
+ * Returns the options for an edge to a system. The edge calls the leader if the system has one, or else a random
+ * replica.
+ */
 export function edgeTo(to: string, policy: CallPolicy, ctx: Context): EdgeOptions {
   return { to, policy, ordinal: ctx.index, target: ctx.hasRoles(to) ? "leader-hint" : "random" };
 }
 
-/** Starts a call on the edge with the given index. It can end immediately, for example at an open circuit breaker. */
+/**
+ * Starts a call on the edge with the given index. The call can end immediately, for example at an open circuit breaker.
+ */
 export function beginCall(
   caller: Caller,
   edgeIndex: number,
@@ -206,8 +214,8 @@ export function cancelCall(caller: Caller, slot: number, handle: number): void {
 }
 
 /**
- * Sends the unanswered attempts of the call in `slot` again, as a transport would. This is not a retry, so the call must
- * set `RequestContext.process`, which makes the server ignore duplicates.
+ * Retransmits the unanswered attempts of the call in `slot`, as a transport protocol would. A retransmission is not a
+ * retry. The call must set `RequestContext.process`, so that the server ignores duplicates.
  */
 export function retransmitCall(caller: Caller, slot: number): void {
   const call = caller.rpc.calls.items[slot]!;
@@ -215,7 +223,10 @@ export function retransmitCall(caller: Caller, slot: number): void {
     if (attempt.number > 0) sendRequest(edgeOf(caller, call), call, attempt, caller.ctx, true);
 }
 
-/** Sends the oldest attempt of a call that waits for a connection. The program has taken a place at `node` for it. */
+/**
+ * Sends a call's oldest attempt that is waiting for a connection. The program must already have reserved a connection
+ * to `node`.
+ */
 export function resumeCall(caller: Caller, call: Call, node: NodeId): void {
   const attempt = openAttempts(call).find(({ awaitsConnection }) => awaitsConnection)!;
   attempt.awaitsConnection = false;

@@ -86,7 +86,9 @@ export function idempotencyKeyOf({ idempotencyKey, operationId, session, id }: K
   return idempotencyKey ?? operationId ?? deriveKey(session, id);
 }
 
-/** Hashes two integers to a negative integer of 52 bits, which collides neither with an operation ID nor with a session. */
+/**
+ * Hashes two integers to a negative 52-bit integer. This range avoids collisions with operation IDs and session IDs.
+ */
 export function deriveKey(key: number, salt: number): number {
   const digest = createDigest();
   for (const number of [key, salt]) {

@@ -24,10 +24,10 @@ import { recordThrottleResult } from "./policy/throttle.ts";
 import { setLeaderHint } from "./target.ts";
 import { isSuccess } from "./wire.ts";
 
-/** The number of redirects that a call follows in a row. The limit breaks redirect loops. */
+/** The maximum number of consecutive redirects that a call follows. The limit breaks redirect loops. */
 const MAX_HOPS = 2;
 
-/** Handles a response. Returns false if no call was waiting for it, because it is late or a duplicate. */
+/** Handles a response. Returns false if the response is late or a duplicate, so that no call was waiting for it. */
 export function onResponse(caller: Caller, from: NodeId, response: ClientResponse): boolean {
   const { rpc } = caller;
   const session = rpc.sessions.get(response.session);
@@ -85,10 +85,12 @@ function onCallResponse(
 /**
  * Returns the unfinished attempt that a response answers, if any:
  * 1. A service's response has an attempt number, which must match.
- * 2. A store's response has none. It answers the newest attempt that was sent to the responding node.
- * 3. If there is none, another node has responded in its place, such as the tail of a chain. A success answers the newest
- *    attempt, because a store executes a call at most once. So does any response to a call that is pinned to one node,
- *    and a failure of a call that has made only one attempt in its own session.
+ * 2. A store's response has no attempt number. It answers the newest attempt that was sent to the responding node.
+ * 3. If no attempt was sent to the responding node, such as the tail of a chain, the response answers the newest attempt
+ *    in these cases:
+ *    - The response is a success. A store executes a call at most once, so any attempt matches.
+ *    - The call is pinned to one node.
+ *    - The call has made only one attempt and does not use a forwarded session.
  */
 function findAttempt(
   { open, pinned, attempts, context }: Call,
@@ -180,8 +182,8 @@ function complete(caller: Caller, call: Call, attempt: Attempt | undefined, resp
 }
 
 /**
- * Copies the timing of the answered attempt into the call, for the latency breakdown. For a store, whose responses have
- * no attempt number, `matched` is a guess. The guess is wrong if that attempt was sent after the response reached this
+ * Copies the timing of the answered attempt into the call, for the latency breakdown. A store's response has no attempt
+ * number, so `matched` is only a guess. The guess is wrong if that attempt was sent after the response reached this
  * node, for example during a pause.
  */
 function attributeResponse(

@@ -1,4 +1,4 @@
-/** The server side of a call, which every component uses: the request's context, cancellation and the response. */
+/** The RPC server functions that all components share. They handle request contexts, cancellation and responses. */
 import {
   failureOutcome,
   isProbe,
@@ -62,7 +62,7 @@ export function respond(
   ctx.send<ClientReply>(client, reply);
 }
 
-/** Counts a request that has ended in the metrics of its endpoint. Its duration includes its wait at the node. */
+/** Records a finished request in its endpoint's metrics. The duration includes the time spent queued at the node. */
 export function recordServed(
   { request, arrivedUs }: Incoming,
   endpoint: string,
@@ -74,7 +74,7 @@ export function recordServed(
   ctx.recordServed(endpoint, outcomeOf(result.error, result), durationUs);
 }
 
-/** Returns the response with which an intermediary relays the result of its call. */
+/** Converts the result of a downstream call into the response that an intermediary sends upstream. */
 export function relayed({ type, value, error, response, call }: CallResult): ServerResponse {
   return {
     outcome: type,
@@ -88,7 +88,8 @@ export function relayed({ type, value, error, response, call }: CallResult): Ser
 }
 
 /**
- * Returns the context for the calls that a server makes on behalf of a request, or undefined if it is empty.
+ * Returns the context for the calls that a server makes on behalf of a request, or undefined if there is nothing to
+ * propagate.
  *
  * @param cancels - Whether the server acts on the request's cancellation.
  * @param origin - The session in which a write reaches a store (see `originOf`). Default: a session of the server.
@@ -118,8 +119,8 @@ export function contextOf(
 }
 
 /**
- * Returns the identity under which a proxy relays a write, so that the store behind it deduplicates the caller's
- * retries as if they came directly. Returns undefined for a read, which can be repeated safely.
+ * Returns the call ID under which a proxy relays a write. With this ID, the store deduplicates the original caller's
+ * retries as if there were no proxy. Returns undefined for a read, which can be repeated safely.
  */
 export function originOf({ f, origin, session, id }: ClientRequest): CallId | undefined {
   return f === "read" ? undefined : (origin ?? { session, id });
@@ -137,10 +138,10 @@ export function deadlineOf(
   return deadlineUs === undefined ? Infinity : arrivedUs - queuedUs - cpuUs + deadlineUs;
 }
 
-/** The handles of the requests that a caller may cancel, by attempt. */
+/** Maps each cancelable attempt to the server's handle for the request. */
 export type Cancelable = Map<string, number>;
 
-/** Registers a request under the server's handle for it, if its caller may cancel it. */
+/** Registers a request and its handle, if the caller may cancel the request. */
 export function addCancelable(requests: Cancelable, request: ClientRequest, handle: number): void {
   if (request.isCancelable === true) requests.set(attemptKey(request), handle);
 }
@@ -149,7 +150,9 @@ export function removeCancelable(requests: Cancelable, request: ClientRequest): 
   if (request.isCancelable === true) requests.delete(attemptKey(request));
 }
 
-/** Returns the handle of the request that a cancellation names, or undefined if it has already been answered. */
+/**
+ * Returns the handle of the request that a `Cancel` message refers to, or undefined if the request has been answered.
+ */
 export function findCanceled(requests: Cancelable, cancel: Cancel): number | undefined {
   return requests.get(attemptKey(cancel));
 }

@@ -41,8 +41,8 @@ function firstNode(
 }
 
 /**
- * Returns the replica after the call's latest node or, for the target `random`, another replica selected by `random` in
- * [0, 1). Skips the replicas in `excluded` unless there are no others.
+ * Returns the replica that follows the call's latest node. If the edge's target is `random`, selects another replica
+ * with the parameter `random`, a number in [0, 1). Skips the replicas in `excluded` unless there are no others.
  */
 export function nextNode(
   edge: Edge,

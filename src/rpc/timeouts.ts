@@ -40,14 +40,16 @@ export function onCallTimer(caller: Caller, name: string, slot: number): void {
     onDue(caller, call);
   } else {
     retriesOf(call).isBackingOff = false;
-    // The deadline's timer can be due too, if both expire in the same instant or during a pause.
+    // The deadline may also have passed, if it coincides with the end of the backoff or if the node was paused.
     if (caller.ctx.monotonicTime() >= call.untilUs) onDeadline(caller, call);
     else beginRound(caller, call);
   }
   admit(caller, edgeOf(caller, call));
 }
 
-/** Handles everything that is due for a call. After a pause of the node, that can be several timeouts and a hedge. */
+/**
+ * Handles all of a call's expired timeouts and any hedge that is due. Several can be due at once after a node pause.
+ */
 function onDue(caller: Caller, call: Call): void {
   const { layers } = edgeOf(caller, call);
   const nowUs = caller.ctx.monotonicTime();
@@ -115,7 +117,7 @@ function onDeadline(caller: Caller, call: Call): void {
     if (adaptiveThrottling !== undefined)
       recordThrottleResult(layers.throttle!, adaptiveThrottling, false, nowUs);
     forgetNode(edge, attempt.node, ctx);
-    // An inherited deadline may have left the node no time at all, so it says nothing about the node's health.
+    // An inherited deadline can be arbitrarily short, so its expiration does not count against the node's health.
     if (!isInherited) selectorOf(caller, call)?.onFailure(attempt.node, "timeout");
   }
   const error = isInherited ? "deadline-exceeded" : isLeaderless ? "no-leader" : "timeout";
@@ -126,7 +128,7 @@ function onDeadline(caller: Caller, call: Call): void {
 /**
  * Fails the attempts in flight to a node whose connection was lost.
  *
- * @param isRetransmitted - Selects the calls that stay in flight, because the program uses `retransmitCall` for them.
+ * @param isRetransmitted - Returns true for a call that stays in flight because the program will retransmit it.
  */
 export function onDisconnect(
   caller: Caller,

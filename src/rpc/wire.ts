@@ -74,7 +74,7 @@ function deadlineToSend({ options: { policy }, layers }: Edge, call: Call, { due
   return Math.min(dueUs, call.untilUs);
 }
 
-/** Returns whether a call's deadline is that of the upstream request rather than that of its own policy. */
+/** Returns whether a call's deadline comes from the upstream request rather than from the call's own policy. */
 export function hasInheritedDeadline({ untilUs, context }: Call): boolean {
   return untilUs === context?.untilUs;
 }
@@ -90,7 +90,7 @@ export function sendCancel(edge: Edge, call: Call, { node, number }: Attempt, ct
   ctx.send<Cancel>(node, { kind: "Cancel", session: call.session, id: call.id, attempt: number });
 }
 
-/** Classifies the end of a call or request for the metrics of edges and endpoints. */
+/** Classifies the outcome of a call or request for the edge and endpoint metrics. */
 export function outcomeOf(
   error: string | undefined,
   response: Pick<ClientResponse, "isDegraded"> | undefined,

@@ -68,8 +68,8 @@ export interface ClusterSpec {
   /** Whether to record the spans of distributed traces. Does not affect the run. */
   readonly recordsSpans?: boolean;
   /**
-   * If set, the run counts requests by endpoint and edge, in total and for each of these time spans. Does not affect
-   * the run.
+   * If set, the run counts requests by endpoint and edge, both in total and for each of these time windows. Counting
+   * does not affect the run.
    */
   readonly callWindows?: readonly CallWindow[] | undefined;
 }

@@ -13,11 +13,9 @@ export interface CallPolicy {
   readonly timeoutMultipliers: readonly number[];
   /** The timeout of the whole call, in microseconds, or Infinity. */
   readonly deadlineUs: number;
-  /**
-   * Whether the server is notified when the caller abandons an attempt, and whether each request carries its remaining
-   * deadline. If undefined, a call passes on only what the upstream request carries.
-   */
+  /** Whether to notify the server when an attempt is abandoned. If undefined, the upstream request decides. */
   readonly propagateCancellation: boolean | undefined;
+  /** Whether each request carries its remaining deadline. If undefined, only an upstream deadline is propagated. */
   readonly propagateDeadline: boolean | undefined;
   /** Whether a success completes the call even if its attempt has already timed out. */
   readonly acceptLateResponses: boolean;

@@ -43,10 +43,10 @@ export const policyFields = z
       .describe("Timeout multiplier for each attempt, such as `[1, 4, 5, 6]`. The last value repeats."),
     deadline: positiveDuration.describe("Timeout of the whole call, including retries. Default: none."),
     propagateCancellation: flag.describe(
-      "Whether to notify the server when the caller abandons a request. Default: only if the upstream caller does, and this component acts on cancellations.",
+      "Whether to notify the server when the caller abandons a request. By default, a component forwards the upstream caller's cancellations, unless it is configured to ignore them.",
     ),
     propagateDeadline: flag.describe(
-      "Whether each request carries its remaining deadline. Default: a request carries the deadline of the upstream request, if that has one, but not this policy's `timeout` or `deadline`.",
+      "Whether each request carries its remaining deadline. By default, only a deadline inherited from the upstream request is propagated, and this policy's own `timeout` and `deadline` are not.",
     ),
     acceptLateResponses: flag.describe(
       "Whether a success completes the call even if its attempt has already timed out. Default: false.",
@@ -91,7 +91,7 @@ export const policyFields = z
         target: z
           .enum(RETRY_TARGETS)
           .describe(
-            "Node of a retry. `algorithm` chooses like the first attempt, but avoids the node that just failed unless it is the known leader. `another` never tries a node twice. `same` stays on the node. `same-then-algorithm` stays on it except for the last retry, which has no backoff. `failover` moves to the next node in order, and backs off only if no leader is known or every node is unreachable, with one jitter factor per call. Default: algorithm.",
+            "How to select the node for a retry. `algorithm` uses the same algorithm as the first attempt, but avoids the node that just failed unless it is the known leader. `another` never tries a node twice. `same` retries on the same node. `same-then-algorithm` is like `same`, but the last retry uses `algorithm` and has no backoff. `failover` moves to the next node in order, and backs off only if no leader is known or every node is unreachable. With `failover`, all backoffs of a call use the same jitter factor. Default: algorithm.",
           ),
         retryAfter: z
           .strictObject({

@@ -59,7 +59,10 @@ function chargeRetry({ options, layers }: Edge, call: Call, wasThrottled: boolea
   return true;
 }
 
-/** A write to an endpoint is not idempotent, like an HTTP POST. A plain write of a key is, like a PUT. */
+/**
+ * Returns whether `retryMethods` allows a retry of the call. A write to an endpoint is treated as non-idempotent, like
+ * an HTTP POST. A plain write of a key is treated as idempotent, like an HTTP PUT.
+ */
 function isRetriedMethod(
   { retryMethods }: RetryPolicy,
   { isReadOnly, isUncertain, operation }: Call,
@@ -71,7 +74,10 @@ function isRetriedMethod(
   );
 }
 
-/** Returns the backoff before a call's next retry in microseconds, or `NO_RETRY` if Retry-After exceeds its cap or the budget denies the retry. */
+/**
+ * Returns the backoff before a call's next retry, in microseconds. Returns `NO_RETRY` if Retry-After exceeds the
+ * configured maximum or the retry budget denies the retry.
+ */
 function planBackoff(
   edge: Edge,
   retry: RetryPolicy,

@@ -309,5 +309,5 @@ export const callPolicy = policyFields.transform((own, context): CallPolicy => {
   return resolvePolicy(all, inherited);
 });
 
-/** The policy of clients, services and caches that set none. */
+/** The default policy for clients, services and caches. */
 export const DEFAULT_POLICY: CallPolicy = callPolicy.parse({ preset: "failover" });

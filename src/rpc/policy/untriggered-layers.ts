@@ -102,7 +102,7 @@ export function untriggeredLayers(path: string, all: readonly PolicyState[]): In
   return Object.fromEntries(Object.entries(evidence).map(([key, text]) => [`${path}.${key}`, text]));
 }
 
-/** Returns the evidence that no call on these edges ended at a deadline that it inherited, or false if one did. */
+/** Returns the text for a warning that no inherited deadline expired on these edges. Returns false if one expired. */
 export function untriggeredDeadline(edges: readonly { readonly layers: PolicyState }[]): string | false {
   return edges.every(({ layers }) => layers.triggered.propagateDeadline !== true) && "never expired";
 }

@@ -106,18 +106,20 @@ export interface Operation {
    * an `operation` fault. Health checks have no ID either.
    */
   readonly operationId?: number | undefined;
-  /** The endpoint to call. Components without endpoints pass it on, and stores ignore it. */
+  /** The endpoint to call. Components without endpoints forward this field, and stores ignore it. */
   readonly endpoint?: string | undefined;
   /**
-   * Replaces `operationId` as the idempotency key. An endpoint sets it, because it can make several different calls for
-   * one operation.
+   * Replaces `operationId` as the idempotency key. An endpoint can make several calls for one operation, so it gives
+   * each call a separate key.
    */
   readonly idempotencyKey?: number | undefined;
   /** For a compensation, the idempotency key of the call that it undoes. */
   readonly compensates?: number | undefined;
   /** The number of items in a batched call. Default: 1. */
   readonly batchSize?: number | undefined;
-  /** The fencing token of a lease that the caller holds. A store rejects it if it has seen a higher one. */
+  /**
+   * The fencing token of a lease that the caller holds. A store rejects the operation if it has seen a higher token.
+   */
   readonly fence?: Fence | undefined;
 }
 
@@ -268,7 +270,7 @@ function describeSetting([name, value]: readonly [string, unknown]): string {
 
 /**
  * Formats an operation, such as `read x`, `write x 7`, `delete x`, `cas x 7 to 9`, `insert x "a" at 0` or
- * `r x, append y 7`. A request to a named endpoint is `checkout, key x`.
+ * `r x, append y 7`. A request to a named endpoint is formatted as `checkout, key x`.
  */
 export function describeOperation({ f, key, value, endpoint = f }: Operation): string {
   if (endpoint !== f) return `${endpoint}, key ${key}`;

@@ -55,7 +55,7 @@ export interface NodeSpec {
    * groups.
    */
   readonly workloadId?: number;
-  /** For a client, the reason why its history does not describe the stored data. Omitted if it does. */
+  /** Set for a client whose history does not describe the stored data. The value is the reason. */
   readonly historyMismatch?: string;
   /** Set for a spare: a replica that starts out down. The fault schedule crashes it at time 0. */
   readonly isSpare?: true;

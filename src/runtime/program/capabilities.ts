@@ -307,14 +307,17 @@ export interface EndpointInfo {
   readonly holdsResources: boolean;
   /** Whether the endpoint orchestrates a saga or takes part in one. */
   readonly hasSaga: boolean;
-  /** The endpoint's steps in choreographed sagas, each with whether a request can skip it. */
+  /** The endpoint's steps in choreographed sagas. `isOptional` is true if a request can skip the step. */
   readonly sagaSteps: readonly { readonly saga: string; readonly isOptional: boolean }[];
-  /** Returns the amounts of a request in which no step fails, given those of each target that it calls. */
+  /**
+   * Returns the totals that one request adds and subtracts if no step fails. `ofTarget` returns the same totals for a
+   * system or endpoint that this endpoint calls.
+   */
   amountsOf(ofTarget: (target: string) => Amounts): Amounts;
 }
 
 /**
- * The totals that a request's `update` steps add and subtract, as positive numbers. Both are NaN if their difference
+ * The totals that a request's `update` steps add and subtract, as positive numbers. Both are NaN if the net change
  * varies between requests.
  */
 export interface Amounts {
@@ -339,16 +342,16 @@ export interface ForwardingCapability<S, O> {
    * Default: none.
    */
   readonly forwards?: readonly ContextField[];
-  /** Whether the options make the program ignore cancellations, so that it does not pass them on. */
+  /** Returns whether the program is configured to ignore cancellations. If so, it does not forward them either. */
   ignoresCancellation?(options: O): boolean;
   /**
-   * Whether the program passes on operations without interpreting them, so that it serves any workload that the stores
-   * behind it serve.
+   * Returns whether the program forwards operations without interpreting them. Such a program supports the same
+   * workloads as the stores behind it.
    */
   relaysOperations?(options: O): boolean;
   /**
-   * Whether the program relays every request to one system in its caller's session, and only returns that system's
-   * response. Its clients then get the default checks of that system's clients.
+   * Returns whether the program is a transparent proxy: it relays every request to one system in the caller's session,
+   * and returns the response unchanged. Clients of a transparent proxy get the same default checks as direct clients.
    */
   isTransparent?(options: O): boolean;
   /**
@@ -388,8 +391,8 @@ export interface ForwardingCapability<S, O> {
   /** For a cache: returns the maximum number of entries that it starts with (see `Linked.cached`). */
   initialEntries?(options: O): number;
   /**
-   * For a cache that answers reads with the values that were written: returns the setting that causes this, as it would
-   * be written in a scenario.
+   * If the program is a cache that serves written values to later reads, returns the setting that enables this, in
+   * scenario syntax.
    */
   cachesWrites?(options: O): string | undefined;
 }

@@ -1,4 +1,4 @@
-/** The errors with which a call can end. Source of the `definite` column: Maelstrom's error table. */
+/** The properties of an error that can end a call. The notion of a definite error comes from Maelstrom. */
 
 export interface ErrorInfo {
   /**
@@ -9,8 +9,8 @@ export interface ErrorInfo {
   /** Whether another attempt can succeed. No policy retries an error that is not retryable. */
   readonly retryable: boolean;
   /**
-   * Where the error arises. If an intermediary responds with an error that arose in its own client, its caller sees a
-   * server error, as with HTTP 502 and 504.
+   * Where the error arises. If an intermediary relays a client-side error from a downstream call, the upstream caller
+   * sees a server error, as with HTTP 502 and 504.
    */
   readonly source: "server" | "client";
   readonly description: string;
@@ -27,12 +27,12 @@ const notSent = define("client", true, true);
 const noResponse = define("client", false, true);
 
 export const ERRORS = {
-  rejected: transient("The server has no capacity for any caller (HTTP 503)."),
+  rejected: transient("The server has no capacity for the request (HTTP 503)."),
   throttled: transient("The caller exceeded the server's rate limit (HTTP 429)."),
   "deadline-exceeded": transient("The propagated deadline passed (HTTP 504)."),
   internal: transient("The request failed at random, according to `errorRate` (HTTP 500)."),
-  "pool-timeout": transient("No connection of a pool became free within `acquireTimeout`."),
-  "lock-timeout": transient("A lock did not become free within `acquireTimeout`."),
+  "pool-timeout": transient("No pooled connection became available within `acquireTimeout`."),
+  "lock-timeout": transient("A lock could not be acquired within `acquireTimeout`."),
   conflict: transient(
     "A concurrent request changed the value, or holds the same idempotency key (HTTP 409).",
   ),
@@ -59,7 +59,10 @@ export const ERRORS = {
 
 export type ErrorCode = keyof typeof ERRORS;
 
-/** Looks up an error. A code that a custom program invents is retryable, and is as definite as its response says. */
+/**
+ * Looks up an error code. A custom program's own codes are retryable. For those codes, the response's `outcome`
+ * determines whether the failure is definite.
+ */
 export function errorInfo(code: string): ErrorInfo {
   return Object.hasOwn(ERRORS, code) ? ERRORS[code as ErrorCode] : ERRORS.internal;
 }

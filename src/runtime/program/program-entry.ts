@@ -24,7 +24,7 @@ export interface ProgramEntry {
   /** The named metrics that the program adds to those of every scenario. */
   readonly metrics?: readonly ProgramMetric[];
   /**
-   * Returns the options completed with what the program's calls refer to, which it stores under the key `linked`.
+   * Returns a copy of the options with the resolved call targets added under the key `linked`.
    *
    * @param written - The option keys that the scenario sets.
    */
@@ -42,32 +42,35 @@ export interface ProgramEntry {
 /** A path within a program's options. */
 export type OptionPath = readonly (string | number)[];
 
-/** The facts about endpoints that depend on the whole scenario. */
+/** Information about a program's endpoints and call targets, resolved from the whole scenario. */
 export interface Linked {
   /** The name of the program's own system. */
   readonly system: string | undefined;
   /** The targets of the program's calls, as written, such as `stock.reserve`. */
   readonly targets: Readonly<Record<string, LinkedTarget>>;
-  /** Whether each of the program's own endpoints reads or writes. Undefined for one that touches no data. */
+  /** Whether each of the program's own endpoints reads or writes. Undefined for an endpoint that accesses no data. */
   readonly endpoints: Readonly<Record<string, "read" | "write" | undefined>>;
-  /** Set for a cache. */
+  /** Set only if the program is a cache. */
   readonly cached?: CachedReads;
 }
 
 /** The reads that can reach a cache. */
 export interface CachedReads {
-  /** The endpoints whose responses for a key can differ from that of a plain read. */
+  /** The endpoints that can return a different response than a plain read of the same key. */
   readonly endpoints: readonly string[];
-  /** The reads whose responses the cache starts with, most popular first. */
+  /** The reads whose responses are preloaded into the cache, most popular first. */
   readonly initial: readonly { readonly key: string; readonly endpoint?: string | undefined }[];
-  /** Whether there is no store behind the cache, so that responses have no value. */
+  /** Whether the cache has no store behind it. If so, responses carry no value. */
   readonly isStateless: boolean;
 }
 
 export interface LinkedTarget {
-  /** The endpoint to send. Undefined if the target has none, as with `db.read`. */
+  /** The endpoint name to put in the request. Undefined if the target is not a named endpoint, as with `db.read`. */
   readonly endpoint?: string | undefined;
-  /** Whether a call to the target reads or writes. Undefined if it touches no data, or relays the caller's operation. */
+  /**
+   * Whether a call to the target reads or writes. Undefined if the target accesses no data or relays the caller's
+   * operation.
+   */
   readonly f?: "read" | "write" | undefined;
   /** The name of the node that deduplicates all calls to the target, if there is exactly one. */
   readonly deduplicatedBy?: string | undefined;
@@ -79,7 +82,7 @@ export function splitTarget(target: string): LinkedTarget & { readonly system: s
   return { system, endpoint };
 }
 
-/** Returns whether every request of the kind that `only` selects depends on a call. */
+/** Returns whether a call is made for, and required by, every request that it applies to (see `SystemCall.only`). */
 export function isAlwaysCalled({
   probability = 1,
   isConditional,
@@ -92,11 +95,14 @@ export interface SystemCall {
   /** The path of the option that names the called system, relative to the program's options. */
   readonly at: readonly (string | number)[];
   readonly system: string;
-  /** The callee's endpoint, as written. If it is omitted and `from` is too, the call passes on the request's endpoint. */
+  /**
+   * The callee's endpoint, as written. If both `endpoint` and `from` are omitted, the incoming request's endpoint is
+   * forwarded.
+   */
   readonly endpoint?: string | undefined;
-  /** The endpoint that makes the call. Default: the program makes it for any request. */
+  /** The endpoint that makes the call. If omitted, the call is not specific to an endpoint. */
   readonly from?: string;
-  /** What the call is for, if an endpoint makes it. */
+  /** The purpose of the call. Set only for calls that an endpoint makes. */
   readonly use?: "call" | "compensation" | "update" | "lease";
   /** The kind of request that the call sends. Default: the kind that the program received. */
   readonly sends?: "reads" | "writes" | "both" | undefined;
@@ -185,7 +191,7 @@ export interface OptionProblem {
   readonly problem: string;
   readonly found: string;
   readonly accepted: readonly string[];
-  /** The known names, of which the closest to `found` is suggested. */
+  /** The valid names. The diagnostic suggests the name that is closest to `found`. */
   readonly names?: readonly string[];
 }
 

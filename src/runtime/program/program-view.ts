@@ -287,12 +287,12 @@ export interface NodeDescription extends Partial<Role> {
   readonly resources?: readonly ResourceView[];
 }
 
-/** The use of a connection pool, lock or lease. A lock that exists per key is summed over its keys. */
+/** The current usage of a connection pool, lock or lease. The counts of a per-key lock are summed over all keys. */
 export interface ResourceView {
   /** The kind and name, such as `pool db`. */
   readonly name: string;
   readonly held: number;
-  /** The number of connections of a pool. */
+  /** The total number of connections. Set only for a pool. */
   readonly size?: number;
   readonly waiting: number;
 }

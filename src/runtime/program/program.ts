@@ -193,7 +193,7 @@ export interface Context {
   readonly recordsHistory: boolean;
   /** Whether the run records spans. The program must behave the same for both values of this flag. */
   readonly recordsSpans: boolean;
-  /** Whether the run counts requests by endpoint and edge. The program must behave the same for both values. */
+  /** Whether the run counts requests by endpoint and edge. This flag must not change the program's behavior. */
   readonly recordsCalls: boolean;
 
   // The type parameter allows a message literal in the call. With a plain `Message`, its fields would be rejected as
@@ -247,7 +247,7 @@ export interface Context {
   noteDiscard(key: string, dropped: WrittenValue, kept: WrittenValue): void;
   /** Starts a span of a distributed trace and returns its ID. Returns `NO_SPAN` unless `recordsSpans` is set. */
   startSpan(fields: SpanStart): number;
-  /** Ends a span, with the reason if it failed. Does nothing if it has already ended. */
+  /** Ends a span. `error` is the reason for a failure. Does nothing if the span has already ended. */
   endSpan(id: number, error?: string): void;
   /** Counts a request that has ended at this server. `endpoint` is empty if the server has no named endpoints. */
   recordServed(endpoint: string, outcome: CallOutcome, durationUs: number): void;
@@ -300,18 +300,18 @@ export interface ReceiverTime {
   readonly cpuUs?: number;
 }
 
-/** Identifies a call permanently, so a store that remembers the pair can execute retries exactly once. */
+/** Uniquely identifies a call. A store that remembers these IDs can deduplicate retries. */
 export interface CallId {
   readonly session: number;
   readonly id: number;
 }
 
-/** Session tokens by the name of the store that issued them. The store of a single-system scenario has the name "". */
+/** Session tokens, keyed by the name of the issuing store. In a single-system scenario, the key is the empty string. */
 export type SessionTokens = Readonly<Record<string, Value>>;
 
 /**
- * One attempt of a call. All workloads, components and stores use this one protocol. A request consists of an operation
- * (an endpoint and a payload) and a context, which is the other fields.
+ * One attempt of a call. All workloads, components and stores use this request format. The `Operation` fields hold the
+ * endpoint and payload, and the other fields hold the request context.
  */
 export interface ClientRequest extends Message, ReceiverTime, CallId, Operation {
   readonly kind: "Request";
@@ -338,7 +338,7 @@ export interface ClientRequest extends Message, ReceiverTime, CallId, Operation 
   readonly token?: Value;
   /** The session's tokens for all stores, which an intermediary passes on. */
   readonly tokens?: SessionTokens;
-  /** The call that a proxy relays with this write. The write reaches a store under that identity. */
+  /** For a write that a proxy relays, the ID of the original call. The store deduplicates the write by this ID. */
   readonly origin?: CallId;
   /** Set if the caller sends `Cancel` when it abandons the request. */
   readonly isCancelable?: true;
@@ -449,7 +449,7 @@ export interface ClientResponse extends ReceiverTime {
   readonly token?: Value;
   /** The tokens that the stores behind an intermediary returned for this request. */
   readonly tokens?: SessionTokens | undefined;
-  /** Set if a fallback replaced a failed step, at this server or behind it. */
+  /** Set if a fallback replaced a failed step, at this server or downstream. */
   readonly isDegraded?: true | undefined;
 }
 

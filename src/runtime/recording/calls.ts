@@ -18,15 +18,15 @@ export interface CallWindow {
 export interface CallCounts {
   errors: number;
   degraded: number;
-  /** The number of requests that the calls sent. Always 0 for an endpoint. */
+  /** The attempts made for the calls, including retries, hedges and redirects. Always 0 for an endpoint. */
   attempts: number;
   /** The durations of the successes, including degraded ones, in microseconds. */
   readonly latency: Histogram;
 }
 
 /**
- * Counts for each window. The outer key is a server's node or a caller's name. The inner key is an endpoint, which is
- * empty for a service without `endpoints`, or a callee's name.
+ * Counts for each window. For endpoints, the keys are the server's node and then the endpoint name, which is empty for
+ * a service without `endpoints`. For edges, the keys are the caller's name and then the callee's name.
  */
 type Table<Key> = Map<Key, Map<string, readonly CallCounts[]>>;
 
@@ -35,13 +35,13 @@ export interface CallsCheckpoint {
   readonly edges: Table<string>;
 }
 
-/** The names that stand for the single system and client group of a scenario that has no `services`. */
+/** The default names of the system and the client group in a scenario without `services`. */
 export const UNNAMED = { replica: "cluster", client: "workload" } as const;
 
 export class CallRecorder {
   endpoints: Table<NodeId> = new Map();
   edges: Table<string> = new Map();
-  /** The whole run, followed by the windows that metrics request. */
+  /** The time windows to count. The first covers the whole run, and the others are requested by metrics. */
   readonly windows: readonly CallWindow[];
   readonly #callers: readonly string[];
 

@@ -1,9 +1,9 @@
-/** Records the spans of distributed traces, in the sense of OpenTelemetry. Spans never affect a run. */
+/** Records OpenTelemetry-style spans for distributed traces. Recording never affects a run. */
 import { createAppendList, forkList, pushTo, valuesOf, type AppendList } from "../../base/index.ts";
 import type { Kernel } from "../../kernel/index.ts";
 import type { ClientReply, ClientRequest, NodeId } from "../program/program.ts";
 
-/** The parent of a root span, and the span of any request in a run that records none. */
+/** A placeholder span ID. Used as the parent of a root span, and for all spans if recording is disabled. */
 export const NO_SPAN = 0;
 
 export type SpanAttributes = Readonly<Record<string, string | number>>;
@@ -16,10 +16,13 @@ export interface SpanStart {
    * - `internal`: anything else, such as a client's whole request or a step of an endpoint.
    */
   readonly kind: "client" | "server" | "internal";
-  /** For a client or server span, the endpoint or else the operation. For an internal span, its type, such as `lock`. */
+  /**
+   * For a client or server span, the endpoint name or, without one, the operation name. For an internal span, the span
+   * type, such as `lock`.
+   */
   readonly name: string;
   readonly parent: number;
-  /** The receiver of a client span's request, or the sender of a server span's. */
+  /** For a client span, the node that receives the request. For a server span, the node that sent it. */
   readonly peer?: NodeId;
   readonly attributes?: SpanAttributes;
 }
@@ -28,7 +31,7 @@ export interface Span extends SpanStart {
   readonly id: number;
   readonly node: NodeId;
   readonly startUs: number;
-  /** The position of the span's start among the starts and ends of all spans. It orders those of the same instant. */
+  /** A sequence number that orders span starts and ends with the same timestamp. */
   readonly startOrder: number;
   /** The index of the event during which the span was recorded. */
   readonly startEvent: number;
@@ -42,7 +45,7 @@ export interface SpanEnd {
   readonly timeUs: number;
   readonly order: number;
   readonly event: number;
-  /** The outcome in the response that ended a server span, if one did. */
+  /** The outcome in the response that ended a server span. Undefined if the span ended without a response. */
   readonly outcome: ClientReply["outcome"] | undefined;
   /** An error code, or `crashed` if the span's node crashed. Undefined for a success. */
   readonly error: string | undefined;
@@ -61,10 +64,15 @@ interface Unanswered {
   readonly attempt: number | undefined;
 }
 
-/** A span's ID is followed by two reserved IDs, for the server spans of a request that the network duplicates. */
+/**
+ * The increment between span IDs. The two IDs after a client span are reserved for its server spans, because the
+ * network can deliver a request twice.
+ */
 const ID_STEP = 3;
 
-/** Returns the ID of the server span of a request, which is the parent of everything that its server does for it. */
+/**
+ * Returns the ID of a request's server span. That span is the parent of all work that the server does for the request.
+ */
 export function serverSpanOf({ span, copy = 1 }: ClientRequest): number {
   return span === undefined ? NO_SPAN : span + copy;
 }
@@ -75,7 +83,7 @@ export class SpanRecorder {
   #open = new Map<number, Span>();
   /** The open server spans, by node, session and call ID. */
   #unanswered = new Map<string, readonly Unanswered[]>();
-  /** The client spans of the requests with a `process` that have reached their server. */
+  /** The client span IDs of delivered requests that set `ClientRequest.process`. Used to ignore retransmissions. */
   #arrived = new Set<number>();
   #order = 0;
   readonly #kernel: Kernel;
@@ -128,7 +136,7 @@ export class SpanRecorder {
   onRequest(node: NodeId, from: NodeId, request: ClientRequest): void {
     const { span: parent, session, attempt, endpoint, f, queuedUs = 0, cpuUs = 0 } = request;
     if (parent === undefined) return;
-    // The server executes only the first copy of such a request that arrives, which may be a retransmission.
+    // If a request sets `process`, the server executes only the first copy to arrive, which may be a retransmission.
     if (request.process !== undefined) {
       if (this.#arrived.has(parent)) return;
       this.#arrived.add(parent);

@@ -63,7 +63,7 @@ function estimateBytes(value: unknown): number {
   if (value instanceof Set) return 100 + value.size * 32;
   if (ArrayBuffer.isView(value)) return 100 + value.byteLength;
   if (Array.isArray(value)) return 50 + value.length * 50;
-  // The items of a slab, such as calls in flight, are large and alike, so one of them stands for all.
+  // The items of a slab, such as calls in flight, are large and similar in size, so measure only one of them.
   if (isSlab(value)) return 100 + slabSize(value) * estimateBytes(value.items.find(Boolean));
   let bytes = 30;
   for (const name of Object.keys(value)) bytes += 8 + estimateBytes((value as Record<string, unknown>)[name]);
