@@ -1,4 +1,4 @@
-/** What queues and streams share: the contents of a message, and the calls to its consumers. */
+/** Code shared by queues and streams: the message format and the calls that deliver messages to consumers. */
 import {
   beginCall,
   callPolicy,
@@ -31,14 +31,14 @@ import {
 } from "../runtime/index.ts";
 
 /**
- * An operation that a broker has accepted, with the part of the publisher's context that outlives the acknowledgment.
- * The deadline, cancellation and session tokens do not.
+ * An operation that a broker has accepted, together with the publisher's tenant, priority and span. The publisher's
+ * deadline, cancellation and session tokens are not kept, because the publisher does not wait for the consumer.
  */
 export interface Published extends Operation {
   readonly idempotencyKey: number;
   readonly tenant: string | undefined;
   readonly priority: number | undefined;
-  /** The span of the publish, which is the parent of all deliveries. */
+  /** The span of the publish request. It is the parent span of all deliveries. */
   readonly span: number;
 }
 
@@ -53,12 +53,12 @@ export function publishedOf(request: ClientRequest): Published {
 export interface ConsumerOptions {
   /** The system's key under `services`. */
   readonly consumer: string;
-  /** The endpoint to call. Default: the one that the publisher named. */
+  /** The endpoint to call. Defaults to the endpoint that the publisher named. */
   readonly endpoint: string | undefined;
   readonly policy: CallPolicy | undefined;
 }
 
-/** Resolves the `consumer` key of a scenario, such as `stock.reserve`. */
+/** Resolves the value of a `consumer` key, such as `stock.reserve`, to a system and an endpoint. */
 export function resolveConsumer(
   target: string,
   policy: CallPolicy | undefined,
@@ -83,12 +83,17 @@ export function consumerCall(
   };
 }
 
-/** Returns whether a policy can leave more requests at a consumer than there are deliveries in flight. */
+/**
+ * Returns whether a policy can abandon attempts. A consumer can then have more requests than the broker has deliveries
+ * in flight.
+ */
 export function abandonsRequests(policy: CallPolicy | undefined): boolean {
   return policy !== undefined && (hasTimeout(policy) || policy.hedging !== undefined);
 }
 
-/** Reports a policy that would break at-most-once delivery. `setting` is the option that asks for that guarantee. */
+/**
+ * Reports policy settings that would break at-most-once delivery. `setting` is the option that requests that guarantee.
+ */
 export function atMostOnceProblems(
   policy: CallPolicy | undefined,
   at: readonly string[],
@@ -104,10 +109,15 @@ export function atMostOnceProblems(
     }));
 }
 
-/** One attempt without a timeout. The broker itself decides when to give up and deliver the message again. */
+/**
+ * The default delivery policy: one attempt without a timeout. The broker itself decides when to redeliver a message.
+ */
 const SINGLE_ATTEMPT = callPolicy.parse({});
 
-/** Returns the edges of a broker's RPC client: one to each consumer system, by index, and a last one for heartbeats. */
+/**
+ * Returns the edges of a broker's RPC client: one edge per consumer system, in order, followed by an edge for
+ * heartbeats.
+ */
 export function consumerEdges(consumers: readonly ConsumerOptions[], ctx: Context): EdgeOptions[] {
   const common = { target: "random", ordinal: ctx.index, returnsRedirects: true } as const;
   return [
@@ -122,9 +132,9 @@ export const REFUSAL_PAUSE_US = 10_000;
 interface DeliveryOptions {
   /** The broker's handle for the delivery. */
   readonly handle: number;
-  /** A positive ID that is higher than those of all earlier deliveries. It also identifies a late response. */
+  /** A positive ID that increases with each delivery. The broker also uses it to match late responses. */
   readonly id: number;
-  /** The consumer. All attempts go there, because the broker has assigned the message to it. */
+  /** The consumer node that the message is assigned to. All attempts go to this node. */
   readonly node: NodeId;
   readonly endpoint: string | undefined;
   readonly isRedelivery: boolean;
@@ -132,7 +142,10 @@ interface DeliveryOptions {
   readonly process?: number;
 }
 
-/** Starts the call that delivers a message. The call has already ended if the policy refuses it immediately. */
+/**
+ * Starts the call that delivers a message. If the policy rejects the call immediately, it ends before this function
+ * returns.
+ */
 export function beginDelivery(
   caller: Caller,
   edge: number,
@@ -152,8 +165,8 @@ export function beginDelivery(
 }
 
 /**
- * Sends a heartbeat, whose response `heartbeatKeyOf` recognizes. A response counts however late it is, and a consumer
- * that is down never sends one, so the call does not stay open.
+ * Sends a heartbeat and cancels the call immediately, because a consumer that is down would leave the call open
+ * forever. The broker still accepts the response at any later time, and identifies it with `heartbeatKeyOf`.
  */
 export function beginHeartbeat(caller: Caller, node: NodeId, key: number): void {
   const { slot } = beginCall(caller, caller.rpc.edges.length - 1, HEARTBEAT, {
@@ -168,7 +181,7 @@ export function beginHeartbeat(caller: Caller, node: NodeId, key: number): void 
   cancelCall(caller, slot, key);
 }
 
-/** Returns the key of the heartbeat that a response answers, or undefined if it answers a delivery. */
+/** Returns the key of the heartbeat that a response answers, or undefined if the response is for a delivery. */
 export function heartbeatKeyOf({ id }: ClientReply): number | undefined {
   return id < 0 ? -1 - id : undefined;
 }

@@ -1,6 +1,6 @@
 import type { ClientRequest, NodeId } from "../runtime/index.ts";
 
-/** Returns a request's tenant. A sender that names none, such as an outbox, is its own tenant. */
+/** Returns a request's tenant. If the request has none, as with an outbox publish, the sender is the tenant. */
 export function tenantOf(client: NodeId, { tenant }: Pick<ClientRequest, "tenant">): string {
   return tenant ?? String(client);
 }

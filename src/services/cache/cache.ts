@@ -178,7 +178,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply | Cancel, Ca
     describe,
     assumptions: [
       "A cache is empty after a restart, and its unflushed writes are lost.",
-      "A fetch that several requests can share, or that runs in the background, ignores their deadlines and cancellations.",
+      "Shared fetches and background fetches ignore the deadlines and cancellations of requests.",
       "A hit ignores the request's session token.",
       "An application and its cache are one node: a cache access takes only `serviceTime`.",
     ],

@@ -50,7 +50,7 @@ export const cacheOptions = z.strictObject({
     .boolean()
     .default(false)
     .describe(
-      "Whether the cache starts with entries for its clients' most popular keys, up to `capacity`. Their ages are spread at random over `ttl`. After a restart or a `purge`, the cache is empty.",
+      "Whether the cache starts with entries for its clients' most popular keys, up to `capacity`. Each entry starts with a random age between 0 and `ttl`. After a restart or a `purge`, the cache is empty.",
     ),
   ttl: positiveDuration
     .optional()

@@ -84,8 +84,8 @@ function sharesFetches({ options }: CacheState): boolean {
 }
 
 /**
- * Fetches a key for `callers`. A fetch that serves only one request inherits its deadline and cancellation. A shared or
- * background fetch does not, because other requests depend on it.
+ * Fetches a key for `callers`. A fetch that serves only one request inherits that request's deadline and cancellation.
+ * A shared or background fetch inherits neither, because other requests depend on the result.
  */
 function fetch(state: CacheState, cause: PendingRequest, callers: PendingRequest[], ctx: Context): void {
   const { request } = cause;
@@ -129,7 +129,7 @@ export function onFetched(
     else time[LATENCY_COMPONENT.queue] = nowUs - readyUs;
     removeCancelable(state.cancelable, request);
     if (callResult.error === "canceled") return;
-    // The tokens belong to the session that started the fetch, and could be older than those of another session.
+    // Return the tokens only to the session that started the fetch. Another session may already have newer tokens.
     const response = relayed(callResult);
     respond(client, request, hasStarted ? response : { ...response, tokens: undefined }, ctx, time);
   });

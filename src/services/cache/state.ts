@@ -17,14 +17,14 @@ import { accessKey, createReplacement, invalidateKey } from "./replacement.ts";
 
 export interface CacheState {
   options: CacheOptions;
-  /** The endpoints that have their own entry for a key (see `entryKeyOf`). */
+  /** The endpoints whose responses are cached in separate entries (see `entryKeyOf`). */
   readonly endpoints: readonly string[];
   /** The eviction policy's state for the keys in `entries`. */
   readonly keys: Replacement<string>;
   readonly entries: PersistentMap<string, Entry>;
   /** An RPC client with one edge, to the backing system. */
   readonly rpc: RpcClient;
-  /** Maps each request that its caller may cancel to the handle of the task that serves it. */
+  /** Maps each cancelable request to the handle of the task that serves it. */
   readonly cancelable: Cancelable;
   /** The work in progress: requests that are waiting out the cache's `serviceTime`, and calls to the backing system. */
   readonly tasks: Slab<Task>;
@@ -130,7 +130,7 @@ export type Task =
       readonly callers: PendingRequest[];
       /** Whether the key was written during the fetch. */
       isInvalidated: boolean;
-      /** The slot of the call, if the fetch ends when its only caller cancels. */
+      /** The slot of the fetch's call. Set only if the fetch serves a single caller, which can cancel it. */
       slot: number | undefined;
     }
   | { readonly kind: "write"; readonly caller: PendingRequest; slot: number }
@@ -198,8 +198,8 @@ export function createCache(
 }
 
 /**
- * Fills a cache that starts warm. Every store starts empty, so each entry records a missing key. That may be stale by
- * the time a spare node starts, so a spare starts empty.
+ * Preloads a cache that starts warm. Every store starts empty, so each entry records that its key does not exist. A
+ * spare node is not preloaded, because these entries could be stale by the time it starts.
  */
 export function warmUp(state: CacheState, { linked }: CacheOptions, ctx: Context): void {
   if (linked?.cached === undefined || ctx.monotonicTime() > 0) return;
@@ -209,7 +209,7 @@ export function warmUp(state: CacheState, { linked }: CacheOptions, ctx: Context
     const key = entryKeyOf(state, read);
     const ttlUs = ttlOf(state, value, ctx);
     if (ttlUs === 0) return;
-    // Entries of the same age would all expire at the same time.
+    // Randomize the ages, so that the entries do not all expire at the same time.
     const storedUs = ttlUs === Infinity ? -1 : -1 - Math.floor(ctx.random() * ttlUs);
     accessKey(state.keys, key, ctx);
     startTtl(state, key, { value, storedUs }, ttlUs, storedUs);

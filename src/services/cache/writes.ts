@@ -22,7 +22,7 @@ import {
   type Task,
 } from "./state.ts";
 
-/** Handles a write, or a fenced read, which only the store can answer. */
+/** Handles a write or a fenced read. Fenced reads take this path because only the store can answer them. */
 export function onWrite(state: CacheState, caller: PendingRequest, ctx: Context): void {
   const { request } = caller;
   const isWrite = request.f !== FENCED_READ;
@@ -60,7 +60,7 @@ export function onWritten(
   removeCancelable(state.cancelable, request);
   if (error === "canceled") return;
   const result = relayed(callResult);
-  // A write-through cache holds the value itself, even if the system behind it does not.
+  // A write-through cache stores the value itself, even if the backing system is stateless.
   const holdsValue = isWrite && state.options.writePolicy === "write-through";
   respond(client, request, holdsValue ? { ...result, isStateless: undefined } : result, ctx, time);
 }

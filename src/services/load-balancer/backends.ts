@@ -13,7 +13,9 @@ import { candidatesFor, chooseBackend, isFull, type Routed } from "./choose.ts";
 import { indexOf, onFailure } from "./servers.ts";
 import { EDGES, type BalancerState } from "./state.ts";
 
-/** Chooses the backends of the RPC client's attempts, and queues attempts for a connection. Lives for one event. */
+/**
+ * Selects a backend for each attempt, or queues the attempt until a connection is free. Created anew for each event.
+ */
 export class Backends implements Caller, Selector {
   readonly state: BalancerState;
   readonly rpc: RpcClient;

@@ -182,8 +182,9 @@ function effectiveWeight(
 /** A request that needs a backend. */
 export interface Routed {
   readonly incoming: Incoming;
-  /** The indexes of the backends at which the request has failed, oldest first, and of those that have a copy of it. */
+  /** The indexes of the backends at which the request has failed, oldest first. */
   readonly failed: readonly number[];
+  /** The indexes of the backends that already have a copy of a hedged request. */
   readonly hedged: readonly number[];
 }
 

@@ -204,7 +204,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     assumptions: [
       "A load balancer accepts any number of requests, unless it has a rate limit.",
       "A load balancer follows a store's redirect to its leader.",
-      "A load balancer relays a write in its caller's session, so a store that deduplicates requests also recognizes retries through it.",
+      "A load balancer relays a write in its caller's session, so a store can still deduplicate the caller's retries.",
     ],
   },
 };
@@ -226,7 +226,7 @@ export const entry = createProgramEntry({
   isFlat: true,
 });
 
-/** Reports the settings that configure the policy of relayed requests. */
+/** Reports the retry and policy settings that never affected a relayed request. */
 function untriggeredRetries(edges: readonly Edge[]): Ineffective {
   const evidence = untriggeredLayers("policy", [
     edges[EDGES.requests]!.layers,

@@ -57,7 +57,8 @@ export function forward(backends: Backends, handle: number): void {
   const pending = backends.state.pending.items[handle]!;
   const { request } = pending;
   const context = contextOf(pending, true, originOf(request), isRetry(request));
-  // The jitter is hashed with the call's ID. Drawing no random number keeps the algorithm's draws independent of it.
+  // A constant `jitter` is enough, because it is hashed with the call ID. Drawing a random number here would change the
+  // numbers that the balancing algorithm draws.
   const options = {
     handle,
     isReadOnly: isReadOnly(request),

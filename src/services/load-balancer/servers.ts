@@ -93,7 +93,10 @@ function isInRotation({ weight, isDown, isDraining, ejectedUntilUs }: Server): b
   return weight > 0 && !isDown && !isDraining && ejectedUntilUs === 0;
 }
 
-/** Returns the index of the backend that runs on a node, or undefined if none does. A system's node IDs are consecutive. */
+/**
+ * Returns the index of the backend on a node, or undefined if the node is not a backend. Relies on a system's node IDs
+ * being consecutive.
+ */
 export function indexOf({ all }: Servers, node: NodeId): number | undefined {
   const index = node - all[0]!.node;
   return all[index]?.node === node ? index : undefined;

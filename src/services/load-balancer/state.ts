@@ -45,7 +45,10 @@ export interface BalancerState {
    * Entries are removed lazily, so some may be stale.
    */
   readonly queues: readonly Fifo<Waiter>[];
-  /** The tickets of the entries of `queues` that are still waiting, by call slot. A hedged call can have several. */
+  /**
+   * Maps a call's slot to the tickets of its attempts that are waiting in `queues`. A hedged call can have several
+   * tickets.
+   */
   readonly tickets: Map<number, readonly number[]>;
   lastTicket: number;
   waiting: number;

@@ -111,7 +111,7 @@ function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ct
   });
 }
 
-/** Returns whether the policy has sent a delivery again since `sinceUs`, or is about to. */
+/** Returns whether the policy has resent a delivery since `sinceUs` or is backing off before a retry. */
 function isRetriedSince(state: QueueState, delivery: Delivery, sinceUs: number): boolean {
   const call = callOf(state, delivery);
   if (call === undefined) return false;

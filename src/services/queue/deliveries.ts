@@ -23,8 +23,8 @@ import type { Delivery, QueueState } from "./state.ts";
 const OVERDUE_TIMEOUTS = 3;
 
 /**
- * Handles the calls that have ended, and delivers messages while some are ready and a consumer has a free prefetch
- * slot. Must be called after every event.
+ * Handles finished calls, and then delivers ready messages to consumers with free prefetch slots. Must be called after
+ * every event.
  */
 export function deliver(state: QueueState, ctx: Context): void {
   for (let result = takeResult(state.rpc); result !== undefined; result = takeResult(state.rpc))
@@ -99,7 +99,10 @@ function acknowledge(state: QueueState, handle: number, ctx: Context): void {
   remove(state, handle, ctx);
 }
 
-/** Passes a response to its call. If the call has ended, the response can still settle an expired delivery. */
+/**
+ * Passes a response to the RPC client. If the call has already ended, the response can still acknowledge an expired
+ * delivery.
+ */
 export function onDeliveryResponse(state: QueueState, from: NodeId, reply: ClientReply, ctx: Context): void {
   const { rpc, expiredDeliveries, deliveries } = state;
   if (onResponse({ rpc, ctx }, from, reply)) return;
@@ -135,7 +138,9 @@ function onCallEnded(state: QueueState, { call, error, response }: CallResult, c
   }
 }
 
-/** Handles the response that settles a delivery. `delivery` is undefined if the queue has already given up on it. */
+/**
+ * Handles the final response to a delivery. `delivery` is undefined if the queue has already abandoned the delivery.
+ */
 function onAnswered(
   state: QueueState,
   delivery: Delivery | undefined,

@@ -6,7 +6,7 @@ import { releaseSlots } from "./free-slots.ts";
 import { remove, requeueMessage, scheduleFlush, store } from "./messages.ts";
 import type { Delivery, QueueState } from "./state.ts";
 
-/** Returns the call of a delivery, or undefined if it has ended. */
+/** Returns a delivery's call, or undefined if the call has ended. */
 export function callOf({ rpc }: QueueState, { call: slot, id }: Delivery): Call | undefined {
   const call = rpc.calls.items[slot];
   return call?.id === id ? call : undefined;

@@ -47,12 +47,12 @@ export interface QueueOptions extends ConsumerOptions {
 /** Queue options as written in a scenario. */
 export const queueOptions = z.strictObject({
   consumer: target.describe(
-    "System whose nodes consume the messages, or one of its endpoints, such as `stock.reserve`. Each message is delivered as a call, and a successful response acknowledges it. Without an endpoint, the call goes to the one that the publisher named.",
+    "System whose nodes consume the messages, or one of its endpoints, such as `stock.reserve`. Each message is delivered as a call, and a successful response acknowledges it. Without an endpoint, the call goes to the endpoint that the publisher named.",
   ),
   policy: callPolicy
     .optional()
     .describe(
-      "Call policy for each delivery. Has the same keys as a service's `policy`. All attempts of a delivery go to the same consumer, and the delivery fails when its call does. A message that the policy refuses to send stays in the queue. Default: one attempt, limited only by `visibilityTimeout`.",
+      "Call policy for each delivery. Has the same keys as a service's `policy`. All attempts of a delivery go to the same consumer. The delivery fails if no attempt succeeds. If the policy blocks a call, for example at an open circuit breaker, the message stays in the queue. Default: one attempt, limited only by `visibilityTimeout`.",
     ),
   preset: queuePresetSchema
     .optional()

@@ -19,7 +19,7 @@ import { resolveQueueOptions, type QueueOptions, type QueueConfig } from "./opti
 export interface QueueState extends SyncedSteps<Sender> {
   readonly options: QueueOptions;
   readonly rpc: RpcClient;
-  /** Whether all deliveries are paused, because the policy has just refused one. */
+  /** Whether deliveries are paused because the policy has just refused to send a message. */
   isHeldBack: boolean;
   readonly messages: Slab<Message>;
   /** A heap of deliverable messages. Finished messages are removed lazily. */
@@ -43,8 +43,8 @@ export interface QueueState extends SyncedSteps<Sender> {
   /** The number of current deliveries whose visibility timeout has expired. */
   overdue: number;
   /**
-   * The handles of each delivery that expired without a response and of its message, by delivery id. A late response
-   * may still acknowledge the message.
+   * Maps the ID of each delivery that expired without a response to its delivery handle and message handle. A late
+   * response may still acknowledge the message.
    */
   readonly expiredDeliveries: Map<number, Pick<Delivery, "handle" | "message">>;
   /**
@@ -174,7 +174,7 @@ export interface Message {
 /** A message in flight to a consumer. */
 export interface Delivery {
   handle: number;
-  /** The slot of the delivery's call. The call ends before the delivery does if the connection is lost. */
+  /** The slot of the delivery's call. If the connection is lost, the delivery outlives the call. */
   call: number;
   readonly message: number;
   readonly consumer: number;
@@ -310,7 +310,7 @@ export function createQueueState(config: QueueConfig, ctx: Context, durable?: Du
     isFlushScheduled: false,
     headPosition: 0,
     tailPosition: 0,
-    // The current time exceeds the IDs from before a restart, as in `createRpcClient`.
+    // Start from the current time, so that IDs keep increasing across restarts. See `createRpcClient`.
     lastId: ctx.monotonicTime(),
     saturation: { requests: 0, heldBack: 0 },
     triggered: {},

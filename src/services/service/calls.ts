@@ -32,7 +32,7 @@ export function serviceEndpoints({
       const info: EndpointInfo = {
         readOnly: whole?.readOnly,
         writes: hasSaga || visits.some(({ step }) => step.idempotent === true),
-        // With `repeat` or `fallback`, a request can have an effect although its own idempotency key is not stored.
+        // With `repeat` or `fallback`, a request can have an effect without storing the request's idempotency key.
         isIdempotent: whole?.idempotent === true && (whole.repeat ?? whole.fallback) === undefined,
         holdsResources: visits.some(({ step }) => (step.pool ?? step.lock) !== undefined),
         hasSaga,
@@ -69,7 +69,7 @@ function amountsOf(steps: Steps, ofTarget: (target: string) => Amounts): Amounts
   return total;
 }
 
-/** Completes the options once the targets of the calls are known. `written` are the keys that the scenario sets. */
+/** Adds the resolved call targets to the options. `written` lists the option keys that the scenario sets. */
 export function linkService(
   options: ServiceOptions,
   linked: Linked,
@@ -116,7 +116,7 @@ function describeCalls(options: ServiceOptions): readonly SystemCall[] {
     const sends = kindSent(options, site);
     if (from === DEFAULT_ENDPOINT) return { ...call, sends, only: sends === "reads" ? sends : only };
     const kind = kindOf(options, from);
-    // A call is certain for a kind of request only if every endpoint of that kind makes one like it.
+    // All reads (or all writes) are certain to call a system only if every read (or write) endpoint always calls it.
     const isCertain = certainCallers.get(groupOf(site)) === byKind.get(kind)!.length;
     const isReplaced =
       use !== "call" || site.hasOwnKey || (sends === "reads" && site.isSkippable && withFallback.has(from));
@@ -165,7 +165,10 @@ export function isTransparent({ forwardSession, calls }: ServiceOptions): boolea
   );
 }
 
-/** Returns what every request does. Endpoints differ, so for them it is only the service's own service time. */
+/**
+ * Returns the service time and calls that all requests have in common. For a service with `endpoints`, this includes no
+ * calls.
+ */
 export function requestPathOf({ serviceTime, calls }: ServiceOptions): RequestPath {
   return {
     serviceTime,
@@ -174,8 +177,8 @@ export function requestPathOf({ serviceTime, calls }: ServiceOptions): RequestPa
 }
 
 /**
- * Returns the service's unfinished work: each request with the systems that it may still write to, and each call in
- * flight. Finished calls are omitted, because they are not retried.
+ * Returns the service's unfinished work: the calls in flight, and the writes that each request may still make. Finished
+ * calls are omitted, because they are not retried.
  */
 export function pendingCalls({ jobs, rpc, plan, options }: ServiceState): PendingUpdate[] {
   const writes = plan.sites.filter((site) => site.only !== "reads" && kindSent(options, site) !== "reads");

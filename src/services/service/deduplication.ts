@@ -9,7 +9,10 @@ import type { ServiceState } from "./state.ts";
  */
 export interface LastRequest {
   readonly id: number;
-  /** The attempts that have arrived, by number, each with its response once it has one. A retry is executed again. */
+  /**
+   * Maps the number of each attempt that has arrived to its response, or to undefined while it is running. A retry has
+   * a new attempt number, so it is executed again.
+   */
   readonly responses: Map<number, ServerResponse | undefined>;
 }
 

@@ -9,7 +9,7 @@ import {
   type SessionTokens,
 } from "../../runtime/index.ts";
 
-/** A request in a service. */
+/** The state of one request in a service. */
 export interface Job extends Incoming {
   /** Whether the request is a health check. */
   readonly isProbe: boolean;
@@ -22,21 +22,25 @@ export interface Job extends Incoming {
    * to it.
    */
   hasLeft: boolean;
-  /** The longest waits that `queueTimeout` and load shedding allow, in microseconds, or Infinity. */
+  /** The maximum time in the queue that `queueTimeout` allows, in microseconds, or Infinity. */
   queueTimeoutUs: number;
+  /** The maximum time in the queue that load shedding allows, in microseconds, or Infinity. */
   maxWaitUs: number;
   /** The queue lane in which the request waits. */
   lane: number;
-  /** The request's server span, and the span of its wait in the queue. */
+  /** The request's server span. */
   span: number;
+  /** The span that covers the request's wait in the queue. */
   queueSpan: number;
   /** The highest index of a call step that has started. */
   lastCall: number;
-  /** Whether the comparison of a relayed `cas` has failed. The remaining calls are then skipped. */
+  /** Whether a relayed `cas` has failed its comparison. If so, the remaining calls are skipped. */
   hasMismatch: boolean;
   /** The session tokens that the request's calls have received. */
   tokens: SessionTokens | undefined;
-  /** For a saga that resumes after a crash, its handle in `ServiceState.sagas`. No caller waits for such a job. */
+  /**
+   * Set if the job resumes a saga after a crash: the saga's handle in `ServiceState.sagas`. Such a job has no caller.
+   */
   resumedSaga: number | undefined;
 }
 

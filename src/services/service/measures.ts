@@ -45,12 +45,15 @@ export const serviceMeasures = {
     ({ degraded }) => degraded,
   ),
   deduplicated: counter(
-    "steps skipped because their idempotency key was known",
+    "steps skipped as duplicates of an earlier request",
     ({ deduplicated }) => deduplicated,
   ),
-  conflicts: counter("compare-and-sets of updates that found another value", ({ conflicts }) => conflicts),
+  conflicts: counter("compare-and-set conflicts in `update` steps", ({ conflicts }) => conflicts),
   "local-hits": counter("steps served from the node's cached results", ({ cacheHits }) => cacheHits),
-  "local-misses": counter("cached steps that had to run", ({ cacheMisses }) => cacheMisses),
+  "local-misses": counter(
+    "steps that ran because the node had no cached result",
+    ({ cacheMisses }) => cacheMisses,
+  ),
   "local-hit-age": counter(
     "total age of the cached results that were served, µs",
     ({ cachedAgeUs }) => cachedAgeUs,
@@ -65,7 +68,7 @@ export const serviceMeasures = {
     "sagas that ended after a step failed",
     ({ compensatedSagas }) => compensatedSagas,
   ),
-  compensations: counter("compensations, without their retries", ({ compensations }) => compensations),
+  compensations: counter("compensations, excluding retries", ({ compensations }) => compensations),
   "compensations-failed": counter("compensation calls that failed", (state) => state.failedCompensations),
   sent: counter("requests sent", ({ rpc }) =>
     rpc.edges.reduce((sum, { layers }) => sum + layers.counts.attempts, 0),

@@ -33,7 +33,7 @@ export const serviceMetrics: readonly ProgramMetric[] = [
     kind: "counter",
     measure: "degraded",
     description:
-      "Successful responses of services in which an `optional` step or a `fallback` replaced a failed step, at that service or behind it.",
+      "Degraded responses that services sent. A response is degraded if an `optional` step failed or a `fallback` ran, at that service or downstream.",
   },
   {
     name: "requests-deduplicated",
@@ -46,7 +46,8 @@ export const serviceMetrics: readonly ProgramMetric[] = [
     name: "update-conflicts",
     kind: "counter",
     measure: "conflicts",
-    description: "Attempts of `update` steps with `write: cas` that found a changed value.",
+    description:
+      "Attempts of `update` steps with `write: cas` that failed because the value had changed since the read.",
   },
   {
     name: "local-cache-hits",
@@ -91,13 +92,13 @@ export const serviceMetrics: readonly ProgramMetric[] = [
     kind: "counter",
     measure: "compensations",
     description:
-      "Compensations that orchestrated sagas started, without their retries, plus the `sagaCompensation` steps that succeeded.",
+      "Compensations started by orchestrated sagas, excluding retries, plus successful `sagaCompensation` steps in choreographed sagas.",
   },
   {
     name: "compensations-failed",
     kind: "counter",
     measure: "compensations-failed",
-    description: "Compensation calls of orchestrated sagas that failed.",
+    description: "Failed compensation calls in orchestrated sagas.",
   },
   {
     name: "utilization",

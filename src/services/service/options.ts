@@ -45,7 +45,7 @@ export interface ServiceOptions {
   readonly locks: Readonly<Record<string, LockConfig>>;
   readonly idempotencyTtl: number;
   readonly forwardSession: boolean;
-  /** What the service's calls refer to. It is set once the other systems are known. */
+  /** The resolved targets of the service's calls. Set after all systems in the scenario have been parsed. */
   readonly linked?: Linked | undefined;
   readonly queueDiscipline: QueueDiscipline;
   /** Tenant weights for fair queueing and CPU sharing. Default: 1. */
@@ -86,17 +86,17 @@ export const serviceOptions = z.strictObject({
   serviceTime: distribution
     .prefault("exponential(10ms)")
     .describe(
-      "Service time of a request, before its downstream calls. With `endpoints`, it precedes the steps of every endpoint, and its default is 0.",
+      "Service time of a request, before its downstream calls. With `endpoints`, this time is spent before the steps of every endpoint and defaults to 0.",
     ),
   errorRate: probabilitySchema
     .optional()
     .describe(
-      "Probability that a request fails after its `serviceTime`. Health checks never do. Default: 0.",
+      "Probability that a request fails after its `serviceTime`. Does not apply to health checks. Default: 0.",
     ),
   endpoints: endpoints
     .optional()
     .describe(
-      "Endpoints by name, each a step or a list of steps. They share the service's slots, and replace `calls`. See [Endpoints](endpoints.md).",
+      "Endpoints by name, each a step or a list of steps. All endpoints share the service's slots. Cannot be combined with `calls`. See [Endpoints](endpoints.md).",
     ),
   pools: pools
     .default({})
@@ -154,12 +154,12 @@ export const serviceOptions = z.strictObject({
   policies: z
     .record(identifier, callPolicy)
     .default({})
-    .describe("Policies that replace `policy` for the calls to some systems, by the name of the system."),
+    .describe("Call policies by system name. Each entry replaces `policy` for calls to that system."),
   forwardSession: z
     .boolean()
     .default(false)
     .describe(
-      "Whether `calls` relay a write in its caller's session, as a proxy does. A store that deduplicates requests then applies the write once even if the caller retries it. If false, each retry is a new write.",
+      "Whether the service forwards writes to the systems in `calls` in the original caller's session, as a proxy does. A store that deduplicates requests then applies the write once even if the caller retries it. If false, each retry is a new write.",
     ),
   blocking: z
     .boolean()
@@ -243,10 +243,13 @@ export function takesOneSlot(options: ServiceOptions): boolean {
   return options.blocking || !planOf(options).hasParallelWork;
 }
 
-/** The kinds of step during which a request keeps its slot even with `blocking: false`. */
+/**
+ * The step kinds that never wait for anything but work. A request keeps its slot during them even with `blocking:
+ * false`.
+ */
 const NEVER_WAITS: readonly Step["kind"][] = ["work", "sequence", "chance", "key", "fallback"];
 
-/** Warns about idempotency keys that are spread over several nodes. */
+/** Warns if a service with several replicas relies on idempotency keys, because replicas do not share them. */
 export function serviceWarnings(options: ServiceOptions, replicas: number): readonly OptionWarning[] {
   const visit = allSteps(options).find(({ step }) => step.idempotent === true || step.saga !== undefined);
   if (visit === undefined || replicas === 1) return [];

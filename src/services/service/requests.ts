@@ -113,14 +113,14 @@ export function onRequest(execution: Execution, client: NodeId, request: ClientR
   if (state.queue.length > 0) state.hadBacklog = true;
   joinQueue(state.queue, options.queueDiscipline, state.jobs, handle);
   if (job.span !== NO_SPAN) {
-    // Only a blocking service's slots are held during waits, so only they can be part of a deadlock.
+    // Worker slots can be part of a deadlock only in a blocking service, where a request holds its slot while it waits.
     const attributes = options.blocking ? { resource: "worker slots", size: options.concurrency } : {};
     job.queueSpan = ctx.startSpan({ kind: "internal", name: "queue", parent: job.span, attributes });
   }
   if (hasQueueTimeout(options)) ctx.setTimer("wait-timeout", remainingWaitUs(job, nowUs), handle);
 }
 
-/** Returns the response to a request that is not admitted, and counts it. */
+/** Applies admission control. If the request is rejected, counts the rejection and returns the error response. */
 function rejectionOf(state: ServiceState, job: Job, nowUs: number): ServerResponse | undefined {
   const { rateLimit } = state.options;
   const counts = countsOf(state, job);
@@ -261,8 +261,8 @@ function startService(execution: Execution, handle: number, job: Job, nowUs: num
   if (job.isProbe) changeOccupancy(state.checks.inUse, 1, nowUs);
   else recordValue(state.wait, waitedUs);
   if (job.queueSpan !== NO_SPAN) ctx.endSpan(job.queueSpan);
-  // An endpoint can end without waiting and start the next request, so running it here could overflow the stack. The
-  // short form always waits for its service time first.
+  // Queue the task for an endpoint. An endpoint can finish without waiting and start the next request, so running it
+  // directly could overflow the stack. A service without `endpoints` always waits for its service time first.
   if (state.options.endpoints === undefined) advance(execution, task);
   else wake(state, task);
 }
@@ -280,8 +280,8 @@ export function resumeSagas(execution: Execution): void {
 }
 
 /**
- * Starts a task's work. A blocking service's request holds its slot throughout, for all of its tasks. Otherwise, a task
- * needs a slot of its own, and gets one before any new request does.
+ * Starts a task's work. In a blocking service, all tasks of a request share the slot that the request holds. In a
+ * non-blocking service, each task needs its own slot and has priority over new requests.
  */
 function work(execution: Execution, task: Task): void {
   const { state, ctx } = execution;
@@ -321,7 +321,7 @@ function yieldSlot(execution: Execution, task: Task): void {
   if (!execution.state.options.blocking) freeSlot(execution, task);
 }
 
-/** Releases a task's slot and gives it to the next in line. */
+/** Releases a task's slot and gives it to the next waiting task or request. */
 function freeSlot(execution: Execution, task: Task): void {
   const { state, ctx } = execution;
   const nowUs = ctx.monotonicTime();
@@ -373,7 +373,7 @@ function responseTo({ hasMismatch, tokens }: Job, task: Task, error: StepError |
   const { effects, valueStep, value } = task;
   if (error !== undefined && error !== "announced")
     return { outcome: effects > 0 ? "info" : "fail", error, tokens };
-  // A compare-and-set whose comparison failed in one system is partial if another system applied it.
+  // If one system applied a compare-and-set and another system rejected it, the result is `partial`.
   if (hasMismatch)
     return valueStep < 0 ? { outcome: "fail", tokens } : { outcome: "info", error: "partial", tokens };
   const isDegraded = task.isDegraded || undefined;
@@ -388,7 +388,10 @@ export function fillFreeSlots(execution: Execution): void {
     startNext(execution, ctx.monotonicTime());
 }
 
-/** Gives a free slot to a task that waits for one, or else to the next queued request that is neither expired nor shed. */
+/**
+ * Gives a free slot to a waiting task. If there is none, gives it to the next queued request that is neither expired
+ * nor shed.
+ */
 function startNext(execution: Execution, nowUs: number): void {
   const { state, ctx } = execution;
   while (fifoLength(state.resuming) > 0) {
@@ -445,7 +448,7 @@ function depart(state: ServiceState, { arrivedUs, request, root, isProbe }: Job,
   scaleToZeroIfIdle(state);
 }
 
-/** Tasks that outlive their request, such as a saga that resumes, keep the node running. */
+/** Scales the node to zero if it has no requests and no background tasks, such as a resumed saga. */
 function scaleToZeroIfIdle(state: ServiceState): void {
   if (state.options.coldStart !== undefined && inFlightCount(state) + slabSize(state.tasks) === 0)
     state.isScaledToZero = true;

@@ -140,8 +140,8 @@ const littlesLaw: Invariant<ServiceState> = {
 };
 
 /**
- * A service. A request takes a slot or queues for one, and then runs the steps of its endpoint, which work and call
- * other systems. The response has the value of the last call that reached a stateful system.
+ * A service. A request takes a slot or queues for one, and then runs the steps of its endpoint. Steps spend service
+ * time and call other systems. The response has the value of the last call that reached a stateful system.
  *
  * Unless a request is canceled, the service keeps working on it after its caller times out, and each retry adds more
  * work. This wasted work is what lets a retry storm outlast its trigger.
@@ -266,7 +266,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     notes: ["skipped-call"],
     describe: describeService,
     assumptions: [
-      "A service's requests, locks and cached results are lost when it crashes. Its idempotency keys and durable sagas are on its disk.",
+      "A service's requests, locks and cached results are lost when it crashes. Its idempotency keys and durable sagas are stored on disk and survive a crash.",
       "Without `cores`, the parallel branches of one request do not slow each other down.",
       "Accepting a request and sending its response take no time.",
       "A service keeps processing a request that its caller has abandoned. It executes a duplicate request again, unless a stream sent it.",
@@ -343,7 +343,7 @@ function untriggeredResources({ options, contended, acquireTimeouts }: ServiceSt
     Object.entries<{ readonly store?: string | undefined; readonly size?: number }>(options[kind]).flatMap(
       ([name, { store }]) => {
         const path = `${kind}.${name}`;
-        // A lease costs calls to its store even if no step waits for it.
+        // A lease always causes calls to its store, so without contention only `retryInterval` is reported as unused.
         const waitPath = store === undefined ? path : `${path}.retryInterval`;
         return [
           [waitPath, !contended.has(path) && "no step had to wait"] as const,

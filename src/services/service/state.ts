@@ -52,10 +52,11 @@ export interface ServiceState extends StepCounts {
   readonly idempotencyKeys: DeduplicationWindow | undefined;
   /** The orchestrated sagas in progress. */
   readonly sagas: Slab<SagaRecord>;
-  /** The paths of the pools and locks that a request has had to wait for, and of those whose wait has timed out. */
+  /** The option paths of the pools and locks that a request has had to wait for. */
   readonly contended: Set<string>;
+  /** The option paths of the pools and locks at which a wait has timed out. */
   readonly acquireTimeouts: Set<string>;
-  /** Filled only with `cancellable`. */
+  /** The requests that callers may cancel. Empty unless the service is `cancellable`. */
   readonly cancelable: Cancelable;
   /** For each session whose requests are deduplicated, its latest request. */
   readonly lastRequestBySession: Map<number, LastRequest>;
@@ -167,7 +168,7 @@ type Counts = Pick<
   "arrived" | "repeated" | "refused" | "throttled" | "shed" | "expired" | "failed" | "served" | "waited"
 >;
 
-/** Counters of what the steps have done. `measures.ts` describes them. */
+/** The initial values of the step counters. `measures.ts` describes each counter. */
 const NO_STEP_COUNTS = {
   degraded: 0,
   deduplicated: 0,

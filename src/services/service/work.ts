@@ -1,5 +1,5 @@
-// Models the time that a service itself spends on a request, excluding downstream calls. As long as tasks do not affect
-// each other's speed, each has a timer, named `work`, that fires when this time is over. Otherwise, the service uses
+// Models the time that a service itself spends on a request, excluding downstream calls. If tasks do not affect each
+// other's speed, each task has a `work` timer that fires when its service time ends. Otherwise, the service uses
 // processor sharing.
 import type { Context } from "../../runtime/index.ts";
 import { changeOccupancy } from "../occupancy.ts";

@@ -11,7 +11,7 @@ import type { GroupOptions } from "./options.ts";
  */
 export interface ConsumerGroup {
   readonly name: string;
-  /** The index among the stream's groups, which is also that of the group's edge. */
+  /** The group's index in the stream. The group's RPC edge has the same index. */
   readonly index: number;
   readonly options: GroupOptions & ConsumerOptions;
   readonly members: readonly Member[];
@@ -122,8 +122,9 @@ export interface Member {
 
 export interface Delivery {
   readonly message: Published;
-  /** The ID and slot of the call that carries the message. Each redelivery is a new call. */
+  /** The ID of the call that carries the message. Each redelivery is a new call. */
   id: number;
+  /** The call's slot in the RPC client. */
   call: number;
   /** Whether the group has been sent the message before. */
   isRedelivery: boolean;

@@ -53,8 +53,8 @@ export function deliver(state: StreamState, group: ConsumerGroup, partition: num
 }
 
 /**
- * Returns a message as a group receives it. If an earlier group delivers to the same system, the idempotency key differs,
- * or that system would mistake one group's delivery for a duplicate of the other's.
+ * Returns the message to deliver to a group. If an earlier group delivers to the same system, the message gets a
+ * different idempotency key. Otherwise, that system would discard the second group's delivery as a duplicate.
  */
 function messageFor(
   { groups }: StreamState,

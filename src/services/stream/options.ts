@@ -49,12 +49,12 @@ export interface StreamOptions {
 
 const fields = z.strictObject({
   consumer: target.describe(
-    "System whose nodes are the group's consumers, by its key under `services`, or one of its endpoints, such as `stock.reserve`. Its program must be `service`. Without an endpoint, a message goes to the one that its publisher named.",
+    "System whose nodes are the group's consumers, by its key under `services`, or one of its endpoints, such as `stock.reserve`. Its program must be `service`. Without an endpoint, a message goes to the endpoint that its publisher named.",
   ),
   policy: callPolicy
     .optional()
     .describe(
-      "Call policy for each delivery. Has the same keys as a service's `policy`. All attempts of a delivery go to the partition's consumer, and the delivery fails when its call does. A message that the policy refuses to send waits. Default: one attempt, limited only by `maxPollInterval`.",
+      "Call policy for each delivery. Has the same keys as a service's `policy`. All attempts of a delivery go to the partition's consumer. The delivery fails if no attempt succeeds. If the policy blocks a call, for example at an open circuit breaker, the stream sends the message later. Default: one attempt, limited only by `maxPollInterval`.",
     ),
   assignor: z
     .enum(Object.keys(assignors) as [keyof typeof assignors])

@@ -79,7 +79,8 @@ function onError(
   const delivery = group.deliveries.items[handle]!;
   // A message that the policy has refused to send, for example at an open circuit breaker, has not been delivered yet.
   const wasSent = attempts > 0;
-  // Neither has one whose connection was refused, so even `commit: before` can send it again.
+  // A refused connection also means that nothing was delivered, so the message can be resent even with `commit:
+  // before`.
   const wasRefused = error === "unreachable" && response === undefined;
   if (group.options.commit === "after" || !wasSent || wasRefused) {
     ctx.cancelTimer("poll", timerKey(group, handle));

@@ -108,7 +108,7 @@ export function createStream(
     appended: restored,
     arrived: 0,
     repeated: 0,
-    // The current time exceeds the IDs from before a restart, as in `createRpcClient`.
+    // Start from the current time, so that IDs keep increasing across restarts. See `createRpcClient`.
     lastRequestId: ctx.monotonicTime(),
   };
 }

@@ -164,7 +164,7 @@ it.each<[Parts, string]>([
   ],
   [{ options: "pools: { main: 1 }", go: "{ call: db.read, pool: ^mian }" }, 'unknown pool "mian" → main'],
   [{ options: "locks: { main: {} }", go: "{ call: db.read, lock: ^mian }" }, 'unknown lock "mian" → main'],
-  [{ options: "locks: { main: { ^ttl: 1s } }" }, "`ttl` requires `store`, because only a lease has it"],
+  [{ options: "locks: { main: { ^ttl: 1s } }" }, "`ttl` requires `store`, because it applies only to leases"],
   [
     { others: "b: { endpoints: { ^GET /dispatch: db.read } }" },
     "a name must start with a letter and contain only letters, digits, _ and - → get-dispatch",

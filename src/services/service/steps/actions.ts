@@ -1,4 +1,4 @@
-/** The steps that work, call other systems and update a value. */
+/** The steps that spend service time, call other systems or update a value. */
 import { deriveKey, originOf } from "../../../rpc/index.ts";
 import { FENCED_READ, isReadOnly, type Operation } from "../../../runtime/index.ts";
 import type { Job } from "../job.ts";
@@ -23,7 +23,7 @@ export const onWork: Handler<StepOf<"work">> = (execution, task, frame, step, er
   const { state, ctx } = execution;
   const { serviceTime, errorRate = 0 } = step.isCommon ? state.options : step;
   if (frame.phase++ === 0) {
-    // With endpoints, the service's own `serviceTime` is usually 0, and an event for it would be wasted.
+    // With `endpoints`, the service's own `serviceTime` is usually 0. Avoid scheduling an event in that case.
     const hasWork = step.isCommon
       ? state.options.endpoints === undefined || state.isScaledToZero || !isZero(serviceTime!)
       : (serviceTime ?? step.serviceTimePerItem) !== undefined;
@@ -102,8 +102,8 @@ function operationOf(job: Job, task: Task, step: StepOf<"call">): Operation {
 const UPDATE = { read: 0, modify: 1, write: 2, written: 3 };
 
 /**
- * A read-modify-write. With `write: cas`, it is optimistic concurrency control (Kung & Robinson 1981). The `write` span
- * ends with `not-applied` or `unknown` unless the store has applied the write.
+ * Runs a read-modify-write. `write: cas` uses optimistic concurrency control (Kung & Robinson 1981). Unless the store
+ * has applied the write, the `write` span ends with the error `not-applied` or `unknown`.
  */
 export const onUpdate: Handler<StepOf<"update">> = (execution, task, frame, step, error) => {
   const job = jobOf(execution.state, task);

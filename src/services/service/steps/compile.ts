@@ -1,4 +1,7 @@
-/** Compiles a service's endpoints, or its short form, into a `Plan`. The options must have passed `stepProblems`. */
+/**
+ * Compiles a service's `endpoints` into a `Plan`. The short form, a service with only `serviceTime` and `calls`,
+ * compiles to one unnamed endpoint. The options must have passed `stepProblems`.
+ */
 import { hashText } from "../../../base/index.ts";
 import type { CallPolicy } from "../../../rpc/index.ts";
 import { splitTarget, type LinkedTarget, type OptionPath } from "../../../runtime/index.ts";
@@ -15,7 +18,7 @@ export function planOf(options: ServiceOptions): Plan {
   return plan;
 }
 
-/** Returns the steps of a list, or a single step as a list, each with its path. */
+/** Normalizes `steps` to a list, and pairs each step with its option path. */
 export function listSteps(steps: Steps, at: OptionPath): (readonly [step: StepConfig, at: OptionPath])[] {
   const expand = (step: string | StepConfig): StepConfig =>
     typeof step === "string" ? { call: step } : step;
@@ -24,7 +27,7 @@ export function listSteps(steps: Steps, at: OptionPath): (readonly [step: StepCo
     : [[expand(steps as string | StepConfig), at]];
 }
 
-/** What the enclosing steps imply for a step. */
+/** The properties that a step inherits from its enclosing steps. */
 interface Scope extends Pick<
   CallSite,
   "from" | "probability" | "only" | "isSkippable" | "hasOwnKey" | "isFenced" | "isCached"
@@ -184,7 +187,10 @@ class Compiler {
     };
   }
 
-  /** Adds the modifiers that enclose a step's action, but not its `onFailure` or compensation. */
+  /**
+   * Returns the scope for a step's action. Its locks, pools and other modifiers do not apply to `onFailure` or the
+   * compensation.
+   */
   #scopeOfAction(
     { lock, pool, idempotent, saga, sagaStep, sagaCompensation }: StepConfig,
     scope: Scope,
@@ -244,7 +250,10 @@ class Compiler {
     });
   }
 
-  /** Includes the system's name, because two services can receive the same request and have the same steps. */
+  /**
+   * Returns the salt for a call's idempotency key. The salt includes the system's name, because two services with
+   * identical steps can receive the same request.
+   */
   #callSalt(at: OptionPath): number {
     return saltOf([this.#options.linked?.system ?? "", ...at]);
   }
@@ -358,7 +367,10 @@ function saltOf(at: OptionPath): number {
   return hashText(at.join(".")) || 1;
 }
 
-/** Returns what a call in the endpoint `from` sends. The short form relays the request unless it names an endpoint. */
+/**
+ * Returns the endpoint and operation for a call to `target` from the endpoint `from`. A service without `endpoints`
+ * relays the incoming request, unless `target` names an endpoint.
+ */
 export function resolveTarget(
   { linked }: Pick<ServiceOptions, "linked">,
   target: string,

@@ -1,4 +1,4 @@
-/** The steps that only decide which other steps run. */
+/** The control-flow steps, which determine how other steps run. */
 import { deriveKey } from "../../../rpc/index.ts";
 import { isReadOnly, keyName } from "../../../runtime/index.ts";
 import type { Forking, StepOf } from "./step.ts";
@@ -28,7 +28,10 @@ import {
 export const onSequence: Handler<StepOf<"sequence">> = (_execution, _task, frame, { steps }, error) =>
   error ?? steps[frame.count++] ?? DONE;
 
-/** Draws a random number even if `only` excludes the request, so that reads and writes consume the same numbers. */
+/**
+ * Runs a step with some probability. Draws a random number even if `only` excludes the request, so that reads and
+ * writes consume the same random numbers.
+ */
 export const onChance: Handler<StepOf<"chance">> = (
   { state, ctx },
   task,
@@ -68,8 +71,9 @@ export const onFallback: Handler<StepOf<"fallback">> = (
 };
 
 /**
- * The number of branches and repeated runs that start in one event. The rest start in further events at the same
- * instant. A run's limits are checked only between events, so this is what lets them stop a fan-out that explodes.
+ * The maximum number of branches and `repeat` runs that start in one event. The rest start in later events at the same
+ * virtual time. Simulation limits are checked only between events, so without this cap they could not stop a huge
+ * fan-out.
  */
 const MAX_STARTS_PER_EVENT = 100;
 
@@ -80,10 +84,13 @@ export const onParallel: Handler<StepOf<"parallel">> = (execution, task, frame, 
 
 const REPEAT = { start: 0, inSequence: 1, inParallel: 2, lane: 3 };
 
-/** The settings that each run of a repeated step derives its own from. */
+/** The task's fields from before a `repeat`. Each run derives its own values from them. */
 type Base = Pick<Task, "key" | "iteration" | "batchSize">;
 
-/** Runs a step once per batch of items. Concurrent runs share the items through lanes, each of which takes the next. */
+/**
+ * Runs a step once per batch of items. With `concurrency`, the runs are divided among child tasks called lanes. Each
+ * lane repeatedly takes the next unprocessed batch.
+ */
 export const onRepeat: Handler<StepOf<"repeat">> = (execution, task, frame, step, error) => {
   const { items, batch, concurrency, body } = step;
   const runs = Math.ceil(items / batch);
@@ -114,15 +121,15 @@ export const onRepeat: Handler<StepOf<"repeat">> = (execution, task, frame, step
   return body;
 };
 
-/** Returns the frame that waits for a task, or undefined if it has stopped waiting. */
+/** Returns the parent's frame that is waiting for a child task, or undefined if the parent has stopped waiting. */
 function parentFrame({ state }: Execution, { parent }: Task): Frame | undefined {
   return parent === undefined ? undefined : state.tasks.items[parent]!.frame;
 }
 
 /**
- * Starts child tasks and waits until all have ended or, unless the step `waitsForAll`, one has failed.
+ * Starts child tasks and waits for all of them to end. Stops waiting at the first failure, unless `waitsForAll` is set.
  *
- * @param branches - The step of each child, or the number of lanes of the frame's own `repeat`.
+ * @param branches - For `parallel`, the step that each child runs. For `repeat`, the number of lanes.
  */
 function fork(
   execution: Execution,
@@ -165,8 +172,8 @@ function waitsForAll({ state }: Execution, { step }: Frame): boolean {
 }
 
 /**
- * Resumes a task that has no more children to wait for, with the first error of any child. The child that resumes it
- * was on the critical path, so its latency breakdown counts.
+ * Handles the end of a child task. If the parent has no more children to wait for, it resumes with the first error of
+ * any child. The parent takes this child's latency breakdown, because this child was on the critical path.
  */
 export function onChildEnded(execution: Execution, child: Task, error: StepError | undefined): void {
   const { state, ctx } = execution;

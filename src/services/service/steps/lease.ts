@@ -38,8 +38,8 @@ interface Lease {
   readonly giveUpUs: number;
   token: number;
   /**
-   * The records that the store may have, oldest first: the last that this node is known to have written, and those of
-   * the renewals since then whose outcome is unknown.
+   * The lock records that the store may currently hold, oldest first. The first is this node's last confirmed write.
+   * The others come from later renewals with an unknown outcome.
    */
   records: string[];
   readonly outerFence: Fence | undefined;
@@ -141,7 +141,10 @@ function hold(execution: Execution, task: Task, frame: Frame, step: StepOf<"leas
   return step.body;
 }
 
-/** Releases a lease, and keeps its token so that the next one is higher. If that fails, the lease expires. */
+/**
+ * Releases a lease. The record keeps the fencing token, so that the next holder gets a higher token. If the release
+ * fails, the lease eventually expires.
+ */
 function releaseLease(
   execution: Execution,
   task: Task,
@@ -158,7 +161,9 @@ function releaseLease(
   return swapOwn(execution, task, step, lease, `${lease.token}@0`);
 }
 
-/** Counts a node's steps that hold a lease, even an expired one, and those that are trying to acquire it. */
+/**
+ * Counts the steps on this node that hold a lease or are waiting for it. A holder counts even if its lease has expired.
+ */
 export function leaseUseOf({ plan, tasks }: ServiceState, name: string): { held: number; waiting: number } {
   const use = { held: 0, waiting: 0 };
   for (const task of tasks.items)
@@ -196,7 +201,10 @@ function recordOf({ token }: Lease, { lock }: StepOf<"lease">, nowUs: number): s
   return `${token}@${nowUs + (lock.ttl ?? DEFAULT_TTL_US)}`;
 }
 
-/** Replaces the holder's record. That must not fail merely because the request's deadline has passed. */
+/**
+ * Replaces the holder's lock record by compare-and-set. The call ignores the request's deadline, which may already have
+ * passed.
+ */
 function swapOwn(
   execution: Execution,
   task: Task,
@@ -211,7 +219,10 @@ function swapOwn(
   return next;
 }
 
-/** If the store did not have the expected record and may have a later one of this holder, moves on and returns true. */
+/**
+ * Handles a failed comparison. If the store may hold a later record from this holder, discards the oldest candidate
+ * record and returns true, so that the caller tries again.
+ */
 function dropMismatch({ result }: Task, { records }: Lease): boolean {
   if (result!.type !== "fail" || result!.error !== undefined || records.length === 1) return false;
   records.shift();

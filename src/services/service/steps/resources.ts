@@ -25,14 +25,17 @@ export interface Semaphore {
   open: number;
   connecting: number;
   waiting: number;
-  /** Entries are removed lazily. One is stale unless its task still waits with the same ticket. */
+  /**
+   * The waiting tasks. Entries are removed lazily: an entry is valid only while its task is waiting with the same
+   * ticket.
+   */
   readonly queue: Fifo<{ readonly task: number; readonly ticket: number }>;
 }
 
-/** The part of a frame's data that tracks a semaphore. */
+/** A task's claim on a semaphore, stored in the data of its frame. */
 export interface Claim {
   readonly resource: string;
-  /** The ticket with which the task waits, or 0. */
+  /** The ticket of the task's queue entry, or 0 if the task is not waiting. */
   ticket: number;
   isHeld: boolean;
 }
@@ -54,14 +57,14 @@ export function acquire(state: ServiceState, task: Task, resource: string, permi
   return { resource, ticket: state.lastTicket, isHeld: false };
 }
 
-/** Waits for a permit. After `timeoutUs` or at the request's deadline, the task resumes without one. */
+/** Waits for a permit. If `timeoutUs` or the request's deadline passes first, the task resumes without a permit. */
 export function waitForPermit(execution: Execution, task: Task, timeoutUs = Infinity): Next {
   const limitUs = Math.min(timeoutUs, timeLeftUs(execution, task));
   if (limitUs < Infinity) execution.ctx.setTimer("step", limitUs, task.handle);
   return waitFor(execution, task, "resource");
 }
 
-/** Gives up a permit, or a place in the queue. */
+/** Releases a held permit, or removes a waiting task from the queue. */
 export function release(execution: Execution, claim: Claim, isPool = false): void {
   const { state } = execution;
   const semaphore = state.semaphores.get(claim.resource)!;
@@ -72,7 +75,8 @@ export function release(execution: Execution, claim: Claim, isPool = false): voi
     semaphore.waiting--;
     state.resourceWaiters--;
   }
-  // A lock can exist for each of a million keys, so remove the idle ones. A pool keeps its open connections.
+  // Per-key locks can number in the millions, so remove idle locks. Keep idle pools, because they track open
+  // connections.
   if (!isPool && semaphore.held + semaphore.waiting === 0) state.semaphores.delete(claim.resource);
 }
 
@@ -94,7 +98,10 @@ function grant({ state, ctx }: Execution, semaphore: Semaphore): void {
 
 const HOLD = { acquire: 0, waiting: 1, holding: 2 };
 
-/** As with a context in Go's database/sql, a request whose deadline has passed does not acquire the resource. */
+/**
+ * Holds a lock or pooled connection during a step. As in Go's database/sql, a request past its deadline acquires
+ * nothing.
+ */
 export const onHold: Handler<StepOf<"hold">> = (execution, task, frame, step, error) => {
   const { state, ctx } = execution;
   const isPool = step.resource === "pool";

@@ -55,7 +55,7 @@ export const onCache: Handler<StepOf<"cache">> = (execution, task, frame, step, 
   if (frame.phase === CACHE.refresh || ageUs >= step.ttl) {
     if (frame.phase === CACHE.lookUp) state.cacheMisses++;
     frame.phase = CACHE.running;
-    // Set aside the output of earlier steps, so that the entry gets only that of this one.
+    // Save the output of earlier steps, so that the cache entry contains only this step's output.
     frame.data = {
       value: task.value,
       valueStep: task.valueStep,
@@ -81,14 +81,14 @@ export const onCache: Handler<StepOf<"cache">> = (execution, task, frame, step, 
 
 const IDEMPOTENT = { start: 0, claimed: 1, running: 2, syncing: 3 };
 
-/** Derives the key under which a failure is stored. */
+/** The salt for deriving the idempotency key under which a failure is stored. */
 const FAILURE_SALT = 1;
 
 /**
  * Runs a step once per idempotency key (Helland, "Idempotence is not a medical condition", 2012).
  *
  * A compensation can overtake the call that it undoes, if that call timed out. The compensation then has nothing to
- * undo, and stores the call's key so that the call does nothing when it arrives.
+ * undo. It stores the call's idempotency key, so that the late call is skipped as a duplicate.
  */
 export const onIdempotent: Handler<StepOf<"idempotent">> = (execution, task, frame, step, error) => {
   const { state, ctx } = execution;
@@ -125,7 +125,7 @@ export const onIdempotent: Handler<StepOf<"idempotent">> = (execution, task, fra
   openSpan(execution, task, frame, "deduplicated");
   if (hasNothingToUndo && !isKnown(key)) return remember(execution, task, frame, [undone, key]);
   state.deduplicated++;
-  // The original request had its effects, so a later failure of this one is indeterminate.
+  // The original request took effect, so a later failure of the duplicate is indeterminate.
   if (!hasFailed || state.plan.steps[step.body]!.kind === "saga") task.effects++;
   return finish(execution, frame, hasFailed ? "compensated" : undefined);
 };

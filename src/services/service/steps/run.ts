@@ -21,7 +21,7 @@ import {
   type Task,
 } from "./task.ts";
 
-/** Resumes the tasks whose calls have ended or that are ready. Must be called after every event. */
+/** Runs all ready tasks, and resumes each task whose call has ended. Must be called after every event. */
 export function settle(execution: Execution): void {
   const { state, rpc } = execution;
   for (;;) {
@@ -51,7 +51,7 @@ function onCallEnded(execution: Execution, task: Task, result: CallResult): void
   advance(execution, task, error);
 }
 
-/** Runs a task until it waits or ends. `error` is the outcome of the wait that has ended. */
+/** Runs a task until it waits or ends. `error` is set if the task's previous wait ended with an error. */
 export function advance(execution: Execution, task: Task, error?: StepError): void {
   const { steps } = execution.state.plan;
   task.waitsFor = undefined;

@@ -22,7 +22,7 @@ import {
   type Task,
 } from "./task.ts";
 
-/** The log record of an orchestrated saga in progress. It is written before the action that it names. */
+/** The log record of an orchestrated saga in progress. The record is written before each step or compensation runs. */
 export interface SagaRecord {
   readonly request: ClientRequest;
   readonly key: string;
@@ -34,18 +34,21 @@ export interface SagaRecord {
 }
 
 interface Progress {
-  /** The saga's handle in `ServiceState.sagas`, which also names its cell on disk. */
+  /** The saga's handle in `ServiceState.sagas`. The name of the saga's disk cell also contains this handle. */
   readonly handle: number;
   readonly wasShielded: boolean;
-  /** The saga's own span, and its parent. The frame's span is that of the current action. */
+  /**
+   * A separate frame that tracks the span of the whole saga. The step's own frame tracks the span of the current
+   * action.
+   */
   readonly spans: Frame;
-  /** The task's effects before the current action. */
+  /** The value of `Task.effects` before the current action. */
   effects: number;
 }
 
 const CELL_PREFIX = "saga ";
 
-/** Returns the sagas that were in progress at a crash, each under the handle that names its cell. */
+/** Returns the sagas that were in progress at a crash. Each saga keeps its original handle. */
 export function restoreSagas(durable: Durable | undefined): Slab<SagaRecord> {
   const sagas = createSlab<SagaRecord>();
   for (const [cell, record] of Object.entries(durable?.cells ?? {}))
@@ -97,7 +100,9 @@ export const onSaga: Handler<StepOf<"saga">> = (execution, task, frame, step, er
   return sleep(execution, task, step.retryIntervalUs);
 };
 
-/** Starts a saga, or resumes it with the action that the log names. That action may already have run. */
+/**
+ * Starts a saga, or resumes it at the action recorded in the log. That action may already have run before the crash.
+ */
 function begin(execution: Execution, task: Task, frame: Frame, step: StepOf<"saga">): Next {
   const { state } = execution;
   const job = jobOf(state, task);
@@ -163,7 +168,10 @@ function act(execution: Execution, task: Task, frame: Frame, step: StepOf<"saga"
   return isCompensating ? compensation! : action;
 }
 
-/** Marks a service's step or compensation in a choreographed saga, whose instance is the client's operation. */
+/**
+ * Records a span for a step or compensation of a choreographed saga. The client's operation identifies the saga
+ * instance.
+ */
 export const onSagaSpan: Handler<StepOf<"span">> = (execution, task, frame, { name, saga, body }, error) => {
   const { state } = execution;
   const job = jobOf(state, task);

@@ -19,7 +19,7 @@ const cache = z.strictObject({
     .enum(["key", "tenant", "all"])
     .default("key")
     .describe(
-      "What has its own entry: each `key`, each `tenant` (by default, each client), or `all` requests together.",
+      "Scope of a cache entry: one entry per `key`, one per `tenant`, or a single entry for `all` requests. By default, each client is its own tenant.",
     ),
   refreshAhead: probability
     .optional()
@@ -78,9 +78,9 @@ const steps: z.ZodType<Steps> = z
 
 const step: z.ZodType<StepConfig> = z
   .strictObject({
-    serviceTime: distribution.describe("Action: works on the request for this long."),
+    serviceTime: distribution.describe("Action: spends this much time processing the request."),
     serviceTimePerItem: distribution.describe(
-      "Action: works for this long for each item of a batched call, in addition to `serviceTime`.",
+      "Action: spends this much time on each item of a batched call, in addition to `serviceTime`.",
     ),
     errorRate: probability.describe("Action: fails with this probability, after the step's `serviceTime`."),
     call: target.describe(
@@ -94,13 +94,13 @@ const step: z.ZodType<StepConfig> = z
       .array(steps)
       .min(1)
       .describe(
-        "Action: runs branches in parallel, each a step or a list of steps. It fails as soon as one branch fails. The others continue unless the service is `cancellable`. Inside a `lock`, `pool`, `idempotent` step or saga, it first waits for them to end.",
+        "Action: runs branches in parallel, each a step or a list of steps. The step fails as soon as one branch fails. The other branches continue unless the service is `cancellable`. Inside a `lock`, `pool`, `idempotent` step or saga, the step waits for all branches to end before it fails.",
       ),
     saga: identifier.describe(
       "Action: runs `steps` as an orchestrated saga with this name. If a step fails, the `compensate` calls of the earlier steps run in reverse order. A saga ignores the request's deadline and cancellation, and runs once per idempotency key.",
     ),
     policy: callPolicy.describe(
-      "With `call` or `update`: a policy that replaces the service's, with its own circuit breaker, retry budget, rate limit and bulkhead.",
+      "With `call` or `update`: a call policy that replaces the service's policy for this step. The step gets its own circuit breaker, retry budget, rate limit and bulkhead.",
     ),
     compensate: target.describe("With a step of a `saga`: the endpoint that undoes the step."),
     add: z.number().int().describe("With `update`: the amount to add. It may be negative. Default: 1."),
@@ -120,7 +120,7 @@ const step: z.ZodType<StepConfig> = z
     compensateFailedStep: z
       .enum(["if-indeterminate", "always", "never"])
       .describe(
-        "With `saga`: whether the step that failed is compensated too. Default: if-indeterminate, which does so if the step may have taken effect.",
+        "With `saga`: whether the step that failed is compensated too. Default: if-indeterminate, which compensates the step only if it may have taken effect.",
       ),
     onCompensationFailure: z
       .enum(["retry", "continue", "stop"])
@@ -131,25 +131,25 @@ const step: z.ZodType<StepConfig> = z
       "With `saga`: the delay before a compensation is retried. Default: 1s.",
     ),
     sagaStep: identifier.describe(
-      "Makes this step the service's part in the choreographed saga with this name. If the step definitely fails, `onFailure` runs instead of the endpoint's remaining steps, and the request succeeds.",
+      "Name of the choreographed saga that this step belongs to. If the step definitely fails, `onFailure` runs instead of the endpoint's remaining steps, and the request succeeds.",
     ),
     onFailure: steps.describe(
       "With `sagaStep`: the steps that announce the failure, usually a call to a queue.",
     ),
     sagaCompensation: identifier.describe(
-      "Makes this step the compensation of this service's `sagaStep` with this name.",
+      "Name of a choreographed saga. This step undoes the service's `sagaStep` in that saga.",
     ),
     probability: probability.describe("Probability that a request runs this step. Default: 100%."),
-    key: identifier.describe("Key that this step uses instead of the request's."),
+    key: identifier.describe("Key that this step uses instead of the request's key."),
     keys: wholeNumber(1, 1_000_000).describe(
-      "Makes this step use a random one of this many keys, named like those of a workload. A retried request uses the same one.",
+      "Number of keys from which this step picks one at random. The keys have the same names as a workload's keys. A retried request picks the same key.",
     ),
     optional: z
       .boolean()
       .describe("Whether the request continues if this step fails. Its response then counts as degraded."),
     fallback: steps.describe("Steps that run if this step fails. The response then counts as degraded."),
     repeat: wholeNumber(1, MAX_REPEAT).describe(
-      "Number of items for which this step runs. Each item has its own key, derived from the request's.",
+      "Number of items for which this step runs. Each item has its own key, derived from the request's key.",
     ),
     concurrency: wholeNumber(1, MAX_REPEAT).describe(
       "With `repeat`: the number of runs in parallel. Default: 1.",
@@ -160,7 +160,7 @@ const step: z.ZodType<StepConfig> = z
     cache: z
       .union([positiveDuration.transform((ttl): z.output<typeof cache> => ({ ttl, per: "key" })), cache])
       .describe(
-        "Reuses the step's last success instead of running it, unless that was degraded. The step must not write. Each node has its own entries. A duration is short for `{ ttl: … }`.",
+        "Caches the step's successful result and reuses it instead of running the step again. Degraded results are not cached. The step must not write. Each node has its own entries. A duration is short for `{ ttl: … }`.",
       ),
     idempotent: z
       .boolean()
@@ -174,7 +174,7 @@ const step: z.ZodType<StepConfig> = z
     readOnly: z
       .boolean()
       .describe(
-        "For an endpoint: whether it has no side effects, so that its failures are definite and `retryMethods: safe` retries it. Default: true if it reads data and writes none.",
+        "Whether the endpoint is free of side effects. Failures of a read-only endpoint are definite, and `retryMethods: safe` retries them. Default: true if the endpoint reads data and does not write.",
       ),
   })
   .partial()
@@ -196,7 +196,7 @@ const pool = z.strictObject({
   connectTime: distribution
     .optional()
     .describe(
-      "Time to open a connection. Connections are then opened on demand, and a new one goes to the first waiter. Default: all are open from the start.",
+      "Time to open a connection. If set, connections are opened on demand, and each new connection goes to the first waiter. By default, all connections are open from the start.",
     ),
 });
 
@@ -226,7 +226,7 @@ const lock = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "With `store`: whether the holder's calls carry a fencing token, so that stores reject them once a later holder has used them. Default: false.",
+      "With `store`: whether the holder's calls carry a fencing token. A store rejects these calls after it has seen the token of a later holder. Default: false.",
     ),
 });
 

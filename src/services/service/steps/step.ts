@@ -5,7 +5,7 @@ import type { LockConfig, StepConfig } from "./schema.ts";
 
 export interface Plan {
   readonly steps: readonly Step[];
-  /** The root step of each endpoint. The short form has one endpoint, `DEFAULT_ENDPOINT`. */
+  /** The root step of each endpoint. A service without `endpoints` has only `DEFAULT_ENDPOINT`. */
   readonly endpoints: ReadonlyMap<string, number>;
   /** The edges of the service's RPC client. `policyAt` is the path of the policy in the options. */
   readonly edges: readonly {
@@ -15,9 +15,9 @@ export interface Plan {
   }[];
   /** The steps that make calls, in the order in which they are written. */
   readonly sites: readonly CallSite[];
-  /** The steps that can have a side effect, themselves or through a step inside them. */
+  /** The steps that can have a side effect, either directly or through a nested step. */
   readonly writers: ReadonlySet<number>;
-  /** Whether one request can work in several branches at the same time. */
+  /** Whether one request can spend service time in several branches at once. */
   readonly hasParallelWork: boolean;
 }
 
@@ -26,7 +26,7 @@ export const DEFAULT_ENDPOINT = "";
 /** The index of the step that every request begins with: the service's own `serviceTime` and `errorRate`. */
 export const COMMON_STEP = 0;
 
-/** A place in the options that causes calls, as far as it matters to validation and analysis. */
+/** A step that makes calls, with the properties that validation and analysis need. */
 export interface CallSite {
   readonly step: number;
   readonly edge: number;
@@ -38,9 +38,11 @@ export interface CallSite {
   readonly use: "call" | "compensation" | "update" | "lease";
   readonly probability: number | undefined;
   readonly only: "reads" | "writes" | undefined;
-  /** Whether a request can succeed without this call succeeding, for a reason other than `probability` or `only`. */
+  /**
+   * Whether a request can succeed even if this call fails or is skipped. Does not account for `probability` or `only`.
+   */
   readonly isSkippable: boolean;
-  /** Whether the call uses a key other than the request's. */
+  /** Whether the call uses a different key than the request. */
   readonly hasOwnKey: boolean;
   readonly isFenced: boolean;
   /** Whether a hit in a step's `cache` skips the call. */
@@ -108,17 +110,20 @@ type WorkStep = { readonly kind: "work"; readonly isCommon: boolean } & Pick<
 interface CallStep {
   readonly kind: "call";
   readonly edge: number;
-  /** The endpoint to call. If undefined, the short form passes on the request's endpoint. */
+  /** The endpoint to call. If undefined, a service without `endpoints` forwards the request's endpoint. */
   readonly endpoint: string | undefined;
-  /** The operation to send. If undefined, it is the request's. */
+  /** The operation to send. Defaults to the request's operation. */
   readonly f: "read" | "write" | undefined;
-  /** Whether the step relays the request unchanged, as the short form does. */
+  /** Whether the step relays the request unchanged, as a service without `endpoints` does. */
   readonly relays: boolean;
   /** Whether a value that the call returns belongs to the request's key. */
   readonly returnsValue: boolean;
-  /** Distinguishes the idempotency key of this call from those of other calls for the same request. */
+  /** A number that gives this call a different idempotency key than the request's other calls. */
   readonly salt: number;
-  /** For a compensation, the salt of the call that it undoes, if the callee can cancel that call in advance. */
+  /**
+   * For a compensation, the salt of the call that it undoes. Set only if the same node deduplicates both calls, so that
+   * an early compensation can suppress the late call.
+   */
   readonly undoes: number | undefined;
 }
 
@@ -135,9 +140,9 @@ type CacheStep = { readonly kind: "cache"; readonly body: number } & NonNullable
 
 interface IdempotentStep {
   readonly kind: "idempotent";
-  /** 0 for a whole endpoint, whose key is that of the request. */
+  /** The salt for the step's idempotency key. 0 if the step is a whole endpoint, which uses the request's own key. */
   readonly salt: number;
-  /** Whether a duplicate also gets the failure of the original, instead of running again. */
+  /** Whether failures are stored too. If so, a duplicate of a failed request fails without running again. */
   readonly storesFailure: boolean;
   readonly body: number;
 }
@@ -169,7 +174,7 @@ export function isZero(time: Distribution): boolean {
   return time.kind === "constant" && time.us === 0;
 }
 
-/** Returns whether a request can have several branches, of which `cancellable` cancels the rest if one fails. */
+/** Returns whether a request can run several branches concurrently. */
 export function hasBranches({ steps }: Plan): boolean {
   return steps.some((step) => step.kind === "parallel" || (step.kind === "repeat" && step.concurrency > 1));
 }

@@ -30,13 +30,14 @@ import type { Job } from "../job.ts";
 import type { ServiceState } from "../state.ts";
 import type { Step } from "./step.ts";
 
-/** What a task's steps have produced. Each branch has its own, which its parent takes over when the branch ends. */
+/** The output of a task's steps. When a branch ends, its output is merged into the parent's output. */
 export interface Output {
   /**
-   * The value to return, and the index of the step that provided it, or -1. Only a call that reaches a system with data
-   * provides a value. If there are several, the one that is written last counts.
+   * The value to return. Only a call that reaches a stateful system provides a value. If several calls provide one, the
+   * call that appears last in the scenario wins.
    */
   value: Value;
+  /** The index of the step that provided `value`, or -1. */
   valueStep: number;
   isDegraded: boolean;
 }
@@ -45,14 +46,17 @@ export interface Task extends Output {
   readonly handle: number;
   /** The handle of the request. */
   readonly job: number;
-  /** The handle of the task that waits for this one. Undefined for a root task, and for one that runs in the background. */
+  /** The handle of the task that waits for this task. Undefined for root tasks and background tasks. */
   parent: number | undefined;
   readonly isRoot: boolean;
   /** The top of the stack. */
   frame: Frame;
   /** What the task waits for. `ready` means that it is in the service's queue of tasks to run. */
   waitsFor: "ready" | "work" | "slot" | "call" | "timer" | "resource" | "children" | "disk" | undefined;
-  /** The number of writes that have started and have not definitely failed. If there are any, a failure is indeterminate. */
+  /**
+   * The number of writes that have started and have not definitely failed. If this is positive, a failure is
+   * indeterminate.
+   */
   effects: number;
   /** The slot of the call in flight. */
   call: number;
@@ -65,21 +69,27 @@ export interface Task extends Output {
   isShielded: boolean;
   /** Whether the task holds one of the service's worker slots. */
   holdsSlot: boolean;
-  /** What the task's calls send: the key, the number of items, the fencing token and the parent span. */
+  /** The key that the task's calls use. */
   key: string;
+  /** The number of items in the current batch. */
   batchSize: number | undefined;
+  /** The fencing token that the task's calls carry. */
   fence: Fence | undefined;
+  /** The parent span for the task's calls. */
   span: number;
-  /** Distinguishes the idempotency keys of the runs of repeated steps. */
+  /** Identifies the current run of a repeated step, so that each run has different idempotency keys. */
   iteration: number;
   readonly latency: LatencyBreakdown;
-  /** The end of the time that `latency` covers, in microseconds. */
+  /** The time up to which `latency` has been recorded, in microseconds. */
   recordedUs: number;
   /** See `enableProcessorSharing`. The time on the node's work clock at which the `work` timer is due. */
   workEndUs: number;
 }
 
-/** An error code, or `announced` for a failed saga step whose `onFailure` has run, which ends the request successfully. */
+/**
+ * An error code, or `announced`. A failed saga step returns `announced` after its `onFailure` steps have run. The
+ * request then skips its remaining steps and succeeds.
+ */
 export type StepError = ErrorCode | "announced";
 
 /** A step in progress. Each kind of step defines its own phases and uses only some of the fields. */
@@ -91,14 +101,14 @@ export interface Frame {
   phase: number;
   /** A position or count, such as the next item of a `repeat`. */
   count: number;
-  /** The task's span before the step opened its own, or undefined if the step has none. */
+  /** The span to restore when the step ends, or undefined if the step has not opened a span. */
   outerSpan: number | undefined;
   /** An error to return after cleaning up. */
   error: StepError | undefined;
   data: unknown;
 }
 
-/** What a handler needs while the service handles one event. */
+/** The state and context that step handlers need to handle one event. */
 export interface Execution extends Caller {
   readonly state: ServiceState;
   readonly workers: Workers;
@@ -106,7 +116,7 @@ export interface Execution extends Caller {
   started: number;
 }
 
-/** The service's worker slots and requests, which the steps cannot import without a cycle. */
+/** The service's operations on worker slots and requests. They are passed as an interface to avoid an import cycle. */
 export interface Workers {
   /** Starts the work of the task's current step. The task first waits for a slot if it needs one. */
   work(execution: Execution, task: Task): void;
@@ -149,7 +159,10 @@ export function findFrame(task: Task, step?: number): Frame {
   return frame;
 }
 
-/** Creates a task that will run a step. It inherits the settings of `from`, or else starts from the request. */
+/**
+ * Creates a task that will run a step. The task inherits its key, batch size and fencing token from `from`, or else
+ * from the request.
+ */
 export function createTask({ state, ctx }: Execution, job: number, step: number, from?: Task): Task {
   const owner = state.jobs.items[job]!;
   const { key, batchSize, fence } = from ?? owner.request;
@@ -206,7 +219,7 @@ export function isPastDeadline(execution: Execution, task: Task): boolean {
   return timeLeftUs(execution, task) === 0;
 }
 
-/** Suspends a task for something other than its own work. */
+/** Suspends a task while it waits for a call, timer or other event. A non-blocking service releases the task's slot. */
 export function waitFor(execution: Execution, task: Task, reason: Task["waitsFor"]): typeof WAIT {
   task.waitsFor = reason;
   if (task.holdsSlot) execution.workers.yieldSlot(execution, task);
@@ -291,7 +304,7 @@ export interface Fork {
   started: number;
 }
 
-/** Returns whether a step that runs without anyone waiting for it may have a side effect. */
+/** Returns whether a step that continues in the background may have a side effect. */
 export function mayWrite(state: ServiceState, task: Task, step: number): boolean {
   return state.plan.writers.has(step) && !isReadOnly(jobOf(state, task).request);
 }
@@ -331,7 +344,10 @@ export function stepKey({ request }: Job, { iteration }: Task, salt: number): nu
   return salt === 0 && iteration === 0 ? key : deriveKey(deriveKey(key, salt), iteration);
 }
 
-/** Sets the value that the request returns, unless a step that is written later has already provided one. */
+/**
+ * Sets the value that the request returns, unless a step that appears later in the scenario has already provided a
+ * value.
+ */
 export function provideValue(output: Output, step: number, value: Value): void {
   if (step < output.valueStep) return;
   output.valueStep = step;

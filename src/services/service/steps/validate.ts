@@ -7,13 +7,13 @@ import type { StepConfig, Steps } from "./schema.ts";
 
 type Key = keyof StepConfig;
 
-/** The number of times that one request may run a step in one endpoint. */
+/** The maximum number of times that one request may run a single step. */
 const MAX_STEP_RUNS = 1_000_000;
 
 const WORK: readonly Key[] = ["serviceTime", "serviceTimePerItem", "errorRate"];
 const ACTIONS: readonly Key[] = ["call", "update", "saga", "parallel", "steps", ...WORK];
 
-/** The keys of a step that only works: it calls nothing, holds nothing and stores nothing. */
+/** The keys allowed in a step that only spends service time, and does not call, lock or store anything. */
 const PLAIN_WORK: readonly Key[] = [
   ...WORK,
   "optional",
@@ -24,7 +24,7 @@ const PLAIN_WORK: readonly Key[] = [
   "readOnly",
 ];
 
-/** The keys that apply only together with one of some other keys. */
+/** Maps a key to the keys that it depends on. At least one of those keys must be in the same step. */
 const REQUIRES: Partial<Readonly<Record<Key, readonly Key[]>>> = {
   policy: ["call", "update"],
   add: ["update"],
@@ -54,10 +54,10 @@ const EXCLUSIVE: readonly (readonly [Key, Key, advice?: string])[] = [
   ["compensate", "cache"],
 ];
 
-/** The keys that give a step a side effect apart from its calls, which are validated with the whole scenario. */
+/** The keys that give a step a side effect of its own. The effects of calls are validated with the whole scenario. */
 const OWN_EFFECTS: readonly Key[] = ["idempotent", "sagaStep", "sagaCompensation"];
 
-/** The keys that cannot enclose a saga, because a saga that resumes after a crash would not have their state. */
+/** The keys that cannot enclose a saga. Their state is lost in a crash, so a resumed saga could not restore it. */
 const NOT_AROUND_SAGA: readonly Key[] = [
   "saga",
   "repeat",
@@ -69,17 +69,20 @@ const NOT_AROUND_SAGA: readonly Key[] = [
   "sagaStep",
 ];
 
-/** A step with its position. */
+/** A step and its location in the options. */
 export interface Visit {
   readonly step: StepConfig;
   readonly at: OptionPath;
-  /** The enclosing steps, outermost first. A `fallback` runs after its step has ended, so that step does not count. */
+  /**
+   * The enclosing steps, outermost first. Excludes the step that a `fallback` belongs to, because that step has already
+   * ended.
+   */
   readonly parents: readonly StepConfig[];
   /** Whether the step is one of the `steps` of a saga. */
   readonly isSagaStep: boolean;
 }
 
-/** Returns every step of an endpoint, each before the steps inside it. */
+/** Returns all steps of an endpoint in pre-order. */
 export function visitSteps(
   steps: Steps | undefined,
   at: OptionPath,
@@ -295,13 +298,13 @@ function checkNames(
     ...check(
       "sagaCompensation",
       sagas,
-      `a compensation must belong to a saga, but this service has no step in "${step.sagaCompensation}"`,
+      `\`sagaCompensation: ${step.sagaCompensation}\` requires a step with \`sagaStep: ${step.sagaCompensation}\` in this service`,
       `sagaStep: ${step.sagaCompensation} in this service`,
     ),
   ];
 }
 
-/** Returns the keys of steps that can have no effect, by their dotted paths. */
+/** Returns the step keys that cannot have any effect, indexed by dotted path. */
 export function ineffectiveStepKeys(options: ServiceOptions): Ineffective {
   const entries = allSteps(options).flatMap(({ step, at }) => {
     const { saga, repeat = 1, batch = 1, cache, compensateFailedStep } = step;
@@ -341,7 +344,7 @@ function checkLocks({ locks }: ServiceOptions): OptionProblem[] {
     (["ttl", "renewInterval", "retryInterval", "fencing"] as const)
       .filter((key) => lock.store === undefined && lock[key] !== undefined)
       .map((key) =>
-        problemAt(["locks", name], key, `\`${key}\` requires \`store\`, because only a lease has it`),
+        problemAt(["locks", name], key, `\`${key}\` requires \`store\`, because it applies only to leases`),
       ),
   );
 }
