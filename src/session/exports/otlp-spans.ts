@@ -24,7 +24,7 @@ export interface OtlpSpan {
 
 type Description = Pick<OtlpSpan, "name" | "kind" | "attributes">;
 
-/** The value of `rpc.system.name` and `messaging.system`. */
+/** The value of `rpc.system.name` and `messaging.system.name`. */
 const SYSTEM = "lightcone";
 
 /**
@@ -101,8 +101,12 @@ function describeRequest({ f, key, process, input, output, type }: Operation, en
 }
 
 function describe(span: Span, { nodes }: Cluster): Description {
+  // OpenTelemetry's attribute names are in snake case.
   const own = Object.fromEntries(
-    Object.entries(span.attributes ?? {}).map(([key, value]) => [`lightcone.${key}`, value]),
+    Object.entries(span.attributes ?? {}).map(([key, value]) => [
+      `lightcone.${key.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`)}`,
+      value,
+    ]),
   );
   if (span.kind === "internal") return { name: span.name, kind: SPAN_KIND.internal, attributes: own };
   const peer = nodes[span.peer!]!;
@@ -116,7 +120,7 @@ function describe(span: Span, { nodes }: Cluster): Description {
     attributes: {
       "rpc.system.name": SYSTEM,
       "rpc.method": method,
-      "rpc.response.status_code": span.end && (span.end.error ?? "ok"),
+      "rpc.status_code": span.end && (span.end.error ?? "ok"),
       "server.address": server,
       ...attributes,
     },
@@ -130,7 +134,7 @@ function describeMessage({ kind }: Span, destination: string, attributes: Attrib
     name: `${operation} ${destination}`,
     kind: kind === "client" ? SPAN_KIND.producer : SPAN_KIND.consumer,
     attributes: {
-      "messaging.system": SYSTEM,
+      "messaging.system.name": SYSTEM,
       "messaging.operation.name": operation,
       "messaging.operation.type": operation,
       "messaging.destination.name": destination,

@@ -91,7 +91,7 @@ describe("the OTLP/JSON export of services", () => {
     expect(retry.attributes).toEqual({
       "rpc.system.name": "lightcone",
       "rpc.method": "pay/write",
-      "rpc.response.status_code": "internal",
+      "rpc.status_code": "internal",
       "server.address": "pay",
       "network.peer.address": "pay1",
       "error.type": "internal",
