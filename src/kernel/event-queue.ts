@@ -208,7 +208,8 @@ export class EventQueue {
     const timeUs = this.time[slot]!;
     if (timeUs > untilUs) return NONE;
     this.#runHead++;
-    // A value from a Float64Array stays a double in V8, so every object that stored the time would allocate a box for it.
+    // Convert the time to an integer if it fits. V8 keeps a Float64Array value as a double, which would cost a heap
+    // allocation in every object that stores the time.
     this.nowUs = timeUs <= MAX_INT32 ? timeUs | 0 : timeUs;
     this.count--;
     return slot;

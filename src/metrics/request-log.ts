@@ -50,8 +50,8 @@ export interface RequestSeries {
    */
   readonly byDuration: Map<number, DurationBins>;
   /**
-   * The number of successes that exceeded the latency threshold of the SLO, by the start of their bin in `byEnd`.
-   * Undefined if there are none, and in a merged or truncated series.
+   * The number of successful requests that exceeded the SLO's latency threshold, keyed by the start time of their
+   * `byEnd` bin. Undefined if no request was slow, or if the series was merged or truncated.
    */
   slow?: Map<number, number>;
 }

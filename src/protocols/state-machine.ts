@@ -18,7 +18,7 @@ import {
  * | `read` | none | ok, with the key's value |
  * | `write` | new value | ok |
  * | `cas` | [expected, new] | ok, or fail without an error if the key holds another value |
- * | `fenced-read` | none | like `read`, but ordered with the writes, because it can raise a fence |
+ * | `fenced-read` | none | like `read`, but ordered with the writes, because the store records its fencing token |
  *
  * A request with a fencing token fails with `fenced` if the store has seen a higher token for the same lock (Kleppmann,
  * "How to do distributed locking", 2016).

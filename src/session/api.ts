@@ -483,9 +483,9 @@ export interface StepsQuery {
 }
 
 export interface RequestSteps {
-  /** The first steps of the request, each followed by those inside it. */
+  /** The request's steps in pre-order, up to a maximum number. */
   readonly steps: readonly StepInfo[];
-  /** The number of further steps. */
+  /** The number of steps left out because of that maximum. */
   readonly omitted: number;
   /** The time up to which the steps are known. */
   readonly untilUs: number;

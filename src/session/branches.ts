@@ -375,8 +375,8 @@ const tooManyBranches: InputError = {
 };
 
 /**
- * Compiles a branch, adding what the web app shows: the peaks of the charted gauges, and the totals of endpoints and
- * edges. Neither affects the run.
+ * Compiles a branch with extra recording for the web app: the peaks of the charted gauges, and the totals of endpoints
+ * and edges. The recording does not affect the run.
  */
 function specOf({ scenario, seed }: Branch): ClusterSpec {
   const spec = compile(scenario, seed);

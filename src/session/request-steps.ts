@@ -6,11 +6,11 @@ import type { Timeline } from "./timeline.ts";
 
 /** How long after a request completes to look for its steps, such as abandoned work or a queue's deliveries. */
 const LATE_STEP_WINDOW_US = 10_000_000;
-/** The maximum length of a replay, which blocks all other calls to the session. */
+/** The maximum number of events to replay. A replay blocks all other calls to the session. */
 const MAX_REPLAYED_EVENTS = 100_000;
 const MAX_STEPS = 200;
 
-/** Returns the steps of a client operation. A call stands for both its client span and its server span. */
+/** Returns the steps of a client operation. A call's client span and server span are merged into one step. */
 export function stepsOf({ index, invokeEvent, completeUs }: StepsQuery, timeline: Timeline): RequestSteps {
   const cluster = timeline.withSpans(invokeEvent, completeUs + LATE_STEP_WINDOW_US, MAX_REPLAYED_EVENTS);
   const spans = cluster.recorder.spans!.all().filter(({ startEvent }) => startEvent >= invokeEvent);
@@ -32,7 +32,7 @@ export function stepsOf({ index, invokeEvent, completeUs }: StepsQuery, timeline
   };
 }
 
-/** Work that takes no time and succeeds would only make the list longer. */
+/** Returns false for successful work that takes no time, which would only clutter the list. */
 function isNotable({ kind, startUs, endUs, error }: StepInfo): boolean {
   return kind !== "work" || endUs > startUs || error !== undefined;
 }
@@ -46,7 +46,7 @@ function stepOf(span: Span, depth: number, cluster: Cluster): StepInfo {
 
 function describeCall({ name, peer, attributes }: Span, { nodes }: Cluster): string {
   const { program, spec } = nodes[peer!]!;
-  // A system without endpoints serves every request alike, so the request's name would only be its caller's.
+  // Show the endpoint name only if the callee uses it. A system without endpoints serves all requests in the same way.
   const isNamed = program.store !== undefined || program.server?.endpoints?.(spec.options) !== undefined;
   const attempt = Number(attributes!["attempt"]);
   return `call ${spec.group ?? UNNAMED.replica}${isNamed ? `.${name}` : ""}${attempt > 1 ? `, attempt ${attempt}` : ""}`;

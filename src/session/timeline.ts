@@ -225,8 +225,8 @@ export class Timeline {
   }
 
   /**
-   * Returns a cluster that has the spans of the requests that start at or after `event`, at least up to `untilUs` or for
-   * `maxEvents` events. Unless the run records spans anyway, this replays that part of it.
+   * Returns a cluster with spans for the requests that start at or after `event`. If the run does not already record
+   * spans, replays it from that event until `untilUs` or for at most `maxEvents` events.
    */
   withSpans(event: number, untilUs: number, maxEvents: number): Cluster {
     const { frontier } = this;

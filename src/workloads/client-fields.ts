@@ -33,10 +33,14 @@ const sloTarget = probability.refine(
 );
 
 const sloFields = z.strictObject({
-  target: sloTarget.optional().describe("Fraction of requests that must be good. Default: 99.9%."),
+  target: sloTarget
+    .optional()
+    .describe("Fraction of requests that must succeed, within `latency` if that is set. Default: 99.9%."),
   latency: positiveDuration
     .optional()
-    .describe("A successful request that takes longer than this spends error budget. Default: no limit."),
+    .describe(
+      "Latency threshold. A slower request counts against the error budget even if it succeeds. Default: no limit.",
+    ),
 });
 
 const TARGET_STRATEGIES: readonly Target[] = ["leader-hint", "random", "sticky"];

@@ -77,7 +77,7 @@ export interface ClientState {
   options: ClientOptions;
   /** An RPC client with one edge. */
   readonly rpc: RpcClient;
-  /** The context of every request, apart from its span. Undefined if it is empty. */
+  /** The context that all requests share, excluding the span. Undefined if there is nothing to propagate. */
   readonly context: RequestContext | undefined;
   /** The client's start time on the monotonic clock, in microseconds. */
   readonly startUs: number;
@@ -246,7 +246,7 @@ export function createClient(
   };
 }
 
-/** The handles of a client's calls, which tell generated operations from scripted ones. */
+/** Call handles that distinguish generated operations from scripted operations. */
 const GENERATED = 1;
 const SCRIPTED = 0;
 
@@ -261,7 +261,8 @@ class Client {
   init(options: ClientOptions, ctx: Context): ClientState {
     const startUs = ctx.monotonicTime();
     const { index, to, priority } = options;
-    // A client that names no tenant is its own. It sends its name, because an intermediary would hide the sender.
+    // A client without a `tenant` setting is its own tenant. It sends its name explicitly, because a server behind an
+    // intermediary cannot see the original sender.
     const tenant = options.tenant ?? (to === undefined || ctx.isStore(to) ? undefined : ctx.nameOf(ctx.self));
     // List the fields explicitly. V8 gives each object created by a spread its own hidden class, which slows down the
     // handlers.

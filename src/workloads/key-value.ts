@@ -100,7 +100,7 @@ export type EndpointMix = readonly {
   readonly endpoint?: string;
 }[];
 
-/** The options after endpoints have been resolved, which turns each scripted `call` into a read or a write. */
+/** The options after endpoint resolution, which converts each scripted `call` to a read or a write. */
 type Options = Omit<z.output<typeof schema>, "script"> & {
   readonly script: readonly (ScriptEntry & OperationForm)[];
   readonly endpointMix?: EndpointMix;

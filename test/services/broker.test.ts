@@ -67,7 +67,7 @@ describe.each(BROKERS)("a $name", ({ broker, atMostOnce }) => {
 
   it.each([
     [broker("consumer: w.reserv"), 'unknown endpoint "reserv" of "w" (reserve?)'],
-    [broker("consumer: w.read"), "its delivery cannot be a read"],
+    [broker("consumer: w.read"), "a consumer cannot be a `read` endpoint"],
     [atMostOnce("consumer: w.reserve, policy: { retry: { maxAttempts: 2 } }"), "can deliver a message twice"],
     [atMostOnce("consumer: w.reserve, policy: { hedging: { delay: 1ms } }"), "can deliver a message twice"],
   ])("rejects %s", (config, problem) => {

@@ -982,7 +982,10 @@ function growingFinding(label: string, level: GaugeSummary): Finding {
     : { state: "growing", description };
 }
 
-/** Returns the largest fall after which a gauge reached a new peak. A rising sawtooth falls that far in every cycle. */
+/**
+ * Returns the largest drop in a gauge that was followed by a new peak. A rising sawtooth has such a drop in every
+ * cycle.
+ */
 function deepestDip(values: readonly number[]): number {
   let [peak, dip] = [0, 0];
   for (const value of values.slice(0, values.indexOf(maximum(values)))) {

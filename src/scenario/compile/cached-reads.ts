@@ -1,4 +1,4 @@
-/** Determines what a cache holds: an entry per key and read endpoint, and the entries of a cache that starts warm. */
+/** Determines which endpoints have their own cache entries, and which entries a warm cache starts with. */
 import { splitTarget, type CachedReads } from "../../runtime/index.ts";
 import { keyNamesOf } from "../../workloads/index.ts";
 import type { Diagnostic } from "../parse/diagnostic.ts";
@@ -13,7 +13,7 @@ interface KeySource {
   readonly script?: readonly { readonly read?: string; readonly call?: string; readonly key?: string }[];
 }
 
-/** Returns the reads that can reach a cache that starts with at most `initialEntries` entries. */
+/** Returns the reads that can reach a cache. `initialEntries` limits the number of preloaded entries. */
 export function cachedReads(
   cache: System,
   initialEntries: number,
@@ -37,7 +37,10 @@ export function cachedReads(
   };
 }
 
-/** Reports a cache that would answer reads of an endpoint with a value that was written through another. */
+/**
+ * Reports a cache that stores written values in front of named endpoints. It would serve one endpoint's write as
+ * another endpoint's response.
+ */
 export function checkCachedWrites(cache: System, graph: EndpointGraph): Diagnostic[] {
   const setting = cache.program.forwarding?.cachesWrites?.(cache.settings.options);
   const [site] = setting === undefined ? [] : namedSites(cache, graph);
@@ -47,7 +50,10 @@ export function checkCachedWrites(cache: System, graph: EndpointGraph): Diagnost
   return [{ path: [...cache.optionsAt, option], problem, found, accepted: ["invalidate", "write-around"] }];
 }
 
-/** Returns the endpoints behind a cache that a request reaches only by naming them. */
+/**
+ * Returns the endpoints behind a cache that a request must name explicitly. Excludes `read`, `write` and a service's
+ * only endpoint.
+ */
 function namedSites(cache: System, graph: EndpointGraph): Site[] {
   return graph.servicesBehind(cache).flatMap((system) => {
     const names = Array.from(graph.endpointsOf(system)!.keys());
@@ -57,7 +63,7 @@ function namedSites(cache: System, graph: EndpointGraph): Site[] {
   });
 }
 
-/** Returns up to `limit` keys of the clients whose requests can reach a cache, in order of their rank. */
+/** Returns up to `limit` keys used by the clients that can reach a cache, most popular first. */
 function popularKeys(cache: System, limit: number, sections: Sections): string[] {
   if (limit === 0) return [];
   const systems = systemsOf(sections);

@@ -24,7 +24,7 @@ interface Caller {
  * Returns the sections with each system's options linked (see `ProgramEntry.link`), and with each client's endpoints
  * converted to reads and writes.
  *
- * @param data - The scenario as written, which shows the keys that have no default applied.
+ * @param data - The scenario as written, before defaults are applied. Used to find the keys that it sets explicitly.
  */
 export function linkSections(
   sections: Sections,
@@ -154,7 +154,7 @@ class Linker {
     };
   }
 
-  /** Splits a mix into the weights of its endpoints and the total weight of each operation. */
+  /** Converts a `mix` to per-endpoint weights and to a total weight for each operation type. */
   #linkMix(
     { mix = {} }: Caller,
     system: System,
@@ -174,7 +174,7 @@ class Linker {
         accepted: [`calls: ${system.name}`],
       });
     const names = Array.from(service === undefined ? [] : graph.endpointsOf(service)!.keys());
-    // If the clients also reach a store, their default mix of reads and writes is meant for it.
+    // If the clients also reach a store, keep their default mix of reads and writes.
     const isSole = written.length === 0 && names.length === 1 && !graph.reachedBy(system).some(isStore);
     const only = called ?? (isSole ? names[0] : undefined);
     if (only === undefined && written.length === 0) {
@@ -252,7 +252,7 @@ class Linker {
       if (endpoint === "read" && isAsync(callee))
         report(`"${callee.name}" accepts only messages, so it cannot be read`, [callee.name!]);
       else if (endpoint === "read" && isAsync(caller))
-        report("a message is a write, so its delivery cannot be a read", [callee.name!]);
+        report("messages are delivered as writes, so a consumer cannot be a `read` endpoint", [callee.name!]);
       else this.#checkOperation(callee, endpoint, path);
     } else if (endpoint !== undefined) {
       this.#checkEndpoint(callee, endpoint, path, false, stores.length > 0 ? ["read", "write"] : []);
@@ -288,17 +288,20 @@ class Linker {
     const unfenced = stores.find(({ program }) => program.server?.checksFences !== true);
     if (call.isFenced === true && unfenced !== undefined)
       report(
-        `this call carries a fencing token, but the program "${unfenced.program.name}" of "${unfenced.name}" does not check tokens`,
-        ["fencing: false", "a store with one order of writes, such as single-node or raft"],
+        `this call carries a fencing token, but "${unfenced.name}" runs the program "${unfenced.program.name}", which does not support fencing`,
+        ["fencing: false", "a store that totally orders its writes, such as single-node or raft"],
       );
   }
 
-  /** Checks that every service behind `system` has an endpoint. `others` are the names that are valid in its place. */
+  /**
+   * Checks that every service behind `system` has the endpoint `name`. `others` lists additional valid names for the
+   * diagnostic.
+   */
   #checkEndpoint(system: System, name: string, path: Path, atKey: boolean, others: readonly string[]): void {
     const services = this.#graph.servicesBehind(system);
     const lacking =
       services.length === 0 ? system : services.find((one) => !this.#graph.endpointsOf(one)!.has(name));
-    // Each problem lists all endpoints, of which there can be thousands.
+    // Limit the number of problems, because each one lists all endpoints and there can be thousands.
     if (lacking === undefined || this.problems.length >= MAX_REPORTED_ERRORS) return;
     const known = this.#graph.endpointsOf(lacking)?.keys();
     const noun = known === undefined ? "operation" : "endpoint";

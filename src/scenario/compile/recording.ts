@@ -108,7 +108,7 @@ export function trackedGaugesOf(scenario: Scenario): readonly TrackedGauge[] {
 }
 
 /**
- * Returns the distinct time spans, other than the whole run, of the metrics of endpoints and edges. Returns undefined
+ * Returns the distinct time windows that endpoint and edge metrics request, excluding the whole run. Returns undefined
  * if the scenario has no such metrics.
  */
 export function callWindowsOf(scenario: Scenario): readonly CallWindow[] | undefined {

@@ -41,15 +41,15 @@ export const DELIVERY_CHECKS: Readonly<
 /** The descriptions of the checks that are computed from spans. They are implemented in `endpoints/`. */
 export const ENDPOINT_CHECKS = {
   "no-deadlock":
-    "No requests wait for each other's connections, locks or blocking worker slots in a cycle that none of them can leave. A deadlock that a timeout, a crash or the expiration of a lease breaks later is a violation too.",
+    "Requests never deadlock on connections, locks or the worker slots of a blocking service. A deadlock is a violation even if a timeout, crash or lease expiration later resolves it.",
   "mutual-exclusion":
-    "No two holders of a lease are in their critical sections at the same time. With `fencing`, they may be, but no system accepts a holder's write after it has served a later holder.",
+    "No two holders of a lease are in their critical sections at the same time. With `fencing`, critical sections may overlap, but no system may accept a write with a stale fencing token.",
   "no-lost-updates":
-    "The final value of each key that only `update` steps change is the sum of the applied amounts. A write with an unknown outcome may or may not count.",
+    "The final value of each key equals the sum of the amounts that `update` steps applied. Keys that other writes also change are skipped. A write with an unknown outcome may or may not count.",
   "balance-conserved":
-    "If the updates of an endpoint and of those that it calls add up to zero, its finished requests leave the total of their keys unchanged.",
+    "Finished transfers leave the total of the affected keys unchanged. A transfer is a request to an endpoint whose updates, including updates in downstream endpoints, add up to zero.",
   "saga-atomicity":
-    "In each finished saga, either every step took effect once, or every step that took effect was then compensated once. What the called systems executed counts, not what their callers observed.",
+    "In each finished saga, either every step took effect once, or every step that took effect was then compensated once. The check uses what the called systems actually executed, regardless of the responses that callers received.",
 } as const;
 
 export type EndpointCheck = keyof typeof ENDPOINT_CHECKS;

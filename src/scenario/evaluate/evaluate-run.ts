@@ -249,7 +249,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   // leave it out of the summary. This filter does not apply if no store received requests, or if the run has no history
   // to show which stores did.
   const relevant = checks.filter(({ name, verdict }) =>
-    // Likewise, leave out a default check of a feature that no request used.
+    // Leave out an endpoint check that ran by default if no request used the feature that it checks.
     isEndpointCheck(name)
       ? verdict !== "inapplicable" || scenario.document.checks !== undefined || counted !== undefined
       : complete.includes(name) ||

@@ -167,7 +167,7 @@ export function pendingUpdates(
   return byStore;
 }
 
-/** An update that a system has, or is about to receive. */
+/** An update that a system holds or is about to receive. */
 interface HeldUpdate extends Pick<PendingUpdate, "key"> {
   readonly system: string | undefined;
   readonly operationId: number;

@@ -33,7 +33,7 @@ export interface Store {
    * violation is still reported.
    */
   readonly whyUncertain?: string | undefined;
-  /** The reason why `operations` do not describe this store's data, if they do not. */
+  /** Set if `operations` do not describe this store's data. Holds the reason. */
   readonly historyMismatch?: string | undefined;
 }
 

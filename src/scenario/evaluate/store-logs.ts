@@ -47,7 +47,10 @@ export function receiptsFromLog(
   );
 }
 
-/** Returns the values that result from a store's latest log. Returns undefined when {@link receiptsFromLog} does. */
+/**
+ * Replays a store's latest log and returns the resulting values. Returns undefined if the store has no log, no running
+ * node or conflicting logs.
+ */
 export function contentsFromLog(
   members: readonly Node[],
   notes: readonly Note[],

@@ -11,8 +11,9 @@ interface Totals {
   readonly requests: number;
   readonly errors: number;
   readonly degraded: number;
-  /** Percentiles of the latency of successes, or null if there are none. */
+  /** The median latency of successful requests, or null if none succeeded. */
   readonly p50Ms: number | null;
+  /** The 99th percentile latency of successful requests, or null if none succeeded. */
   readonly p99Ms: number | null;
 }
 
@@ -23,7 +24,7 @@ export interface EndpointTotals extends Totals {
   readonly endpoint: string | null;
 }
 
-/** The calls from a system or client group to a system. A call counts once, however many attempts it makes. */
+/** The calls from a system or client group to a system. Each call counts once, regardless of its number of attempts. */
 export interface EdgeTotals extends Totals {
   readonly caller: string;
   readonly callee: string;
@@ -36,14 +37,14 @@ export const callMetrics: readonly Metric[] = [
   define(
     "server",
     "server-requests",
-    "Requests that services responded to, or dropped because the caller canceled them. Every attempt counts, at the time when it ends. Health checks and requests lost in a crash are not counted. Select a service with `of` and an endpoint with `endpoint`.",
+    "Requests that services responded to, or dropped because the caller canceled them. Each attempt is counted when it ends. Health checks and requests lost in a crash are not counted. Select a service with `of` and an endpoint with `endpoint`.",
     countEnded,
   ),
   rate("server", "server-request-rate", "server-requests"),
   define(
     "server",
     "server-errors",
-    "The `server-requests` that failed, or were rejected, shed or canceled.",
+    "Requests at services that failed or were rejected, shed or canceled. A subset of `server-requests`.",
     ({ errors }) => errors,
   ),
   ...fractions("server", "server", "server-requests"),
@@ -51,24 +52,28 @@ export const callMetrics: readonly Metric[] = [
   define(
     "caller",
     "calls",
-    "Calls that clients and systems completed. A call counts once, including its retries and hedges, at the time when it ends. Health checks and heartbeats are not counted. Select a caller and a callee with `edge`, as in `calls edge shop->stock`.",
+    "Calls that clients and systems completed. Each call is counted once when it ends, regardless of retries and hedges. Health checks and heartbeats are not counted. Select a caller and a callee with `edge`, as in `calls edge shop->stock`.",
     countEnded,
   ),
   rate("caller", "call-rate", "calls"),
   define(
     "caller",
     "call-attempts",
-    "Requests that the `calls` sent, including retries, hedges and those that followed a redirect.",
+    "Attempts made for the calls, including retries, hedges and redirects.",
     ({ attempts }) => attempts,
   ),
   define(
     "caller",
     "call-errors",
-    "The `calls` that failed, timed out, were canceled, or were rejected by the caller's own policy.",
+    "Calls that failed, timed out, were canceled, or were rejected by the caller's own policy.",
     ({ errors }) => errors,
   ),
   ...fractions("caller", "call", "calls"),
-  ...latencies("caller", "call", "from the start to the response, including backoff and earlier attempts,"),
+  ...latencies(
+    "caller",
+    "call",
+    "from the start of the call to the response, including backoff and earlier attempts",
+  ),
 ];
 
 /** Returns the totals of every endpoint and edge, or nothing if the run does not record them. */
@@ -155,7 +160,7 @@ function latencies(side: CallSide, prefix: string, interval: string): Metric[] {
     ...define(
       side,
       `${prefix}-latency ${statistic}`,
-      `Time ${interval} of successful ${NOUNS[side]}: ${statistic}.${fraction === undefined || isExact ? "" : " The relative error is at most 1/128."}`,
+      `The ${statistic} latency of successful ${NOUNS[side]}, measured ${interval}.${fraction === undefined || isExact ? "" : " The relative error is at most 1/128."}`,
       (counts) => latencyMs(counts, statistic),
     ),
     unit: "ms",

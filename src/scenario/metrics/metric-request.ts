@@ -20,7 +20,10 @@ export interface MetricRequest {
   readonly name: string;
   /** The names of clients or replicas, depending on the metric's scope. */
   readonly of?: readonly string[];
-  /** The endpoint that clients call or that services serve, depending on the metric's scope. */
+  /**
+   * The endpoint to select. A client metric selects calls to this endpoint, and a server metric selects requests that
+   * it served.
+   */
   readonly endpoint?: string;
   /** A caller and a callee, as in `shop->stock`. */
   readonly edge?: string;
@@ -254,7 +257,7 @@ function checkEdge(
     : { problem: `unknown edge "${text}"`, offset, found: text, accepted: edges };
 }
 
-/** Checks that at least one of the nodes that a metric selects calls or serves an endpoint. */
+/** Checks that at least one of the metric's selected nodes calls or serves the endpoint. */
 function checkEndpoint(
   { name, of }: MetricRequest,
   { text, offset }: Word,

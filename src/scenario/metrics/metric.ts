@@ -16,7 +16,7 @@ export type Unit = "ms" | "per s" | "" | "1 or 0";
  */
 export type Scope = "clients" | "replicas";
 
-/** Where requests are counted: at the endpoints of services, or on the edges of the call graph by their callers. */
+/** Where requests are counted: by the server for each endpoint, or by the caller for each edge of the call graph. */
 export type CallSide = "server" | "caller";
 
 /**

@@ -94,7 +94,7 @@ export const operationMetrics: readonly Metric[] = [
     unit: "",
     isFraction: true,
     description:
-      "The fraction of completed requests that succeeded with a degraded response, in which a fallback replaced a failed step or an optional step was skipped. `availability` counts them as successes.",
+      "The fraction of completed requests that succeeded with a degraded response. A response is degraded if a fallback ran or an optional step failed. `availability` counts degraded responses as successes.",
     hasWindow: true,
     scope: "clients",
     compute: (view) =>

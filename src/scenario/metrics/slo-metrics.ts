@@ -27,7 +27,7 @@ import { requestLog } from "./request-log.ts";
 const MONTH_US = 30 * 86_400e6;
 
 const SLO_DESCRIPTION =
-  "Each client group is evaluated against its own `slo` (default: 99.9%), in which a success that exceeds `slo.latency` counts as an error";
+  "Each client group is evaluated against its own `slo` (default: 99.9%). A successful request that is slower than `slo.latency` counts as an error";
 
 const PRIOR_TRAFFIC_DESCRIPTION =
   "Before the run, all requests are assumed to have succeeded, at the rate that is printed with the value: the group's `priorRate`, or else an estimate from its load (see services.md)";
@@ -37,8 +37,9 @@ interface Group {
   readonly nodes: readonly Node[];
   readonly slo: number;
   readonly series: readonly RequestSeries[];
-  /** The number of successes that exceeded the SLO's latency threshold, in total and by the time bin of their end. */
+  /** The number of successful requests that exceeded the SLO's latency threshold. */
   readonly slow: number;
+  /** The same requests, counted by the time bin in which they ended. */
   readonly slowByBin: ReadonlyMap<number, number>;
 }
 
@@ -264,8 +265,8 @@ function describePriorRates({ cluster }: RunView, atUs = Infinity): string {
 
 /**
  * Returns the fraction of a client group's monthly error budget that is used up by `requests` requests at the given
- * availability, and by the group's slow successes. The month ends when the run ends. All requests in the month before the run began are assumed to have
- * succeeded.
+ * availability. Successful requests that missed the latency threshold also use up budget. The month ends when the run
+ * ends. All requests in the month before the run began are assumed to have succeeded.
  */
 export function errorBudgetAt(
   availability: number,

@@ -16,7 +16,7 @@ const FEATURE_HINTS: ReadonlyMap<string, string> = new Map([
   ["autoscale", `there is no autoscaler, so ${RESIZE_HINT}`],
   [
     "errorRate",
-    'only a service and the steps of its endpoints have "errorRate"; a "reconfigure" fault changes that of a service',
+    'set "errorRate" on a service or an endpoint step, or use a "reconfigure" fault to change the error rate of a service during a run',
   ],
 ]);
 
@@ -147,7 +147,10 @@ export function unknownKey(path: Path, data: unknown): Diagnostic {
     : { ...unknown, nearest: suggestion };
 }
 
-/** Returns whether a map can have a key, which may be dotted. A step's own `maxAttempts` applies only to `write: cas`. */
+/**
+ * Returns whether the key `name`, which may be dotted, is valid in the map at a path. In a step, `maxAttempts` is valid
+ * only with `write: cas`.
+ */
 function appliesAt(map: Path, name: string, data: unknown): boolean {
   if (name === "maxAttempts" && keysAt(map, data).includes("update"))
     return valueAtPath(data, [...map, "write"]) === "cas";
@@ -329,7 +332,7 @@ function wrongUnion(
     );
   const problems = best.issues.flatMap(explain);
   if (best.depth > 0) return problems;
-  // A union's own message replaces the list of its forms, which is too long for a form with dozens of keys.
+  // Prefer a union's custom message to the list of its alternatives, which can contain dozens of keys.
   if (issue.message !== DEFAULT_UNION_MESSAGE)
     return [{ path, problem: issue.message, ...foundAt(data, path) }];
   const others = forms.flatMap(({ issues }) => issues.flatMap(explain));

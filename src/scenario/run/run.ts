@@ -111,11 +111,14 @@ export interface RunResult {
    */
   readonly recovery?: Recovery;
   /**
-   * Requests, errors and latency for each endpoint, measured at its service. Present in a single run, and in an
-   * experiment's run if a metric of endpoints or edges is requested.
+   * Requests, errors and latency for each endpoint, measured at its service. Always present for a single run. In an
+   * experiment, present only if an endpoint or edge metric is requested.
    */
   readonly endpoints?: readonly EndpointTotals[];
-  /** The same for each edge on which a call has ended, measured at its caller. Present if `endpoints` is. */
+  /**
+   * Calls, errors and latency for each edge with a finished call, measured at the caller. Present whenever `endpoints`
+   * is present.
+   */
   readonly edges?: readonly EdgeTotals[];
   /** Entries of `faults` that had no effect. */
   readonly skippedFaults: readonly SkippedFault[];

@@ -11,7 +11,7 @@ export function describeSection(name: string, schema: JsonSchema, required: bool
   return [`## ${code(name)}`, "", intro, "", ...written, ...describeForms(name, forms)];
 }
 
-/** Renders the keys of a step, which can contain other steps. They include a `policy`, which is described elsewhere. */
+/** Renders the reference table for a step. Does not expand the keys of `policy`, which have their own table. */
 export function describeStep({ properties = {} }: JsonSchema): string[] {
   const { policy, ...others } = properties;
   const form = {

@@ -69,7 +69,10 @@ export function knownPaths(root: JsonSchema, data: unknown): string[] {
   return paths;
 }
 
-/** Returns the schemas of the value at `path` like `schemasAt`, but keeps a union whole, so that its own description is available. */
+/**
+ * Returns the schemas of the value at `path`. Unlike `schemasAt`, does not expand a union, so the union's description
+ * remains available.
+ */
 export function declaredAt(root: JsonSchema, path: Path, data: unknown): readonly JsonSchema[] {
   const last = path.at(-1);
   if (last === undefined) return [root];

@@ -1,4 +1,4 @@
-/** The facts about a scenario's endpoints that select and parameterize the endpoint checks. */
+/** The properties of a scenario's endpoints that determine which endpoint checks run and what they expect. */
 import { splitTarget, type Amounts, type EndpointInfo } from "../../runtime/index.ts";
 import { EndpointGraph, formatSite, isAsync, type Site } from "./endpoints.ts";
 import { isStore, systemsBehind, type System } from "./systems.ts";
@@ -6,7 +6,7 @@ import { isStore, systemsBehind, type System } from "./systems.ts";
 const NO_AMOUNTS: Amounts = { added: 0, subtracted: 0 };
 const VARYING_AMOUNTS: Amounts = { added: NaN, subtracted: NaN };
 
-/** Amounts are not followed through longer chains of calls, which could overflow the stack. */
+/** The maximum call depth for summing update amounts. Deeper recursion could overflow the stack. */
 const MAX_DEPTH = 200;
 
 export class EndpointFeatures {
@@ -31,7 +31,10 @@ export class EndpointFeatures {
       }
   }
 
-  /** Whether requests hold pools or locks, or worker slots while a call comes back to the same service. */
+  /**
+   * Whether a deadlock is possible: a step holds a pool or lock, or a call returns to a service while the caller holds
+   * a worker slot there.
+   */
   get mayDeadlock(): boolean {
     if (this.#endpoints.some(({ info }) => info.holdsResources)) return true;
     return Array.from(new Set(this.#endpoints.map(({ system }) => system))).some((system) =>
@@ -66,7 +69,7 @@ export class EndpointFeatures {
     );
   }
 
-  /** Returns the services that have a step in a choreographed saga, each with whether it can skip that step. */
+  /** Returns a map from each service in a choreographed saga to whether that service can skip its step. */
   participantsOf(saga: string): ReadonlyMap<string, boolean> {
     return this.#participants.get(saga) ?? new Map();
   }
@@ -80,7 +83,7 @@ export class EndpointFeatures {
     const key = formatSite(site);
     if (isStore(site.system)) return NO_AMOUNTS;
     if (this.#amounts.has(key) || depth > MAX_DEPTH) return this.#amounts.get(key) ?? VARYING_AMOUNTS;
-    // A cycle through a queue finds this entry.
+    // Store a placeholder first, so that a cycle through a queue ends the recursion.
     this.#amounts.set(key, VARYING_AMOUNTS);
     const graph = this.#graph;
     const ofCall = (name: string, endpoint: string | undefined): Amounts => {

@@ -12,7 +12,7 @@ import type { System } from "./systems.ts";
 
 type Access = "read" | "write" | undefined;
 
-/** A system together with the endpoint name that a request to it carries. */
+/** A vertex of the call graph: a system and the endpoint that a request names. */
 export interface Site {
   readonly system: System;
   readonly endpoint: string | undefined;
@@ -46,7 +46,7 @@ export class EndpointGraph {
     reads: new Map<System, readonly System[]>(),
   };
   readonly #access = new Map<string, Access>();
-  /** The first cycle of synchronous calls that a query has encountered. */
+  /** The first cycle of synchronous calls found so far. */
   cycle: readonly Hop[] | undefined;
 
   constructor(systems: readonly System[]) {
@@ -70,14 +70,14 @@ export class EndpointGraph {
     return this.#endpoints.get(system);
   }
 
-  /** Returns all calls of a system whose callee exists. */
+  /** Returns all calls that a system makes. Omits calls to unknown systems. */
   callsOf(system: System): readonly SystemCall[] {
     return Array.from(this.#calls.get(system)!.values())
       .flat()
       .filter((call) => this.#systems.has(call.system));
   }
 
-  /** Returns the calls that a system makes for a request to `endpoint`, if their callee exists. */
+  /** Returns the calls that a system makes for a request to `endpoint`. Omits calls to unknown systems. */
   callsFrom(system: System, endpoint: string | undefined): readonly SystemCall[] {
     const calls = this.#calls.get(system)!.get(this.endpointsOf(system) === undefined ? undefined : endpoint);
     return (calls ?? []).filter((call) => this.#systems.has(call.system));
@@ -161,7 +161,7 @@ export class EndpointGraph {
     return { system, endpoint: isDefault ? endpoints.keys().next().value : endpoint };
   }
 
-  /** Returns the calls for which a site's response waits. */
+  /** Returns the synchronous calls that a site makes. */
   #hopsOf(from: Site): Hop[] {
     if (isAsync(from.system)) return [];
     const isNamed = this.endpointsOf(from.system) !== undefined;
@@ -169,7 +169,7 @@ export class EndpointGraph {
     return calls.flatMap((call) => {
       const callee = this.#systems.get(call.system);
       const endpoint = call.endpoint ?? (isNamed ? undefined : from.endpoint);
-      // A callee that the program cannot call is reported as such, and not as part of a cycle.
+      // Skip a callee that the program cannot call. That error is reported separately.
       return callee === undefined || call.accepts?.(callee.program) === false
         ? []
         : [{ from, call, to: this.siteAt(callee, endpoint) }];

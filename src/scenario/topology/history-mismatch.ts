@@ -13,17 +13,17 @@ interface Request {
   readonly endpoint: string | undefined;
 }
 
-/** The state of a request on its way through the call graph. */
+/** The state of a request at one point on its path through the call graph. */
 interface Route extends Site {
-  /** Whether every successful request of its kind gets here. */
+  /** Whether every successful request of this kind reaches this site. */
   readonly isCertain: boolean;
   /** The description of the first call on the way that changed the operation, if any. */
   readonly change: string | undefined;
 }
 
 /**
- * Returns the reason why the history of a system's clients does not describe the stored data, for each system where it
- * does not. That includes systems whose clients share a store with such a system.
+ * Finds the systems whose clients' history does not describe the stored data, and returns the reason for each. A
+ * mismatch also affects every other system whose clients use the same store.
  */
 export function findHistoryMismatches(
   systems: readonly System[],
@@ -95,7 +95,10 @@ function describeMismatch(
   return undefined;
 }
 
-/** Returns the ways in which a request reaches stores. It omits the reads that a write makes, which change nothing. */
+/**
+ * Returns the routes by which a request reaches stores. For a write request, omits the reads that it makes, because
+ * they change no data.
+ */
 function routesToStores(graph: EndpointGraph, entry: System, { isRead, endpoint }: Request): Route[] {
   const routes = new Map<string, Route>();
   const add = (route: Route): void => {
@@ -121,7 +124,7 @@ function routesToStores(graph: EndpointGraph, entry: System, { isRead, endpoint 
         endpoint: isOperation
           ? undefined
           : (call.endpoint ?? (names === undefined ? route.endpoint : undefined)),
-        // A read that an endpoint has cached still returns a value of the store.
+        // A cached read still returns a value that came from the store.
         isCertain: isCertain && (isRead ? (call.probability ?? 1) === 1 : isAlwaysCalled(call)),
         change: change ?? own,
       });

@@ -48,8 +48,8 @@ export function hasNoStore(cluster: Nodes): boolean {
 }
 
 /**
- * Returns the reason why the history of some client does not describe the stored data, if there is one (see
- * `findHistoryMismatches`). Nothing about the data can then be concluded from that history.
+ * If a selected client's history does not describe the stored data, returns the reason (see `findHistoryMismatches`).
+ * Such a history cannot be used to check the data.
  */
 export function historyMismatchOf(
   { nodes }: Nodes,

@@ -173,7 +173,7 @@ export function systemsBehind(
   return Array.from(found);
 }
 
-/** Returns the systems at which the session tokens of a request to `system` end up. */
+/** Returns the last systems that receive the session tokens of a request to `system`. */
 export function tokenReceivers(system: System, systems: readonly System[]): readonly System[] {
   const isLast = ({ program }: System): boolean => program.forwarding?.forwards?.includes("session") !== true;
   return [system, ...systemsBehind(system, systems, isLast)].filter(isLast);

@@ -264,7 +264,10 @@ function validateModelCheck({ modelCheck }: Sections, { systems }: Nodes): Diagn
   return [...problems, { path: ["modelCheck", "operations"], problem, accepted: ["no operations"] }];
 }
 
-/** Reports clients whose session tokens reach a store that ignores them and can return stale data, and none that honors them. */
+/**
+ * Reports clients whose session tokens have no effect although they are needed: no store honors the tokens, and some
+ * store that ignores them can return stale data.
+ */
 function checkTokens({ systems, groups, replicas }: Nodes, replicaOptions: readonly unknown[]): Diagnostic[] {
   const treatsTokens = (treatment: "honored" | "ignored") => (store: System) =>
     store.replicas

@@ -132,7 +132,7 @@ function checkCall(
   });
 }
 
-/** Returns the systems that interpret the operations sent to `system`, or `system` itself if none does. */
+/** Returns the systems that interpret the operations sent to `system`. If there are none, returns `system` itself. */
 function operationReceivers(system: System, systems: readonly System[]): readonly System[] {
   const interprets = ({ program, settings }: System): boolean =>
     program.forwarding?.relaysOperations?.(settings.options) !== true;

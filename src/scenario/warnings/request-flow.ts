@@ -142,7 +142,7 @@ export function mergedTenants(flows: readonly Flow[]): string | false {
   return `behind "${name}", all clients count as one tenant per node of "${name}"`;
 }
 
-/** Returns the tenants of a flow's requests. A client without `tenant` is its own. */
+/** Returns the tenants of a flow's requests. A client without a `tenant` setting is its own tenant. */
 export function tenantsOf({ group, via, contextFields }: Flow): readonly string[] {
   if (!contextFields.has("tenant")) return via!.replicas;
   const { tenant } = settingsOf(group);

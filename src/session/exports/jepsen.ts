@@ -21,7 +21,8 @@ import type { ExportInput } from "./export-input.ts";
  *
  * - Key `x` of the system `store` becomes `store/x`.
  * - Calls to systems that have no data store are omitted, because their reads return nothing regardless of what was
- *   written. So are calls to endpoints whose steps use other keys or values than the history shows.
+ *   written.
+ * - Calls to an endpoint are omitted if its steps use different keys or values than the history shows.
  * - An outbox may forward an update to a second store that clients also call. The update then appears a second time,
  *   with a separate process and the second store's key.
  */

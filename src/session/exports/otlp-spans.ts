@@ -1,4 +1,6 @@
-/** Converts the spans that a run records to those of OpenTelemetry's semantic conventions for RPC and messaging. */
+/**
+ * Converts a run's recorded spans to OpenTelemetry spans that follow the semantic conventions for RPC and messaging.
+ */
 import { assert, valuesOf } from "../../base/index.ts";
 import { toCanonicalJson, toOperations, type Operation } from "../../history/index.ts";
 import { Cluster, UNNAMED, type Node, type Span } from "../../runtime/index.ts";
@@ -30,7 +32,7 @@ const SYSTEM = "lightcone";
 /**
  * Returns the spans of each node, in order of their start.
  *
- * Recording spans costs time and memory that only this export needs, so it replays the run to obtain them.
+ * Most runs do not record spans, to save time and memory, so this function replays the run with recording enabled.
  */
 export function spansByNode(exportInput: ExportInput): readonly (readonly OtlpSpan[])[] {
   const cluster = replay(exportInput);
@@ -46,8 +48,8 @@ export function spansByNode(exportInput: ExportInput): readonly (readonly OtlpSp
     const operation = isRequest ? operations[Number(span.attributes!["operation"])] : undefined;
     const invocation = operation && history[operation.invokeEntry]!;
     let parent = roots.has(span.parent) ? span.parent : undefined;
-    // A client's read-modify-write is one request of several operations, so it needs a root above theirs. The ID after
-    // that of an internal span is unused.
+    // A client's read-modify-write consists of several operations, so add a common root span. The root can use `id +
+    // 1`, because that ID is never assigned after an internal span.
     if (invocation?.update !== undefined) {
       if (!updates.has(invocation.update.id)) {
         const own = { root: id + 1, id: id + 1, startUs, endUs, attributes: {} };

@@ -34,7 +34,7 @@ describe("no-deadlock", () => {
   it("reports a pool whose holders all wait for a second connection", () => {
     const found = check("no-deadlock", nested("2"), ["s.e@0ms", "s.e@2ms"]);
     // The second request arrives at 3 ms and works for 10 ms.
-    expect(found.why).toMatch(/^deadlock at 13 ms: pool p of s1 → pool p of s1, .*until the end of the run$/);
+    expect(found.why).toMatch(/^deadlock at 13 ms: pool p of s1 → pool p of s1 .*until the end of the run$/);
     expect(found).toMatchObject({ verdict: "invalid", event: expect.any(Number) });
   });
 

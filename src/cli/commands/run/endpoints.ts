@@ -3,7 +3,7 @@ import { formatMetric } from "../../../session/index.ts";
 import { formatTable } from "../../output/format-table.ts";
 import { formatThousands } from "../../output/print.ts";
 
-/** Formats a table of each endpoint's requests. It is empty unless some service has named endpoints. */
+/** Formats a table of request statistics per endpoint. Returns no lines if no service has named endpoints. */
 export function formatEndpoints({ endpoints = [] }: RunResult): string[] {
   if (endpoints.every(({ endpoint }) => endpoint === null)) return [];
   return formatTable([

@@ -1,12 +1,12 @@
 /**
  * Detects deadlock by reducing the wait-for graph (Holt, "Some deadlock properties of computer systems", 1972).
  *
- * The graph's vertices are the open spans. A span waits for its open children, and a wait for a resource whose units
- * are all taken waits for their holders. A span without successors can make progress, and so can every span that
- * reaches it. What reduction leaves is therefore a set of spans that reach no such span. A cycle alone is not enough:
- * one running holder of a pool eventually frees a connection.
+ * The graph's vertices are the open spans. Each span has an edge to each of its open children. A span that waits for a
+ * fully used resource has an edge to each holder. A span can make progress if it has no outgoing edges or can reach a
+ * span with none. The remaining spans are deadlocked. A cycle alone does not prove a deadlock, because a holder outside
+ * the cycle may still release a pooled connection.
  *
- * The model omits the limits on calls, such as bulkheads, and waits for the original of a duplicate request.
+ * The graph does not include waits at call limits, such as bulkheads, or a duplicate request's wait for the original.
  */
 import { formatInstant } from "../../../base/index.ts";
 import type { Span } from "../../../runtime/index.ts";
@@ -23,7 +23,7 @@ export function checkDeadlock(traces: Traces): Outcome {
   for (const [index, boundary] of timeline.entries()) {
     const suspect = graph.apply(boundary);
     if (suspect !== undefined) changed.push(suspect);
-    // Within an event, a unit can be released and not yet granted.
+    // Check only at the end of an event. During an event, a resource can be released but not yet granted to a waiter.
     if (timeline[index + 1]?.event === boundary.event) continue;
     for (const span of changed) {
       const blocked = graph.findBlocked(span);
@@ -34,7 +34,7 @@ export function checkDeadlock(traces: Traces): Outcome {
       const shown =
         names.length > MAX_NAMED_RESOURCES ? [...names.slice(0, MAX_NAMED_RESOURCES), "…"] : names;
       const atUs = boundary.isStart ? boundary.span.startUs : boundary.span.end!.timeUs;
-      const why = `deadlock at ${formatInstant(atUs)}: ${[...shown, names[0]].join(" → ")}, where the holders of each wait for the next; ${ending}`;
+      const why = `deadlock at ${formatInstant(atUs)}: ${[...shown, names[0]].join(" → ")} (each resource is held by a request that waits for the next resource); ${ending}`;
       return traces.violation(why, boundary.event, cycle);
     }
     changed = [];
@@ -46,8 +46,8 @@ export function checkDeadlock(traces: Traces): Outcome {
 }
 
 /**
- * Describes what ended a deadlock. Returns undefined if a span ended successfully, which shows that it was not blocked.
- * For example, it did not wait for a child that ran in the background.
+ * Describes what ended a deadlock. Returns undefined if the first span to end succeeded, which proves that there was no
+ * deadlock. This happens, for example, if the span's child ran in the background.
  */
 function describeEnding(blocked: readonly Span[]): string | undefined {
   const first = blocked.reduce((one, other) => (endOrderOf(other) < endOrderOf(one) ? other : one));
@@ -79,9 +79,11 @@ class WaitGraph {
   readonly #holders = new Map<string, Set<Span>>();
   /** The highest token with which each lease has been held. */
   readonly #tokens = new Map<string, number>();
-  /** The resource that stands for the worker slots of each blocking node at which a request has queued. */
+  /**
+   * The resource name for the worker slots of each blocking node. A node is added when a request first queues there.
+   */
   readonly #slots = new Map<number, string>();
-  /** The open waits, without those for leases that turn out to be free. */
+  /** The open wait spans, excluding waits for uncontended leases. */
   readonly #waits = new Set<Span>();
 
   constructor(traces: Traces) {
@@ -118,7 +120,10 @@ class WaitGraph {
     return this.#waits.size > 0 && (siblings?.size ?? 0) > 0 ? this.#traces.parentOf(span) : undefined;
   }
 
-  /** Returns all spans that `start` reaches if none of them can make progress. The search ends at the first that can. */
+  /**
+   * Returns all spans reachable from `start` if all of them are blocked. Returns undefined as soon as it finds a span
+   * that can make progress.
+   */
   findBlocked(start: Span): Span[] | undefined {
     const seen = new Set<Span>();
     const stack: Iterator<Span, undefined>[] = [[start].values()];
@@ -135,7 +140,7 @@ class WaitGraph {
     return Array.from(seen);
   }
 
-  /** Returns the waits on a cycle that a blocked span reaches. */
+  /** Returns the wait spans on a cycle that is reachable from a blocked span. */
   cycleFrom(start: Span): Span[] {
     const path = new Set<Span>();
     let span = start;
@@ -168,7 +173,10 @@ class WaitGraph {
     else this.#holders.get(resource)?.delete(span);
   }
 
-  /** Every acquisition of a lease has a `wait` span. It was a real wait if it failed or had to read the lease again. */
+  /**
+   * Returns whether a lease was contended. Every acquisition has a `wait` span, so the span indicates contention only
+   * if it failed or read the lease more than once.
+   */
   #isContended(wait: Span): boolean {
     const reads = this.#traces
       .childrenOf(wait)

@@ -7,14 +7,14 @@ import { endOrderOf, isInternal, type Traces } from "./traces.ts";
 export interface Executions {
   readonly min: number;
   readonly max: number;
-  /** The span of the last effect that is certain. */
+  /** The span of the last effect that definitely happened. */
   readonly last: Span | undefined;
   /** Whether repeating the step changes nothing, as with a plain write to a store. */
   readonly isIdempotent: boolean;
 }
 
 interface Effect {
-  /** Equal for the repetitions of one effect, and different for the several effects of one step. */
+  /** Identifies the effect. Repetitions of one effect share an identity, and distinct effects of a step do not. */
   readonly identity: string;
   readonly span: Span;
   readonly isCertain: boolean;
@@ -44,8 +44,8 @@ function countRepetitions(effects: readonly Effect[]): number {
 }
 
 /**
- * Returns the effects of one attempt: the updates, writes and nested sagas that it caused, and the requests that a
- * service executed without any of those. A read or a deduplicated request has no effect.
+ * Returns the effects of one attempt: the updates, writes and nested sagas that it caused. A request that a service
+ * executed without causing any of these counts as one effect. Reads and deduplicated requests have no effect.
  */
 function effectsOf(traces: Traces, attempt: Span): Effect[] {
   const isChoreographed = isInternal(attempt, "saga-step", "saga-compensation");
@@ -56,7 +56,7 @@ function effectsOf(traces: Traces, attempt: Span): Effect[] {
     (traces.isAtBroker(span) || isInternal(span, "saga-step", "saga-compensation"));
   const isUnit = (span: Span): boolean => isInternal(span, "write", "saga") || traces.isAtStore(span);
   const effects: Effect[] = [];
-  /** The spans that left their effect to a descendant, or to an earlier request. */
+  /** The spans that do not count as effects, because a descendant or an earlier request already accounts for them. */
   const delegating = new Set<number>();
   for (const span of traces.subtreeOf(attempt, (one) => isUnit(one) || isOtherStep(one)).reverse()) {
     if (isOtherStep(span)) continue;
@@ -98,7 +98,7 @@ function effectOf(traces: Traces, span: Span): Effect | undefined {
   return end?.outcome === "ok" ? create(request.idempotencyKey, true) : undefined;
 }
 
-/** Returns the effect of a step that succeeded without an effect in any other system, if it stands for local work. */
+/** Returns an effect for a successful step that did local work but changed no other system. */
 function localEffect(traces: Traces, attempt: Span, isChoreographed: boolean): Effect | undefined {
   const hasLocalWork =
     isChoreographed || (attempt.attributes!["compensable"] === 1 && traces.childrenOf(attempt).length > 0);

@@ -1,8 +1,9 @@
 /**
  * Checks that a lease has one holder at a time.
  *
- * Fencing cannot stop a holder from running after its lease has expired. It guarantees that the protected systems see
- * the holders in order (Kleppmann, "How to do distributed locking", 2016), so that is what is checked for a fenced lease.
+ * Fencing cannot stop a holder from running after its lease has expired. It guarantees only that the protected systems
+ * see the holders in order (Kleppmann, "How to do distributed locking", 2016). For a fenced lease, this module checks that
+ * order instead.
  */
 import { formatInstant, groupBy, pluralize } from "../../../base/index.ts";
 import type { Span } from "../../../runtime/index.ts";
@@ -25,7 +26,7 @@ export function checkMutualExclusion(traces: Traces): Outcome {
   const why =
     overlaps.length === 0
       ? `no holders overlapped in ${pluralize(holds.length, "critical section")}`
-      : `holders overlapped ${pluralize(overlaps.length, "time")}, but with fencing, no system accepted a write of a holder after it had served a later one`;
+      : `holders overlapped ${pluralize(overlaps.length, "time")}, but no system accepted a write with a stale fencing token`;
   return { verdict: "valid", why };
 }
 
@@ -33,10 +34,11 @@ function isFenced({ attributes }: Span): boolean {
   return attributes!["fenced"] === 1;
 }
 
-/** Returns each hold that began during another, preceded by that other hold, in order of time. */
+/** Returns the pairs of overlapping critical sections, in chronological order. */
 function findOverlaps(holds: readonly Span[]): (readonly [earlier: Span, later: Span])[] {
   const overlaps: (readonly [Span, Span])[] = [];
-  // The last hold to end is tracked separately with and without fencing, so that neither hides the other.
+  // Track the latest-ending critical section separately for fenced and unfenced holders, so that a fenced overlap
+  // cannot hide an unfenced one.
   for (const own of groupBy(holds, ({ attributes }) => attributes!["resource"]).values()) {
     const longest: (Span | undefined)[] = [undefined, undefined];
     for (const hold of own) {
@@ -50,13 +52,13 @@ function findOverlaps(holds: readonly Span[]): (readonly [earlier: Span, later: 
 }
 
 /**
- * Finds a write that a system accepted although it was first sent after that system had served a higher token. A retry
- * does not count, because it may return the stored result of an earlier attempt.
+ * Finds an accepted write that was first sent after the receiving system had served a higher token. Only the first send
+ * matters, because a retry may return the stored result of an earlier attempt.
  */
 function findStaleWrite(traces: Traces): Outcome | undefined {
   /** The request with the highest token that each system has served, by system and lock. */
   const newest = new Map<string, Span>();
-  /** For each call, the newest request when it was first sent. */
+  /** For each call, the entry of `newest` at the time when the call was first sent. */
   const newestAtSend = new Map<string, Span | undefined>();
   for (const { span, isStart } of traces.timeline()) {
     const server =

@@ -27,8 +27,9 @@ interface StepResult {
   readonly name: string;
   readonly done: Executions;
   readonly undone: Executions;
-  /** The bounds of the number of executions that were not compensated. Negative if there are too many compensations. */
+  /** A lower bound on the number of executions minus the number of compensations. */
   readonly low: number;
+  /** An upper bound on the number of executions minus the number of compensations. */
   readonly high: number;
   /** Whether the step took effect after its last compensation. */
   readonly isLate: boolean;
@@ -73,7 +74,10 @@ export function checkSagas(traces: Traces, features: EndpointFeatures): Outcome 
   };
 }
 
-/** Groups the runs of each saga. An instance has several if it is resumed, or if its request is retried on another node. */
+/**
+ * Groups saga runs by instance. An instance has several runs if it resumes after a crash, or if its request is retried
+ * on another node.
+ */
 function orchestratedInstances(traces: Traces): Instance[] {
   const keyOf = (run: Span): string =>
     `${traces.systemOf(run)} ${run.attributes!["saga"]} ${run.attributes!["instance"]}`;
@@ -141,7 +145,7 @@ function isUndone({ low, high, isLate }: StepResult): boolean {
   return low <= 0 && high >= 0 && !isLate;
 }
 
-/** Describes why an instance is neither complete nor rolled back, and returns the effect that shows it. */
+/** Describes why an instance is neither complete nor rolled back, and returns the span of the offending effect. */
 function describeViolation(steps: readonly StepResult[]): readonly [problem: string, span: Span | undefined] {
   const times = (count: number): string => (count === 1 ? "once" : `${count} times`);
   const miscounted = steps.find(({ low, high }) => low > 1 || high < 0);

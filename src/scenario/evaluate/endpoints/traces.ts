@@ -39,7 +39,7 @@ export class Traces {
     }
   }
 
-  /** The cluster with its crashed nodes restarted, so that the contents of their disks count. */
+  /** A copy of the cluster with its crashed nodes restarted, so that checks can see the data on their disks. */
   get restarted(): Cluster {
     return (this.#restarted ??= this.cluster.withAllRestarted());
   }
@@ -57,7 +57,7 @@ export class Traces {
     return this.#children.get(id) ?? [];
   }
 
-  /** Returns a span and its descendants, each after its parent. It omits those of a span that matches `isLeaf`. */
+  /** Returns a span and its descendants, parents first. Does not descend into spans that match `isLeaf`. */
   subtreeOf(root: Span, isLeaf: (span: Span) => boolean = () => false): Span[] {
     const found = [root];
     for (const span of found)
@@ -106,8 +106,8 @@ export class Traces {
   }
 
   /**
-   * Returns whether the write of an `update` step was applied, or undefined if that is unknown. The store's response
-   * counts even if it never reached the service.
+   * Returns whether the write of an `update` step was applied, or undefined if that is unknown. Uses the store's
+   * response, even if the response never reached the service.
    */
   isApplied(write: Span): boolean | undefined {
     const atStore = this.atStore(write);
@@ -124,7 +124,7 @@ export class Traces {
     return this.subtreeOf(span, isStoreRequest).filter(isStoreRequest);
   }
 
-  /** Returns a violation, whose witness is the client operations that caused the spans. */
+  /** Returns a violation. Its witness consists of the client operations that caused `spans`. */
   violation(why: string, event: number | undefined, spans: readonly Span[]): Outcome {
     const entries = spans
       .flatMap((span) => this.#operations[this.operationOf(span) ?? -1] ?? [])

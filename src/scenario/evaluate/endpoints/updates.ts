@@ -22,11 +22,11 @@ export interface Account {
   /** The key and its store, such as `"x" in "db"`. */
   readonly name: string;
   readonly writes: readonly Write[];
-  /** Whether the key is also changed by writes that are not updates, which makes its value meaningless as a sum. */
+  /** Whether writes other than `update` steps also change the key. If so, its value is not a sum of updates. */
   readonly isOverwritten: boolean;
-  /** The final value, or one for each replica of a store without a log. */
+  /** The final value. For a store without a log, there is one value per replica. */
   readonly values: readonly number[];
-  /** The reason why the final value may be none of `values`, if there is one. */
+  /** Set if the final value might not be in `values`. Holds the reason. */
   readonly whyUnknown: string | undefined;
 }
 
@@ -76,8 +76,9 @@ export function checkLostUpdates(traces: Traces, all: readonly Account[]): Outco
 }
 
 /**
- * Checks the total of the keys that balanced endpoints change. Their finished requests must contribute 0. Requests in
- * flight and other updates, such as deposits, contribute what they have applied.
+ * Checks the total of the keys that balanced endpoints change. An endpoint is balanced if its updates add up to zero,
+ * so its finished requests must not change the total. Requests in flight and other updates, such as deposits, change
+ * the total by the amounts that they have applied.
  */
 export function checkBalance(traces: Traces, all: readonly Account[], features: EndpointFeatures): Outcome {
   const balanced = traces.within(
@@ -166,7 +167,10 @@ export function accountsOf(traces: Traces): Account[] {
   );
 }
 
-/** Returns the store behind the target of an update, and the reason why an applied update may not be in it. */
+/**
+ * Returns the store behind an update's target. If an applied update might not have reached that store, also returns the
+ * reason.
+ */
 function routeOf({ cluster }: Traces, target: string): { store: string; whyIndirect: string | undefined } {
   const replicas = dataReplicasOf(target, cluster);
   const store = replicas[0]!.spec.group!;
@@ -184,7 +188,7 @@ function routeOf({ cluster }: Traces, target: string): { store: string; whyIndir
   };
 }
 
-/** Returns a store's final data. It is taken from the log if there is one, because replicas can lag behind it. */
+/** Returns a store's final data. Reads the store's log if it has one, because replicas can lag behind the log. */
 function readStore({ cluster, restarted }: Traces, store: string) {
   const members = membersOf(store, cluster.nodes);
   const hasPublisher = cluster.nodes.some(
@@ -215,8 +219,9 @@ function readStore({ cluster, restarted }: Traces, store: string) {
 }
 
 /**
- * Returns two applied writes that were computed from the same value, although that value was not restored in between.
- * Returns an empty list if there are none, as when a failover loses the last write.
+ * Finds a lost update: two applied writes that were computed from the same read value. Ignores a pair if the key
+ * returned to that value between the two writes. Returns an empty list if there is no such pair, as when a failover
+ * loses the last write.
  */
 function findOverwrite(writes: readonly Write[]): Span[] {
   const available = new Map([[0, 1]]);
@@ -236,7 +241,7 @@ function findOverwrite(writes: readonly Write[]): Span[] {
   return [];
 }
 
-/** Returns the last write of the first request whose applied amounts certainly do not add up to zero. */
+/** Finds the first request whose applied amounts definitely do not add up to zero, and returns its last write. */
 function findUnbalanced(traces: Traces, writes: readonly Write[]): Span[] | undefined {
   const sorted = writes.toSorted((a, b) => endOrderOf(a.span) - endOrderOf(b.span));
   for (const own of groupBy(sorted, ({ span }) => traces.operationOf(span)).values()) {

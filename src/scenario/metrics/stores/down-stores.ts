@@ -65,7 +65,9 @@ export function unknownIfSkipped(metric: Metric): Metric {
   };
 }
 
-/** Wraps a metric about stored data. It is unknown if the selected clients' history does not describe that data. */
+/**
+ * Wraps a metric about stored data, so that it is unknown if the selected clients' history does not describe that data.
+ */
 export function unknownIfMismatched(metric: Metric): Metric {
   const mismatchOf = ({ cluster, clients }: RunView): string | undefined =>
     historyMismatchOf(cluster, ({ id }) => clients?.has(id) !== false);

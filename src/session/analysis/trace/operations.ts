@@ -41,7 +41,10 @@ export interface Operation {
   readonly input: unknown;
   /** The named endpoint that the operation calls. */
   readonly endpoint?: string;
-  /** Whether `f`, `input` and `output` are only placeholders, because the endpoint does not just read or write the key. */
+  /**
+   * Whether `f`, `input` and `output` are only placeholders. This is the case if the endpoint is not a plain read or
+   * write of the key.
+   */
   readonly isOpaque?: boolean;
   readonly invokeUs: number;
   readonly invokeEvent: number;
@@ -171,7 +174,8 @@ export function outcomeAt(operation: Operation, event: number): Outcome {
 
 /**
  * Formats an operation, such as `write x 7`, `delete x`, `read x = 3`, `cas x 3 to 4`, `insert x "ab" at 0`, or
- * `r x = 1 2, append y 3`. A request to an endpoint is `checkout`, or `get: read x = 3` if that is all it does.
+ * `r x = 1 2, append y 3`. A request to an endpoint is formatted as `checkout`, or as `get: read x = 3` if the endpoint
+ * is a plain read or write.
  */
 export function formatClientOperation(operation: Operation, outcome: Outcome): string {
   const { endpoint, isOpaque } = operation;

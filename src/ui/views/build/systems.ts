@@ -61,7 +61,7 @@ function componentOf(name: string, kind: Component["kind"], value: unknown): Com
   return { name, kind, calls: [...calls], settings };
 }
 
-/** Returns whether a component's calls are steps of its endpoints, which the builder cannot add or remove. */
+/** Returns whether a component has `endpoints`. The builder cannot add or remove the calls of such a component. */
 export function hasEndpoints({ settings }: Component): boolean {
   return settings["endpoints"] !== undefined;
 }

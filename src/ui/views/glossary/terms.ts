@@ -423,7 +423,7 @@ export const terms: readonly Term[] = [
   },
   {
     names: ["error budget"],
-    description: "The fraction of requests that an SLO allows to be bad.",
+    description: "The fraction of requests that may fail or be too slow without violating an SLO.",
     lesson: "services/burn-rate-alerts",
   },
   {

@@ -57,7 +57,7 @@ function clientFacts(load: RunLoad, name: string, row: number): readonly Sampled
   ];
 }
 
-/** Returns the rates of the counters that are increasing, given their labels by measure. */
+/** Returns the nonzero rates of some counters. `labels` maps each counter's name to its label. */
 function nonzeroRates(
   load: RunLoad,
   name: string,

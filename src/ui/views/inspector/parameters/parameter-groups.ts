@@ -95,7 +95,7 @@ function settingAt(root: JsonSchema, path: Path, data: unknown, opened: unknown)
   };
 }
 
-/** Returns the default of a setting. The schema cannot express that `endpoints` changes that of `serviceTime`. */
+/** Returns the default of a setting. With `endpoints`, `serviceTime` defaults to 0, which the schema cannot express. */
 function defaultAt(declared: JsonSchema, path: Path, data: unknown): unknown {
   const hasEndpoints = valueAt(data, [...path.slice(0, -1), "endpoints"]) !== undefined;
   return hasEndpoints && path.at(-1) === "serviceTime" ? "0ms" : declared.default;

@@ -15,7 +15,10 @@ interface Props {
 /** Deeper steps are not indented further, so that their text still fits. */
 const MAX_INDENT = 8;
 
-/** Shows the trace of a request as a waterfall. Finding it may take a replay, so it is open only for an endpoint. */
+/**
+ * Shows the trace of a request as a waterfall. Loading the trace may require a replay, so the section starts expanded
+ * only for requests to an endpoint.
+ */
 export function Steps({ operation }: Props): ReactNode {
   const [isOpen, setOpen] = useState(operation.endpoint !== undefined);
   return (
@@ -26,7 +29,7 @@ export function Steps({ operation }: Props): ReactNode {
   );
 }
 
-/** Lists the steps that playback has reached. Clicking one seeks to its start. */
+/** Lists the steps that playback has reached. Clicking a step seeks to its start. */
 function StepList({ operation }: Props): ReactNode {
   const found = useSteps(operation);
   const lastUs = Math.max(operation.invokeUs, ...(found?.steps ?? []).map(({ endUs }) => endUs));
