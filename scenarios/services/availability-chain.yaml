@@ -30,8 +30,8 @@ predict:
   explanation: "All five calls must succeed, so their probabilities multiply. The product is 90.4%."
 claims:
   - { description: "About 90% of checkouts succeed.", expect: "metric(availability) > 0.88 and metric(availability) < 0.92" }
-  - { description: "With two attempts per call, more than 99.5% succeed.", with: { attempts: 2 }, expect: "metric(availability) > 0.995" }
-  - { description: "With a perfect tax service, about 92% succeed.", with: { tax: 0% }, expect: "metric(availability) > 0.905 and metric(availability) < 0.935" }
+  - { description: "With two attempts per call, more than 99.5% of checkouts succeed.", with: { attempts: 2 }, expect: "metric(availability) > 0.995" }
+  - { description: "With a perfect tax service, about 92% of checkouts succeed.", with: { tax: 0% }, expect: "metric(availability) > 0.905 and metric(availability) < 0.935" }
   - { description: "If the tax service is down, no checkout succeeds, even with retries.", with: { attempts: 2, tax: 100%, run.until: 15s }, expect: "metric(operations-ok) == 0" }
 lesson: ./availability-chain.md
 next: services/graceful-degradation

@@ -23,8 +23,8 @@ predict:
   revealAt: 10min
   explanation: "Every request still succeeds, so this SLO counts all of them as good, and no error budget is spent."
 claims:
-  - { description: "Responses take 2 s, but all succeed. No budget is spent, and the alert does not fire.", expect: "metric(latency p50 from 30s) > 2s and metric(availability) == 1 and metric(error-budget) == 0 and metric(time-to-detect 1h) == none" }
+  - { description: "Requests take 2 s, but all of them succeed. No error budget is spent, and the alert does not fire.", expect: "metric(latency p50 from 30s) > 2s and metric(availability) == 1 and metric(error-budget) == 0 and metric(time-to-detect 1h) == none" }
   - { description: "With a latency threshold, the alert fires after about 54 s, and the run spends about 22% of the monthly budget.", with: { latency: 300ms }, expect: "metric(time-to-detect 1h) > 53s and metric(time-to-detect 1h) < 55s and metric(error-budget) > 0.21 and metric(error-budget) < 0.23" }
-  - { description: "With a target of 99%, it fires after almost nine minutes.", with: { latency: 300ms, target: 99% }, expect: "metric(time-to-detect 1h) > 510s and metric(time-to-detect 1h) < 540s" }
+  - { description: "With a latency threshold and a target of 99%, the alert fires after almost nine minutes.", with: { latency: 300ms, target: 99% }, expect: "metric(time-to-detect 1h) > 510s and metric(time-to-detect 1h) < 540s" }
 lesson: ./burn-rate-alerts.md
 next: services/trace-sampling

@@ -36,6 +36,6 @@ predict:
 claims:
   - { description: "Every order is accepted, but the bank receives about 1.1 charges per order.", expect: "violated(saga-atomicity) and metric(availability) == 1 and metric(requests of bank) > 1.06 * metric(operations) and metric(requests of bank) < 1.16 * metric(operations)" }
   - { description: "With idempotent charges, events are still redelivered, but the bank receives one charge per order.", with: { idempotent: true }, expect: "check(saga-atomicity) == valid and metric(messages-redelivered) > 0 and metric(requests of bank) == metric(operations)" }
-  - { description: "Without lost acknowledgments, the bug is invisible, and declined orders are canceled.", with: { loss: 0% }, expect: "check(saga-atomicity) == valid and metric(compensations) > 0" }
+  - { description: "Without lost acknowledgments, no order is charged twice, and declined orders are canceled.", with: { loss: 0% }, expect: "check(saga-atomicity) == valid and metric(compensations) > 0" }
 lesson: ./choreographed-saga.md
 next: services/snapshots-and-replay

@@ -30,11 +30,11 @@ predict:
   choices: ["Pages without recommendations", "Slow but complete pages", "Errors"]
   answer: 3
   revealAt: 8s
-  explanation: "The site treats every call as required, so a timeout of the recommendations fails the whole page."
+  explanation: "The site treats every call as required, so the whole page fails when the call for recommendations times out."
 claims:
-  - { description: "A page normally takes 36 ms. While recommendations hang, no page is served.", expect: "metric(latency p50 to 4s) == 36ms and metric(operations-ok from 5s to 13s) == 0" }
-  - { description: "If the call is optional, every page is served, degraded, after about a second.", with: { optional: true }, expect: "metric(availability from 5s to 13s) == 1 and metric(degraded-rate from 5s to 13s) == 1 and metric(latency p50 from 5s to 13s) > 1s and metric(latency p50 from 5s to 13s) < 1050ms" }
-  - { description: "With a 100 ms timeout as well, a degraded page takes 114 ms.", with: { optional: true, timeout: 100ms }, expect: "metric(availability from 5s to 13s) == 1 and metric(latency p50 from 5s to 13s) == 114ms" }
-  - { description: "A short timeout alone saves no page.", with: { timeout: 100ms }, expect: "metric(operations-ok from 5s to 13s) == 0" }
+  - { description: "A page normally takes 36 ms. While the recommendations service hangs, no page is served.", expect: "metric(latency p50 to 4s) == 36ms and metric(operations-ok from 5s to 13s) == 0" }
+  - { description: "If the call is optional, every page is served during the outage, but it lacks recommendations and takes about 1 s.", with: { optional: true }, expect: "metric(availability from 5s to 13s) == 1 and metric(degraded-rate from 5s to 13s) == 1 and metric(latency p50 from 5s to 13s) > 1s and metric(latency p50 from 5s to 13s) < 1050ms" }
+  - { description: "If the call is optional and has a 100 ms timeout, a degraded page takes 114 ms.", with: { optional: true, timeout: 100ms }, expect: "metric(availability from 5s to 13s) == 1 and metric(latency p50 from 5s to 13s) == 114ms" }
+  - { description: "If the call is still required, every page fails during the outage even with a 100 ms timeout.", with: { timeout: 100ms }, expect: "metric(operations-ok from 5s to 13s) == 0" }
 lesson: ./graceful-degradation.md
 next: services/retry-amplification

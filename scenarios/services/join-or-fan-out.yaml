@@ -20,18 +20,18 @@ params:
   views: { path: clients.people.mix.view, choices: [1, 2, 9], label: views per post }
 metrics: [availability, availability from 30s, latency min endpoint view, latency min endpoint post, utilization]
 predict:
-  question: "The feed has eight workers. Each second, it receives 45 views of 200 ms and 5 posts of 2 ms. What happens?"
+  question: "The feed has eight workers. Each second, it receives 45 views that take 200 ms each and 5 posts that take 2 ms each. What happens?"
   choices: ["It keeps up easily", "It keeps up, with little to spare", "It falls behind until every request times out"]
   answer: 3
   revealAt: 25s
   explanation: "The views alone need nine workers. The queue grows until its wait exceeds the clients' timeout."
 claims:
   - { description: "A view takes 200 ms, and a post takes 2 ms.", expect: "metric(latency min endpoint view) == 200ms and metric(latency min endpoint post) == 2ms" }
-  - { description: "At nine views per post, the join overloads the workers, and eventually no request succeeds.", expect: "metric(utilization) > 0.98 and metric(operations-ok from 30s) == 0" }
-  - { description: "With fan-out on write, a view takes 1 ms, a post takes 402 ms, and the workers are about a quarter utilized.", with: { sources: 1, copies: 201 }, expect: "metric(latency min endpoint view) == 1ms and metric(latency min endpoint post) == 402ms and metric(availability) == 1 and metric(utilization) > 0.2 and metric(utilization) < 0.3" }
+  - { description: "At nine views per post, join on read overloads the workers, and eventually no request succeeds.", expect: "metric(utilization) > 0.98 and metric(operations-ok from 30s) == 0" }
+  - { description: "With fan-out on write, a view takes 1 ms, a post takes 402 ms, and utilization is about 25%.", with: { sources: 1, copies: 201 }, expect: "metric(latency min endpoint view) == 1ms and metric(latency min endpoint post) == 402ms and metric(availability) == 1 and metric(utilization) > 0.2 and metric(utilization) < 0.3" }
   - { description: "At one view per post, fan-out on write overloads the workers.", with: { sources: 1, copies: 201, views: 1 }, expect: "metric(operations-ok from 30s) == 0" }
-  - { description: "At one view per post, the join keeps up.", with: { views: 1 }, expect: "metric(availability) == 1" }
-  - { description: "At two views per post, the join uses about 80% of the workers.", with: { views: 2 }, expect: "metric(utilization) > 0.75 and metric(utilization) < 0.88" }
-  - { description: "At two views per post, fan-out on write uses about as much.", with: { sources: 1, copies: 201, views: 2 }, expect: "metric(utilization) > 0.75 and metric(utilization) < 0.88" }
+  - { description: "At one view per post, join on read keeps up with the load.", with: { views: 1 }, expect: "metric(availability) == 1" }
+  - { description: "At two views per post, join on read keeps the workers about 80% busy.", with: { views: 2 }, expect: "metric(utilization) > 0.75 and metric(utilization) < 0.88" }
+  - { description: "At two views per post, fan-out on write also keeps the workers about 80% busy.", with: { sources: 1, copies: 201, views: 2 }, expect: "metric(utilization) > 0.75 and metric(utilization) < 0.88" }
 lesson: ./join-or-fan-out.md
 next: services/capacity-estimation

@@ -20,17 +20,17 @@ params:
   perKey: { path: services.app.locks.table.perKey, choices: [false, true], label: one lock per key }
 metrics: [goodput, latency mean]
 predict:
-  question: "One thread completes about 100 requests per second, and holds a global lock for a tenth of each. How many do 32 threads complete?"
+  question: "One thread completes about 100 requests per second, and holds a global lock for a tenth of each request. How many requests do 32 threads complete?"
   choices: ["About 1,000 per second", "About 2,900 per second", "About 3,200 per second"]
   answer: 1
   revealAt: 1s
   explanation: "Each request needs the lock for 1 ms, and only one thread can hold it. That allows 1,000 requests per second."
 claims:
-  - { description: "32 threads complete about 1,000 requests per second, each in about 32 ms.", expect: "metric(goodput) > 950/s and metric(goodput) < 1050/s and metric(latency mean) > 30ms and metric(latency mean) < 34ms" }
-  - { description: "With one lock per key, they complete about 3,200.", with: { perKey: true, run.until: 1500ms }, expect: "metric(goodput) > 3050/s and metric(goodput) < 3350/s" }
-  - { description: "One thread completes about 100.", with: { threads: 1 }, expect: "metric(goodput) > 90/s and metric(goodput) < 110/s" }
-  - { description: "Four threads complete about 380.", with: { threads: 4 }, expect: "metric(goodput) > 360/s and metric(goodput) < 400/s" }
-  - { description: "Eight threads complete about 700.", with: { threads: 8 }, expect: "metric(goodput) > 670/s and metric(goodput) < 740/s" }
-  - { description: "16 threads complete about 980, each in about 16 ms.", with: { threads: 16 }, expect: "metric(goodput) > 940/s and metric(goodput) < 1030/s and metric(latency mean) > 15ms and metric(latency mean) < 17ms" }
+  - { description: "With 32 threads, throughput is about 1,000 requests per second and latency is about 32 ms.", expect: "metric(goodput) > 950/s and metric(goodput) < 1050/s and metric(latency mean) > 30ms and metric(latency mean) < 34ms" }
+  - { description: "With one lock per key, 32 threads complete about 3,200 requests per second.", with: { perKey: true, run.until: 1500ms }, expect: "metric(goodput) > 3050/s and metric(goodput) < 3350/s" }
+  - { description: "One thread completes about 100 requests per second.", with: { threads: 1 }, expect: "metric(goodput) > 90/s and metric(goodput) < 110/s" }
+  - { description: "Four threads complete about 380 requests per second.", with: { threads: 4 }, expect: "metric(goodput) > 360/s and metric(goodput) < 400/s" }
+  - { description: "Eight threads complete about 700 requests per second.", with: { threads: 8 }, expect: "metric(goodput) > 670/s and metric(goodput) < 740/s" }
+  - { description: "With 16 threads, throughput is about 980 requests per second and latency is about 16 ms.", with: { threads: 16 }, expect: "metric(goodput) > 940/s and metric(goodput) < 1030/s and metric(latency mean) > 15ms and metric(latency mean) < 17ms" }
 lesson: ./lock-contention.md
 next: services/lock-order-deadlock

@@ -1,7 +1,7 @@
 lightcone: 2
 title: Lock-order deadlock
 concept: services
-summary: Payments and refunds take the same two locks in opposite orders. They work until two of them overlap, and then nothing works.
+summary: Payments and refunds take the same two locks in opposite orders. When a payment and a refund overlap, the service deadlocks.
 keywords: [deadlock, lock ordering, circular wait, mutex, multithreading, dining philosophers]
 services:
   bank:
@@ -29,7 +29,7 @@ predict:
   revealAt: 10s
   explanation: "Neither request releases its lock, even after its client times out. Every later request needs the same locks."
 claims:
-  - { description: "Requests succeed for about seven seconds. After the deadlock, none does.", expect: "violated(no-deadlock) and metric(availability to 7s) == 1 and metric(operations-ok from 7100ms) == 0" }
+  - { description: "Requests succeed for about seven seconds. After the deadlock, no request succeeds.", expect: "violated(no-deadlock) and metric(availability to 7s) == 1 and metric(operations-ok from 7100ms) == 0" }
   - { description: "If both endpoints take the locks in the same order, every request succeeds.", with: { refund: bank.ordered-refund }, expect: "check(no-deadlock) == valid and metric(availability) == 1" }
   - { description: "A 200 ms lock timeout breaks each deadlock, and about 2% of requests fail.", with: { timeout: 200ms }, expect: "violated(no-deadlock) and metric(error-rate) > 0.01 and metric(error-rate) < 0.03" }
 lesson: ./lock-order-deadlock.md

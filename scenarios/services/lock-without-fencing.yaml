@@ -33,9 +33,9 @@ predict:
   revealAt: 7s
   explanation: "The worker does not know that it was paused, and the database knows nothing about the lock. Both increments succeed, but the counter is 1."
 claims:
-  - { description: "Both increments succeed, but their critical sections overlap, and one is lost.", expect: "metric(operations-ok) == 2 and violated(mutual-exclusion) and violated(no-lost-updates)" }
+  - { description: "Both increments succeed, but their critical sections overlap, and one increment is lost.", expect: "metric(operations-ok) == 2 and violated(mutual-exclusion) and violated(no-lost-updates)" }
   - { description: "With fencing, the late write fails, and no acknowledged increment is lost.", with: { fencing: true }, expect: "metric(operations-ok) == 1 and metric(operations-fail) == 1 and check(mutual-exclusion) == valid and check(no-lost-updates) == valid" }
-  - { description: "Renewing the lease does not help.", with: { renew: 500ms }, expect: "violated(no-lost-updates)" }
+  - { description: "Even if the holder renews its lease, an increment is lost.", with: { renew: 500ms }, expect: "violated(no-lost-updates)" }
   - { description: "A 10 s lease outlasts this pause, but the second request waits for more than four seconds.", with: { ttl: 10s }, expect: "check(no-lost-updates) == valid and metric(latency min) > 4s" }
 lesson: ./lock-without-fencing.md
 next: services/orchestrated-saga

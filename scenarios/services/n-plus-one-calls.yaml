@@ -30,9 +30,9 @@ predict:
   revealAt: 3s
   explanation: "The site makes 51 calls, one after another. Each costs a round trip, so the page takes 1,020 ms."
 claims:
-  - { description: "A page takes 1,020 ms and 51 calls.", expect: "metric(latency min) == 1020ms and metric(latency max) == 1020ms and metric(requests of catalog) == 51 * metric(operations)" }
+  - { description: "A page takes 1,020 ms and needs 51 calls.", expect: "metric(latency min) == 1020ms and metric(latency max) == 1020ms and metric(requests of catalog) == 51 * metric(operations)" }
   - { description: "With six parallel calls, a page takes 200 ms.", with: { concurrency: 6 }, expect: "metric(latency max) == 200ms" }
   - { description: "With 50 parallel calls, a page takes 40 ms but still needs 51 calls.", with: { concurrency: 50 }, expect: "metric(latency max) == 40ms and metric(requests of catalog) == 51 * metric(operations)" }
-  - { description: "With one batch, a page takes 40 ms and two calls.", with: { batch: 50 }, expect: "metric(latency max) == 40ms and metric(requests of catalog) == 2 * metric(operations)" }
+  - { description: "With one batch, a page takes 40 ms and needs two calls.", with: { batch: 50 }, expect: "metric(latency max) == 40ms and metric(requests of catalog) == 2 * metric(operations)" }
 lesson: ./n-plus-one-calls.md
 next: services/join-or-fan-out

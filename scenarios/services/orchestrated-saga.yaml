@@ -47,7 +47,7 @@ predict:
   revealAt: 8s
   explanation: "Their progress was only in memory. After the restart, no component knows that they need another step or a compensation."
 claims:
-  - { description: "About one saga in ten is compensated, and the crash leaves others half done.", expect: "violated(saga-atomicity) and metric(sagas-compensated) > 0.07 * metric(sagas-completed) and metric(sagas-compensated) < 0.15 * metric(sagas-completed)" }
+  - { description: "About one saga in ten is compensated, and the crash leaves some sagas half done.", expect: "violated(saga-atomicity) and metric(sagas-compensated) > 0.07 * metric(sagas-completed) and metric(sagas-compensated) < 0.15 * metric(sagas-completed)" }
   - { description: "With a durable log, every saga completes or is rolled back, and repeated steps are deduplicated.", with: { durable: true }, expect: "check(saga-atomicity) == valid and metric(requests-deduplicated) > 0" }
   - { description: "Without the crash, every saga completes or is rolled back.", with: { faults: [] }, expect: "check(saga-atomicity) == valid" }
   - { description: "With a durable log but without idempotent charges, some customers pay twice.", with: { durable: true, idempotent: false }, expect: "violated(saga-atomicity)" }

@@ -33,9 +33,9 @@ predict:
   revealAt: 9s
   explanation: "Ten requests take one connection each and wait for another. None can finish, so no connection is ever returned."
 claims:
-  - { description: "Every request succeeds before the burst of about 150 requests, and none after it.", expect: "violated(no-deadlock) and metric(availability to 4900ms) == 1 and metric(operations-ok from 5100ms) == 0 and metric(operations from 5s to 5100ms) > 120 and metric(operations from 5s to 5100ms) < 180" }
+  - { description: "Every request succeeds before the burst of about 150 requests, and no request succeeds afterward.", expect: "violated(no-deadlock) and metric(availability to 4900ms) == 1 and metric(operations-ok from 5100ms) == 0 and metric(operations from 5s to 5100ms) > 120 and metric(operations from 5s to 5100ms) < 180" }
   - { description: "With nine workers, every request succeeds.", with: { workers: 9 }, expect: "check(no-deadlock) == valid and metric(availability) == 1" }
-  - { description: "A pool of 20 deadlocks too.", with: { size: 20 }, expect: "violated(no-deadlock)" }
-  - { description: "With a pool of 51, every request succeeds.", with: { size: 51 }, expect: "check(no-deadlock) == valid and metric(availability) == 1" }
+  - { description: "A pool of 20 connections also deadlocks.", with: { size: 20 }, expect: "violated(no-deadlock)" }
+  - { description: "With a pool of 51 connections, every request succeeds.", with: { size: 51 }, expect: "check(no-deadlock) == valid and metric(availability) == 1" }
 lesson: ./pool-deadlock.md
 next: services/lock-without-fencing

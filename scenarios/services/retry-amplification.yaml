@@ -17,15 +17,15 @@ params:
   budget: { path: services.orders.policy.retryBudget.maxTokens, choices: [50], label: retry budget of orders }
 metrics: [operations, requests of gateway, requests of orders, requests of db]
 predict:
-  question: "The client, the gateway and the orders service each make up to three attempts. The database fails every request. How many does it receive for one user request?"
+  question: "The client, the gateway and the orders service each make up to three attempts. The database fails every request. How many requests does it receive for one user request?"
   choices: ["3", "9", "27"]
   answer: 3
   revealAt: 2s
   explanation: "Each attempt of one tier starts three attempts of the next, so the database receives 3 × 3 × 3 requests."
 claims:
-  - { description: "100 user requests become 300 at the gateway, 900 at orders, and 2,700 at the database.", expect: "metric(operations) == 100 and metric(operations-ok) == 0 and metric(requests of gateway) == 300 and metric(requests of orders) == 900 and metric(requests of db) == 2700" }
-  - { description: "If only orders retries, the database receives 300 requests.", with: { client: 1, gateway: 1 }, expect: "metric(requests of db) == 300" }
-  - { description: "With a retry budget at orders alone, it receives 910.", with: { budget: 50 }, expect: "metric(requests of db) == 910" }
-  - { description: "With both changes, it receives 110.", with: { client: 1, gateway: 1, budget: 50 }, expect: "metric(requests of db) == 110" }
+  - { description: "100 user requests become 300 requests at the gateway, 900 at the orders service, and 2,700 at the database.", expect: "metric(operations) == 100 and metric(operations-ok) == 0 and metric(requests of gateway) == 300 and metric(requests of orders) == 900 and metric(requests of db) == 2700" }
+  - { description: "If only the orders service retries, the database receives 300 requests.", with: { client: 1, gateway: 1 }, expect: "metric(requests of db) == 300" }
+  - { description: "If all tiers retry and only the orders service has a retry budget, the database receives 910 requests.", with: { budget: 50 }, expect: "metric(requests of db) == 910" }
+  - { description: "If only the orders service retries and it has a retry budget, the database receives 110 requests.", with: { client: 1, gateway: 1, budget: 50 }, expect: "metric(requests of db) == 110" }
 lesson: ./retry-amplification.md
 next: services/token-lifetime

@@ -25,7 +25,7 @@ predict:
 claims:
   - { description: "The ledger logs about 2,500 events and needs 2.5 s to replay them.", expect: "metric(operations-ok to 10s) > 2490 and metric(operations-ok to 10s) < 2510 and metric(recovery-time) > 2400ms and metric(recovery-time) < 2600ms" }
   - { description: "With a snapshot every 1,000 events, recovery takes 500 ms.", with: { snapshots: 1000 }, expect: "metric(recovery-time) > 450ms and metric(recovery-time) < 550ms" }
-  - { description: "With a snapshot every 200 events, it takes 100 ms.", with: { snapshots: 200 }, expect: "metric(recovery-time) > 50ms and metric(recovery-time) < 150ms" }
-  - { description: "After a crash at 5 s, recovery takes about half as long.", with: { crash: 5s }, expect: "metric(recovery-time) > 1200ms and metric(recovery-time) < 1350ms" }
+  - { description: "With a snapshot every 200 events, recovery takes 100 ms.", with: { snapshots: 200 }, expect: "metric(recovery-time) > 50ms and metric(recovery-time) < 150ms" }
+  - { description: "If the crash is at 5 s instead of 10 s, recovery takes about half as long.", with: { crash: 5s }, expect: "metric(recovery-time) > 1200ms and metric(recovery-time) < 1350ms" }
 lesson: ./snapshots-and-replay.md
 next: services/burn-rate-alerts

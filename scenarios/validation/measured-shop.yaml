@@ -30,4 +30,4 @@ run: { until: 120s }
 params: { rate: { path: clients.users.rate, range: [4/s, 25/s] } }
 metrics: [read-latency p50, read-latency p99, write-latency p50, write-latency p99]
 claims:
-  - { description: "At 14 requests per second, almost all succeed.", expect: "metric(availability) > 99%" }
+  - { description: "At 14 requests per second, almost all requests succeed.", expect: "metric(availability) > 99%" }

@@ -5,7 +5,7 @@ import type { RecoveryEvidence } from "../../src/metrics/recovery/evidence.ts";
 const sampleTimesUs = Array.from({ length: 600 }, (_, row) => (row + 1) * 100_000);
 const timing = { baselineStartUs: 0, faultStartUs: 5e6, faultEndUs: 6e6, endUs: 60e6, sampleTimesUs };
 
-/** Grows by 10 per sample. In every 3 s, it also falls gradually by up to 30% and then returns to that line. */
+/** A sawtooth that grows by 10 per sample. In each 3 s cycle, it falls up to 30% below that trend and then recovers. */
 const sawtooth = (row: number): number => 10 * row * (1 - 0.01 * (row % 30));
 
 it.each([

@@ -21,7 +21,7 @@ interface Edge {
   readonly path: readonly (string | number)[];
 }
 
-/** Returns the edges that carry requests. The others, such as those of a monitor, accept only certain programs. */
+/** Returns the edges that carry requests. Other edges, such as a monitor's, accept only certain programs. */
 function edgesOf({ services, clients }: Generated): Edge[] {
   const fromSystems = Object.entries(services).flatMap(([from, { program = "service", ...settings }]) => {
     const { isFlat, fields, options, calls } = components.find(({ name }) => name === program)!;
@@ -81,7 +81,7 @@ function withFaults(data: Generated, untilMs: number): Generated {
         ? separate(node, nodes)
         : separate(system, [...systems, ...Object.keys(data.clients)]);
     return {
-      // An odd instant avoids ties with requests, whose order the proxy's extra events would change.
+      // Avoid round times. If a fault coincided with a request, the proxy's extra events could change their order.
       at: `${1_000 * random.between(50, untilMs) + 137}us`,
       for: `${random.between(5, untilMs / 2)}ms`,
       ...random.pick<Data>([{ crash: node }, { pause: node }, partition]),
@@ -96,7 +96,7 @@ function runToEnd(data: Data): Run {
   return run;
 }
 
-/** Returns the verdicts, without those of the invariants of a service, which the proxy may add. */
+/** Returns the verdicts. Excludes service invariants, because inserting the proxy may add them. */
 function verdictsOf(run: Run): Data {
   const checks = run.result().checks.filter(({ name }) => !name.startsWith("service/"));
   return Object.fromEntries(checks.map(({ name, verdict }) => [name, verdict]));
@@ -228,7 +228,7 @@ function sessions(program: string, session: string): Generated {
 }
 
 describe.each(proxies)("inserting a zero-cost $name", ({ proxy }) => {
-  it("into any edge of an overloaded chain changes no response and no work", () => {
+  it("into any edge of an overloaded chain does not change the responses or the work done", () => {
     for (const data of chains) {
       const expected = observe(data);
       for (const edge of edgesOf(data))

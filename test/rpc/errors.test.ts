@@ -32,7 +32,7 @@ describe("the error table", () => {
 
 describe("an error in a response", () => {
   it.each(["timeout", "disconnected", "unreachable", "circuit-open", "bulkhead-full"] as const)(
-    "counts as a server error if it is an intermediary's own %s",
+    "counts as a server error if an intermediary relays the client-side error %s",
     (error) => {
       expect([isRetried(error, [error]), isRetried(error, ["error"])]).toEqual([false, true]);
     },
@@ -51,7 +51,7 @@ describe("an error in a response", () => {
     expect(lone.layers.breaker!.state).toBe(state);
   });
 
-  it("leaves a write indeterminate if the server says so, even if the error is definite", () => {
+  it("makes a write indeterminate if the response's outcome is indeterminate, even if the error is definite", () => {
     const lone = new RpcClientHarness({});
     lone.begin("write");
     const result = lone.receive(0, { session: 4, id: 1, outcome: "info", error: "rejected" });

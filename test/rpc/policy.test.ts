@@ -143,13 +143,13 @@ describe("acceptLateResponses", () => {
     return lone;
   };
 
-  it("completes a call during its backoff", () => {
+  it("accepts a late success that arrives during a backoff", () => {
     const lone = afterTimeout();
     expect(lone.receive(0, late)).toMatchObject({ type: "ok", value: 3 });
     expect([lone.receivers(), lone.timers.size]).toEqual([[0], 0]);
   });
 
-  it("completes a call during its retry, and cancels the retry", () => {
+  it("accepts a late success that arrives during a retry, and cancels the retry", () => {
     const lone = afterTimeout();
     lone.fire("backoff");
     expect(lone.receive(0, late)).toMatchObject({ type: "ok", value: 3 });

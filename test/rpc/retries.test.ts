@@ -62,7 +62,7 @@ describe("retry.target", () => {
   it.each([
     ["algorithm", 0],
     ["another", 1],
-  ])("%s retries an error of the known leader, node 0, at node %d", (target, node) => {
+  ])("after an error at the known leader (node 0), %s retries at node %d", (target, node) => {
     const lone = new RpcClientHarness({ retry: { ...retry, target } });
     lone.begin("read");
     lone.receive(0, { ...call, outcome: "ok" });
@@ -101,7 +101,7 @@ describe("retry.retryMethods", () => {
     expect(retriedFailures({ retryMethods }, f)).toEqual(retried);
   });
 
-  it("idempotent retries a write to an endpoint only if it definitely had no effect", () => {
+  it("`idempotent` retries a write to an endpoint only if it definitely had no effect", () => {
     expect(retriedFailures({ retryMethods: "idempotent" }, "write", { endpoint: "pay" })).toEqual(definite);
   });
 });

@@ -91,7 +91,7 @@ export class RpcClientHarness {
     return this.takeResult();
   }
 
-  /** Advances the clock to a pending timer and fires it. The default slot is that of the first call. */
+  /** Advances the clock to a pending timer and fires it. `slot` defaults to the first call's slot. */
   fire(name: "timeout" | "backoff", slot = 0): CallResult | undefined {
     const timer = `${name} ${slot}`;
     const dueUs = this.#dueUs.get(timer);

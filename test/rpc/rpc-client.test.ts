@@ -72,7 +72,7 @@ describe("the preset failover", () => {
     expect([lone.localUs, lone.timers.size]).toEqual([2_000_000, 0]);
   });
 
-  it("tries the next node every 500 ms, and accepts a late response from an earlier one", () => {
+  it("tries the next node every 500 ms, and accepts a late response from an earlier node", () => {
     const lone = new RpcClientHarness({ preset: "failover" });
     lone.begin("write");
     lone.fire("timeout");

@@ -33,7 +33,7 @@ function offsetsOf(requests: readonly Received[]): number[] {
 const ONE_WRITE = script(["write: [x, 1]"]);
 const THREE_WRITES = script(["write: [x, 1]", "write: [y, 2]", "write: [z, 3]"]);
 
-/** Each broker takes the keys of its edge to the consumer, and redelivers a failed message after 100 ms. */
+/** Builds each broker from its consumer settings. Both brokers redeliver a failed message after 100 ms. */
 const BROKERS = [
   {
     name: "queue",
@@ -55,12 +55,12 @@ describe.each(BROKERS)("a $name", ({ broker, atMostOnce }) => {
     expect(requestsAt("w", run).map(({ endpoint }) => endpoint)).toEqual(["release"]);
   });
 
-  it("otherwise passes on the publisher's endpoint", () => {
+  it("delivers to the publisher's endpoint if `consumer` names no endpoint", () => {
     const run = runOf(`s: ${broker("consumer: w")}\n${WORKER}`, script(["call: release", "call: reserve"]));
     expect(requestsAt("w", run).map(({ endpoint }) => endpoint)).toEqual(["release", "reserve"]);
   });
 
-  it("sends no endpoint for the operation `write`", () => {
+  it("treats `write` in `consumer: w.write` as an operation, not as an endpoint name", () => {
     const run = runOf(`s: ${broker("consumer: w.write")}\nw: { serviceTime: 1ms }`, ONE_WRITE);
     expect(requestsAt("w", run).map(({ endpoint }) => endpoint)).toEqual([undefined]);
   });
@@ -179,11 +179,11 @@ describe("after a lost connection", () => {
   }
 
   it.each([
-    ["retries at the same consumer", retry(), "10ms", ["1@0", "2@700"]],
-    ["retries a refused connection", retry(), "300ms", ["1@0", "3@900"]],
+    ["retries the delivery at the same consumer", retry(), "10ms", ["1@0", "2@700"]],
+    ["retries the delivery again if the consumer refuses the connection", retry(), "300ms", ["1@0", "3@900"]],
     ["moves the message to another consumer after the last attempt", retry(), "5s", ["1@0", "1@900"]],
     [
-      "moves the message at once if the policy does not retry",
+      "moves the message to another consumer immediately if the policy does not retry",
       retry(", retryOn: [error]"),
       "10ms",
       ["1@0", "1@500"],

@@ -19,7 +19,8 @@ const participant = (name: string, errorRate: string): string =>
 
 const rows: readonly Row[] = [
   {
-    // 0.98 · 0.95 · 0.99 complete. A failure of the second step needs one compensation, and of the third step two.
+    // A fraction of 0.98 · 0.95 · 0.99 of the sagas complete. A failure of the second step needs one compensation, and a
+    // failure of the third step needs two.
     what: "saga whose three steps fail with 2, 5 and 1%",
     source: "Garcia-Molina & Salem 1987",
     services: `s: { ${UNLIMITED}, endpoints: { order: { saga: order, durable: false, steps: [${sagaSteps}] } } }, ${participant("a", "2%")}, ${participant("b", "5%")}, ${participant("c", "1%")}`,
@@ -268,7 +269,7 @@ const snapshots = toPublished({
 const SHOP = "scenarios/validation/measured-shop.yaml";
 const SHOP_SOURCE = "four Node.js 24 services over HTTP";
 
-/** `measured` has the p50 and p99 of `product`, which reads, and then those of `checkout`, which writes, in milliseconds. */
+/** `measured` holds latencies in milliseconds: p50 and p99 of `product` (a read), then p50 and p99 of `checkout` (a write). */
 function shopLatencies(rate: number, measured: readonly number[]): Published {
   const names = ["read-latency p50", "read-latency p99", "write-latency p50", "write-latency p99"];
   return {

@@ -27,7 +27,7 @@ import { requestLog } from "./request-log.ts";
 const MONTH_US = 30 * 86_400e6;
 
 const SLO_DESCRIPTION =
-  "Each client group is evaluated against its own `slo` (default: 99.9%). A successful request that is slower than `slo.latency` counts as an error";
+  "Each client group is evaluated against its own `slo` (default: 99.9%; a request slower than `slo.latency` counts as an error)";
 
 const PRIOR_TRAFFIC_DESCRIPTION =
   "Before the run, all requests are assumed to have succeeded, at the rate that is printed with the value: the group's `priorRate`, or else an estimate from its load (see services.md)";

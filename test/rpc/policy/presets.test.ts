@@ -14,7 +14,7 @@ describe("presets", () => {
     },
   );
 
-  it("of libraries are listed in docs/policies.md with their versions", () => {
+  it("are listed in docs/policies.md with the versions of the libraries that they model", () => {
     const rows = readFileSync("docs/policies.md", "utf8").matchAll(
       /^\| `([a-z-]+)` +\| .* \| (\d[\d., ]+)\|$/gm,
     );

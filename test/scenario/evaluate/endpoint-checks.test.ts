@@ -43,7 +43,7 @@ describe("no-deadlock", () => {
     expect(check("no-deadlock", [service], ["s.slow@0ms", "s.e@2ms"]).verdict).toBe("valid");
   });
 
-  it("reports a deadlock that a timeout breaks", () => {
+  it("reports a deadlock even if a timeout later resolves it", () => {
     const found = check("no-deadlock", nested("{ size: 2, acquireTimeout: 100ms }"), ["s.e@0ms", "s.e@2ms"]);
     expect(found.why).toMatch(/^deadlock at 13 ms: .*the error "pool-timeout" broke it at 111 ms$/);
   });
@@ -143,13 +143,13 @@ describe("no-lost-updates", () => {
     expect(found.witness).toHaveLength(4);
   });
 
-  it("accepts compare-and-sets", () => {
+  it("holds if concurrent updates use compare-and-set", () => {
     expect(check("no-lost-updates", counter("write: cas, maxAttempts: 3"), concurrent).why).toBe(
       "the stored values of 1 key match 3 applied updates",
     );
   });
 
-  it("counts a write whose response the crashed service never got", () => {
+  it("counts a write even if the service crashes before it receives the response", () => {
     // The write leaves at 3 ms and is applied at 4 ms.
     const found = check(
       "no-lost-updates",
@@ -166,7 +166,7 @@ describe("no-lost-updates", () => {
     );
   });
 
-  it("skips a key that other writes change", () => {
+  it("skips a key that both `update` steps and plain writes change", () => {
     expect(check("no-lost-updates", counter("write: cas"), ["s.e@0ms", "s.put@1s"]).verdict).toBe(
       "inapplicable",
     );
@@ -274,7 +274,7 @@ describe("saga-atomicity", () => {
     expect(why({ pay: FAILS })).toBe("1 saga: 0 completed, 1 rolled back");
   });
 
-  it("reports a step that executes after its compensation, unless the callee orders them", () => {
+  it("reports a step that executes after its compensation, unless the callee is idempotent", () => {
     expect(why({ reserve: "150ms" })).toContain("step 1 (stock.reserve) took effect after its compensation");
     expect(why({ reserve: "150ms", stock: IDEMPOTENT })).toContain("1 rolled back");
   });
@@ -285,7 +285,7 @@ describe("saga-atomicity", () => {
     );
   });
 
-  it("reports a duplicate, unless the callee deduplicates it", () => {
+  it("reports a step that executes twice, unless the callee deduplicates it", () => {
     const options = { reserve: "150ms", policy: "maxAttempts: 2, initialBackoff: 100ms" };
     expect(why(options)).toContain("step 1 (stock.reserve) took effect 2 times");
     expect(why({ ...options, stock: IDEMPOTENT })).toContain("1 completed");
@@ -303,7 +303,7 @@ describe("saga-atomicity", () => {
     expect(why({}, CRASH, "until: 2min")).toContain("step 2 (pay) took effect 2 times");
   });
 
-  it("does not judge a saga that is running, or that would resume", () => {
+  it("skips a saga that is still running or would resume after a restart", () => {
     expect(why({}, "", "until: 100ms")).toBe("every saga is still running");
     expect(why({}, "faults: [{ at: 100ms, crash: shop1 }]", "until: 2min")).toBe(
       "every saga is still running",
@@ -319,7 +319,7 @@ describe("saga-atomicity", () => {
       'the step of "orders" took effect and was not compensated, but the step of "pay" did not take effect',
     ],
   ])(
-    "judges a choreography whose step fails at %s and whose compensation at %s",
+    "checks a choreographed saga with a step error rate of %s and a compensation error rate of %s",
     (step, compensation, text) => {
       const services = [
         `orders: { endpoints: {
@@ -339,7 +339,7 @@ describe("the selection of endpoint checks", () => {
   const services = ["s: { endpoints: { e: { update: db } } }", DB];
   const scenario = (rest: string, run?: string) => scenarioOf(services, ["s.e@0ms"], rest, run);
 
-  it("runs the checks of the features in use by default", () => {
+  it("runs a check by default if the scenario uses the relevant feature", () => {
     expect(scenario("").checks).toEqual(["no-lost-updates", "service/littles-law"]);
   });
 
@@ -352,13 +352,13 @@ describe("the selection of endpoint checks", () => {
     expect(results[2]!.claims[0]!.verdict).toBe("valid");
   });
 
-  it("runs them in a sweep, which records as little as possible", () => {
+  it("runs endpoint checks in a sweep despite its minimal recording", () => {
     const run = createRun(scenario(""), { record: "least" });
     run.advance();
     expect(run.result().checks[0]!.verdict).toBe("valid");
   });
 
-  it("skips them in a run without a history", () => {
+  it("reports endpoint checks as inapplicable with `record: metrics`", () => {
     const counted = scenario("", "until: 1s, record: metrics");
     expect(compile(counted).recordsSpans).toBeUndefined();
     expect(resultOf(counted).checks[0]).toMatchObject({
@@ -413,7 +413,7 @@ run: { until: 9s }`);
     });
   });
 
-  it("breaks sagas without idempotency keys", () => {
+  it("violates saga atomicity if its idempotency keys are removed", () => {
     expect(verdictsOf(false, "1")["saga-atomicity"]).toContain("not atomic");
   });
 });

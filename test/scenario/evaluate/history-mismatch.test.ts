@@ -36,7 +36,7 @@ describe("a history of requests to endpoints", () => {
   it.each([
     "get: db.read, put: db.write",
     "get: [{ call: mail, optional: true }, db.read], put: [{ call: other.read, key: z }, db.write, { call: mail, keys: 9 }]",
-  ])("is checked if they only read and write the request's key: %s", (endpoints) => {
+  ])("is checked if the endpoints only read and write the request's key: %s", (endpoints) => {
     const { checks, metrics } = run(endpoints);
     expect(checks.map(({ verdict }) => verdict)).toEqual(["valid", "valid", "valid"]);
     expect(Object.entries(metrics)).toEqual(METRICS.map((name) => [name, 0]));
@@ -58,7 +58,7 @@ describe("a history of requests to endpoints", () => {
       "get: other.read, put: db.write",
       '"api.get" reads from "other", but "api.put" does not always write to it',
     ],
-  ])("says nothing about the data with %s", (endpoints, reason) => {
+  ])("is not checked against the stored data with %s", (endpoints, reason) => {
     const { checks, metrics, whyUnknown, summary } = run(endpoints);
     for (const check of checks)
       expect(check).toMatchObject({ verdict: "inapplicable", why: expect.stringContaining(reason) });

@@ -118,7 +118,7 @@ describe("an error in a step", () => {
     ["{ steps: [db.read, ^5] }", "a step is expected here"],
     ["[db.read, ^[db.read]]", "a step is expected here"],
     ["^5", "a step or a list of steps is expected here"],
-  ])("is reported once, at its place, in %s", (go, message) => {
+  ])("is reported once, at the correct location, in %s", (go, message) => {
     expect(errorOf({ go })).toBe(message);
   });
 
@@ -144,7 +144,7 @@ describe("an error in a step", () => {
     expect(parsed.ok || parsed.error).toBe(true);
   });
 
-  it("is found at the greatest depth, beyond which nesting is an error", () => {
+  it("is reported at the maximum nesting depth, and deeper nesting is rejected", () => {
     const nested = (depth: number, step: string): string =>
       "{ steps: ".repeat(depth) + step + " }".repeat(depth);
     expect(errorOf({ go: nested(55, "{ ^cal: db.read }") })).toBe('unknown key "cal" → call');
@@ -188,7 +188,7 @@ it.each<[Parts, string]>([
     { clients: "calls: shop.go, rate: 1/s, ^mix: { page: 1 }" },
     '"mix" cannot be combined with an endpoint in "calls"',
   ],
-])("reports the error in %o once, at its place", (parts, message) => {
+])("reports the error in %o once, at the correct location", (parts, message) => {
   expect(errorOf(parts)).toBe(message);
 });
 

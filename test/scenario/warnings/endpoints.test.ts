@@ -24,37 +24,37 @@ it.each<[string, string, string?, string?]>([
   ],
   ["`cancellable` with branches", "cancellable: true, endpoints: { go: { parallel: [b, b] } }"],
   [
-    "slots for the branches of one client's request",
+    "`concurrency` if a single client's request has parallel branches",
     `blocking: false, concurrency: 4, ${PARALLEL_WORK}`,
     "thinkTime: 1ms, timeout: 9s, deadline: 9s",
   ],
   [
-    "a queue behind branches",
+    "queue settings if parallel branches can fill the slots",
     `blocking: false, concurrency: 2, maxInFlight: 2, queueTimeout: 1s, ${PARALLEL_WORK}`,
   ],
-  ["`cores` for branches", `cores: 1, ${PARALLEL_WORK}`],
+  ["`cores` with parallel branches", `cores: 1, ${PARALLEL_WORK}`],
   [
-    "slots for requests that time out",
+    "`concurrency` if timed-out requests can overlap",
     "concurrency: 4, endpoints: { go: { serviceTime: 1s } }",
     "thinkTime: 1ms",
   ],
   [
-    "the disk of a saga",
+    "disk settings in a service with a saga",
     "disk: { fsyncLatency: 1ms }, idempotencyTtl: 1s, endpoints: { go: { saga: o, steps: b } }",
   ],
   [
-    "a cache that only an endpoint that writes reads",
+    "a cache that is read only by a write endpoint",
     "endpoints: { go: [b.read, db.write] }",
     "rate: 10/s",
     "b: { program: cache, calls: db, ttl: 1s }\n  db: { program: single-node }",
   ],
   [
-    "the reads of an update",
+    "`only: reads` if the reads come from an `update` step",
     "endpoints: { go: { update: b } }",
     "rate: 10/s",
     "b: { calls: [{ to: db, only: reads }, { to: db, only: writes }] }\n  db: { program: single-node }",
   ],
-])("says nothing about %s", (_what, s, clients, others) => {
+])("does not warn about %s", (_what, s, clients, others) => {
   expect(warningsOf(scenarioOf(s, clients, others))).toEqual([]);
 });
 

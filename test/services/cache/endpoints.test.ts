@@ -62,12 +62,12 @@ db: { program: single-node }`;
   });
 
   it("does not expire all of its entries together", () => {
-    // At time t, a fraction t / ttl of the entries has expired, and e^-t of those has not been fetched again.
+    // At time t, a fraction t / ttl of the entries has expired, and a fraction e^-t of the expired entries is still missing.
     expect(hitRatio("ttl: 4s", "1s")).toBeCloseTo(1 - Math.exp(-1) / 4, 1);
     expect(hitRatio("ttl: 4s", "1s")).toBeLessThan(0.95);
   });
 
-  it("returns what the store holds", () => {
+  it("returns the same values as the store", () => {
     expect(outcomesOf(warm(""), script(["read: x", "write: [x, 1]", "read: x"]))).toEqual([
       "ok null",
       "ok 1",

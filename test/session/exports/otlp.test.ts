@@ -153,7 +153,7 @@ describe("the OTLP/JSON export of a Raft cluster with faults", () => {
     }
   });
 
-  it("has one trace per request, besides those of faults", () => {
+  it("has exactly one trace per client request, excluding fault traces", () => {
     const ofRequests = spans.filter(({ resource }) => resource["service.name"] !== "lightcone");
     const started = valuesOf(input.cluster.history).filter(({ type }) => type === "invoke").length;
     expect(started).toBeGreaterThan(100);

@@ -5,24 +5,24 @@ const go = (steps: string, options = ""): string => `${options}${options && ", "
 const every = (count: number, ms: number): string[] =>
   Array.from({ length: count }, (_, index) => `${index * ms} go`);
 
-describe("the response of an endpoint", () => {
+describe("an endpoint", () => {
   it.each([
     [
-      "works before, between and after calls",
+      "spends service time before, between and after calls",
       "[{ serviceTime: 1ms }, fast, { serviceTime: 2ms }, fast, { serviceTime: 4ms }]",
       "ok 27",
     ],
     ["waits for the slowest branch", "{ parallel: [fast, slow, [fast, fast]] }", "ok 100"],
     ["runs nested steps in sequence", "[{ steps: [fast, { steps: fast }] }, fast]", "ok 30"],
-    ["has no limit of 16 branches", `{ parallel: [${Array(250).fill("fast").join()}] }`, "ok 10"],
-    ["repeats in sequence", "{ call: fast, repeat: 7 }", "ok 70"],
-    ["repeats with bounded concurrency", "{ call: fast, repeat: 7, concurrency: 3 }", "ok 30"],
+    ["runs 250 parallel branches", `{ parallel: [${Array(250).fill("fast").join()}] }`, "ok 10"],
+    ["repeats a step in sequence", "{ call: fast, repeat: 7 }", "ok 70"],
+    ["repeats a step with bounded concurrency", "{ call: fast, repeat: 7, concurrency: 3 }", "ok 30"],
     [
-      "repeats with more lanes than one event starts",
+      "repeats a step with more concurrent runs than one event can start",
       "{ call: fast, repeat: 700, concurrency: 350 }",
       "ok 20",
     ],
-    ["repeats in batches", "{ call: fast, repeat: 7, batch: 3 }", "ok 30"],
+    ["repeats a step in batches", "{ call: fast, repeat: 7, batch: 3 }", "ok 30"],
     ["repeats batches concurrently", "{ call: fast, repeat: 7, batch: 3, concurrency: 2 }", "ok 20"],
     ["repeats 10,000 times", "{ serviceTime: 1ms, repeat: 10000 }", "ok 10000"],
     ["repeats a step that takes no time", "{ errorRate: 0%, repeat: 10000 }", "ok 0"],
@@ -33,24 +33,24 @@ describe("the response of an endpoint", () => {
     ],
     ["fails after the service time", "[{ serviceTime: 3ms, errorRate: 100% }, fast]", "fail 3 internal"],
     ["stops repeating at the first failure", "{ call: broken, repeat: 5 }", "fail 5 internal"],
-    ["fails with its first branch", "{ parallel: [broken, { serviceTime: 50ms }] }", "fail 5 internal"],
-    ["continues after an optional step", "[{ call: broken, optional: true }, fast]", "ok 15"],
+    ["fails as soon as one branch fails", "{ parallel: [broken, { serviceTime: 50ms }] }", "fail 5 internal"],
+    ["continues after an optional step fails", "[{ call: broken, optional: true }, fast]", "ok 15"],
     ["falls back", "{ call: broken, fallback: [fast, fast] }", "ok 25"],
     ["does not fall back after a success", "{ call: fast, fallback: slow }", "ok 10"],
-    ["fails if the fallback does", "{ call: broken, fallback: broken }", "fail 10 internal"],
+    ["fails if the fallback also fails", "{ call: broken, fallback: broken }", "fail 10 internal"],
     ["applies a call's own policy", "{ call: slow, policy: { timeout: 30ms }, fallback: fast }", "ok 40"],
   ])("%s", (_what, steps, response) => {
     expect(simulate({ s: go(steps) })).toMatchObject({ responses: [response], leaks: [] });
   });
 
-  it("begins with the service's own time and errors", () => {
+  it("applies the service's `serviceTime` and `errorRate` before its own steps", () => {
     expect(simulate({ s: go("fast", "serviceTime: 3ms") }).responses).toEqual(["ok 13"]);
     expect(simulate({ s: go("fast", "serviceTime: 3ms, errorRate: 100%") }).responses).toEqual([
       "fail 3 internal",
     ]);
   });
 
-  it("can pass through its own service", () => {
+  it("can call back into its own service", () => {
     const { responses } = simulate({
       s: "concurrency: 2, endpoints: { go: b.relay, back: { serviceTime: 7ms } }",
       others: "b: { endpoints: { relay: [{ serviceTime: 1ms }, s.back] } }",
@@ -58,7 +58,7 @@ describe("the response of an endpoint", () => {
     expect(responses).toEqual(["ok 8"]);
   });
 
-  it("takes a time per item of a batch", () => {
+  it("spends `serviceTimePerItem` on each item of a batch", () => {
     const { received } = simulate({
       s: go("{ call: b, repeat: 7, batch: 3 }"),
       others: "b: { endpoints: { get: { serviceTime: 10ms, serviceTimePerItem: 1ms } } }",
@@ -66,7 +66,7 @@ describe("the response of an endpoint", () => {
     expect(received("b").map((line) => line.split(" ")[1])).toEqual(["0-13", "13-26", "26-37"]);
   });
 
-  it("applies `errorRate` in the short form too", () => {
+  it("applies `errorRate` in a service without `endpoints`", () => {
     const { responses } = simulate({ s: go("b"), others: "b: { serviceTime: 2ms, errorRate: 100% }" });
     expect(responses).toEqual(["fail 2 internal"]);
   });
@@ -118,7 +118,7 @@ describe("a failure", () => {
     ]);
   });
 
-  it("of one lane stops the others from taking more items", () => {
+  it("in a concurrent `repeat` prevents further runs from starting", () => {
     expect(
       simulate({ s: go("{ call: broken, repeat: 9, concurrency: 2 }") }).received("broken"),
     ).toHaveLength(2);
@@ -142,7 +142,7 @@ describe("keys", () => {
       requests: ["0 go", "10 go", `20 get ${key}`],
     }).values;
 
-  it("default to the request's, and can be fixed or drawn", () => {
+  it("default to the request's key, and can be fixed or random", () => {
     expect(read("{ update: db }", "x")).toEqual([2]);
     expect(read("[{ update: db, key: total }, { update: db }]", "total")).toEqual([2]);
     expect(read("[{ update: db, key: total }, { update: db }]", "x")).toEqual([2]);
@@ -155,7 +155,7 @@ describe("keys", () => {
     expect(read("{ update: db, repeat: 3 }", "x")).toEqual([null]);
   });
 
-  it("are the request's again in the fallback of a repeated step", () => {
+  it("revert to the request's key in the fallback of a repeated step", () => {
     const { values } = simulate({
       s: "endpoints: { go: { update: db }, get: { call: broken, repeat: 2, fallback: db.read } }",
       requests: ["0 go", "10 get"],
@@ -178,7 +178,7 @@ describe("slots", () => {
     expect(simulate({ s: go(steps, "blocking: false"), requests }).responses).toEqual(["ok 15", "ok 18"]);
   });
 
-  it("go to a later step before a new request", () => {
+  it("are given to a running request's next step before a new request", () => {
     const { responses } = simulate({
       s: `blocking: false, endpoints: { go: ${steps}, long: { serviceTime: 20ms } }`,
       requests: ["0 go", "1 long", "3 long"],
@@ -196,7 +196,7 @@ describe("slots", () => {
     expect(simulate({ s }).responses).toEqual([response]);
   });
 
-  it("go to waiting steps when `concurrency` increases", () => {
+  it("are given to waiting steps when `concurrency` increases", () => {
     const { responses } = simulate({
       s: go("{ serviceTime: 10ms, repeat: 3, concurrency: 3 }", "blocking: false"),
       faults: "{ at: 4ms, reconfigure: s, to: { concurrency: 3 } }",

@@ -91,7 +91,7 @@ const scenario = fc.record({
   propagateDeadline: fc.boolean(),
 });
 
-it("releases every slot, connection, lock and task of random steps under faults", () => {
+it("releases every slot, connection, lock and task after running random steps under faults", () => {
   fc.assert(
     fc.property(scenario, ({ endpoints, service, faults, network, timeout, propagateDeadline }) => {
       const acquireTimeout = "15ms";

@@ -7,7 +7,7 @@ import { open } from "../../../scenario/open.ts";
 interface Setup {
   /** The options of the service `s`, without the braces. Its calls have no timeout or retry unless it sets `policy`. */
   readonly s: string;
-  /** Entries of `services`. Those of `CALLEES` are added if they are called. */
+  /** Entries of `services`. Entries of `CALLEES` are added automatically if they are called. */
   readonly others?: string;
   /** The requests to `s`, each as its time in milliseconds, its endpoint and optionally its key. Default: `0 go`. */
   readonly requests?: readonly string[];
@@ -70,7 +70,7 @@ export function simulate(setup: Setup) {
   };
 }
 
-/** Returns what the services of a quiescent run still hold. */
+/** Returns the resources that services still hold after a run has become idle. */
 export function leaksOf({ nodes }: Cluster): string[] {
   return nodes.flatMap(({ name, program, state }) => {
     if (program.name !== "service" || state === undefined) return [];

@@ -154,7 +154,7 @@ describe("a step with a failed branch", () => {
     ["lock: m", 80],
     ["lock: lease", 91],
     ["idempotent: true", 41],
-  ])("keeps `%s` until the other branches end", (hold, secondMs) => {
+  ])("holds `%s` until the other branches end", (hold, secondMs) => {
     const s = `${options}, endpoints: { get: db.read, go: { ${hold}, steps: [{ ${branches} }] } }`;
     expect(simulate({ s, requests: ["0 go", "1 go"] })).toMatchObject({
       responses: ["fail 40 internal", `fail ${secondMs} internal`],
@@ -232,7 +232,7 @@ describe("an update", () => {
     });
   });
 
-  it("is definite if its read times out, and indeterminate if its write does", () => {
+  it("fails definitely if its read times out, and is indeterminate if its write times out", () => {
     const responses = ["0ms", "5ms"].flatMap(
       (at) =>
         simulate({

@@ -3,10 +3,10 @@ import { retryAfter, simulate } from "./harness.ts";
 
 describe("a cached step", () => {
   it.each([
-    ["until its TTL", "", ["0 go", "59 go", "60 go"], ["ok 10", "ok 59", "ok 70"]],
+    ["until its TTL expires", "", ["0 go", "59 go", "60 go"], ["ok 10", "ok 59", "ok 70"]],
     ["per key", "per: key", ["0 go a", "20 go b", "40 go a"], ["ok 10", "ok 30", "ok 40"]],
     ["per tenant", "per: tenant", ["0 go", "20 go"], ["ok 10", "ok 30"]],
-    ["for all", "per: all", ["0 go a", "20 go b"], ["ok 10", "ok 20"]],
+    ["for all requests", "per: all", ["0 go a", "20 go b"], ["ok 10", "ok 20"]],
     ["after a refresh", "refreshAhead: 50%", ["0 go", "40 go", "99 go"], ["ok 10", "ok 40", "ok 99"]],
   ])("is reused %s", (_what, options, requests, responses) => {
     const s = `endpoints: { go: { call: fast, cache: { ttl: 50ms, ${options} } } }`;
@@ -14,7 +14,7 @@ describe("a cached step", () => {
   });
 
   it.each(["{ at: 20ms, crash: s, for: 1ms }", "{ at: 20ms, admin: s1, command: purge }"])(
-    "is forgotten at %s",
+    "loses its entries after the fault %s",
     (faults) => {
       const s = "endpoints: { go: { call: fast, cache: { ttl: 1s } } }";
       expect(simulate({ s, requests: ["0 go", "30 go"], faults }).responses).toEqual(["ok 10", "ok 40"]);
@@ -59,7 +59,7 @@ describe("a cached step", () => {
     },
   );
 
-  it("has an entry per key in its short form", () => {
+  it("has one entry per key if `cache` is only a duration", () => {
     const s = "endpoints: { go: { call: fast, cache: 50ms } }";
     const { responses } = simulate({ s, requests: ["0 go a", "20 go b", "59 go a", "60 go a"] });
     expect(responses).toEqual(["ok 10", "ok 30", "ok 59", "ok 70"]);

@@ -37,13 +37,13 @@ describe("an orchestrated saga", () => {
       "info 30 compensated",
     ],
     [
-      "can always compensate the failed step",
+      "compensates the failed step with `compensateFailedStep: always`",
       saga([FAILS], "compensateFailedStep: always"),
       "fails undoTwo",
       "info 20 compensated",
     ],
     [
-      "can leave the failed step",
+      "does not compensate the failed step with `compensateFailedStep: never`",
       saga([TIMES_OUT], "compensateFailedStep: never"),
       "long",
       "info 20 compensated",
@@ -61,13 +61,13 @@ describe("an orchestrated saga", () => {
       "info 40 compensated",
     ],
     [
-      "is not misled by a branch that fails definitely",
+      "compensates a timed-out step even if an unrelated branch fails definitely",
       `{ parallel: [{ call: b.fails, optional: true }, [{ serviceTime: 1ms }, ${saga([TIMES_OUT])}]] }`,
       "fails long undoTwo",
       "info 31 compensated",
     ],
     [
-      "is not misled by a branch that writes",
+      "does not compensate a definitely failed step when an unrelated branch writes",
       `{ parallel: [${saga([FAILS])}, [{ serviceTime: 1ms }, b.one]] }`,
       "fails one",
       "info 10 compensated",
@@ -142,7 +142,7 @@ describe("an orchestrated saga", () => {
     },
   );
 
-  it("runs once, and gives a retry its outcome", () => {
+  it("runs once, and returns the same outcome to a retry", () => {
     const run = (steps: readonly string[], ms: number) =>
       simulate({ s: serve(saga(steps)), others, policy: retryAfter(ms) });
     expect(run([ONE, TWO], 15).received("s")).toEqual(["go 0-20", "go 16-20"]);
@@ -155,7 +155,7 @@ describe("an orchestrated saga", () => {
     const s = (policy: string): string =>
       `endpoints: { get: db.read, go: ${saga([`{ call: stock.reserve, policy: ${policy}, compensate: stock.release }`, "broken"])} }`;
 
-    it("applies a step once although it resumes", () => {
+    it("applies a step only once when the saga resumes after a crash", () => {
       const { values } = simulate({
         s: s("{}"),
         others: stock("steps: { serviceTime: 10ms }"),

@@ -19,8 +19,8 @@ const manyEndpoints = (count: number, stepOf: (index: number) => string): string
   `  s:\n    concurrency: ${count}\n    policy: {}\n    endpoints:\n` +
   Array.from({ length: count }, (_, index) => `      e${index}: ${stepOf(index)}`).join("\n");
 
-describe("thousands of endpoints", () => {
-  it("can call each other in a chain", () => {
+describe("a service with thousands of endpoints", () => {
+  it("runs a chain of calls through all endpoints", () => {
     const scenario = open(
       text(
         manyEndpoints(10_000, (index) => (index < 9_999 ? `s.e${index + 1}` : "db.read")) +
@@ -31,7 +31,7 @@ describe("thousands of endpoints", () => {
     expect(resultOf(scenario).operations).toMatchObject({ ok: 1 });
   });
 
-  it("get one short error if the chain is a cycle", () => {
+  it("reports one short error if the endpoints call each other in a cycle", () => {
     expect(
       parseScenario(text(manyEndpoints(COUNT, (index) => `s.e${(index + 1) % COUNT}`)), "test.yaml"),
     ).toMatchObject({
@@ -39,7 +39,7 @@ describe("thousands of endpoints", () => {
     });
   });
 
-  it("get a limited number of errors if all call unknown endpoints", () => {
+  it("limits the number of errors if every endpoint calls an unknown endpoint", () => {
     const parsed = parseScenario(text(manyEndpoints(COUNT, (index) => `s.f${index}`)), "test.yaml");
     expect(parsed.ok ? [] : parsed.error).toHaveLength(20);
   });
@@ -65,7 +65,7 @@ describe("a fan-out that explodes", () => {
       `e0: ${wide(`steps: ${wide("serviceTime: 1s, pool: p", 1000)}`, 1000)}`,
       "100 MB of memory",
     ],
-  ])("%s ends unknown at a limit", (_where, endpoints, exceededLimit) => {
+  ])("%s stops at a simulation limit with the verdict `unknown`", (_where, endpoints, exceededLimit) => {
     const services = `  s: { concurrency: 100000, policy: {}, pools: { p: 1 }, endpoints: { ${endpoints} } }`;
     const memory = exceededLimit.includes("MB") ? "100MB" : "1GB";
     const run = createRun(open(text(services, `until: 100s, limits: { memory: ${memory} }`)));

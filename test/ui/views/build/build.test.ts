@@ -149,7 +149,8 @@ run: { until: 1s }
 `;
   const rename = (name: string, next: string) => (data: Data) => renameComponent(data, name, next);
 
-  it("has the calls of its steps", () => expect(wires(text)).toBe("people>shop shop>db shop>stock"));
+  it("shows a connection for each system that its steps call", () =>
+    expect(wires(text)).toBe("people>shop shop>db shop>stock"));
 
   it("keeps its steps when systems are renamed", () => {
     const renamed = after(text, rename("stock", "depot"), rename("db", "ledger"), rename("shop", "site"));
