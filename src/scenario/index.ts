@@ -21,7 +21,7 @@ export { scenarioReference } from "./schema/reference.ts";
 export { findKeyEvent, type RunPosition } from "./evaluate/key-events.ts";
 export { countOperations, isDone, evaluateRun, type EvaluateOptions } from "./evaluate/evaluate-run.ts";
 export { faultMessagePairs } from "./run/fault-coverage.ts";
-export { callTotalsOf, type EdgeTotals, type EndpointTotals } from "./metrics/call-metrics.ts";
+export { callTotalsOf, type EdgeTotals, type EndpointTotals } from "./metrics/call-totals.ts";
 export type { Unit } from "./metrics/metric.ts";
 export { isClauseKeyword } from "./metrics/metric-request.ts";
 export { knownMetric, metricNames } from "./metrics/metric-names.ts";

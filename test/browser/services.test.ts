@@ -287,6 +287,7 @@ run: { until: 1s }
     await page
       .getByRole("list", { name: "Steps" })
       .getByRole("button", { name: /^wait for pool db .* so far/ })
+      .first()
       .waitFor();
     expect(await axeFindings(inspector(page))).toEqual([]);
     expect(problems).toEqual([]);

@@ -1,35 +1,11 @@
 /** Rate, errors and duration (the RED method, Wilkie 2015) for each endpoint of a service and each edge of the call graph. */
-import { assert, groupBy } from "../../base/index.ts";
-import { sumCallCounts, UNNAMED, type CallCounts, type Cluster } from "../../runtime/index.ts";
+import { assert } from "../../base/index.ts";
+import { sumCallCounts, type CallCounts } from "../../runtime/index.ts";
+import { countEnded, latencyMs } from "./call-totals.ts";
 import type { CallSide, Metric, RunView } from "./metric.ts";
 import { formatEdge } from "./metric-request.ts";
 import { perSecond } from "./operation-metrics.ts";
-import { STATISTICS, summarizeHistogram } from "./summary-statistics.ts";
-
-interface Totals {
-  /** The requests that have ended, with any outcome. */
-  readonly requests: number;
-  readonly errors: number;
-  readonly degraded: number;
-  /** The median latency of successful requests, or null if none succeeded. */
-  readonly p50Ms: number | null;
-  /** The 99th percentile latency of successful requests, or null if none succeeded. */
-  readonly p99Ms: number | null;
-}
-
-/** The requests that the replicas of a service have served. Every attempt counts. */
-export interface EndpointTotals extends Totals {
-  readonly service: string;
-  /** Null for a service without `endpoints`. */
-  readonly endpoint: string | null;
-}
-
-/** The calls from a system or client group to a system. Each call counts once, regardless of its number of attempts. */
-export interface EdgeTotals extends Totals {
-  readonly caller: string;
-  readonly callee: string;
-  readonly attempts: number;
-}
+import { STATISTICS } from "./summary-statistics.ts";
 
 const NOUNS = { server: "requests at services", caller: "calls" } as const;
 
@@ -75,43 +51,6 @@ export const callMetrics: readonly Metric[] = [
     "from the start of the call to the response, including backoff and earlier attempts",
   ),
 ];
-
-/** Returns the totals of every endpoint and edge, or nothing if the run does not record them. */
-export function callTotalsOf({ recorder: { calls }, nodes }: Cluster): {
-  readonly endpoints?: readonly EndpointTotals[];
-  readonly edges?: readonly EdgeTotals[];
-} {
-  if (calls === undefined) return {};
-  const systems = groupBy(
-    nodes.filter(({ isReplica }) => isReplica),
-    ({ spec }) => spec.group ?? UNNAMED.replica,
-  );
-  const endpoints = Array.from(systems).flatMap(([service, replicas]) => {
-    const rows = replicas.flatMap(({ id }) => calls.endpoints.get(id) ?? []);
-    const { program, spec } = replicas[0]!;
-    const names = program.server?.endpoints?.(spec.options)?.keys() ?? (rows.length === 0 ? [] : [""]);
-    return Array.from(names, (name) => ({
-      service,
-      endpoint: name === "" ? null : name,
-      ...totalsOf(sumCallCounts(rows.flatMap((row) => row.get(name)?.[0] ?? []))),
-    }));
-  });
-  const edges = Array.from(calls.edges).flatMap(([caller, row]) =>
-    Array.from(row, ([callee, [counts]]) => ({
-      caller,
-      callee,
-      attempts: counts!.attempts,
-      ...totalsOf(counts!),
-    })),
-  );
-  return { endpoints, edges };
-}
-
-function totalsOf(counts: CallCounts): Totals {
-  const { errors, degraded } = counts;
-  const [p50Ms, p99Ms] = [latencyMs(counts, "p50"), latencyMs(counts, "p99")];
-  return { requests: countEnded(counts), errors, degraded, p50Ms, p99Ms };
-}
 
 function define(
   side: CallSide,
@@ -186,13 +125,4 @@ function countsOf(side: CallSide, { cluster, replicas, part = {} }: RunView): Ca
       ? select(calls.endpoints, (node, name) => replicas?.has(node) !== false && name === (endpoint ?? name))
       : select(calls.edges, (caller, callee) => edge === undefined || edge === formatEdge(caller, callee)),
   );
-}
-
-function countEnded({ errors, latency }: CallCounts): number {
-  return errors + latency.count;
-}
-
-function latencyMs({ latency }: CallCounts, statistic: string): number | null {
-  const us = summarizeHistogram(latency, statistic);
-  return us === null ? null : us / 1000;
 }

@@ -17,7 +17,7 @@ import {
   requiresSamples,
   samplingOf,
 } from "../compile/recording.ts";
-import { callTotalsOf, type EdgeTotals, type EndpointTotals } from "../metrics/call-metrics.ts";
+import { callTotalsOf, type EdgeTotals, type EndpointTotals } from "../metrics/call-totals.ts";
 import { copyOf } from "../metrics/recovery/follow-up.ts";
 import { isPlanEmpty } from "../compile/plan.ts";
 import { worstVerdict, type Scenario, type Verdict } from "../scenario.ts";

@@ -84,6 +84,11 @@ function EventViolations({ event }: { readonly event: number }): ReactNode {
   const isHidden = useLesson(isWithheld);
   const violated = checks?.filter((check) => check.verdict === "invalid" && check.event === event) ?? [];
   const [first] = violated;
+  // A list of reads and writes explains a violation by itself, but one of requests to endpoints does not.
+  const needsReason = useRun(
+    ({ data }) =>
+      first?.witness?.some((entry) => data?.operations.ofEntry(entry)?.endpoint !== undefined) ?? true,
+  );
   if (isHidden || first === undefined) return null;
   return (
     <section className="violated">
@@ -93,7 +98,7 @@ function EventViolations({ event }: { readonly event: number }): ReactNode {
           violated
         </span>
       </h3>
-      {first.witness === undefined && <p>{first.why}</p>}
+      {needsReason && <p>{first.why}</p>}
       <Suspense fallback={null}>
         <ViolationStory check={first} />
       </Suspense>
