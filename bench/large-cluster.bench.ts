@@ -38,7 +38,7 @@ lightcone: 2
 title: Requests that are on their way
 cluster: { nodes: 1, program: single-node }
 network: { latency: 3s }
-workload: { clients: 50, rate: 100000/s, mix: { read: 100 }, timeout: 100s }
+workload: { clients: 50, rate: 100000/s, mix: { read: 100 }, policy: { preset: failover, timeout: 100s } }
 run: { until: 1h }
 `;
 

@@ -8,8 +8,7 @@ const PER_SECOND = 1_000;
 const CLIENTS = 50;
 
 /**
- * The callers that set a timeout on each request. `all` means the client, the load balancer and the service. In
- * Lightcone, the load balancer's timeout cannot be disabled.
+ * The callers that set a timeout on each request. `all` means the client, the load balancer and the service.
  */
 type Timeouts = "all" | "balancer" | "none";
 

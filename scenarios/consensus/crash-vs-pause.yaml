@@ -10,7 +10,7 @@ cluster:
 network: { latency: "uniform(5ms, 10ms)", connections: { timeout: 4s } }
 workload:
   clients: 1
-  timeout: 1s
+  policy: { preset: failover, timeout: 1s }
   script:
     - { at: 1s, client: c1, write: [x, 1] }
     - { at: 2.3s, client: c1, write: [x, 2] }

@@ -10,8 +10,7 @@ cluster:
 network: { latency: 5ms, latencyByMessage: { Accept: 30ms } }
 workload:
   clients: 2
-  deadline: 20s
-  timeout: 20s
+  policy: { preset: failover, deadline: 20s, timeout: 20s }
   overrides: { c1: { target: n1 }, c2: { target: n5 } }
   script:
     - { at: 100ms, client: c1, write: [x, 1] }

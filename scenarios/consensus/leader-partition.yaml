@@ -10,7 +10,7 @@ cluster:
 network: { latency: "lognormal(5ms, 0.4)", loss: 0 }
 workload:
   clients: 2
-  overrides: { c1: { target: n1, deadline: 3s } }
+  overrides: { c1: { target: n1, policy: { deadline: 3s } } }
   script:
     - { at: 500ms, client: c1, write: [x, 5] }
     - { at: 1.2s, client: c2, read: x }

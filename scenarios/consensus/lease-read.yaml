@@ -10,9 +10,8 @@ cluster:
 network: { latency: 2ms }
 workload:
   clients: 2
-  timeout: 300ms
-  deadline: 1s
-  overrides: { c1: { target: n1, retry: false }, c2: { target: n3 } }
+  policy: { preset: failover, timeout: 300ms, deadline: 1s }
+  overrides: { c1: { target: n1, policy: { retry: { maxAttempts: 1 } } }, c2: { target: n3 } }
   script:
     - { at: 500ms, client: c2, write: [x, 1] }
     - { at: 900ms, client: c1, read: x }

@@ -14,8 +14,7 @@ workload:
   mix: { read: 70, write: 30 }
   keys: 1
   until: 9s
-  timeout: 400ms
-  deadline: 1200ms
+  policy: { preset: failover, timeout: 400ms, deadline: 1200ms }
   overrides: { c1: { target: n1 } }
 faults:
   - { at: 2s, partition: [[n1, n2, c1], [n3, n4, n5, c2, c3]], for: 4s }

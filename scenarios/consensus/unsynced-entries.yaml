@@ -11,9 +11,8 @@ cluster:
 network: { latency: 3ms }
 workload:
   clients: 2
-  timeout: 400ms
-  deadline: 1500ms
-  overrides: { c1: { target: n1, retry: false } }
+  policy: { preset: failover, timeout: 400ms, deadline: 1500ms }
+  overrides: { c1: { target: n1, policy: { retry: { maxAttempts: 1 } } } }
   script:
     - { at: 500ms, client: c1, write: [x, 1] }
     - { at: 980ms, client: c1, write: [x, 2] }

@@ -12,8 +12,7 @@ network: { latency: 5ms }
 workload:
   clients: 2
   session: token
-  timeout: 400ms
-  deadline: 1200ms
+  policy: { preset: failover, timeout: 400ms, deadline: 1200ms }
   overrides: { c1: { target: n1 }, c2: { target: n4 } }
   script:
     - { at: 1s, client: c1, write: [x, 1] }

@@ -15,7 +15,7 @@ workload:
   mix: { read: 60, write: 40 }
   target: random
   session: token
-  timeout: 200ms
+  policy: { preset: failover, timeout: 200ms }
   until: 21s
 nemesis:
   kinds: [crash, partition, pause, isolate, cut, slow-link, packet-loss]

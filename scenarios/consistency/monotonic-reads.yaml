@@ -14,7 +14,7 @@ network:
 workload:
   clients: [eve, ed]
   target: sticky
-  timeout: 100ms
+  policy: { preset: failover, timeout: 100ms }
   session: none
   overrides: { ed: { target: n1 } }
   script:

@@ -11,8 +11,7 @@ cluster:
 network: { latency: 5ms }
 workload:
   clients: 2
-  timeout: 300ms
-  deadline: 600ms
+  policy: { preset: failover, timeout: 300ms, deadline: 600ms }
   overrides: { c1: { target: n2 }, c2: { target: n4 } }
   script:
     - { at: 200ms, client: c1, write: [x, 1] }

@@ -11,8 +11,8 @@ cluster:
 network: { latency: 5ms }
 workload:
   clients: 2
-  timeout: 300ms
-  overrides: { c1: { target: n2, retry: false } }
+  policy: { preset: failover, timeout: 300ms }
+  overrides: { c1: { target: n2, policy: { retry: { maxAttempts: 1 } } } }
   script:
     - { at: 300ms, client: c1, write: [x, 1] }
     - { at: 1.5s, client: c2, read: x }

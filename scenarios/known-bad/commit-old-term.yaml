@@ -12,7 +12,7 @@ cluster:
 network: { latency: 5ms }
 workload:
   clients: 1
-  retry: false
+  policy: { preset: failover, retry: { maxAttempts: 1 } }
   target: n1
   script: [{ at: 120ms, client: c1, write: [x, 1] }]
 faults:

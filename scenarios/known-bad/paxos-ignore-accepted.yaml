@@ -7,9 +7,7 @@ cluster: { nodes: 3, program: multi-paxos, options: { proposers: any, bug: ignor
 network: { latency: 5ms }
 workload:
   clients: 2
-  retry: false
-  timeout: 5s
-  deadline: 5s
+  policy: { preset: failover, retry: { maxAttempts: 1 }, timeout: 5s, deadline: 5s }
   overrides: { c1: { target: n1 }, c2: { target: n3 } }
   script: [{ at: 100ms, client: c1, write: [x, 1] }, { at: 400ms, client: c2, write: [x, 2] }]
 faults:

@@ -11,7 +11,7 @@ cluster:
 network: { latency: 5ms }
 workload:
   clients: 2
-  overrides: { c1: { target: n1, retry: false }, c2: { target: n2 } }
+  overrides: { c1: { target: n1, policy: { retry: { maxAttempts: 1 } } }, c2: { target: n2 } }
   script:
     - { at: 900ms, client: c2, write: [x, 2] }
     - { at: 1.2s, client: c1, write: [x, 3] }

@@ -11,7 +11,7 @@ cluster:
 network: { latency: 5ms }
 workload:
   clients: 2
-  overrides: { c1: { target: n1, retry: false } }
+  overrides: { c1: { target: n1, policy: { retry: { maxAttempts: 1 } } } }
   script:
     - { at: 420ms, client: c1, write: [x, 1] }
     - { at: 1.6s, client: c2, read: x }

@@ -13,7 +13,7 @@ network:
     - { from: n1, to: n3, latency: 100ms } # the older write's copy for n3
 workload:
   clients: 3
-  timeout: 1s
+  policy: { preset: failover, timeout: 1s }
   overrides: { c1: { target: n1 }, c2: { target: n2 }, c3: { target: n3 } }
   script:
     - { at: 100ms, client: c1, write: [x, 1] }

@@ -13,8 +13,7 @@ workload:
   kind: transactions
   clients: 2
   overrides: { c1: { target: n1 }, c2: { target: n2 } }
-  timeout: 5s
-  deadline: 5s
+  policy: { preset: failover, timeout: 5s, deadline: 5s }
   script:
     - { at: 100ms, client: c1, txn: [[append, x, 1], [append, y, 1]] }
     - { at: 800ms, client: c2, txn: [[r, x], [r, y]] }

@@ -13,7 +13,7 @@ workload:
   kind: transactions
   style: rw-register
   clients: 3
-  timeout: 1s
+  policy: { preset: failover, timeout: 1s }
   script:
     - { at: 101ms, client: c1, txn: [[w, x, 1]] }
     - { at: 500ms, client: c2, txn: [[r, x]] }

@@ -10,7 +10,7 @@ services:
   writers: { replicas: 2, concurrency: 1, serviceTime: constant(10ms), calls: store }
   store: { program: single-node, nodes: 1 }
 clients:
-  sensors: { calls: incoming, count: 20, thinkTime: 200ms, until: 30s, mix: { read: 0, write: 100 }, keys: 20, timeout: 60s, deadline: 60s }
+  sensors: { calls: incoming, count: 20, thinkTime: 200ms, until: 30s, mix: { read: 0, write: 100 }, keys: 20, policy: { preset: failover, timeout: 60s, deadline: 60s } }
 network: { latency: 1ms }
 faults:
   - { at: 8s, reconfigure: writers, to: { serviceTime: constant(200ms) } }

@@ -9,15 +9,14 @@ workload:
   clients: 20
   rate: 350/s
   mix: { read: 100 }
-  timeout: 200ms
-  deadline: 1s
+  policy: { preset: failover, timeout: 200ms, deadline: 1s }
 faults:
   - { at: 2s, pause: n1, for: 500ms }
 run: { until: 10s }
 seed: 1
 params:
   pause: { path: "faults[0].for", choices: [100ms, 200ms, 500ms], label: pause duration }
-  retry: { path: workload.retry, choices: [true, false], label: client retries }
+  maxAttempts: { path: workload.policy.retry.maxAttempts, choices: [unlimited, 1], label: max attempts }
   rate: { path: workload.rate, choices: [100/s, 200/s, 350/s], label: request rate }
 checks: [linearizable]
 metrics: [operations-ok, operations-fail, latency p50]

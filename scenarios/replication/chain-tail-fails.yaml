@@ -11,7 +11,7 @@ cluster:
 network: { latency: 5ms }
 workload:
   clients: 2
-  timeout: 800ms
+  policy: { preset: failover, timeout: 800ms }
   target: n2
   readTarget: n3
   script:

@@ -11,9 +11,8 @@ cluster:
 network: { latency: 5ms }
 workload:
   clients: 2
-  timeout: 300ms
-  deadline: 600ms
-  overrides: { c1: { target: n1, retry: false }, c2: { target: n2 } }
+  policy: { preset: failover, timeout: 300ms, deadline: 600ms }
+  overrides: { c1: { target: n1, policy: { retry: { maxAttempts: 1 } } }, c2: { target: n2 } }
   script:
     - { at: 500ms, client: c1, write: [x, 1] }
     - { at: 1.6s, client: c2, write: [x, 2] }

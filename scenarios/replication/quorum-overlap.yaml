@@ -10,8 +10,7 @@ cluster:
 network: { latency: 5ms }
 workload:
   clients: 2
-  timeout: 400ms
-  deadline: 700ms
+  policy: { preset: failover, timeout: 400ms, deadline: 700ms }
   overrides: { c1: { target: n1 }, c2: { target: n3 } }
   script:
     - { at: 500ms, client: c1, write: [x, 1] }

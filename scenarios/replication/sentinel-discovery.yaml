@@ -9,7 +9,7 @@ services:
   sentinel: { program: sentinel, nodes: 3, options: { monitor: store, downAfter: 1s } }
 clients:
   shop: { calls: store, count: 2, discovery: sentinel, rate: 40/s, keys: 4, mix: { read: 20, write: 80 } }
-  job: { calls: store, target: store1, rate: 20/s, keys: 4, mix: { read: 20, write: 80 }, timeout: 10s, deadline: 20s }
+  job: { calls: store, target: store1, rate: 20/s, keys: 4, mix: { read: 20, write: 80 }, policy: { preset: failover, timeout: 10s, deadline: 20s } }
 network: { latency: "uniform(0.1ms, 0.3ms)", connections: {} }
 faults:
   - { at: 4s, pause: store1, for: 5s }

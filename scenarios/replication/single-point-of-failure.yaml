@@ -10,10 +10,9 @@ cluster:
 network: { latency: 5ms }
 workload:
   clients: 2
-  timeout: 300ms
-  deadline: 800ms
+  policy: { preset: failover, timeout: 300ms, deadline: 800ms }
   target: n1
-  overrides: { c1: { retry: false } }
+  overrides: { c1: { policy: { retry: { maxAttempts: 1 } } } }
   script:
     - { at: 200ms, client: c1, write: [x, 1] }
     - { at: 600ms, client: c2, read: x }

@@ -10,9 +10,7 @@ cluster:
 network: { latency: 5ms }
 workload:
   clients: 2
-  timeout: 500ms
-  deadline: 900ms
-  retry: false
+  policy: { preset: failover, timeout: 500ms, deadline: 900ms, retry: { maxAttempts: 1 } }
   overrides: { c1: { target: n4 }, c2: { target: n1 } }
   script:
     - { at: 1s, client: c1, write: [x, 1] }

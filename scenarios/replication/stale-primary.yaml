@@ -16,8 +16,7 @@ workload:
   thinkTime: 1500us
   mix: { write: 100 }
   keys: 100000
-  timeout: 10s
-  deadline: 20s
+  policy: { preset: failover, timeout: 10s, deadline: 20s }
   overrides:
     c1: { target: n1 }
     c2: { target: n1, maxOperations: 0 }

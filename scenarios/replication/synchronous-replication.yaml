@@ -16,8 +16,7 @@ workload:
   thinkTime: exponential(40ms)
   mix: { read: 0, write: 100 }
   target: n1
-  timeout: 2s
-  deadline: 4s
+  policy: { preset: failover, timeout: 2s, deadline: 4s }
 faults:
   - { at: 2s, pause: n3, for: 1s }
   - { at: 3.5s, pause: n2, for: 1s }

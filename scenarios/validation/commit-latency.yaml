@@ -14,7 +14,7 @@ network:
   latency: 0
   links:
     - { from: n1, to: replicas, latency: exponential(1s) }
-workload: { clients: 1, thinkTime: 40s, mix: { write: 1 }, target: n1, timeout: 1h, deadline: 1h }
+workload: { clients: 1, thinkTime: 40s, mix: { write: 1 }, target: n1, policy: { preset: failover, timeout: 1h, deadline: 1h } }
 run: { until: 40000s }
 params:
   nodes: { path: cluster.nodes, choices: [3, 5, 7, 9] }

@@ -12,8 +12,7 @@ workload:
   clients: 50
   rate: 100/s
   mix: { read: 100 }
-  timeout: 200ms
-  deadline: 400ms
+  policy: { preset: failover, timeout: 200ms, deadline: 400ms }
 faults:
   - { at: 5s, pause: n1, for: 1s }
 run: { until: 70s }

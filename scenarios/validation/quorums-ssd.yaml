@@ -17,7 +17,7 @@ network:
     WriteReply: "mix(91.22% pareto(0.235ms, 10), 8.78% exponential(0.602409639ms))"
     Read: "mix(91.22% pareto(0.235ms, 10), 8.78% exponential(0.602409639ms))"
     ReadReply: "mix(91.22% pareto(0.235ms, 10), 8.78% exponential(0.602409639ms))"
-workload: { kind: write-then-read, clients: 1, target: n4, thinkTime: 0s, timeout: 1000s, deadline: 1000s }
+workload: { kind: write-then-read, clients: 1, target: n4, thinkTime: 0s, policy: { preset: failover, timeout: 1000s, deadline: 1000s } }
 run: { until: 4s }
 params:
   r: { path: cluster.options.r, choices: [1, 2, 3], label: R }

@@ -346,8 +346,7 @@ workload:
   keys: 24
   keyDistribution: zipf(1)
   target: ${store.target}
-  timeout: 250ms
-  deadline: 1s
+  policy: { preset: failover, timeout: 250ms, deadline: 1s }
   from: 1s
   until: ${CLIENTS_UNTIL}
 ${faults === "" ? "" : `faults:${faults}\n`}run: { until: 12s }

@@ -57,8 +57,7 @@ export function isCensored(coverage: Coverage | undefined): boolean {
  * Advice on how to reduce the number of requests in flight at the end of a run. A `timeout` does not help, because it
  * ends only one attempt.
  */
-export const DEADLINE_ADVICE =
-  "Give the clients a `deadline` (in their `policy`, if they have one) that is much shorter than the run";
+export const DEADLINE_ADVICE = "Give the clients a `policy.deadline` that is much shorter than the run";
 
 /** Returns the warning for a value whose coverage is censored (see `isCensored`); empty for any other. */
 export function formatCensoring(coverage: Coverage | undefined): string {

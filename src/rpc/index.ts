@@ -44,7 +44,16 @@ export {
   type DiscoveryUpdate,
   type Subscribe,
 } from "./target.ts";
-export { callPolicy, DEFAULT_POLICY } from "./policy/schema.ts";
+export {
+  basePolicy,
+  callPolicy,
+  DEFAULT_POLICY,
+  DEFAULT_POLICY_CONFIG,
+  policyErrors,
+  policyOverride,
+  toCallPolicy,
+} from "./policy/schema.ts";
+export type { PolicyConfig } from "./policy/fields.ts";
 export { untriggeredDeadline, untriggeredLayers } from "./policy/untriggered-layers.ts";
 export { hasTimeout, type CallPolicy } from "./policy/call-policy.ts";
 export {

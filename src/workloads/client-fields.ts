@@ -1,6 +1,15 @@
 import * as z from "zod";
 import { formatDuration, type RateCurve } from "../base/index.ts";
-import { callPolicy, DEFAULT_POLICY, type Target } from "../rpc/index.ts";
+import {
+  basePolicy,
+  DEFAULT_POLICY,
+  DEFAULT_POLICY_CONFIG,
+  policyErrors,
+  policyOverride,
+  toCallPolicy,
+  type CallPolicy,
+  type Target,
+} from "../rpc/index.ts";
 import {
   distribution,
   duration,
@@ -58,14 +67,7 @@ const behavior = {
     .describe(
       "Session tracking. With `token`, each request carries the latest token that the store returned for its session.",
     ),
-  timeout: positiveDuration.describe(
-    "Timeout of one attempt, after which the operation is retried on another target.",
-  ),
-  deadline: positiveDuration.describe("Timeout of the whole operation, including retries."),
-  backoff: duration.describe(
-    "Initial backoff before a retry when no leader is known. It doubles up to 16 times this value.",
-  ),
-  retry: z.boolean().describe("Whether failed attempts are retried."),
+  policy: policyOverride.describe("Settings that override the group's policy key by key."),
   maxOperations: wholeNumber(0).describe("Maximum number of generated operations per client."),
 };
 
@@ -103,14 +105,10 @@ export const clientFields = {
   target: behavior.target.default("leader-hint"),
   readTarget: behavior.readTarget.optional(),
   session: behavior.session.default("none"),
-  timeout: behavior.timeout.prefault("500ms"),
-  deadline: behavior.deadline.prefault("2s"),
-  backoff: behavior.backoff.prefault("20ms"),
-  retry: behavior.retry.default(true),
-  policy: callPolicy
+  policy: basePolicy
     .optional()
     .describe(
-      "Timeouts, retries, retry budget, circuit breaker, limits and hedging, modeled on real libraries. Replaces `timeout`, `deadline`, `backoff` and `retry`.",
+      "Timeouts, retries, retry budget, circuit breaker, limits and hedging, modeled on real libraries. Default: `{ preset: failover }`, which times out an attempt after 500ms and retries on other nodes for up to 2s.",
     ),
   tenant: name
     .optional()
@@ -168,10 +166,14 @@ export function clientProblems(
     ...arrivalProblems(options),
     ...checkName(["target"], "target", options.target, targets),
     ...checkName(["readTarget"], "target", options.readTarget ?? "random", targets),
-    ...Object.entries(options.overrides).flatMap(([client, { target, readTarget }]) => [
+    ...Object.entries(options.overrides).flatMap(([client, { target, readTarget, policy = {} }]) => [
       ...checkName(["overrides", client], "client", client, clients),
       ...checkName(["overrides", client, "target"], "target", target ?? "random", targets),
       ...checkName(["overrides", client, "readTarget"], "target", readTarget ?? "random", targets),
+      ...policyErrors(policy, options.policy ?? DEFAULT_POLICY_CONFIG).map(({ path, problem }) => ({
+        path: ["overrides", client, "policy", ...path],
+        problem,
+      })),
     ]),
     ...options.script.flatMap((entry, index) => stepProblems(entry, index, clients, untilUs)),
   ];
@@ -250,16 +252,38 @@ export function buildClients(
       ...toOperation(entry),
     })),
   });
+  const policies = clientPolicies(options);
   return clients.map((client, index) => ({
     name: client,
     program,
     options: {
       ...toClientOptions(options, client, before + index, surroundings),
+      policy: policies.overrides.get(client) ?? policies.group,
       ordinal: (surroundings.earlierCallers ?? 0) + index,
       // Stagger the clients so that the group's operations are evenly spaced.
       ...(options.arrivals === "constant" ? { phase: (index + 1) / clients.length } : {}),
     },
   }));
+}
+
+/** The policy of a client group, and the policies of the clients that override it, by name. */
+interface ClientPolicies {
+  readonly group: CallPolicy;
+  readonly overrides: ReadonlyMap<string, CallPolicy>;
+}
+
+/** Resolves the policies in the validated options of a workload. */
+export function clientPolicies(options: unknown): ClientPolicies {
+  const { policy, overrides = {} } = options as Partial<ClientFields>;
+  const base = policy ?? DEFAULT_POLICY_CONFIG;
+  return {
+    group: policy === undefined ? DEFAULT_POLICY : toCallPolicy(policy),
+    overrides: new Map(
+      Object.entries(overrides).flatMap(([client, own]) =>
+        own.policy === undefined ? [] : [[client, toCallPolicy(own.policy, base)] as const],
+      ),
+    ),
+  };
 }
 
 /** Whether the times are nondecreasing. Two points at the same time form a step. */
@@ -291,28 +315,17 @@ function toClientOptions(
   client: string,
   index: number,
   { nodeIds, discovery, areAlike, system }: WorkloadContext,
-): Omit<ClientOptions, "ordinal"> {
+): Omit<ClientOptions, "ordinal" | "policy"> {
   const own = options.overrides[client] ?? {};
   const toTarget = (target: string): Target => nodeIds.get(target) ?? (target as Exclude<Target, NodeId>);
   const reads = own.readTarget ?? options.readTarget;
-  const { policy, tenant, priority, slo, priorRate } = options;
+  const { tenant, priority, slo, priorRate } = options;
   return {
     index,
     ...targetOf(toTarget(own.target ?? options.target), discovery, areAlike),
     ...(reads === undefined ? {} : { reads: targetOf(toTarget(reads), undefined, areAlike).target }),
     ...((own.session ?? options.session) === "token" ? { hasToken: true } : {}),
     to: system,
-    policy: policy ?? {
-      ...DEFAULT_POLICY,
-      timeoutUs: own.timeout ?? options.timeout,
-      deadlineUs: own.deadline ?? options.deadline,
-      retry: {
-        ...DEFAULT_POLICY.retry!,
-        maxAttempts: (own.retry ?? options.retry) ? DEFAULT_POLICY.retry!.maxAttempts : 1,
-        initialBackoffUs: own.backoff ?? options.backoff,
-        maxBackoffUs: 16 * (own.backoff ?? options.backoff),
-      },
-    },
     ...(tenant === undefined ? {} : { tenant }),
     ...(priority === undefined ? {} : { priority }),
     ...(slo?.target === undefined ? {} : { slo: slo.target }),

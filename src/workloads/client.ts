@@ -199,17 +199,10 @@ export function createClient(
         changePolicy({ rpc: state.rpc, ctx }, 0, state.options.policy);
         client.takeResults(state, ctx);
       },
-      untriggeredOptions(state) {
-        const evidence = untriggeredLayers("policy", [edgeOf(state).layers]);
-        return {
-          maxOperations: state.drawn < state.options.limit && "never reached",
-          timeout: evidence["policy.timeout"]!,
-          deadline: evidence["policy.deadline"]!,
-          backoff: evidence["policy.retry.initialBackoff"]!,
-          retry: evidence["policy.retry"]!,
-          ...evidence,
-        };
-      },
+      untriggeredOptions: (state) => ({
+        maxOperations: state.drawn < state.options.limit && "never reached",
+        ...untriggeredLayers("policy", [edgeOf(state).layers]),
+      }),
     },
     client: {
       hasFinished: (state, nowUs) => client.hasFinished(state, nowUs),

@@ -62,7 +62,7 @@ const schema = z.strictObject({
       update: weight
         .optional()
         .describe(
-          "Relative weight of updates. An update is a read followed by a compare-and-set on the value read. After a conflict, both are retried with the backoff from `policy.retry` or `backoff`.",
+          "Relative weight of updates. An update is a read followed by a compare-and-set on the value read. After a conflict, both are retried with the backoff from `policy.retry`.",
         ),
       delete: weight
         .optional()

@@ -143,7 +143,7 @@ browserTest("a handout states the result only when answers are included", async 
 const PAUSED_STORE = `lightcone: 2
 title: A short pause
 cluster: { nodes: 1, program: single-node, cpuPerEvent: 2ms }
-workload: { clients: 20, rate: 100/s, mix: { read: 90, write: 10 }, timeout: 200ms, retry: false }
+workload: { clients: 20, rate: 100/s, mix: { read: 90, write: 10 }, policy: { preset: failover, timeout: 200ms, retry: { maxAttempts: 1 } } }
 faults: [{ at: 2s, pause: n1, for: 500ms }]
 run: { until: 10s }
 checks: [linearizable]

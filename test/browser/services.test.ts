@@ -24,7 +24,7 @@ import {
 const text = `lightcone: 2
 title: A store loses its leader
 clients:
-  people: { calls: orders, count: 4, rate: 42/s, from: 2s, mix: { read: 100 }, timeout: 500ms, deadline: 2s, slo: 99.99% }
+  people: { calls: orders, count: 4, rate: 42/s, from: 2s, mix: { read: 100 }, policy: { preset: failover, timeout: 500ms, deadline: 2s }, slo: 99.99% }
 services:
   orders: { replicas: 2, concurrency: 2, serviceTime: 60ms, maxInFlight: 40, calls: store }
   store: { program: raft, nodes: 3, options: { electionTimeout: 500ms..1s, heartbeatInterval: 50ms } }

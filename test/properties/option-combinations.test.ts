@@ -6,7 +6,7 @@ import type { Data } from "./draw-value.ts";
 
 const POLICY = "clients.p.policy";
 const CACHE = { program: "cache", calls: "w", ttl: "100ms" };
-const BALANCER = { program: "load-balancer", calls: "w", timeout: "30ms" };
+const BALANCER = { program: "load-balancer", calls: "w", policy: { timeout: "30ms" } };
 const QUEUE = { program: "queue", consumer: "w", visibilityTimeout: "30ms" };
 const BACKEND = { concurrency: 2, serviceTime: "exponential(12ms)", replicas: 2 };
 const BREAKER = { consecutiveFailures: 2, openDuration: "60ms" };
@@ -18,7 +18,11 @@ const BREAKER = { consecutiveFailures: 2, openDuration: "60ms" };
 const CASES: readonly (readonly [string, unknown, Data, Data?])[] = [
   ["services.s.refreshAhead", "80%", { ...CACHE, slidingTtl: true }],
   ["services.s.slidingTtl", true, { ...CACHE, refreshAhead: "80%" }],
-  ["services.s.retries.onlyIdempotent", true, { ...BALANCER, retries: { most: 2 } }],
+  [
+    "services.s.policy.retry.retryMethods",
+    "idempotent",
+    { ...BALANCER, policy: { preset: "proxy", timeout: "30ms", retry: { maxAttempts: 3 } } },
+  ],
   [
     "services.s.slowStart",
     "100ms",

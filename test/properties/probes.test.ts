@@ -13,7 +13,7 @@ const NAMES = allMetrics()
 
 const CHECKS = "healthCheck: { interval: 20ms, timeout: 15ms }";
 const PROXY =
-  "program: load-balancer, calls: back, timeout: 100ms, connections: { max: 2, queueTimeout: 50ms }, retries: { most: 1, on: [timeout, rejected, unreachable] }";
+  "program: load-balancer, calls: back, connections: { max: 2, queueTimeout: 50ms }, policy: { preset: proxy, timeout: 100ms, retry: { maxAttempts: 2, retryOn: [timeout, rejected, unreachable] } }";
 
 /** Systems that send health checks or heartbeats, directly or through a load balancer. */
 const FRONTS = [
@@ -60,7 +60,7 @@ it.each(FRONTS.flatMap((front) => BACKS.map((back) => [front, back])))(
 
 it("does not dilute wasted work with responses to health checks", () => {
   // Both writes exceed the load balancer's timeout, but no health check does.
-  const services = `s: { program: load-balancer, calls: back, timeout: 100ms, retries: 0, ${CHECKS} }
+  const services = `s: { program: load-balancer, calls: back, policy: { preset: proxy, timeout: 100ms, retry: { maxAttempts: 1 } }, ${CHECKS} }
 back: { concurrency: 4, serviceTime: 1ms, calls: db }
 db: { serviceTime: 200ms }`;
   const writes = script(["write: [x, 1]", "write: [x, 2]"]);

@@ -14,7 +14,14 @@ it.each(cases)("$name completes no request during a $fault", ({ component, fault
       title: "A stopped server",
       services: servicesOf([component]),
       // The client waits through the outage, so requests that began during it complete after it.
-      clients: { app: { calls: "s0", rate: "50/s", mix: { write: 1 }, timeout: "5s", deadline: "5s" } },
+      clients: {
+        app: {
+          calls: "s0",
+          rate: "50/s",
+          mix: { write: 1 },
+          policy: { preset: "failover", timeout: "5s", deadline: "5s" },
+        },
+      },
       faults: [{ at: "1s", [fault]: "s0", for: "1100ms" }],
       checks: [],
       metrics: [`goodput ${before}`, `goodput ${during}`, `requests-served of s0 ${during}`],

@@ -140,7 +140,7 @@ describe("faults that overlap on one node", () => {
   const once = (faults: string, system: string) =>
     run(`network: { latency: 1ms }
 services: { s: ${system} }
-clients: { p: { calls: s, script: [{ at: 1s, client: p1, write: [x, 1] }], timeout: 9s, deadline: 9s } }
+clients: { p: { calls: s, script: [{ at: 1s, client: p1, write: [x, 1] }], policy: { preset: failover, timeout: 9s, deadline: 9s } } }
 faults: [${faults}]
 metrics: [latency max]
 run: { until: 8s }`);

@@ -49,7 +49,7 @@ describe.each([
     // The write arrives at 1 s and again at 5 s.
     const text = scenarioText(
       services.replace("1h", lifetime),
-      "timeout: 4s, deadline: 9s, script: [{ at: 1s, client: p1, write: [x, 1] }]",
+      "policy: { preset: failover, timeout: 4s, deadline: 9s }, script: [{ at: 1s, client: p1, write: [x, 1] }]",
       `{ at: 900ms, cut: [q1, p1], for: 300ms }, { at: 4500ms, crash: ${coversCas ? "q" : "d"}, for: 100ms }`,
     );
     const run = createRun(open(text));
@@ -135,7 +135,7 @@ it("stores a retry that is blocked again after the deduplication window has pass
     open(
       scenarioText(
         `q: { program: queue, consumer: d, deduplicationWindow: 3s, maxLength: 1, overflow: block, deliveryDelay: 1s }, ${STORE}`,
-        `timeout: 6s, deadline: 9s, script: [${steps.join(", ")}]`,
+        `policy: { preset: failover, timeout: 6s, deadline: 9s }, script: [${steps.join(", ")}]`,
         "{ at: 1500ms, cut: [q1, p1], for: 1s }",
       ),
     ),

@@ -51,7 +51,6 @@ describe("a policy in a scenario", () => {
   it.each([
     ["{ preset: aws-skd }", /7:21: unknown preset "aws-skd"\n {2}did you mean "aws-sdk"\?/],
     ["{ preset: aws-sdk@2 }", /unknown version 2 of aws-sdk[^]*aws-sdk@3/],
-    ["{ timeout: 5s, deadline: 1s }", /7:22: no attempt can time out: the deadline of 1s/],
     ["{ retry: {}, retryBudget: { maxTokens: 5, retryCost: 14 } }", /the retry budget never allows a retry/],
     ["{ order: [circuitBreaker, retri] }", /unknown order "retri"\n {2}did you mean "retry"/],
     ["{ retry: { maxAtempts: 3 } }", /unknown key "maxAtempts"\n {2}did you mean "maxAttempts"/],
@@ -69,12 +68,15 @@ describe("a policy in a scenario", () => {
     expect(errorsOf(scenario(policy))).toMatch(message);
   });
 
-  it("cannot be combined with the client settings that it replaces", () => {
+  it("is named in the errors for the client settings that it replaces", () => {
     const siblingKeys = "  backoff: 10ms\n  overrides: { c1: { timeout: 1s } }";
     const errors = errorsOf(scenario("{ preset: aws-sdk }", siblingKeys));
-    expect(errors).toMatch(
-      /8:3: "backoff" cannot be combined with "policy"\n {2}expected: policy.retry.initialBackoff/,
-    );
-    expect(errors).toMatch(/9:22: "timeout" cannot be combined with "policy"/);
+    expect(errors).toMatch(/8:3: "backoff" was renamed.*preset: failover.*\n.*"policy.retry.initialBackoff"/);
+    expect(errors).toMatch(/9:22: "timeout" was renamed.*\n.*"policy.timeout"/);
+  });
+
+  it("is validated together with the override of a client", () => {
+    const override = "  overrides: { c1: { policy: { retryBudget: {} } } }";
+    expect(errorsOf(scenario("{ timeout: 1s }", override))).toMatch(/8:\d+: `retryBudget` requires `retry`/);
   });
 });

@@ -186,7 +186,7 @@ run: { until: 1s }
     const text = `lightcone: 2
 title: T
 services: { web: { serviceTime: 1s, queueTimeout: 1h } }
-clients: { people: { calls: web, rate: 60000/s, timeout: 10s, deadline: 10s } }
+clients: { people: { calls: web, rate: 60000/s, policy: { preset: failover, timeout: 10s, deadline: 10s } } }
 run: { until: 1s, record: metrics }
 `;
     const run = createRun(open(text));

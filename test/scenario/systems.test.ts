@@ -100,7 +100,7 @@ services:
   bad: { program: primary-backup, nodes: [n1, n2, n3], options: { bug: ack-before-backup }, disk: { fsyncLatency: 1ms } }
   spare: { program: primary-backup, nodes: 2, options: { mode: async } }
 clients:
-  shop: { calls: bad, count: [c1], target: n1, retry: false, script: [{ at: 300ms, client: c1, write: [x, 1] }] }
+  shop: { calls: bad, count: [c1], target: n1, policy: { preset: failover, retry: { maxAttempts: 1 } }, script: [{ at: 300ms, client: c1, write: [x, 1] }] }
   job: { calls: spare, rate: 10/s }
 network: { latency: 5ms }
 faults:

@@ -11,7 +11,7 @@ const text = `lightcone: 2
 title: All components
 network: { latency: 1ms, connections: {} }
 services:
-  front: { program: load-balancer, calls: s, preset: haproxy, retries: { on: [unreachable, disconnected] }, algorithm: power-of-two-choices, connections: 6, healthCheck: {}, slowStart: 3s, rateLimit: { rate: 300/s, algorithm: sliding-window, per: tenant }, passiveHealthCheck: { maxFailures: 20, window: 1s, ejectionDuration: 500ms } }
+  front: { program: load-balancer, calls: s, preset: haproxy, policy: { retry: { retryOn: [unreachable, disconnected] } }, algorithm: power-of-two-choices, connections: 6, healthCheck: {}, slowStart: 3s, rateLimit: { rate: 300/s, algorithm: sliding-window, per: tenant }, passiveHealthCheck: { maxFailures: 20, window: 1s, ejectionDuration: 500ms } }
   s: { replicas: 3, concurrency: 4, serviceTime: exponential(20ms), queueDiscipline: fair, tenantWeights: { gold: 2.5 }, cores: 2, loadShedding: codel, maxInFlight: gradient, warmUp: { duration: 3s }, calls: t, policy: { preset: grpc, timeout: 300ms, propagateDeadline: true } }
   side: { program: load-balancer, calls: t, shuffleShardSize: 1, preset: nginx }
   t: { replicas: 2, concurrency: 4, serviceTime: 20ms, loadShedding: { algorithm: timeout, adaptiveLifo: true }, maxInFlight: { algorithm: aimd, latencyThreshold: 100ms }, rateLimit: { rate: 200/s, algorithm: sliding-log } }

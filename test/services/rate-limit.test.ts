@@ -3,7 +3,11 @@ import { collectResponses, runOf } from "./harness.ts";
 import { problemsOf } from "./validation-errors.ts";
 
 /** Returns a client that sends ten requests at 1 s and ten more at `again`. */
-function bursts(client: string, again: string, settings = "retry: false, "): string {
+function bursts(
+  client: string,
+  again: string,
+  settings = "policy: { preset: failover, retry: { maxAttempts: 1 } }, ",
+): string {
   const ten = (at: string): string =>
     Array.from({ length: 10 }, () => `{ at: ${at}, client: ${client}, read: x }`).join(", ");
   return `${client}s: { calls: s, count: [${client}], ${settings}script: [${ten("1s")}, ${ten(again)}] }`;
@@ -37,7 +41,7 @@ describe.each([
   });
 
   it("applies to each tenant separately with per: tenant", () => {
-    const clients = `${bursts("a", "3s", "retry: false, tenant: many, ")}\n${bursts("b", "3s", "retry: false, tenant: few, ")}`;
+    const clients = `${bursts("a", "3s", "policy: { preset: failover, retry: { maxAttempts: 1 } }, tenant: many, ")}\n${bursts("b", "3s", "policy: { preset: failover, retry: { maxAttempts: 1 } }, tenant: few, ")}`;
     expect(errorsAt(limited("4/s", clients), 1000)).toBe(16);
     expect(errorsAt(limited("{ rate: 4/s, per: tenant }", clients), 1000)).toBe(12);
   });

@@ -233,7 +233,7 @@ describe.each([
 });
 
 it.each([
-  "timeout: 200ms",
+  "policy: { preset: failover, timeout: 200ms }",
   "policy: { timeout: 200ms, hedging: { delay: 10s, maxAttempts: 2 } }",
   "policy: { hedging: { delay: 200ms, maxAttempts: 2 } }",
 ])("attributes a store's response to the attempt that was sent before it arrived, with %s", (repeats) => {

@@ -44,7 +44,7 @@ describe("arrivals", () => {
 
   it("in an open loop continue regardless of earlier outcomes", () => {
     const history = historyOf(
-      "{ rate: 20/s, arrivals: constant, timeout: 1s, deadline: 1s }",
+      "{ rate: 20/s, arrivals: constant, policy: { preset: failover, timeout: 1s, deadline: 1s } }",
       "{ latency: 1ms, clients: { loss: 1 } }",
       "5s",
     );

@@ -64,14 +64,17 @@ const workload = fc.oneof(
     clients: fc.constantFrom(1, 3),
     rate: fc.constantFrom("40/s", "150/s"),
     keys: fc.constantFrom(1, 5),
-    retry: fc.boolean(),
+    policy: fc.constantFrom({ preset: "failover" }, { preset: "failover", retry: { maxAttempts: 1 } }),
   }),
   fc.record({
     clients: fc.constantFrom(1, 4),
     thinkTime: fc.constantFrom("exponential(20ms)", "0"),
     target: fc.constantFrom("leader-hint", "random", "sticky", "n2"),
-    timeout: fc.constantFrom("50ms", "300ms"),
-    deadline: fc.constantFrom("100ms", "600ms"),
+    policy: fc.record({
+      preset: fc.constant("failover"),
+      timeout: fc.constantFrom("50ms", "300ms"),
+      deadline: fc.constantFrom("100ms", "600ms"),
+    }),
   }),
   fc.record({
     clients: fc.constant(2),
@@ -174,7 +177,7 @@ describe("client histories", () => {
         cluster: { program: "raft", nodes: 3, initiallyDown: 3 },
         workload: {
           clients: 1,
-          deadline: "700ms",
+          policy: { preset: "failover", deadline: "700ms" },
           script: [
             { at: "1s", client: "c1", read: "x" },
             { at: "2s", client: "c1", write: ["x", 1] },
@@ -203,7 +206,7 @@ describe("client histories", () => {
     const history = historyOf(
       {
         cluster: { program: "raft", nodes: 3, options: { electionTimeout: "1h..2h" } },
-        workload: { deadline: "500ms", script },
+        workload: { policy: { preset: "failover", deadline: "500ms" }, script },
       },
       "1",
     );
@@ -224,7 +227,15 @@ describe("client histories", () => {
     };
     const load = { clients: 5, rate: "60/s", mix: { read: 50, write: 50 }, keys: 1 };
     for (const retry of [false, true]) {
-      const patient = { ...load, retry, timeout: "2s", deadline: "2s" };
+      const patient = {
+        ...load,
+        policy: {
+          preset: "failover",
+          timeout: "2s",
+          deadline: "2s",
+          retry: { maxAttempts: retry ? "unlimited" : 1 },
+        },
+      };
       for (const seed of ["1", "2", "3"]) {
         expect(verdictOf({ ...document, workload: patient }, seed), `retry ${retry}, seed ${seed}`).toBe(
           "valid",

@@ -102,7 +102,7 @@ describe("scripted transactions", () => {
     const history = historyOf(
       {
         clients: 2,
-        deadline: "100ms",
+        policy: { preset: "failover", deadline: "100ms" },
         script: [
           {
             at: "1s",

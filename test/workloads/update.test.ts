@@ -36,10 +36,10 @@ describe("an update", () => {
 
   it("is abandoned after a conflict without retries", () => {
     expect(requestsOf("policy: {}")).toEqual(FIRST);
-    expect(requestsOf("retry: false")).toEqual(FIRST);
+    expect(requestsOf("policy: { preset: failover, retry: { maxAttempts: 1 } }")).toEqual(FIRST);
   });
 
   it("uses the client's backoff if there is no policy", () => {
-    expect(requestsOf("backoff: 10ms")).toHaveLength(6);
+    expect(requestsOf("policy: { preset: failover, retry: { initialBackoff: 10ms } }")).toHaveLength(6);
   });
 });

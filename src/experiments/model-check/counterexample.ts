@@ -33,7 +33,14 @@ export function formatCounterexample(
     ),
     // Client k calls replica k. Clients send only the operations that are listed in `faults` below.
     ...(hasOperations
-      ? { workload: { clients: scenario.replicas.length, thinkTime: "1s", target: "sticky", retry: false } }
+      ? {
+          workload: {
+            clients: scenario.replicas.length,
+            thinkTime: "1s",
+            target: "sticky",
+            policy: { preset: "failover", retry: { maxAttempts: 1 } },
+          },
+        }
       : {}),
     faults: faults.map((fault, index) => ({ at: `${index + 1}ms`, ...fault })),
     run: { until: `${faults.length + 5}ms`, scheduling: "manual" },

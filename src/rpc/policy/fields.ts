@@ -53,7 +53,9 @@ export const policyFields = z
     ),
     retry: z
       .strictObject({
-        maxAttempts: wholeNumber(1).describe("Maximum number of attempts, including the first. Default: 3."),
+        maxAttempts: z
+          .union([wholeNumber(1), z.literal("unlimited").transform(() => Number.MAX_SAFE_INTEGER)])
+          .describe("Maximum number of attempts, including the first. Default: 3."),
         initialBackoff: duration.describe("Backoff before the first retry. Default: 50ms."),
         throttledBackoff: duration.describe(
           "Initial backoff after a `throttled` response. Default: `initialBackoff`.",
@@ -64,7 +66,7 @@ export const policyFields = z
             "Factor by which the backoff grows on each retry. With `linear`, the n-th backoff is n times the first. Default: 2, or 3 with decorrelated jitter.",
           ),
         maxBackoff: positiveDuration.describe(
-          "Cap on every backoff, including the first. Jitter above 100%, `additiveJitter` and a server's Retry-After can exceed it. Default: 20s.",
+          "Cap on every backoff, including the first. Jitter above 100%, `additiveJitter` and a server's Retry-After can exceed it. Default: 20s, or 16 times `initialBackoff` with `target: failover`.",
         ),
         jitter: jitter.describe(
           "Backoff jitter. A range multiplies the backoff by a uniformly random factor: `0%..100%` is full jitter, `50%..100%` is equal jitter, and `100%` is none. `exponential` multiplies it by an exponentially distributed factor with mean 1. `decorrelated` draws it between `initialBackoff` and `multiplier` times the previous backoff. Default: 0%..100%.",

@@ -8,7 +8,6 @@ export interface Preset extends Versioned {
   readonly policy: z.input<typeof policyFields>;
 }
 
-const unlimited = Number.MAX_SAFE_INTEGER;
 const serverErrors = ["error", "throttled", "rejected"] as const;
 const allFailures = [
   ...serverErrors,
@@ -39,7 +38,7 @@ const cockatielBreaker = {
 } satisfies Preset["policy"]["circuitBreaker"];
 
 const cockatielRetry = {
-  maxAttempts: unlimited,
+  maxAttempts: "unlimited",
   initialBackoff: "128ms",
   multiplier: 2,
   maxBackoff: "30s",
@@ -61,12 +60,27 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
       deadline: "2s",
       acceptLateResponses: true,
       retry: {
-        maxAttempts: unlimited,
+        maxAttempts: "unlimited",
         retryOn: ["no-leader", "timeout", "disconnected"],
         target: "failover",
         initialBackoff: "20ms",
-        maxBackoff: "320ms",
         jitter: "50%..150%",
+      },
+    },
+  },
+  proxy: {
+    library: "A reverse proxy, and the default of a load balancer without a `policy`",
+    versions: [],
+    policy: {
+      timeout: "1min",
+      retry: {
+        maxAttempts: 1,
+        retryOn: ["rejected", "disconnected", "timeout"],
+        initialBackoff: 0,
+        multiplier: 1,
+        maxBackoff: "1h",
+        jitter: "100%",
+        retryAfter: { max: 0 },
       },
     },
   },

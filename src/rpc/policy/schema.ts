@@ -1,3 +1,4 @@
+import type * as z from "zod";
 import { findPreset, override } from "../preset.ts";
 import { policyFields, type PolicyConfig } from "./fields.ts";
 import { PRESETS } from "./presets.ts";
@@ -92,7 +93,7 @@ function resolveRetry(config: LayerConfig<"retry">): RetryPolicy {
     initialBackoffUs,
     throttledBackoffUs: config.throttledBackoff ?? initialBackoffUs,
     multiplier: multiplier === "linear" ? 0 : multiplier,
-    maxBackoffUs: config.maxBackoff ?? 20_000_000,
+    maxBackoffUs: config.maxBackoff ?? (config.target === "failover" ? 16 * initialBackoffUs : 20_000_000),
     jitter,
     additiveJitterUs: config.additiveJitter ?? 0,
     capAfterJitter: config.capAfterJitter ?? false,
@@ -186,7 +187,7 @@ const resolveBulkhead = ({
 });
 
 /** A validation error in a policy. */
-export interface PolicyError {
+interface PolicyError {
   readonly path: readonly string[];
   readonly problem: string;
 }
@@ -195,21 +196,14 @@ export interface PolicyError {
  * Finds settings that can never take effect. `own` holds the keys that the scenario sets, and `all` adds those of its
  * presets.
  *
- * Some checks look only at `own`, because a scenario may deliberately make a preset's value irrelevant. For example, it
- * may set a `deadline` that is shorter than the preset's `timeout`.
+ * Some checks look only at `own`, because a scenario may deliberately make a preset's value irrelevant.
  */
 function validatePolicy(own: PolicyConfig, all: PolicyConfig): PolicyError[] {
-  const { retry, retryBudget, circuitBreaker, hedging, rateLimit, bulkhead, deadlineUs, timeoutUs } =
-    resolvePolicy(all);
+  const { retry, retryBudget, circuitBreaker, hedging, rateLimit, bulkhead, deadlineUs } = resolvePolicy(all);
   const found: PolicyError[] = [];
   const reportIf = (isWrong: boolean, path: readonly string[], problem: string): void => {
     if (isWrong) found.push({ path, problem });
   };
-  reportIf(
-    own.timeout !== undefined && own.deadline !== undefined && own.timeout > own.deadline,
-    ["timeout"],
-    `no attempt can time out: the deadline of ${formatDuration(deadlineUs)} is shorter than the timeout of ${formatDuration(timeoutUs)}; lower \`timeout\` or raise \`deadline\``,
-  );
   reportIf(
     own.retryBudget !== undefined && retry === undefined,
     ["retryBudget"],
@@ -284,11 +278,30 @@ function validateOrder(named: readonly Layer[] | undefined, hasHedges: boolean):
   return problem === undefined ? [] : [{ path: ["order"], problem }];
 }
 
-/** The schema of the `policy` key. Resolves presets and defaults. */
-export const callPolicy = policyFields.transform((own, context): CallPolicy => {
-  const names = own.preset === undefined ? [] : [own.preset].flat();
-  const presets = names.map((name) => findPreset(PRESETS, name));
-  presets.forEach((preset, index) => {
+/** Returns the settings that `own` overrides: those of `base`, then those of its own presets in order. */
+function inheritedBy(own: PolicyConfig, base?: PolicyConfig): PolicyConfig {
+  return [own.preset ?? []]
+    .flat()
+    .map((name) => findPreset(PRESETS, name))
+    .filter((preset) => "policy" in preset)
+    .map(({ policy }) => policyFields.parse(policy))
+    .reduce<PolicyConfig>(override, base === undefined ? {} : override(inheritedBy(base), base));
+}
+
+/** Resolves the presets and defaults of a policy, which overrides `base` key by key. */
+export function toCallPolicy(own: PolicyConfig, base?: PolicyConfig): CallPolicy {
+  const inherited = inheritedBy(own, base);
+  return resolvePolicy(override(inherited, own), inherited);
+}
+
+/** Returns the errors of a policy that overrides `base` key by key. */
+export function policyErrors(own: PolicyConfig, base?: PolicyConfig): PolicyError[] {
+  return validatePolicy(own, override(inheritedBy(own, base), own));
+}
+
+function checkPresets(own: PolicyConfig, context: z.RefinementCtx): PolicyConfig {
+  [own.preset ?? []].flat().forEach((name, index) => {
+    const preset = findPreset(PRESETS, name);
     if ("policy" in preset) return;
     const { problem, found, accepted } = preset;
     const path = Array.isArray(own.preset) ? ["preset", index] : ["preset"];
@@ -299,15 +312,25 @@ export const callPolicy = policyFields.transform((own, context): CallPolicy => {
       params: { found, accepted, names: accepted },
     });
   });
-  const known = presets.filter((preset) => "policy" in preset);
-  // Later presets take precedence.
-  const inherited = known.map(({ policy }) => policyFields.parse(policy)).reduce<PolicyConfig>(override, {});
-  const all = override(inherited, own);
-  const contradictions = context.issues.length > 0 ? [] : validatePolicy(own, all);
-  for (const { path, problem } of contradictions)
+  return own;
+}
+
+function checkPolicy(own: PolicyConfig, context: z.RefinementCtx): PolicyConfig {
+  checkPresets(own, context);
+  for (const { path, problem } of context.issues.length > 0 ? [] : policyErrors(own))
     context.addIssue({ code: "custom", message: problem, path: [...path] });
-  return resolvePolicy(all, inherited);
-});
+  return own;
+}
+
+/** The schema of the `policy` key. Resolves presets and defaults. */
+export const callPolicy = policyFields.transform((own, context) => toCallPolicy(checkPolicy(own, context)));
+
+/** The schema of a `policy` that others override. It is validated, but left for `toCallPolicy` to resolve. */
+export const basePolicy = policyFields.transform(checkPolicy);
+
+/** The schema of a `policy` that overrides another. Its owner must validate the combination with `policyErrors`. */
+export const policyOverride = policyFields.transform(checkPresets);
 
 /** The default policy for clients, services and caches. */
-export const DEFAULT_POLICY: CallPolicy = callPolicy.parse({ preset: "failover" });
+export const DEFAULT_POLICY_CONFIG: PolicyConfig = { preset: "failover" };
+export const DEFAULT_POLICY: CallPolicy = toCallPolicy(DEFAULT_POLICY_CONFIG);

@@ -81,7 +81,10 @@ export function evaluateClaim({ description, expect, expression }: Claim, run: C
  * best outcome for those requests. The verdict is unknown if the two results differ.
  */
 const UNCERTAINTIES = {
-  "in-flight": ["if the remaining requests complete,", "Use a longer run.until, or a client `deadline`"],
+  "in-flight": [
+    "if the remaining requests complete,",
+    "Use a longer run.until, or a client `policy.deadline`",
+  ],
   unconfirmed: [
     "if the unconfirmed deliveries were processed,",
     "Use `updates-undelivered` with a store behind the consumers",

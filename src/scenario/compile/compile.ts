@@ -1,5 +1,6 @@
 import type { CallPolicy } from "../../rpc/index.ts";
 import type { ClusterSpec, DiskSpec, NodeSpec } from "../../runtime/index.ts";
+import { clientPolicies } from "../../workloads/index.ts";
 import { checksReferencedBy } from "../claims/claim.ts";
 import { callWindowsOf, samplingOf, trackedGaugesOf } from "./recording.ts";
 import { isEndpointCheck } from "../evaluate/checks.ts";
@@ -145,10 +146,10 @@ const MAX_SIMILAR_LIMIT_RATIO = 1.01;
  */
 function timeLimitRounding(groups: readonly ClientGroup[]): (policy: CallPolicy) => object {
   const limitsUs = groups.flatMap(({ workload }) => {
-    const { policy } = workload as { policy?: CallPolicy };
-    return [policy?.timeoutUs, policy?.deadlineUs].filter((limitUs) => limitUs !== undefined);
+    const { timeoutUs, deadlineUs } = clientPolicies(workload).group;
+    return [timeoutUs, deadlineUs];
   });
-  const rounded = new Map<number | undefined, number>();
+  const rounded = new Map<number, number>();
   let lowestUs = 0;
   for (const limitUs of limitsUs.sort((a, b) => a - b)) {
     if (limitUs > lowestUs * MAX_SIMILAR_LIMIT_RATIO) lowestUs = limitUs;
@@ -171,13 +172,14 @@ function workloadKey(
   { kind, calls, discovery, workload }: ClientGroup,
   roundLimits: (policy: CallPolicy) => object,
 ): string {
-  const { rate, policy } = workload as { rate?: unknown; policy?: CallPolicy };
+  const { rate } = workload as { rate?: unknown };
+  const policy = roundLimits(clientPolicies(workload).group);
   const isSmall = typeof rate === "number" && rate > 0 && rate <= MAX_SMALL_RATE_PER_US;
   return JSON.stringify([
     kind,
     calls,
     discovery,
-    { ...workload, clients: 0, rate: isSmall ? "small" : rate, policy: policy && roundLimits(policy) },
+    { ...workload, clients: 0, rate: isSmall ? "small" : rate, policy },
   ]);
 }
 

@@ -9,16 +9,28 @@ import {
   isNode,
   isScalar,
   isSeq,
+  visit as visitNodes,
   type Node,
   type Pair,
   type Scalar,
   type YAMLMap,
 } from "yaml";
-import { err, ok, pushAll, type InputError, type Result } from "../../base/index.ts";
+import { err, isRecord, ok, pushAll, type InputError, type Result } from "../../base/index.ts";
 import { parseYaml, type YamlText } from "../parse/yaml-text.ts";
 import { formatPath, parsePath, valueAtPath, withValueAt, type Path } from "../parse/source-location.ts";
 import { findParamPath, type SettingText } from "../settings/settings.ts";
-import { ownValue, SCENARIO, type Rule } from "./v1-table.ts";
+import { formatFlowYaml } from "../edit/flow-text.ts";
+import { addPairs, withLineEndsOf } from "../edit/yaml-edit.ts";
+import { parseSettingValue } from "../settings/setting-value.ts";
+import {
+  impliedEntries,
+  movesToPolicy,
+  toPolicy,
+  withEntries,
+  type PolicyEntry,
+  type PolicyOwner,
+} from "./v1-policy.ts";
+import { entryRule, ownValue, SCENARIO, type Rule } from "./v1-table.ts";
 
 /** A scenario converted to version 2. */
 export interface Migration {
@@ -38,6 +50,7 @@ interface Rename {
   readonly offset: number;
   readonly old: string;
   readonly replacement: string;
+  readonly advice?: string | undefined;
 }
 
 /** The state of one pass over a YAML text. */
@@ -54,6 +67,8 @@ interface Pass {
   readonly renames: Rename[];
   /** The edits made to each node that has an anchor. */
   readonly anchors: Map<Node, readonly Edit[]>;
+  /** The entries that the `policy` of a map needs because a parameter sets one of the map's version 1 keys. */
+  readonly paramEntries: Map<unknown, readonly PolicyEntry[]>;
 }
 
 /**
@@ -91,6 +106,24 @@ export function migrateSetting([name, value]: SettingText, data: unknown): Setti
 }
 
 /**
+ * Returns the settings that must follow a converted setting, for it to have the effect that it had in version 1. For
+ * example, `workload.timeout` becomes `workload.policy.timeout`, which needs `workload.policy.preset=failover`.
+ */
+export function impliedSettings([name, value]: SettingText, data: unknown): SettingText[] {
+  // The converted scenario already has the entries that its parameters need.
+  if (findParamPath(data, name) !== undefined) return [];
+  const { owner, entries } = impliedBy(name, value, data);
+  return entries.map(([path, one]) => [formatPath([...owner, "policy", ...path]), formatFlowYaml(one)]);
+}
+
+function impliedBy(name: string, value: string, data: unknown): { owner: Path; entries: PolicyEntry[] } {
+  const { rule, move } = resolveSetting(name, value, data);
+  if (move === undefined) return { owner: [], entries: [] };
+  const converted = parseSettingValue(migrateValueText(value, rule, { data, rewritesText: false }));
+  return { owner: move.at, entries: impliedEntries(move.owner, [move.path, converted]) };
+}
+
+/**
  * Improves the errors of a version 2 scenario that still uses version 1 names. Each error at an old name is replaced
  * with one that gives the new name.
  */
@@ -100,12 +133,12 @@ export function explainOldNames(errors: readonly InputError[], { text, file }: Y
   if (!parsed.ok) return [...errors];
   const yaml = parsed.value;
   const explained = visitScenario(yaml).renames.flatMap(
-    ({ offset, old, replacement: converted }): InputError[] => {
+    ({ offset, old, replacement: converted, advice }): InputError[] => {
       const replacement = keepThroughput(old, converted);
       if (replacement === old) return [];
       const { line, col } = yaml.lines.linePos(offset);
-      const alternative = old === "slow" ? '; to slow down a node instead of a link, use "slow-node"' : "";
-      const problem = `"${old}" was renamed in format version 2${alternative}`;
+      const hint = old === "slow" ? 'to slow down a node instead of a link, use "slow-node"' : advice;
+      const problem = `"${old}" was renamed in format version 2${hint === undefined ? "" : `; ${hint}`}`;
       return [{ file: yaml.file, line, column: col, problem, found: old, nearest: replacement }];
     },
   );
@@ -133,12 +166,17 @@ function keepThroughput(old: string, converted: string): string {
 
 function visitScenario(yaml: YamlText): Pass {
   const pass = createPass(yaml, yaml.data, true);
+  for (const { value: param } of entriesOf(yaml.document.get("params", true))) {
+    const { owner, entries } = impliedByParam(param, pass);
+    const map = yaml.document.getIn(owner, true);
+    if (entries.length > 0 && entries.every(isPreset)) pass.paramEntries.set(map, entries);
+  }
   visit(yaml.document.contents, SCENARIO, pass);
   return pass;
 }
 
 function createPass(yaml: YamlText, data: unknown, rewritesText: boolean): Pass {
-  return { yaml, data, rewritesText, edits: [], renames: [], anchors: new Map() };
+  return { yaml, data, rewritesText, edits: [], renames: [], anchors: new Map(), paramEntries: new Map() };
 }
 
 function visit(node: unknown, rule: Rule, outer: Pass): void {
@@ -167,17 +205,24 @@ function visitAlias(alias: Node, rule: Rule, pass: Pass): void {
   const needed: Pass = { ...pass, edits: [], renames: [] };
   visit(target, rule, needed);
   if (JSON.stringify(made) === JSON.stringify(needed.edits)) return;
-  const json = JSON.stringify(target.toJS(yaml.document, { maxAliasCount: -1 }));
+  const json = JSON.stringify(dataOf(target, yaml));
   pass.edits.push(replaceNode(alias, migrateValueText(json, rule, pass), yaml));
 }
 
 function visitMap(map: YAMLMap, given: Rule, pass: Pass): void {
-  const get = (key: string): unknown => plainValue(map.get(key, true), pass.yaml);
+  const get = (key: string): unknown => dataOf(map.get(key, true), pass.yaml);
   const rule = given.select?.(get) ?? given;
   const nested = new Map<string, Pair[]>();
+  const moved: Pair[] = [];
   for (const pair of entriesOf(map)) {
     const old = String(pair.key.value);
-    const entry = entryRule(rule, old, plainValue(pair.value, pass.yaml));
+    const entry = entryRule(rule, old, plainValue(pair.value, pass.yaml), get);
+    if (movesToPolicy(old, entry.path)) {
+      const replacement = entry.path.join(".");
+      pass.renames.push({ offset: pair.key.range![0], old, replacement, advice: rule.policy?.advice });
+      moved.push(pair);
+      continue;
+    }
     const [name, parent] = entry.path.toReversed();
     const key = rule.check?.(old) ?? name!;
     replaceScalar(pair.key, key, pass, parent === undefined ? key : entry.path.join("."));
@@ -186,28 +231,67 @@ function visitMap(map: YAMLMap, given: Rule, pass: Pass): void {
   }
   for (const [parent, pairs] of nested)
     (map.flow === true ? nestInFlowMap : nestInBlockMap)(parent, pairs, map, pass);
+  // Version 1 does not allow the moved keys next to a `policy`. Leave them for validation to report.
+  if (rule.policy !== undefined && !map.has("policy")) writePolicy(map, moved, rule, pass);
 }
 
-/**
- * Looks up how to convert one entry of a map to format version 2. Returns the entry's version 2 key, as a path, and the
- * conversion rule for its value. `key` may be in either version.
- */
-function entryRule(map: Rule, key: string, value: unknown): { path: readonly string[]; rule: Rule } {
-  const found = ownValue(map.keys, key);
-  if (found === undefined) {
-    const renamed = Object.values(map.keys ?? {}).find(
-      (rule) => typeof rule === "object" && rule.key === key,
-    );
-    return { path: [key], rule: (renamed as Rule | undefined) ?? map.each ?? {} };
+/** Replaces the pairs `moved` with a `policy` at the position of the first. Their comments are kept. */
+function writePolicy(map: YAMLMap, moved: readonly Pair[], rule: Rule, pass: Pass): void {
+  const { yaml, edits } = pass;
+  const needed = pass.paramEntries.get(map) ?? [];
+  if (moved.length === 0) {
+    if (needed.length > 0) edits.push(...addEntries(map, [["policy", withEntries({}, needed)]], yaml));
+    return;
   }
-  const rule = typeof found === "string" ? { key: found } : found;
-  const name = typeof rule.key === "function" ? rule.key(value) : rule.key;
-  return { path: name?.split(".") ?? [key], rule };
+  const policy = withEntries(toPolicy(policyOwner(dataOf(map, yaml), rule)), needed);
+  const isJson = yaml.text[rangeOf(moved[0]!)[0]] === '"';
+  const written = `${formatFlowYaml("policy", isJson)}: ${formatFlowYaml(policy, isJson)}`;
+  moved.forEach((pair, index) => {
+    const edit = replacePair(pair, index === 0 ? written : "", map, yaml);
+    edits.push(edit);
+    // The anchors in the pair disappear. Recording an edit for them makes `visitAlias` expand their aliases.
+    if (isNode(pair.value))
+      visitNodes(pair.value, { Node: (_, node) => void pass.anchors.set(node, [edit]) });
+  });
+}
+
+/** Replaces a pair with `written`, or removes it if that is empty. Comments inside the pair move in front of it. */
+function replacePair(pair: Pair, written: string, map: YAMLMap, { text, lines }: YamlText): Edit {
+  const [start, end] = rangeOf(pair);
+  const to = start + text.slice(start, end).trimEnd().length;
+  const indent = (text.includes("\r\n") ? "\r\n" : "\n") + " ".repeat(lines.linePos(start).col - 1);
+  const comments = text.slice(start, to).match(/(?<=\s)#.*/g) ?? [];
+  const kept = comments.map((comment) => comment + indent).join("");
+  if (written !== "") return { from: start, to, text: kept + written };
+  if (map.flow === true) {
+    const from = rangeOf(map.items[map.items.indexOf(pair) - 1]!)[1];
+    const separator = text.slice(from, start).replace(/#.*|,/g, (part) => (part === "," ? "" : part));
+    return { from, to, text: separator.includes("#") || kept !== "" ? `${separator} ${kept}` : "" };
+  }
+  const rest = /^[ \t]*(#|\r?\n|$)/.exec(text.slice(to, text.indexOf("\n", to) + 1 || text.length));
+  if (kept === "" && rest !== null && rest[1] !== "#")
+    return { from: text.lastIndexOf("\n", start) + 1, to: to + rest[0].length, text: "" };
+  return { from: start, to: rest?.[1] === "#" ? to + rest[0].length - 1 : to, text: kept };
+}
+
+function addEntries(map: YAMLMap, entries: readonly (readonly [string, unknown])[], yaml: YamlText): Edit[] {
+  if (map.items.length === 0) return [replaceNode(map, formatFlowYaml(Object.fromEntries(entries)), yaml)];
+  return addPairs(yaml, map, entries).map((edit) => ({
+    ...edit,
+    text: withLineEndsOf(yaml.text, edit.text),
+  }));
+}
+
+function policyOwner(data: unknown, rule: Rule): PolicyOwner {
+  const convert = (value: unknown, valueRule: Rule): unknown =>
+    parseSettingValue(migrateValueText(formatFlowYaml(value), valueRule, { data: {}, rewritesText: false }));
+  return { data: isRecord(data) ? data : {}, rule, convert };
 }
 
 function migrateScalar(text: string, rule: Rule, rewritesText: boolean): string {
   return (
     ownValue(rule.values, text) ??
+    rule.convert?.(text) ??
     rule.check?.(text) ??
     (rewritesText ? rule.text?.(text) : undefined) ??
     text
@@ -227,36 +311,52 @@ function migrateValueText(
   return applyEdits(text, pass.edits);
 }
 
+interface ResolvedSetting {
+  readonly path: string;
+  readonly rule: Rule;
+  /** Set if the setting moves into a `policy`: the map that has the policy, its path, and the path within the policy. */
+  readonly move?: { readonly owner: PolicyOwner; readonly at: Path; readonly path: Path } | undefined;
+}
+
 /**
  * Converts the path of a setting to version 2, and returns it with the rule for converting its value. The name of a
  * parameter is returned unchanged.
  */
-function resolveSetting(name: string, value: unknown, data: unknown): { path: string; rule: Rule } {
+function resolveSetting(name: string, value: unknown, data: unknown): ResolvedSetting {
   const param = findParamPath(data, name);
   const old = parsePath(param ?? name) ?? [];
   const path: Path[number][] = [];
   let rule = SCENARIO;
   let current = data;
-  for (const part of old) {
+  let moved: { owner: PolicyOwner; at: Path } | undefined;
+  for (const [index, part] of old.entries()) {
     const map = current;
-    const selected = rule.select?.((key) => valueAtPath(map, [key])) ?? rule;
+    const get = (key: string): unknown => valueAtPath(map, [key]);
+    const selected = rule.select?.(get) ?? rule;
+    const ownedValue = index === old.length - 1 ? value : undefined;
     const isIndex = typeof part === "number" && selected.each === undefined;
-    const entry = isIndex ? { path: [part], rule } : entryRule(selected, String(part), value);
+    const entry = isIndex ? { path: [part], rule } : entryRule(selected, String(part), ownedValue, get);
+    if (selected.policy !== undefined && movesToPolicy(String(part), entry.path.map(String)))
+      moved = { owner: policyOwner(map, selected), at: [...path] };
     const keys = entry.path.join(".") === String(part) ? [part] : entry.path;
     path.push(...keys);
     current = valueAtPath(map, [part]) ?? valueAtPath(map, keys);
     rule = entry.rule;
   }
   const isSame = formatPath(path) === formatPath(old);
-  return { path: param !== undefined || isSame ? name : formatPath(path), rule };
+  const move = moved && { ...moved, path: path.slice(moved.at.length + 1) };
+  return { path: param !== undefined || isSame ? name : formatPath(path), rule, move };
 }
 
 function visitParam(param: unknown, pass: Pass): void {
   const { data } = pass;
   const path = childOf(param, "path");
   if (!isScalar(path)) return;
-  const lists = [childOf(param, "choices"), childOf(param, "range")];
-  const values = lists.flatMap((list) => (isSeq(list) ? list.items : []));
+  // A parameter sets one path. If its values need further settings, leave its old path for validation to report.
+  const { owner, entries } = impliedByParam(param, pass);
+  if (entries.length > 0 && !(entries.every(isPreset) && isMap(pass.yaml.document.getIn(owner, true))))
+    return;
+  const values = valuesOf(param);
   const old = String(path.value);
   const sample = valueAtPath(data, parsePath(old) ?? []) ?? plainValue(values[0], pass.yaml) ?? "50%";
   // Convert the scenario path that this parameter controls. `resolveSetting` would first try the path as a parameter
@@ -266,27 +366,53 @@ function visitParam(param: unknown, pass: Pass): void {
   for (const value of values) visitSettingValue(value, setting.rule, pass);
 }
 
+/** Returns the policy entries that any value of a parameter needs, and the path of the map that has the policy. */
+function impliedByParam(param: unknown, { data, yaml }: Pass): { owner: Path; entries: PolicyEntry[] } {
+  const path = plainValue(childOf(param, "path"), yaml);
+  if (typeof path !== "string") return { owner: [], entries: [] };
+  const values = valuesOf(param).map((value) => settingText(value, yaml));
+  const current = formatFlowYaml(valueAtPath(data, parsePath(path) ?? []) ?? 0);
+  const all = [current, ...values].map((value) => impliedBy(path, value, withValueAt(data, ["params"], {})));
+  return { owner: all[0]!.owner, entries: all.flatMap(({ entries }) => entries) };
+}
+
+function valuesOf(param: unknown): unknown[] {
+  return [childOf(param, "choices"), childOf(param, "range")].flatMap((list) =>
+    isSeq(list) ? list.items : [],
+  );
+}
+
+const isPreset = ([path]: PolicyEntry): boolean => path[0] === "preset";
+
 /**
  * Converts the settings in a claim's `with`. They are processed in order, because an earlier setting can change a
  * system's `program`, which determines how later settings are converted.
  */
 function visitSettings(map: unknown, pass: Pass): void {
   let { data } = pass;
+  const implied = new Map<string, unknown>();
+  const paths = new Set<string>();
   for (const { key, value } of entriesOf(map)) {
     const name = String(key.value);
-    const plain = plainValue(value, pass.yaml);
-    const { path, rule } = resolveSetting(name, plain, data);
+    const text = settingText(value, pass.yaml);
+    const { path, rule } = resolveSetting(name, plainValue(value, pass.yaml), data);
     replaceScalar(key, path, pass);
     visitSettingValue(value, rule, pass);
-    const parsed = parseYaml(
-      isCollection(plain)
-        ? JSON.stringify(plain.toJS(pass.yaml.document, { maxAliasCount: -1 }))
-        : String(plain),
-      "",
-    );
+    paths.add(path);
+    for (const [other, one] of impliedSettings([name, text], data))
+      implied.set(other, parseSettingValue(one));
+    const parsed = parseYaml(text, "");
     const target = parsePath(findParamPath(data, name) ?? name) ?? [name];
     if (parsed.ok) data = withValueAt(data, target, parsed.value.data);
   }
+  const added = Array.from(implied).filter(([path]) => !paths.has(path));
+  if (isMap(map) && added.length > 0) pushAll(pass.edits, addEntries(map, added, pass.yaml));
+}
+
+/** Returns the value of a setting as YAML text. */
+function settingText(node: unknown, yaml: YamlText): string {
+  const plain = plainValue(node, yaml);
+  return isCollection(plain) ? JSON.stringify(dataOf(plain, yaml)) : String(plain);
 }
 
 /** Converts the value of a setting, which may be a string that contains YAML, such as `"{ attempts: 1 }"`. */
@@ -416,6 +542,9 @@ const childOf = (map: unknown, key: string): unknown => (isMap(map) ? map.get(ke
  * Returns the entries of a map. The cast is safe, because the parser has already rejected keys that are not scalars.
  */
 const entriesOf = (map: unknown): Pair<Scalar>[] => (isMap(map) ? (map.items as Pair<Scalar>[]) : []);
+
+const dataOf = (node: unknown, { document }: YamlText): unknown =>
+  isNode(node) ? node.toJS(document, { maxAliasCount: -1 }) : undefined;
 
 /** Returns the value of a scalar, or the node itself for a collection. */
 function plainValue(node: unknown, yaml: YamlText): unknown {

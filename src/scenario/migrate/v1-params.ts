@@ -36,6 +36,7 @@ const RENAMED_PARAMS: ReadonlyMap<string, readonly string[]> = new Map(
     reads: ["readTarget"],
     remedy: ["mitigation"],
     remembers: ["idempotency"],
+    retry: ["maxAttempts"],
     room: ["maxLength", "bulkhead", "maxInFlight"],
     rule: ["algorithm"],
     shed: ["loadShedding"],

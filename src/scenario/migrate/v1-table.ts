@@ -1,4 +1,6 @@
 /** The differences between versions 1 and 2 of the scenario format. No code outside this folder uses a version 1 name. */
+import { isRecord } from "../../base/index.ts";
+import { valueAtPath } from "../parse/source-location.ts";
 import { migrateCheckName, migrateExpression, migrateMetricName } from "./v1-names.ts";
 import { migrateScenarioName } from "./v1-scenarios.ts";
 
@@ -12,6 +14,12 @@ export interface Rule {
   readonly each?: Rule;
   /** New scalar values, by the text of the old value. */
   readonly values?: Readonly<Record<string, string>>;
+  /** Converts a scalar that `values` does not list. */
+  readonly convert?: (text: string) => string;
+  /** Chooses the rule for an entry by its value. `get` returns the value of another key of the same map. */
+  readonly choose?: (value: unknown, get: (key: string) => unknown) => Rule;
+  /** Marks a map with entries that move into its `policy`. Their new keys start with `policy.`. */
+  readonly policy?: PolicyMove;
   /** Rewrites a check name, which is a scalar or the only key of a map. */
   readonly check?: (text: string) => string;
   /**
@@ -30,6 +38,18 @@ export interface Rule {
   readonly kind?: "param" | "settings";
   /** Chooses the rule for a map by its contents. `get` returns the value of one of its keys. */
   readonly select?: (get: (key: string) => unknown) => Rule;
+}
+
+export type Data = Readonly<Record<string, unknown>>;
+
+/** Describes what a `policy` needs in addition to the entries that move into it, to behave as they did. */
+export interface PolicyMove {
+  /** The entries that the map inherits from the map around it. */
+  readonly inherited?: Data;
+  /** Returns additional settings by dotted path, given the policy, its moved entries alone, and the map that has them. */
+  readonly implied?: (policy: unknown, moved: unknown, owner: Data) => Data;
+  /** Advice for a version 2 scenario that has one of the old keys. */
+  readonly advice?: string;
 }
 
 type Keys = NonNullable<Rule["keys"]>;
@@ -66,6 +86,9 @@ const ERRORS = {
   breaker: "circuit-open",
 };
 
+/** The values of a client's `retry`, as values of `maxAttempts`. */
+const RETRY_SWITCH = { true: "unlimited", false: "1" };
+
 const POLICY: Rule = {
   keys: {
     like: "preset",
@@ -74,7 +97,8 @@ const POLICY: Rule = {
     cancels: "propagateCancellation",
     retry: {
       keys: {
-        attempts: "maxAttempts",
+        // An old link can pass a boolean to a parameter that set `retry`, and now sets this key.
+        attempts: { key: "maxAttempts", values: RETRY_SWITCH },
         wait: "initialBackoff",
         upTo: "maxBackoff",
         factor: "multiplier",
@@ -168,6 +192,44 @@ const FAILURES: Rule = { values: { refused: ERRORS.refused } };
 const REQUEUE: Rule = { values: { place: "original", front: "head", end: "tail" } };
 const HEARTBEAT = { heartbeat: "heartbeatInterval" };
 
+const isCount = (value: unknown): boolean => /^\d+$/.test(String(value));
+const toAttempts = (retries: string): string => (isCount(retries) ? String(Number(retries) + 1) : retries);
+
+const RETRIES: Rule = {
+  key: "policy.retry",
+  convert: (text) => (isCount(text) ? `{ maxAttempts: ${toAttempts(text)} }` : text),
+  keys: {
+    most: { key: "maxAttempts", convert: toAttempts },
+    to: { key: "target", values: { rule: "algorithm", "same-then-rule": "same-then-algorithm" } },
+    wait: "initialBackoff",
+    on: { ...FAILURES, key: "retryOn" },
+    onlyIdempotent: { key: "retryMethods", values: { true: "idempotent", false: "all" } },
+  },
+};
+
+const BALANCER_POLICY: PolicyMove = {
+  advice:
+    "a load balancer retries as before with `policy: { preset: proxy }`, and `maxAttempts` includes the first attempt",
+  implied(policy, moved, owner) {
+    const retry = valueAtPath(moved, ["retry"]);
+    if (!isRecord(retry)) return {};
+    const preset = owner["like"] ?? owner["preset"];
+    const isHaproxy = typeof preset === "string" && preset.startsWith("haproxy");
+    const target = valueAtPath(policy, ["retry", "target"]);
+    const staysOnNode = typeof target === "string" ? target.startsWith("same") : isHaproxy;
+    const wait = valueAtPath(policy, ["retry", "initialBackoff"]) ?? (isHaproxy ? "1s" : undefined);
+    const hasDefaults = preset ?? valueAtPath(policy, ["preset"]) ?? valueAtPath(owner, ["policy", "retry"]);
+    return {
+      ...(hasDefaults === undefined && { preset: "proxy" }),
+      // In version 1, only a retry on the same node waits.
+      ...(wait !== undefined &&
+        ("target" in retry || "initialBackoff" in retry) && {
+          "retry.initialBackoff": staysOnNode ? wait : 0,
+        }),
+    };
+  },
+};
+
 const PROGRAM_NAMES: Readonly<Record<string, string>> = {
   balancer: "load-balancer",
   "two-phase": "two-phase-commit",
@@ -191,8 +253,13 @@ const OPTIONS: Readonly<Record<string, Keys>> = {
       key: "passiveHealthCheck",
       keys: { failures: "maxFailures", of: "window", for: "ejectionDuration", on: FAILURES },
     },
+    timeout: "policy.timeout",
     retries: {
-      keys: { on: FAILURES, to: { values: { rule: "algorithm", "same-then-rule": "same-then-algorithm" } } },
+      // A number is short for `{ most }`, so it must replace the whole of an existing map.
+      choose: (value, get) =>
+        isCount(value) && !isRecord(get("retries") ?? valueAtPath(get("policy"), ["retry"]))
+          ? { key: "policy.retry.maxAttempts", convert: toAttempts }
+          : RETRIES,
     },
     limit: RATE_LIMIT,
     work: "serviceTime",
@@ -296,11 +363,18 @@ function systemRule(section: "cluster" | "services"): Rule {
       const written = typeof name === "string" ? name : "service";
       const program = ownValue(PROGRAM_NAMES, written) ?? written;
       const keys = ownValue(OPTIONS, program) ?? {};
+      const isBalancer = program === "load-balancer";
+      // A node's `policy` replaces that of its system, so it must repeat the system's settings.
+      const shared = isBalancer ? ["like", "preset", "timeout", "retries", "policy"] : [];
+      const inherited = Object.fromEntries(
+        shared.map((key) => [key, get(key)] as const).filter(([, value]) => value !== undefined),
+      );
       return {
+        ...(isBalancer && { policy: BALANCER_POLICY }),
         keys: {
           ...(section === "services" && FLAT_PROGRAMS.has(program) ? keys : { options: { keys } }),
           program: { values: PROGRAM_NAMES },
-          nodeOptions: { each: { keys } },
+          nodeOptions: { each: { keys, ...(isBalancer && { policy: { ...BALANCER_POLICY, inherited } }) } },
           down: "initiallyDown",
           cpu: "cpuPerEvent",
           disk: { keys: { sync: "fsyncLatency", flush: "flushInterval" } },
@@ -310,7 +384,19 @@ function systemRule(section: "cluster" | "services"): Rule {
   };
 }
 
-const CLIENT: Keys = { operations: "maxOperations", reads: "readTarget" };
+const CLIENT: Keys = {
+  operations: "maxOperations",
+  reads: "readTarget",
+  timeout: "policy.timeout",
+  deadline: "policy.deadline",
+  backoff: "policy.retry.initialBackoff",
+  retry: { key: "policy.retry.maxAttempts", values: RETRY_SWITCH },
+};
+
+const CLIENT_POLICY: PolicyMove = {
+  advice: "clients keep their other defaults with `policy: { preset: failover }`",
+  implied: (_policy, _moved, owner) => (owner["policy"] === undefined ? { preset: "failover" } : {}),
+};
 
 const WORKLOAD: Keys = {
   ...CLIENT,
@@ -319,7 +405,7 @@ const WORKLOAD: Keys = {
   objective: "slo",
   most: "maxAmount",
   policy: POLICY,
-  overrides: { each: { keys: CLIENT } },
+  overrides: { each: { keys: CLIENT, policy: {} } },
 };
 
 const MESSAGE_TYPES = { Tell: "Timestamp" };
@@ -365,8 +451,10 @@ export const SCENARIO: Rule = {
     cluster: systemRule("cluster"),
     services: { each: systemRule("services") },
     network: { keys: { ...LINK, clients: { keys: LINK }, links: { keys: LINK } } },
-    workload: { keys: WORKLOAD },
-    clients: { each: { keys: { ...WORKLOAD, nodes: "count", directory: "discovery" } } },
+    workload: { keys: WORKLOAD, policy: CLIENT_POLICY },
+    clients: {
+      each: { keys: { ...WORKLOAD, nodes: "count", directory: "discovery" }, policy: CLIENT_POLICY },
+    },
     faults: FAULT,
     nemesis: { keys: { quiet: "quietPeriod", kinds: { values: FAULT_KINDS } } },
     explore: {
@@ -398,6 +486,30 @@ export const SCENARIO: Rule = {
     predict: { keys: { ask: "question", why: "explanation", seen: "revealAt" } },
   },
 };
+
+/**
+ * Looks up how to convert one entry of a map to format version 2. Returns the entry's version 2 key, as a path, and the
+ * conversion rule for its value. `key` may be in either version.
+ */
+export function entryRule(
+  map: Rule,
+  key: string,
+  value: unknown,
+  get: (key: string) => unknown,
+): { path: readonly string[]; rule: Rule } {
+  const found = ownValue(map.keys, key);
+  if (found === undefined) {
+    const renamed = Object.values(map.keys ?? {}).find(
+      (rule) => typeof rule === "object" && rule.key === key,
+    );
+    // The value is already in version 2 if its key is, so `convert` must not apply to it.
+    const { convert: _, ...rule } = (renamed as Rule | undefined) ?? map.each ?? {};
+    return { path: [key], rule };
+  }
+  const rule = typeof found === "string" ? { key: found } : (found.choose?.(value, get) ?? found);
+  const name = typeof rule.key === "function" ? rule.key(value) : rule.key;
+  return { path: name?.split(".") ?? [key], rule };
+}
 
 /** Looks up a user-supplied key, ignoring inherited properties such as `constructor`. */
 export function ownValue<T>(record: Readonly<Record<string, T>> | undefined, key: string): T | undefined {

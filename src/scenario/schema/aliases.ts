@@ -6,13 +6,13 @@
 export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   // Terms for retries, timeouts and other call policy settings.
   retries: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts", "requests-retried"],
-  maxretries: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts", "most"],
-  numretries: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts", "most"],
+  maxretries: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts"],
+  numretries: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts"],
   backoffmultiplier: ["multiplier"],
   retryablestatuscodes: ["retryOn"],
   maxpendingrequests: ["queueSize", "maxInFlight"],
   retry: ["policy.retry"],
-  retrypolicy: ["retry", "retries", "policy.retry"],
+  retrypolicy: ["retry", "policy.retry"],
   slidingwindowsize: ["window"],
   waitdurationinopenstate: ["openDuration"],
   minimumnumberofcalls: ["minCalls"],

@@ -3,7 +3,7 @@ import { err, hashValue, ok, type InputError, type Result } from "../../base/ind
 import { scenarioFormat, type SectionName } from "../schema/scenario-schema.ts";
 import { formatPath, parsePath, withValueAt, type Path } from "../parse/source-location.ts";
 import { MAX_REPORTED_ERRORS } from "../parse/diagnostic.ts";
-import { migrateSetting } from "../migrate/migrate.ts";
+import { impliedSettings, migrateSetting } from "../migrate/migrate.ts";
 import { parseSettingValue } from "./setting-value.ts";
 import {
   findSetting,
@@ -44,12 +44,14 @@ export function applySettings(
   const errors: InputError[] = [];
   let { data } = yaml;
   for (const text of texts) {
-    const [name, value] = migrateSetting(text, data);
-    const path = findSetting({ ...yaml, data }, name);
-    const problem = "problem" in path ? path : setValue(yaml.document, path, value);
-    if (problem !== undefined)
-      errors.push({ file: `--set ${text.join("=")}`, line: 0, column: 0, ...problem });
-    else if (!("problem" in path)) {
+    for (const [name, value] of [migrateSetting(text, data), ...impliedSettings(text, data)]) {
+      const path = findSetting({ ...yaml, data }, name);
+      const problem = "problem" in path ? path : setValue(yaml.document, path, value);
+      if (problem !== undefined) {
+        errors.push({ file: `--set ${text.join("=")}`, line: 0, column: 0, ...problem });
+        break;
+      }
+      if ("problem" in path) break;
       settings.push({ path, value });
       data = withValueAt(data, path, parseSettingValue(value));
     }

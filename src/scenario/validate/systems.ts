@@ -22,8 +22,7 @@ export function checkSystems({ services }: Sections, nodes: Nodes, yaml: Scenari
   // are in the other section, report only that, because their calls cannot be validated.
   if (has("services") && has("workload")) return [conflictingSections("workload", "services", "clients")];
   if (has("cluster") && has("clients")) return [conflictingSections("clients", "cluster", "workload")];
-  const calls = services === undefined ? checkSingleSystem(nodes) : checkCalls(nodes);
-  return [...calls, ...checkPolicies(nodes, yaml)];
+  return services === undefined ? checkSingleSystem(nodes) : checkCalls(nodes);
 }
 
 function conflictingSections(found: string, otherSection: string, instead?: string): Diagnostic {
@@ -219,38 +218,4 @@ function callsOf({ name, optionsAt, settings }: System): CallEdge[] {
     path: [...optionsAt, ...at],
     optionsAt,
   }));
-}
-
-/** Client settings that a policy supersedes, mapped to the equivalent policy key. */
-const POLICY_EQUIVALENTS = {
-  timeout: "policy.timeout",
-  deadline: "policy.deadline",
-  backoff: "policy.retry.initialBackoff",
-  retry: "policy.retry",
-};
-
-/**
- * Reports client settings, such as `timeout`, that are superseded by the clients' `policy`. Per-client overrides are
- * checked too.
- */
-function checkPolicies({ groups }: Nodes, { data }: ScenarioData): Diagnostic[] {
-  return groups
-    .filter(({ path }) => hasPath(data, [...path, "policy"]))
-    .flatMap(({ workload, path }) => {
-      const { overrides = {} } = workload as { readonly overrides?: object };
-      const overridePaths = Object.keys(overrides).map((client): Path => [...path, "overrides", client]);
-      return [path, ...overridePaths].flatMap((parentPath) => findSupersededSettings(parentPath, data));
-    });
-}
-
-function findSupersededSettings(parentPath: ClientGroup["path"], data: unknown): Diagnostic[] {
-  return Object.entries(POLICY_EQUIVALENTS)
-    .filter(([key]) => hasPath(data, [...parentPath, key]))
-    .map(([key, instead]) => ({
-      path: [...parentPath, key],
-      atKey: true,
-      problem: `"${key}" cannot be combined with "policy"`,
-      found: key,
-      accepted: [instead],
-    }));
 }

@@ -1,6 +1,7 @@
-import { pluralize, formatDuration, isDeepEqual } from "../../base/index.ts";
+import { pluralize, formatDuration, isDeepEqual, isRecord } from "../../base/index.ts";
 import { hasTimeout, retryBackoffUs, type CallPolicy } from "../../rpc/index.ts";
 import { NEVER_APPLIES, type ContextField, type Ineffective, type Usage } from "../../runtime/index.ts";
+import { clientPolicies } from "../../workloads/index.ts";
 import { optionsIn } from "../validate/nodes.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
 import { requestedMetrics } from "../compile/recording.ts";
@@ -82,14 +83,12 @@ export function optionPath(parent: Path, option: string): Path {
 }
 
 /**
- * Returns the path as the user wrote it, which is shorter if they used a shorthand such as `retries: 5` for
- * `retries: { most: 5 }`.
+ * Returns the path as the user wrote it, which is shorter if they used a shorthand such as `connections: 5` for
+ * `connections: { max: 5 }`.
  */
 function writtenPath(path: Path, written: unknown): Path {
   const parent = path.slice(0, -1);
-  return (path.at(-1) === "most" || path.at(-1) === "max") && typeof valueAtPath(written, parent) === "number"
-    ? parent
-    : path;
+  return path.at(-1) === "max" && typeof valueAtPath(written, parent) === "number" ? parent : path;
 }
 
 /** Returns the part of a warning that follows the name of the setting or fault. */
@@ -102,7 +101,9 @@ export function isNeutral(option: string, value: unknown): boolean {
   // For most options, `false` just leaves a feature off, so no effect is expected. The options listed below default to
   // true, so a user who sets one to `false` expects an effect.
   if (value === false)
-    return !/^(blocking|dependencies|fencing|commitWait|durable|retry|(.*\.)?onFailure)$/.test(option);
+    return !/^(blocking|dependencies|fencing|commitWait|durable|(.*\.)?onFailure)$/.test(option);
+  // These presets only select the default policy as the base for other settings.
+  if (value === "failover" || value === "proxy") return option.endsWith("policy.preset");
   if (value === "all") return option.endsWith("retryMethods");
   if (value === 0) return option !== "priority" && option !== "queueSize";
   return value === undefined || (typeof value === "string" && /^(0+(\.0*)?[a-z%]*|none)$/.test(value));
@@ -497,11 +498,18 @@ function unusableConcurrencyWarnings(
 function clientFindings(group: ClientGroup, topology: Topology, addsFaults: boolean): Findings[] {
   const settings = settingsOf(group);
   const { overrides } = settings;
-  const check = (own: object) => ({
-    own,
-    reasons: clientSettingFindings(group, { ...settings, ...own }, topology, addsFaults),
+  const policies = clientPolicies(group.workload);
+  const check = (own: object, policy = policies.group) => ({
+    own: withFlatPolicy(own),
+    reasons: {
+      ...clientSettingFindings(group, { ...settings, ...own }, topology),
+      "policy.deadline": !addsFaults && !mayDelayTimers(group, topology) && whyNoDeadline(policy),
+    } as Ineffective,
   });
-  const named = Object.entries(overrides).map(([name, own]) => ({ name, ...check(own) }));
+  const named = Object.entries(overrides).map(([name, own]) => ({
+    name,
+    ...check(own, policies.overrides.get(name)),
+  }));
   const clients = named.length < group.clients.length ? [check({}), ...named] : named;
   const keys = new Set(clients.flatMap(({ own, reasons }) => Object.keys({ ...reasons, ...own })));
   const common = Array.from(keys, (key): [string, string | false] => {
@@ -514,11 +522,31 @@ function clientFindings(group: ClientGroup, topology: Topology, addsFaults: bool
   ];
 }
 
+/** Replaces the key `policy` with the dotted paths of its settings, because each overrides the group's separately. */
+function withFlatPolicy({ policy = {}, ...others }: { readonly policy?: object }): object {
+  const entries = Object.entries(policy).flatMap(([layer, value]) =>
+    isRecord(value) ? Object.keys(value).map((key) => `${layer}.${key}`) : layer === "preset" ? [] : layer,
+  );
+  return { ...others, ...Object.fromEntries(entries.map((path) => [`policy.${path}`, true])) };
+}
+
+/** Explains why a client's deadline never expires if its timers are punctual. Returns false if it can. */
+function whyNoDeadline(policy: CallPolicy): string | false {
+  // Without retries, a request can still be redirected to another node up to twice. The timeout restarts each time, so
+  // the request can take three timeouts in total.
+  const longestUs = 3 * policy.timeoutUs * policy.timeoutMultipliers[0]!;
+  return (
+    !hasRetries(policy) &&
+    (policy.hedging ?? policy.bulkhead) === undefined &&
+    policy.deadlineUs > longestUs &&
+    `${NEVER_APPLIES}without retries, \`timeout\` ends every call within ${formatDuration(longestUs)}, including redirects`
+  );
+}
+
 function clientSettingFindings(
   group: ClientGroup,
-  { rate, thinkTime, from, until = Infinity, keys, retry, timeout, deadline, session }: WorkloadSettings,
+  { rate, thinkTime, from, until = Infinity, keys, session }: WorkloadSettings,
   topology: Topology,
-  addsFaults: boolean,
 ): Ineffective {
   const callee = topology.systemNamed(group.calls);
   const isScripted = rate === undefined && thinkTime === undefined && "it requires `rate` or `thinkTime`";
@@ -526,9 +554,6 @@ function clientSettingFindings(
     from >= Math.min(until, topology.scenario.untilUs) &&
     "`from` is not before `until` and the end of the run";
   const isSingleNode = callee.replicas.length === 1 && "the system has only one node";
-  // Without retries, a request can still be redirected to another node up to twice. The timeout restarts each time, so
-  // the request can take three timeouts in total.
-  const longestUs = 3 * timeout;
   return {
     ...Object.fromEntries(["from", "until", "maxOperations", "mix"].map((key) => [key, isScripted])),
     rate: isLate,
@@ -538,14 +563,6 @@ function clientSettingFindings(
       isScripted || ((typeof keys === "number" ? keys : keys?.length) === 1 && "there is only one key"),
     target: isSingleNode,
     readTarget: isSingleNode || (!topology.kindsOf(group).includes("reads") && "these clients do not read"),
-    timeout: timeout > deadline && `${NEVER_APPLIES}\`deadline\` expires first`,
-    deadline:
-      !retry &&
-      deadline > longestUs &&
-      !addsFaults &&
-      !mayDelayTimers(group, topology) &&
-      `${NEVER_APPLIES}without retries, \`timeout\` ends every call within ${formatDuration(longestUs)}, including redirects`,
-    backoff: !retry && "`retry` is false",
     session: session === "token" && whyNoTokens(callee, topology),
     tenant: whyIgnored(callee, "tenant", topology),
     priority: whyIgnored(callee, "priority", topology),
@@ -570,7 +587,7 @@ function policyFindings(topology: Topology, flows: ReadonlyMap<System, readonly 
   const byPath = new Map<string, Findings>();
   const checked = new Map<unknown, Set<System>>();
   for (const edge of topology.edges) {
-    const { from, to, policy, policyAt } = edge;
+    const { from, to, policy, policyAt, basePolicyAt } = edge;
     // Thousands of steps can call the same system with the same policy.
     const callees = checked.get(policy) ?? new Set();
     if (policy === undefined || (isSystem(from) && callees.has(to) && byPath.has(formatPath(policyAt))))
@@ -582,9 +599,11 @@ function policyFindings(topology: Topology, flows: ReadonlyMap<System, readonly 
       ...conflictRetryFindings(from, policy, topology),
       ...contextFindings(edge, policy, isSystem(from) ? flows.get(from)! : [], topology),
     };
-    const before = byPath.get(formatPath(policyAt))?.[1] ?? reasons;
-    const common = Object.entries(before).filter(([option]) => typeof reasons[option] === "string");
-    byPath.set(formatPath(policyAt), [policyAt, Object.fromEntries(common)]);
+    for (const path of basePolicyAt === undefined ? [policyAt] : [policyAt, basePolicyAt]) {
+      const before = byPath.get(formatPath(path))?.[1] ?? reasons;
+      const common = Object.entries(before).filter(([option]) => typeof reasons[option] === "string");
+      byPath.set(formatPath(path), [path, Object.fromEntries(common)]);
+    }
   }
   return Array.from(byPath.values());
 }
@@ -596,7 +615,8 @@ function policyFindings(topology: Topology, flows: ReadonlyMap<System, readonly 
  */
 function firstRetryFindings(policy: CallPolicy): Ineffective {
   const { timeoutUs, timeoutMultipliers, deadlineUs, retry } = policy;
-  if (retry === undefined || !hasRetries(policy)) return {};
+  // A failover can retry without a backoff, and so can the last retry of `same-then-algorithm`.
+  if (retry === undefined || !hasRetries(policy) || /^(failover|same-then)/.test(retry.target)) return {};
   const failureUs =
     retry.retryOn.join() === "timeout" && timeoutUs < Infinity ? timeoutUs * timeoutMultipliers[0]! : 0;
   const backoffs = [false, true].map((wasThrottled) => retryBackoffUs(retry, 1, wasThrottled, 0, 0, 0));
@@ -676,6 +696,7 @@ function layerFindings(policy: CallPolicy): Ineffective {
     "additiveJitter",
     "retryMethods",
     "retryAfter",
+    "target",
   ];
   const noWindow = circuitBreaker?.windowKind !== "time" && "it applies only to a time-based window";
   const isCount = circuitBreaker?.isRate === false && "it requires `failureRateThreshold`";
@@ -720,6 +741,9 @@ function layerFindings(policy: CallPolicy): Ineffective {
       !noRetries &&
       retry!.retryAfter.maxExtraUs >= retry!.retryAfter.maxUs &&
       `${NEVER_APPLIES}\`retryAfter.max\` is always reached first`,
+    timeout:
+      timeoutUs * Math.min(...policy.timeoutMultipliers) > policy.deadlineUs &&
+      `${NEVER_APPLIES}\`deadline\` expires first`,
     order: isDefaultOrder && "with these layers, it is equivalent to the default order",
     retryBudget: noRetries,
     timeoutMultipliers: timeoutUs === Infinity && "there is no `timeout`",

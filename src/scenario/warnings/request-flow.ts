@@ -34,7 +34,8 @@ export function traceFlows(topology: Topology): ReadonlyMap<System, readonly Flo
   };
   for (const group of topology.groups)
     for (const kind of topology.kindsOf(group))
-      send(outgoing.get(group)![0]!, { group, kind, via: undefined }, ["tenant", "priority", "session"]);
+      for (const edge of outgoing.get(group)!)
+        send(edge, { group, kind, via: undefined }, ["tenant", "priority", "session"]);
   for (const [via, { group, kind, contextFields: carries }] of pending)
     for (const edge of outgoing.get(via) ?? [])
       for (const sent of kindsSent(edge, kind))
@@ -202,16 +203,16 @@ function concurrencyOf({ from, concurrency, policy }: Edge): InFlightBound {
     const { limit, timeoutUs } = concurrency?.bound ?? unbounded;
     return { limit: limit * from.replicas.length, timeoutUs };
   }
-  const { thinkTime, script = [], overrides, timeout, deadline } = settingsOf(from);
+  const { thinkTime, script = [], overrides } = settingsOf(from);
   if (
     thinkTime === undefined ||
-    policy?.hedging !== undefined ||
+    policy!.hedging !== undefined ||
     script.length + Object.keys(overrides).length > 0
   )
     return unbounded;
   return {
     limit: from.clients.length,
-    timeoutUs: Math.min(policy?.timeoutUs ?? timeout, policy?.deadlineUs ?? deadline),
+    timeoutUs: Math.min(policy!.timeoutUs, policy!.deadlineUs),
   };
 }
 

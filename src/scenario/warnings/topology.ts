@@ -1,5 +1,6 @@
 import type { CallPolicy } from "../../rpc/index.ts";
 import { isAlwaysCalled, SELECTOR_KEYWORDS, type SystemCall } from "../../runtime/index.ts";
+import { clientPolicies } from "../../workloads/index.ts";
 import { programServesClients } from "../validate/program.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
 import { formatPath, type Path } from "../parse/source-location.ts";
@@ -18,9 +19,11 @@ export interface Edge {
   readonly sends?: SystemCall["sends"];
   readonly policy: CallPolicy | undefined;
   readonly policyAt: Path;
+  /** The path of the policy that the one at `policyAt` overrides key by key, if any. */
+  readonly basePolicyAt?: Path;
   readonly concurrency?: SystemCall["concurrency"];
   /** Whether `from` retries its failed calls to `to` when `policy` is undefined. */
-  readonly retriesByDefault: boolean | undefined;
+  readonly retriesByDefault?: boolean | undefined;
 }
 
 /** The settings common to most workload kinds. Durations are in microseconds. */
@@ -32,10 +35,6 @@ export interface WorkloadSettings {
   readonly keys?: number | readonly string[];
   readonly mix?: Readonly<Record<string, number>>;
   readonly script?: readonly object[];
-  readonly policy?: CallPolicy;
-  readonly timeout: number;
-  readonly deadline: number;
-  readonly retry: boolean;
   readonly session: string;
   readonly tenant?: string;
   readonly priority?: number;
@@ -95,13 +94,7 @@ export class Topology {
         Array.from(new Set(replicaOptions.slice(first, (first += system.replicas.length)))),
       );
     this.edges = [
-      ...this.groups.map((from) => ({
-        from,
-        to: this.systemNamed(from.calls),
-        policy: settingsOf(from).policy,
-        policyAt: [...from.path, "policy"],
-        retriesByDefault: settingsOf(from).retry,
-      })),
+      ...this.groups.flatMap((from) => clientEdges(from, this.systemNamed(from.calls))),
       ...this.systems.flatMap((from) =>
         this.optionsOf(from)
           .flatMap((options) => programs[from.settings.program]!.calls(options))
@@ -216,6 +209,19 @@ export class Topology {
       ...(isMixed || operations.some((f) => f !== "read") ? (["writes"] as const) : []),
     ];
   }
+}
+
+/** Returns the edge of a client group, followed by one for each client that overrides the group's policy. */
+function clientEdges(from: ClientGroup, to: System): Edge[] {
+  const { group, overrides } = clientPolicies(from.workload);
+  const basePolicyAt = [...from.path, "policy"];
+  return [
+    { from, to, policy: group, policyAt: basePolicyAt },
+    ...Array.from(overrides, ([client, policy]) => {
+      const policyAt = [...from.path, "overrides", client, "policy"];
+      return { from, to, policy, policyAt, basePolicyAt };
+    }),
+  ];
 }
 
 /**

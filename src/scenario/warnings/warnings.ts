@@ -1,8 +1,9 @@
 import { formatDuration, parseExactDuration, pluralize } from "../../base/index.ts";
+import { clientPolicies } from "../../workloads/index.ts";
 import type { CallPolicy } from "../../rpc/index.ts";
 import type { Distribution } from "../../runtime/index.ts";
 import { cyclesOf } from "../topology/cycles.ts";
-import { formatPath, type Path } from "../parse/source-location.ts";
+import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
 import { sparesOf, systemsOf, type ClientGroup, type System } from "../topology/systems.ts";
@@ -307,28 +308,25 @@ function burstLimits(system: System, topology: Topology): { path: Path; requests
 
 /** Warns about clients that time out before a response can arrive. */
 function shortTimeouts(group: ClientGroup, topology: Topology, minLatency: MinLatency): string[] {
-  const { policy, timeout, deadline, retry, overrides } = settingsOf(group);
-  const hasOwnLimits = Object.values(overrides).some(
-    (own) => "timeout" in own || "deadline" in own || "retry" in own,
-  );
-  if (hasOwnLimits || topology.isChanged(group, "policy")) return [];
+  const { group: policy, overrides } = clientPolicies(group.workload);
+  if (overrides.size > 0 || topology.isChanged(group, "policy")) return [];
   const callee = topology.systemNamed(group.calls);
   // Whether a request can still succeed through a late response, one that arrives after its attempt has timed out. This
   // requires both of the following:
   //
   // - The client retries or hedges, so it is still waiting for the request.
-  // - The client has no `policy`, or it calls a store. A service labels each response with its attempt number, which
-  //   lets a client with a `policy` recognize and ignore a late one.
-  const acceptsLate =
-    policy === undefined ? retry : !isService(callee) && (policy.retry ?? policy.hedging) !== undefined;
-  const attemptUs =
-    policy === undefined ? timeout : policy.timeoutUs * Math.max(...policy.timeoutMultipliers);
-  const longestUs = Math.min(acceptsLate ? Infinity : attemptUs, policy?.deadlineUs ?? deadline);
+  // - The policy accepts late responses, or the client calls a store. A service labels each response with its attempt
+  //   number, which lets the client recognize and ignore a late one.
+  const keepsWaiting = (policy.retry?.maxAttempts ?? 1) > 1 || policy.hedging !== undefined;
+  const acceptsLate = keepsWaiting && (policy.acceptLateResponses || !isService(callee));
+  const attemptUs = policy.timeoutUs * Math.max(...policy.timeoutMultipliers);
+  const longestUs = Math.min(acceptsLate ? Infinity : attemptUs, policy.deadlineUs);
   const kinds = topology.kindsOf(group);
   const unservableKinds = kinds.filter((kind) => minLatency(callee, kind) >= longestUs);
   if (unservableKinds.length === 0) return [];
   const responseUs = Math.min(...unservableKinds.map((kind) => minLatency(callee, kind)));
-  const location = `\`${group.path.join(".")}${policy === undefined ? "" : ".policy"}\``;
+  const hasPolicy = valueAtPath(group.workload, ["policy"]) !== undefined;
+  const location = `\`${group.path.join(".")}${hasPolicy ? ".policy" : ""}\``;
   const [response, outcome] =
     unservableKinds.length === kinds.length
       ? ["response", "no request"]

@@ -23,7 +23,6 @@ import {
   type Cancel,
   type ClientReply,
   type ClientRequest,
-  type Ineffective,
   type Measure,
   type NodeDescription,
   type NodeNames,
@@ -102,7 +101,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       inheritedDeadline: untriggeredDeadline(edges),
       rateLimit: throttled === 0 && "no request throttled",
       "healthCheck.timeout": edges[EDGES.healthChecks]!.layers.counts.timeouts === 0 && "never expired",
-      ...untriggeredRetries(edges),
+      ...untriggeredLayers("policy", [edges[EDGES.requests]!.layers, edges[EDGES.relayedProbes]!.layers]),
       ...Object.fromEntries(
         Object.entries(EVIDENCE).map(([key, text]) => [key, !(key in triggered) && text]),
       ),
@@ -169,11 +168,8 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   },
   recovery: {
     feedback(config) {
-      const { healthCheck, passiveHealthCheck, retries } = resolveBalancerOptions(config);
-      return [
-        ...((healthCheck ?? passiveHealthCheck) === undefined ? [] : ["ejection by"]),
-        ...(retries.most > 0 ? ["retries by"] : []),
-      ];
+      const { healthCheck, passiveHealthCheck } = resolveBalancerOptions(config);
+      return (healthCheck ?? passiveHealthCheck) === undefined ? [] : ["ejection by"];
     },
     outstanding: ({ pending, options }) =>
       (options.connections ?? options.policy.bulkhead) === undefined
@@ -225,21 +221,6 @@ export const entry = createProgramEntry({
   ],
   isFlat: true,
 });
-
-/** Reports the retry and policy settings that never affected a relayed request. */
-function untriggeredRetries(edges: readonly Edge[]): Ineffective {
-  const evidence = untriggeredLayers("policy", [
-    edges[EDGES.requests]!.layers,
-    edges[EDGES.relayedProbes]!.layers,
-  ]);
-  return {
-    timeout: evidence["policy.timeout"]!,
-    retries: evidence["policy.retry"]!,
-    "retries.most": evidence["policy.retry.maxAttempts"]!,
-    "retries.wait": evidence["policy.retry.initialBackoff"]!,
-    "retries.onlyIdempotent": evidence["policy.retry.retryMethods"]!,
-  };
-}
 
 function requestEdge({ rpc }: BalancerState): Edge {
   return rpc.edges[EDGES.requests]!;

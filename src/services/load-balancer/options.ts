@@ -1,5 +1,5 @@
 import * as z from "zod";
-import type { CallPolicy, RateLimit } from "../../rpc/index.ts";
+import { policyOverride, type CallPolicy, type RateLimit } from "../../rpc/index.ts";
 import { duration, positiveDuration, wholeNumber, type Distribution } from "../../runtime/index.ts";
 
 export const BALANCING_ALGORITHMS = [
@@ -29,8 +29,6 @@ export interface BalancerOptions {
   readonly withReplacement: boolean;
   /** Weights by node name. Default: 1. */
   readonly weights: Readonly<Record<string, number>>;
-  readonly timeout: number;
-  readonly retries: Retries;
   readonly policy: CallPolicy;
   readonly healthCheck: HealthChecks | undefined;
   readonly passiveHealthCheck: Ejection | undefined;
@@ -41,15 +39,6 @@ export interface BalancerOptions {
   readonly rateLimit: RateLimit | undefined;
   /** The time that a request spends in the load balancer. */
   readonly serviceTime: Distribution | undefined;
-}
-
-export interface Retries {
-  readonly most: number;
-  readonly to: "algorithm" | "another" | "same" | "same-then-algorithm";
-  /** The delay before a retry on the same backend. */
-  readonly wait: number;
-  readonly on: readonly Failure[];
-  readonly onlyIdempotent: boolean;
 }
 
 /** Active health checking: the load balancer probes each backend periodically. */
@@ -78,33 +67,11 @@ export interface Connections {
 
 const failures = z.array(z.enum(FAILURES));
 
-const retries = z
-  .strictObject({
-    most: wholeNumber(0, 100).describe("Maximum number of retries after the first attempt. Default: 0."),
-    to: z
-      .enum(["algorithm", "another", "same", "same-then-algorithm"])
-      .describe(
-        "Target node of a retry. `algorithm` uses the balancing algorithm and, except with `hash`, avoids the node that just failed if another is available. `another` uses the algorithm but never tries a node twice. `same` uses the same node. `same-then-algorithm` uses the same node, and the algorithm for the last retry. Default: algorithm.",
-      ),
-    wait: duration.describe(
-      "Delay before a retry on the same node, during which the request counts as in flight there. Default: 0.",
-    ),
-    on: failures.describe(
-      "Failures to retry. Responses: `rejected`, `throttled`, `error`. No response: `unreachable` (no process accepted the request), `disconnected`, `timeout`. Default: rejected, unreachable, disconnected, timeout.",
-    ),
-    onlyIdempotent: z
-      .boolean()
-      .describe(
-        "Whether a request that a node may have executed is retried only if it is idempotent (a read or a plain write). Default: false.",
-      ),
-  })
-  .partial();
-
 const connections = z
   .strictObject({
     max: wholeNumber(1).describe("Maximum number of concurrent requests per node."),
     queueTimeout: positiveDuration.describe(
-      "Maximum time to wait for a free connection. Default: `timeout`.",
+      "Maximum time to wait for a free connection. Default: `policy.timeout`.",
     ),
   })
   .partial();
@@ -124,13 +91,11 @@ export const balancerPresetFields = {
     .boolean()
     .optional()
     .describe("Whether `power-of-two-choices` can sample the same node more than once. Default: false."),
-  timeout: positiveDuration
+  policy: policyOverride
     .optional()
-    .describe("Time to wait for a node's response before the attempt fails. Default: 60s."),
-  retries: z
-    .union([wholeNumber(0, 100).transform((most): z.output<typeof retries> => ({ most })), retries])
-    .optional()
-    .describe("Retries of a request that fails at a node. A number, such as `2`, is shorthand for `most`."),
+    .describe(
+      "Timeouts, retries, retry budget, circuit breaker, limits and hedging of the requests to the nodes. It overrides the policy of `preset` key by key. Default: `{ preset: proxy }`, which makes one attempt with a timeout of 1min.",
+    ),
   healthCheck: z
     .strictObject({
       interval: positiveDuration.prefault("2s").describe("Interval between health checks of each node."),
@@ -158,7 +123,7 @@ export const balancerPresetFields = {
         "Time for which an ejected node gets no requests. Default: 10s.",
       ),
       on: failures.describe(
-        "Failures that count toward ejection, named as in `retries.on`. Default: all except `throttled`.",
+        "Failures that count toward ejection, named as in `policy.retry.retryOn`. Default: all except `throttled`.",
       ),
     })
     .partial()

@@ -1,6 +1,14 @@
 import * as z from "zod";
 import { pluralize } from "../../base/index.ts";
-import { callPolicy, findPreset, override, rateLimitSchema, type Versioned } from "../../rpc/index.ts";
+import {
+  findPreset,
+  override,
+  policyErrors,
+  rateLimitSchema,
+  toCallPolicy,
+  type CallPolicy,
+  type Versioned,
+} from "../../rpc/index.ts";
 import {
   distribution,
   NEVER_APPLIES,
@@ -16,7 +24,6 @@ import {
   type BalancerOptions,
   type BalancerPresetOptions,
   type Ejection,
-  type Failure,
 } from "./options.ts";
 
 /** The default behavior of a real load balancer, expressed as scenario options. */
@@ -36,8 +43,11 @@ export const BALANCER_PRESETS: Readonly<Record<string, BalancerPreset>> = {
     options: {
       algorithm: "round-robin",
       withReplacement: true,
-      timeout: "50s",
-      retries: { most: 3, to: "same", wait: "1s", on: ["unreachable"] },
+      policy: {
+        preset: "proxy",
+        timeout: "50s",
+        retry: { maxAttempts: 4, target: "same", initialBackoff: "1s", retryOn: ["unreachable"] },
+      },
       connections: { queueTimeout: "5s" },
     },
   },
@@ -46,12 +56,14 @@ export const BALANCER_PRESETS: Readonly<Record<string, BalancerPreset>> = {
     versions: ["1.22.1"],
     options: {
       algorithm: "round-robin",
-      timeout: "1min",
-      retries: {
-        most: 100,
-        to: "another",
-        on: ["unreachable", "disconnected", "timeout"],
-        onlyIdempotent: true,
+      policy: {
+        preset: "proxy",
+        retry: {
+          maxAttempts: 101,
+          target: "another",
+          retryOn: ["unreachable", "disconnected", "timeout"],
+          retryMethods: "idempotent",
+        },
       },
       // nginx's `fail_timeout` defaults to 10s, but the ejection lasts 11s. nginx counts whole seconds, and readmits a
       // backend only after more than `fail_timeout` has elapsed.
@@ -110,17 +122,9 @@ export type BalancerConfig = z.output<typeof balancerOptions>;
 
 export function resolveBalancerOptions({ preset = {}, ...own }: BalancerConfig): BalancerOptions {
   const { calls, weights, shuffleShardSize, rateLimit, serviceTime, ...knobs } = own;
-  const {
-    algorithm,
-    choiceCount,
-    withReplacement,
-    timeout = 60_000_000,
-    retries,
-    healthCheck,
-    passiveHealthCheck,
-    slowStart,
-    connections,
-  } = override(preset, knobs);
+  const { algorithm, choiceCount, withReplacement, healthCheck, passiveHealthCheck, slowStart, connections } =
+    override(preset, knobs);
+  const policy = policyOf({ preset, ...own });
   return {
     calls,
     weights,
@@ -130,36 +134,19 @@ export function resolveBalancerOptions({ preset = {}, ...own }: BalancerConfig):
     algorithm: algorithm ?? "round-robin",
     ...(choiceCount === undefined ? {} : { choiceCount }),
     withReplacement: withReplacement ?? false,
-    timeout,
-    policy: callPolicy.parse({
-      timeout: `${timeout}us`,
-      retry: {
-        maxAttempts: (retries?.most ?? 0) + 1,
-        target: retries?.to ?? "algorithm",
-        initialBackoff: retries?.to?.startsWith("same") === true ? `${retries.wait ?? 0}us` : 0,
-        multiplier: 1,
-        maxBackoff: "1h",
-        jitter: "100%",
-        retryAfter: { max: 0 },
-        retryOn: retries?.on ?? ["rejected", "disconnected", "timeout"],
-        retryMethods: retries?.onlyIdempotent === true ? "idempotent" : "all",
-      },
-    }),
-    retries: {
-      most: retries?.most ?? 0,
-      to: retries?.to ?? "algorithm",
-      wait: retries?.wait ?? 0,
-      on: retries?.on ?? ["rejected", "unreachable", "disconnected", "timeout"],
-      onlyIdempotent: retries?.onlyIdempotent ?? false,
-    },
+    policy,
     healthCheck,
     passiveHealthCheck: passiveHealthCheck && resolveEjection(passiveHealthCheck),
     slowStart: slowStart ?? 0,
     connections:
       connections?.max === undefined
         ? undefined
-        : { max: connections.max, queueTimeout: connections.queueTimeout ?? timeout },
+        : { max: connections.max, queueTimeout: connections.queueTimeout ?? policy.timeoutUs },
   };
+}
+
+function policyOf({ preset, policy }: BalancerConfig): CallPolicy {
+  return toCallPolicy(policy ?? preset?.policy ?? { preset: "proxy" }, policy && preset?.policy);
 }
 
 function resolveEjection(config: NonNullable<BalancerConfig["passiveHealthCheck"]>): Ejection {
@@ -172,7 +159,8 @@ function resolveEjection(config: NonNullable<BalancerConfig["passiveHealthCheck"
 }
 
 export function balancerCalls(config: BalancerConfig): readonly SystemCall[] {
-  const { calls, weights, shuffleShardSize, healthCheck, connections } = resolveBalancerOptions(config);
+  const { calls, weights, shuffleShardSize, healthCheck, connections, policy } =
+    resolveBalancerOptions(config);
   const membership =
     shuffleShardSize !== undefined ? "sharded" : healthCheck === undefined ? "static" : "checked";
   const problems = (nodes: readonly string[]): readonly OptionProblem[] => [
@@ -182,15 +170,48 @@ export function balancerCalls(config: BalancerConfig): readonly SystemCall[] {
   // Name the option that limits concurrent calls, so that a warning can point to it as a bottleneck. Leave the optional
   // `bound` field unset, because `connections` is not a strict limit on a backend's requests: health checks and
   // canceled requests hold no connection.
-  const concurrency = connections && { option: "connections" };
-  return [{ at: ["calls"], system: calls, weights, membership, concurrency, problems }];
+  const concurrency = connections && policy.bulkhead === undefined ? { option: "connections" } : undefined;
+  return [
+    {
+      at: ["calls"],
+      system: calls,
+      weights,
+      membership,
+      concurrency,
+      policy,
+      policyAt: ["policy"],
+      problems,
+    },
+  ];
+}
+
+export function balancerProblems(config: BalancerConfig): readonly OptionProblem[] {
+  return [...validatePolicy(config), ...validateShardedConnections(config)];
+}
+
+function validatePolicy(config: BalancerConfig): readonly OptionProblem[] {
+  const { policy, preset } = config;
+  if (policy === undefined) return [];
+  const errors = policyErrors(policy, preset?.policy);
+  if (policyOf(config).retry?.target === "failover")
+    errors.push({
+      path: policy.retry?.target === undefined ? ["preset"] : ["retry", "target"],
+      problem:
+        "a load balancer chooses nodes with its `algorithm`, so `retry.target` must be `algorithm`, `another`, `same` or `same-then-algorithm`, not `failover`",
+    });
+  return errors.map(({ path, problem }) => ({
+    option: ["policy", ...path],
+    problem,
+    found: path.join("."),
+    accepted: [],
+  }));
 }
 
 /**
  * Rejects shuffle sharding combined with a connection limit. Tenants share the connection queue, so one could block the
  * others.
  */
-export function balancerProblems({
+function validateShardedConnections({
   shuffleShardSize,
   connections,
 }: BalancerConfig): readonly OptionProblem[] {
@@ -230,7 +251,7 @@ function validateWeights(
 export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage): Ineffective {
   const {
     algorithm,
-    retries,
+    policy: { retry },
     healthCheck,
     passiveHealthCheck,
     connections,
@@ -262,12 +283,13 @@ export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage)
     (algorithm !== "power-of-two-choices" && "it applies only to `algorithm: power-of-two-choices`") ||
     hasNoChoice ||
     (connections?.max === 1 && `${NEVER_APPLIES}with \`connections.max: 1\`, only idle nodes are drawn`);
-  const retriesDisabled = retries.most === 0 && "`retries.most` is 0";
-  const neverOccur = (on: readonly Failure[]): string | false =>
+  const retries = (retry?.maxAttempts ?? 1) - 1;
+  const triesEachOnce = retries > 0 && retry!.target === "another";
+  const neverOccur = (on: readonly string[]): string | false =>
     !usage.hasConnections &&
     on.length > 0 &&
     on.every((failure) => failure === "unreachable" || failure === "disconnected") &&
-    // The warning for a list of failure types (`retries.on` or `passiveHealthCheck.on`) that names only connection
+    // The warning for a list of failure types (`retryOn` or `passiveHealthCheck.on`) that names only connection
     // failures, in a scenario that does not model connections. With a preset, the list still matters, because it
     // replaces the preset's own list. The warning then uses the weaker wording "never applies" instead of "has no
     // effect".
@@ -302,17 +324,12 @@ export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage)
       // Shuffle sharding isolates no tenant if every tenant gets all backends. The option still gives each tenant its
       // own round-robin position, so the warning uses the weaker wording "never applies" instead of "has no effect".
       `${NEVER_APPLIES}every tenant gets all nodes${weightValues.includes(0) ? " with a weight above 0" : ""}`,
-    retries: !retriesDisabled && ((retries.to === "another" && hasNoChoice) || neverOccur(retries.on)),
-    "retries.most":
-      retries.to === "another" &&
+    "policy.retry": retries > 0 && ((triesEachOnce && hasNoChoice) || neverOccur(retry!.retryOn)),
+    "policy.retry.maxAttempts":
+      triesEachOnce &&
       !hasNoChoice &&
-      retries.most >= choices &&
-      `${NEVER_APPLIES}with \`to: another\` and ${choices} nodes to choose from, a request is retried at most ${pluralize(choices - 1, "time")}`,
-    "retries.to": retriesDisabled,
-    "retries.on": retriesDisabled,
-    "retries.onlyIdempotent": retriesDisabled,
-    "retries.wait":
-      retriesDisabled || (!retries.to.startsWith("same") && "it applies only to retries on the same node"),
+      retries >= choices &&
+      `${NEVER_APPLIES}with \`target: another\` and ${choices} nodes to choose from, a request is retried at most ${pluralize(choices - 1, "time")}`,
     "connections.queueTimeout": connections === undefined && "it requires `connections.max`",
     "rateLimit.per": rateLimit?.per === "tenant" && usage.tenantProblem,
     "rateLimit.burst":

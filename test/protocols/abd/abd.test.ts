@@ -32,7 +32,7 @@ const HELD = "linearizable valid, abd/monotonic-tags valid, abd/unique-tags vali
 
 const nemesis = `
 network: { latency: "lognormal(5ms, 0.6)", loss: 0.02, duplicate: 0.02 }
-workload: { clients: 4, thinkTime: "exponential(20ms)", keys: 2, mix: { read: 1, write: 1 }, target: random, timeout: 150ms, until: 4s }
+workload: { clients: 4, thinkTime: "exponential(20ms)", keys: 2, mix: { read: 1, write: 1 }, target: random, policy: { preset: failover, timeout: 150ms }, until: 4s }
 nemesis: { from: 200ms, until: 4s, every: "exponential(250ms)", for: 50ms..400ms, kinds: [crash, pause, partition, isolate, cut, slow-link] }
 run: { until: 6s }`;
 

@@ -131,7 +131,7 @@ describe("conflicts", () => {
         clients: 3,
         target: "sticky",
         session: "token",
-        timeout: "150ms",
+        policy: { preset: "failover", timeout: "150ms" },
         script: [
           { at: "100ms", client: "c1", read: "x" },
           { at: "160ms", client: "c1", write: ["x", 1] },
@@ -157,7 +157,7 @@ describe("conflicts", () => {
       workload: {
         clients: 1,
         target: "sticky",
-        timeout: "150ms",
+        policy: { preset: "failover", timeout: "150ms" },
         script: [
           { at: "100ms", client: "c1", write: ["x", 1] },
           { at: "160ms", client: "c1", write: ["y", 2] },
@@ -175,7 +175,7 @@ describe("conflicts", () => {
 });
 
 describe("a crash", () => {
-  const n1 = { clients: 2, target: "n1", timeout: "150ms" };
+  const n1 = { clients: 2, target: "n1", policy: { preset: "failover", timeout: "150ms" } };
 
   it("never loses a value that was read, because only durable writes are visible", () => {
     const run = runStore("causal", {

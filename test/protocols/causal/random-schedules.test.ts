@@ -40,7 +40,12 @@ describe("random schedules", () => {
               sync: disk,
               faults,
               untilUs: 6 * SECOND,
-              workload: { ...workload, target, session: "token", timeout: "150ms" },
+              workload: {
+                ...workload,
+                target,
+                session: "token",
+                policy: { preset: "failover", timeout: "150ms" },
+              },
             },
             seed,
           );

@@ -15,7 +15,7 @@ import {
 
 /** n1 is the master, and the chain is n2, n3, n4, n5. */
 const exact: StoreSetup = { nodes: 5, latency: "5ms", sync: "2ms", untilUs: 2 * SECOND };
-const client = { clients: 2, timeout: "200ms", deadline: "600ms" };
+const client = { clients: 2, policy: { preset: "failover", timeout: "200ms", deadline: "600ms" } };
 
 function chainOf(cluster: Cluster): string[] {
   const { configuration } = stateOf<ServerState>(cluster, "n1");
@@ -86,7 +86,7 @@ describe("§2: the protocol", () => {
 describe("§3: server failure", () => {
   const workload = {
     ...client,
-    overrides: { c1: { target: "n2", retry: false }, c2: { target: "n3" } },
+    overrides: { c1: { target: "n2", policy: { retry: { maxAttempts: 1 } } }, c2: { target: "n3" } },
     script: [
       { at: "300ms", client: "c1", write: ["x", 1] },
       { at: "1.5s", client: "c2", read: "x" },
@@ -111,7 +111,7 @@ describe("§3: server failure", () => {
   it("the predecessor of a failed tail becomes the tail and acknowledges the writes it had forwarded", () => {
     const cluster = runStore("chain", {
       ...exact,
-      workload: { ...workload, timeout: "1s", deadline: "1s" },
+      workload: { ...workload, policy: { preset: "failover", timeout: "1s", deadline: "1s" } },
       faults: [crash(320, "n5")],
     });
     expect(chainOf(cluster)).toEqual(["n2", "n3", "n4"]);
@@ -125,7 +125,7 @@ describe("§3: server failure", () => {
   it("the predecessor of a failed middle server resends missing updates to the successor", () => {
     const cluster = runStore("chain", {
       ...exact,
-      workload: { ...workload, timeout: "1s", deadline: "1s" },
+      workload: { ...workload, policy: { preset: "failover", timeout: "1s", deadline: "1s" } },
       faults: [crash(310, "n3")],
     });
     expect(chainOf(cluster)).toEqual(["n2", "n4", "n5"]);
@@ -221,7 +221,7 @@ describe("a partitioned server", () => {
         ...exact,
         workload: {
           ...client,
-          overrides: { c1: { target: "n2", retry: false }, c2: { target: "n5" } },
+          overrides: { c1: { target: "n2", policy: { retry: { maxAttempts: 1 } } }, c2: { target: "n5" } },
           // Write more than one batch, so that a single retransmission does not reach the end of the log.
           script: [...writes("c1", 50, 1_000, 130), ...writes("c1", 510, 10), ...writes("c2", 850, 20)],
         },

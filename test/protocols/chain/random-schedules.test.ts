@@ -6,7 +6,13 @@ import { plansWithoutClockFaults } from "../raft/random-faults.ts";
 import { checkHistory, contentsOf, operationsOf, runStore, SECOND, storeSpec } from "../store-cluster.ts";
 import { scaledRuns } from "../../thorough.ts";
 
-const workload = { clients: 3, thinkTime: "exponential(30ms)", keys: 2, until: "3.5s", timeout: "200ms" };
+const workload = {
+  clients: 3,
+  thinkTime: "exponential(30ms)",
+  keys: 2,
+  until: "3.5s",
+  policy: { preset: "failover", timeout: "200ms" },
+};
 const quiet = { nodes: 5, untilUs: 6 * SECOND, workload };
 const sync = fc.constantFrom("0", "1ms..3ms", "exponential(15ms)");
 const seeds = fc.nat(1_000_000);

@@ -82,7 +82,11 @@ describe.each(both)("%s-based replication", (replication) => {
     const script = [{ at: "100ms", client: "c1", add: ["x", 1] }];
     const lost = [[100 * MS, { do: "cut", from: ["n1"], to: ["c1"], forUs: 900 * MS }]];
     const crash = [[500 * MS, { do: "crash", nodes: ["n1"], forUs: 100 * MS }]];
-    const workload = { kind: "counter", script, timeout: "200ms", deadline: "2s" };
+    const workload = {
+      kind: "counter",
+      script,
+      policy: { preset: "failover", timeout: "200ms", deadline: "2s" },
+    };
     const options = { crdt: "g-counter", replication };
     for (const faults of [lost, [...lost, ...crash]]) {
       expect(held(options, workload, { faults })).toEqual([{ x: 1 }, { x: 1 }, { x: 1 }]);
@@ -95,7 +99,11 @@ describe.each(both)("%s-based replication", (replication) => {
       { at: "1s", client: "c1", add: ["x", 2] },
     ];
     const faults = [[150 * MS, { do: "crash", nodes: ["n1"], forUs: 100 * MS }]];
-    const setup = { retry: false, deadline: "200ms", script, kind: "counter" };
+    const setup = {
+      policy: { preset: "failover", deadline: "200ms", retry: { maxAttempts: 1 } },
+      script,
+      kind: "counter",
+    };
     const options = { crdt: "g-counter", replication };
     expect(held(options, setup, { faults, sync: "80ms" })).toEqual([{ x: 2 }, { x: 2 }, { x: 2 }]);
   });
@@ -126,17 +134,15 @@ describe("operations", () => {
     const faults = [
       [50 * MS, { do: "packet-loss", from: ["n1"], to: ["all"], probability: 1, forUs: 200 * MS }],
     ];
-    expect(held({}, { script, overrides: { c1: { target: "n1", timeout: "100ms" } } }, { faults })).toEqual([
-      { x: 1 },
-      { x: 1 },
-      { x: 1 },
-    ]);
+    expect(
+      held({}, { script, overrides: { c1: { target: "n1", policy: { timeout: "100ms" } } } }, { faults }),
+    ).toEqual([{ x: 1 }, { x: 1 }, { x: 1 }]);
   });
 
   it("are not duplicated by a retry at a replica that has already received the original", () => {
     const script = [{ at: "100ms", client: "c1", add: ["x", 1] }];
     const faults = [[100 * MS, { do: "cut", from: ["n1"], to: ["c1"] }]];
-    const overrides = { c1: { target: "sticky", timeout: "200ms" } };
+    const overrides = { c1: { target: "sticky", policy: { timeout: "200ms" } } };
     const workload = { kind: "counter", clients: 1, overrides, script };
     expect(held({ crdt: "g-counter" }, workload, { faults })).toEqual([{ x: 1 }, { x: 1 }, { x: 1 }]);
   });

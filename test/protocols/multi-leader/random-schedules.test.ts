@@ -7,7 +7,14 @@ import { lostUpdates } from "../../../src/scenario/metrics/stores/lost-updates.t
 import { contentsOf, operationsOf, runStore, SECOND, stateOf } from "../store-cluster.ts";
 import { scaledRuns } from "../../thorough.ts";
 
-const clients = { clients: 3, rate: "150/s", keys: 2, until: "3.5s", timeout: "200ms", target: "random" };
+const clients = {
+  clients: 3,
+  rate: "150/s",
+  keys: 2,
+  until: "3.5s",
+  policy: { preset: "failover", timeout: "200ms" },
+  target: "random",
+};
 const stores: readonly (readonly [data: string, workload: Record<string, unknown>])[] = [
   ["lww-register", { kind: "key-value", mix: { read: 20, write: 80 } }],
   ["g-counter", { kind: "counter" }],

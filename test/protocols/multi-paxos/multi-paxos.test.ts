@@ -39,7 +39,7 @@ const notes = (run: Run, kind: string): number =>
 
 const nemesis = (kinds: string): string => `
 network: { latency: "lognormal(5ms, 0.6)", loss: 0.02, duplicate: 0.02 }
-workload: { clients: 4, thinkTime: "exponential(20ms)", keys: 2, timeout: 150ms, until: 4s }
+workload: { clients: 4, thinkTime: "exponential(20ms)", keys: 2, policy: { preset: failover, timeout: 150ms }, until: 4s }
 nemesis: { from: 200ms, until: 4s, every: "exponential(200ms)", for: 50ms..400ms, kinds: [${kinds}] }
 run: { until: 7s }`;
 const anything = nemesis("crash, pause, partition, isolate, cut, slow-link");
@@ -51,8 +51,7 @@ const duel = `
 network: { latency: 5ms, latencyByMessage: { Accept: 30ms } }
 workload:
   clients: 2
-  deadline: 20s
-  timeout: 20s
+  policy: { preset: failover, timeout: 20s, deadline: 20s }
   overrides: { c1: { target: n1 }, c2: { target: n5 } }
   script: [{ at: 100ms, client: c1, write: [x, 1] }, { at: 120ms, client: c2, write: [x, 2] }]
 run: { until: 5s }`;

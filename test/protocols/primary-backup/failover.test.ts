@@ -18,7 +18,12 @@ const script = [
   { at: "200ms", client: "c1", write: ["x", 1] },
   { at: "1.5s", client: "c2", read: "x" },
 ];
-const workload = { clients: 2, timeout: "100ms", overrides: { c1: { target: "n1", retry: false } }, script };
+const workload = {
+  clients: 2,
+  policy: { preset: "failover", timeout: "100ms" },
+  overrides: { c1: { target: "n1", policy: { retry: { maxAttempts: 1 } } } },
+  script,
+};
 
 function failoversOf(cluster: Cluster): string[] {
   return notesOf(cluster, "failover").map(({ text, timeUs }) => `${Math.floor(timeUs / MS)} ms: ${text}`);
@@ -184,9 +189,8 @@ describe("fencing", () => {
   ];
   const rivals = {
     clients: 2,
-    timeout: "200ms",
-    deadline: "300ms",
-    overrides: { c1: { target: "n1", retry: false }, c2: { target: "n2" } },
+    policy: { preset: "failover", timeout: "200ms", deadline: "300ms" },
+    overrides: { c1: { target: "n1", policy: { retry: { maxAttempts: 1 } } }, c2: { target: "n2" } },
     script: [
       { at: "900ms", client: "c2", write: ["x", 2] },
       { at: "1s", client: "c1", write: ["x", 1] },
@@ -232,8 +236,7 @@ describe("fencing", () => {
         session: "token",
         target: "n2",
         readTarget: "n1",
-        timeout: "100ms",
-        deadline: "200ms",
+        policy: { preset: "failover", timeout: "100ms", deadline: "200ms" },
         script: [
           { at: "900ms", client: "c1", write: ["x", 2] },
           { at: "1s", client: "c1", read: "x" },
@@ -249,8 +252,14 @@ describe("fencing", () => {
 });
 
 describe("weaker modes", () => {
-  const overrides = { c1: { target: "n1", retry: false }, c3: { readTarget: "n3" } };
-  const busy = { clients: 3, thinkTime: "exponential(20ms)", keys: 1, timeout: "100ms", overrides };
+  const overrides = { c1: { target: "n1", policy: { retry: { maxAttempts: 1 } } }, c3: { readTarget: "n3" } };
+  const busy = {
+    clients: 3,
+    thinkTime: "exponential(20ms)",
+    keys: 1,
+    policy: { preset: "failover", timeout: "100ms" },
+    overrides,
+  };
   const cutOff: [number, Fault] = [500 * MS, { do: "isolate", nodes: ["leader"], forUs: 800 * MS }];
   const invalid = (options: object): number => {
     let count = 0;

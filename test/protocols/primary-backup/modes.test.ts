@@ -18,9 +18,7 @@ const oneWrite: StoreSetup = {
   workload: {
     clients: 1,
     target: "n1",
-    timeout: "1s",
-    deadline: "1s",
-    retry: false,
+    policy: { preset: "failover", timeout: "1s", deadline: "1s", retry: { maxAttempts: 1 } },
     script: [{ at: "505ms", client: "c1", write: ["x", 1] }],
   },
 };

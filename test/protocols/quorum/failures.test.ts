@@ -34,7 +34,9 @@ function held(cluster: Cluster, key = "x"): Record<string, unknown> {
   return Object.fromEntries(Array.from(contentsOf(cluster), ([name, { [key]: value }]) => [name, value]));
 }
 
-const patient = { timeout: "400ms", deadline: "400ms", retry: false };
+const patient = {
+  policy: { preset: "failover", timeout: "400ms", deadline: "400ms", retry: { maxAttempts: 1 } },
+};
 
 describe("read repair (§5)", () => {
   const workload = {

@@ -74,7 +74,7 @@ describe("get and put (§4.5)", () => {
   it("wait for only the first r or w responses", () => {
     const workload = {
       clients: 2,
-      timeout: "1s",
+      policy: { preset: "failover", timeout: "1s" },
       overrides: { c1: { target: "n4" }, c2: { target: "n4" } },
       script: [
         { at: "100ms", client: "c1", write: ["x", 1] },
@@ -106,8 +106,7 @@ describe("get and put (§4.5)", () => {
     const workload = {
       clients: 1,
       target: "n1",
-      retry: false,
-      timeout: "400ms",
+      policy: { preset: "failover", timeout: "400ms", retry: { maxAttempts: 1 } },
       script: [
         { at: "100ms", client: "c1", write: ["x", 1] },
         { at: "800ms", client: "c1", read: "x" },
@@ -126,8 +125,7 @@ describe("r + w > n", () => {
     thinkTime: "exponential(5ms)",
     mix: { read: 1, write: 1 },
     target: "random",
-    timeout: "10s",
-    deadline: "10s",
+    policy: { preset: "failover", timeout: "10s", deadline: "10s" },
   };
   const seeds = Array.from({ length: Math.max(8, scaledRuns(40)) }, (_, index) => index + 1);
 
@@ -187,7 +185,7 @@ describe("r + w > n", () => {
       options: { placement: "first", readRepair: false, timeout: "900ms" },
       workload: {
         clients: 3,
-        timeout: "1s",
+        policy: { preset: "failover", timeout: "1s" },
         overrides: { c1: { target: "n4" }, c2: { target: "n5" }, c3: { target: "n6" } },
         script: [
           { at: "100ms", client: "c1", write: ["x", 1] },
@@ -213,8 +211,7 @@ describe("r + w > n", () => {
       options: { readRepair: false, placement: "first", timeout: "50ms" },
       workload: {
         clients: 2,
-        retry: false,
-        timeout: "80ms",
+        policy: { preset: "failover", timeout: "80ms", retry: { maxAttempts: 1 } },
         overrides: { c1: { target: "n1" }, c2: { target: "n2" } },
         script: [
           { at: "100ms", client: "c1", write: ["x", 1] },

@@ -22,7 +22,7 @@ const workload = {
   mix: { read: 1, write: 1 },
   target: "random",
   until: "3.5s",
-  timeout: "200ms",
+  policy: { preset: "failover", timeout: "200ms" },
 };
 const options = fc
   .record({
@@ -120,7 +120,12 @@ describe("random schedules", () => {
         timeout: "60ms",
         versions: seed % 2 ? "lamport" : "vector",
       };
-      const once = { ...workload, session, retry: false, keys: 1 };
+      const once = {
+        ...workload,
+        session,
+        policy: { ...workload.policy, retry: { maxAttempts: 1 } },
+        keys: 1,
+      };
       const cluster = runStore("quorum", { ...base, options: quorum, workload: once, faults }, seed);
       const { results } = checkLevels(operationsOf(cluster), model, guarantees);
       return guarantees.filter((name) => results[name]!.verdict === "valid");

@@ -26,7 +26,7 @@ function runOf(
     workload: {
       clients: 1,
       target: "n1",
-      retry: false,
+      policy: { preset: "failover", retry: { maxAttempts: 1 } },
       session,
       script: script.map((step) => ({ client: "c1", ...step })),
     },
@@ -130,7 +130,7 @@ describe("under faults that a quorum tolerates", () => {
       open(`lightcone: 2
 title: T
 cluster: { nodes: 5, program: quorum, options: { r: 2, w: 2, antiEntropyInterval: 200ms, timeout: 50ms${tombstones} } }
-workload: { clients: 3, rate: 60/s, keys: 10, mix: { read: 50, write: 25, delete: 25 }, target: random, retry: false, until: 9s }
+workload: { clients: 3, rate: 60/s, keys: 10, mix: { read: 50, write: 25, delete: 25 }, target: random, policy: { preset: failover, retry: { maxAttempts: 1 } }, until: 9s }
 nemesis: { kinds: [crash, pause, isolate, partition, cut, slow-link, packet-loss], every: 1s, for: 1s, quietPeriod: 2s }
 run: { until: 10s }
 checks: [quorum/*]

@@ -125,7 +125,12 @@ describe("crashes", () => {
       );
       const cluster = runOf(
         {
-          workload: { clients: 3, thinkTime: "10ms", keys: 3, timeout: "100ms" },
+          workload: {
+            clients: 3,
+            thinkTime: "10ms",
+            keys: 3,
+            policy: { preset: "failover", timeout: "100ms" },
+          },
           faults: crashes,
           sync: "15ms",
           untilUs: 4 * SECOND,

@@ -46,7 +46,7 @@ const schedules: readonly KnownBad[] = [
       options: { electionTimeout: "300ms", initialLeader: "n1", maxBatch: 1 },
       workload: {
         clients: 1,
-        retry: false,
+        policy: { preset: "failover", retry: { maxAttempts: 1 } },
         target: "n1",
         script: [{ at: "120ms", client: "c1", write: ["x", 1] }],
       },

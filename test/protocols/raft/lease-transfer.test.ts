@@ -22,8 +22,8 @@ const setup: Setup = {
     mix: { read: 70, write: 30 },
     keys: 1,
     overrides: {
-      c1: { target: "n1", retry: false },
-      c2: { target: "n1", retry: false },
+      c1: { target: "n1", policy: { retry: { maxAttempts: 1 } } },
+      c2: { target: "n1", policy: { retry: { maxAttempts: 1 } } },
       c3: { target: "n2" },
       c4: { target: "n2" },
     },

@@ -6,7 +6,13 @@ import { plans, plansWithoutClockFaults } from "./random-faults.ts";
 import { checkHistory, leadersOf, runOf, SECOND, specOf, statesOf, type Setup } from "./raft-cluster.ts";
 import { scaledRuns } from "../../thorough.ts";
 
-const workload = { clients: 3, thinkTime: "exponential(30ms)", keys: 2, until: "3.5s", timeout: "200ms" };
+const workload = {
+  clients: 3,
+  thinkTime: "exponential(30ms)",
+  keys: 2,
+  until: "3.5s",
+  policy: { preset: "failover", timeout: "200ms" },
+};
 const quiet = { untilUs: 6 * SECOND, workload };
 const options = fc.record({
   preVote: fc.boolean(),

@@ -12,7 +12,7 @@ function slowLeader(reads: "lease" | "read-index", ppm: number): Setup {
     workload: {
       clients: 2,
       thinkTime: "2ms",
-      timeout: "50ms",
+      policy: { preset: "failover", timeout: "50ms" },
       overrides: { c1: { target: "n1" }, c2: { target: "random" } },
     },
     faults: [

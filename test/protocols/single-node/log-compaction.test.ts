@@ -8,7 +8,7 @@ function run(disk: string, record: string): Run {
   const scenario = open(`lightcone: 2
 title: T
 cluster: { program: single-node, nodes: 1, disk: ${disk} }
-workload: { clients: 4, rate: 10000/s, mix: { write: 60, cas: 40 }, keys: 20, timeout: 5ms }
+workload: { clients: 4, rate: 10000/s, mix: { write: 60, cas: 40 }, keys: 20, policy: { preset: failover, timeout: 5ms } }
 faults: [{ at: 1.1s, crash: n1, for: 20ms }]
 run: { until: 1.3s, record: ${record} }
 checks: []

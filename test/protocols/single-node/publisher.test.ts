@@ -11,7 +11,7 @@ function writes(count: number): string {
     { length: count },
     (_, at) => `{ at: ${1000 + at * 10}ms, client: c, write: [k, ${at + 1}] }`,
   );
-  return `people: { calls: db, count: [c], timeout: 50s, deadline: 50s, script: [${steps.join(", ")}] }`;
+  return `people: { calls: db, count: [c], policy: { preset: failover, timeout: 50s, deadline: 50s }, script: [${steps.join(", ")}] }`;
 }
 
 function appliedWrites(run: Run, system: string): string {
@@ -47,7 +47,7 @@ describe("change data capture", () => {
 
 describe("idempotency keys", () => {
   const client =
-    "people: { calls: api, count: [c], timeout: 4s, deadline: 50s, script: [{ at: 1s, client: c, write: [k, 1] }] }";
+    "people: { calls: api, count: [c], policy: { preset: failover, timeout: 4s, deadline: 50s }, script: [{ at: 1s, client: c, write: [k, 1] }] }";
   const services = (options: string): string => `api: { serviceTime: 1ms, calls: db }\n${db(options)}`;
   // The client sends its write at 1 s, 5 s and 9 s.
   const cut = "{ at: 500ms, cut: [api, c], for: 8s }";
@@ -70,7 +70,7 @@ describe("idempotency keys", () => {
 
 it("a restart takes as long as replaying the log from the latest snapshot", () => {
   const read =
-    "late: { calls: db, count: [r], timeout: 100ms, deadline: 50s, script: [{ at: 10s, client: r, read: k }] }";
+    "late: { calls: db, count: [r], policy: { preset: failover, timeout: 100ms, deadline: 50s }, script: [{ at: 10s, client: r, read: k }] }";
   const answeredAt = (options: string, more = ""): number => {
     const crash = `faults: [{ at: 9s, crash: db, for: 1s }${more}]`;
     return collectResponses(db(options), `${writes(50)}\n${read}`, crash).at(-1)![1];

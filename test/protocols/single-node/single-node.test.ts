@@ -35,9 +35,7 @@ describe("single node", () => {
     const workload = {
       clients: 1,
       target: "n1",
-      timeout: "200ms",
-      deadline: "250ms",
-      retry: false,
+      policy: { preset: "failover", timeout: "200ms", deadline: "250ms", retry: { maxAttempts: 1 } },
       script: [
         { at: "100ms", client: "c1", write: ["x", 1] },
         { at: "300ms", client: "c1", write: ["x", 2] },
@@ -55,7 +53,13 @@ describe("single node", () => {
   });
 
   it("is linearizable under random faults", () => {
-    const workload = { clients: 3, thinkTime: "exponential(30ms)", keys: 2, until: "3.5s", timeout: "200ms" };
+    const workload = {
+      clients: 3,
+      thinkTime: "exponential(30ms)",
+      keys: 2,
+      until: "3.5s",
+      policy: { preset: "failover", timeout: "200ms" },
+    };
     fc.assert(
       fc.property(plansWithoutClockFaults, fc.nat(1_000_000), (faults, seed) => {
         const cluster = runStore("single-node", { nodes: 3, workload, faults, untilUs: 5 * SECOND }, seed);

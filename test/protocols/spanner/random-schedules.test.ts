@@ -11,8 +11,11 @@ const workload = fc.record({
   keys: fc.constantFrom(2, 3, 6),
   length: fc.constantFrom([1, 3], [2, 5]),
   target: fc.constantFrom("leader-hint", "random", "sticky"),
-  timeout: fc.constantFrom("60ms", "400ms"),
-  deadline: fc.constant("800ms"),
+  policy: fc.record({
+    preset: fc.constant("failover"),
+    timeout: fc.constantFrom("60ms", "400ms"),
+    deadline: fc.constant("800ms"),
+  }),
   until: fc.constant("2s"),
 });
 

@@ -115,7 +115,7 @@ describe("§4.2.1 read-write transactions", () => {
 describe("two-phase commit with crashes", () => {
   const both: ScriptedTransaction = [100, "c1", ["append", "x", 1], ["append", "y", 1]];
   const later: ScriptedTransaction = [2000, "c3", ["r", "x"], ["r", "y"]];
-  const workload = { timeout: "5s", deadline: "5s" };
+  const workload = { policy: { preset: "failover", timeout: "5s", deadline: "5s" } };
 
   /**
    * Crashes `node` for 300 ms at each point of the commit, and maps each distinct outcome to a crash time that produces
@@ -158,7 +158,7 @@ describe("two-phase commit with crashes", () => {
           clocks: { n1: { offset: "50ms" }, n2: { offset: "-50ms" } },
           options: { clockUncertainty: "50ms" },
           faults: [{ at: `${at}ms`, crash: "n1", for: "5ms" }],
-          workload: { timeout: "20ms", deadline: "120ms" },
+          workload: { policy: { preset: "failover", timeout: "20ms", deadline: "120ms" } },
         },
       );
       if (Array.isArray(first)) observed.push(read);

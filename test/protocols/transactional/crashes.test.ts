@@ -6,7 +6,10 @@ import { runOf } from "./transactional-run.ts";
 const crash = { faults: [{ at: "112.5ms", crash: "n1", for: "87.5ms" }] };
 
 function outcomes(transactions: readonly ScriptedTransaction[], options: object = {}, more: object = crash) {
-  const workload = { script: scriptOf(transactions), retry: false, timeout: "1s" };
+  const workload = {
+    script: scriptOf(transactions),
+    policy: { preset: "failover", timeout: "1s", retry: { maxAttempts: 1 } },
+  };
   return operationsOf(runOf({ options, workload, more })).map(readsOf);
 }
 
@@ -35,7 +38,7 @@ describe("a crash", () => {
       [52, "c2", ["r", "x"], ["w", "x", 2]],
       [500, "c3", ["r", "x"]],
     ];
-    const workload = { script: scriptOf(transactions), timeout: "1s" };
+    const workload = { script: scriptOf(transactions), policy: { preset: "failover", timeout: "1s" } };
     const duplicate = { at: 0, duplicate: { from: "c2", to: "n1" }, probability: 1 };
     const late = { network: { latency: "1ms", reorderDelay: "300ms", reorder: 0.5 } };
     let aborted = 0;

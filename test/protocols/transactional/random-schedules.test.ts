@@ -25,8 +25,11 @@ const workload = {
   keys: fc.constantFrom(2, 4),
   length: fc.constantFrom([1, 3], [2, 5]),
   target: fc.constantFrom("leader-hint", "random"),
-  timeout: fc.constantFrom("60ms", "400ms"),
-  deadline: fc.constant("600ms"),
+  policy: fc.record({
+    preset: fc.constant("failover"),
+    timeout: fc.constantFrom("60ms", "400ms"),
+    deadline: fc.constant("600ms"),
+  }),
   until: fc.constant("1500ms"),
 };
 

@@ -20,7 +20,7 @@ function convergence(more: Record<string, unknown>, program: object = {}): Check
     workload: {
       kind: "counter",
       clients: 2,
-      retry: false,
+      policy: { preset: "failover", retry: { maxAttempts: 1 } },
       overrides: { c1: { target: "n1" }, c2: { target: "n2" } },
       script: [add("c1", 1), add("c2", 2)],
     },

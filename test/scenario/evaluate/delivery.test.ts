@@ -472,7 +472,10 @@ it.each(["[bank, full, slow]", "[bank, [full, slow]]"])(
       `s: { serviceTime: 1ms, concurrency: 9, calls: ${calls}, policy: { timeout: 1h } }, ${BANK},
   full: { program: queue, consumer: u, maxLength: 1, overflow: drop-newest, deliveryDelay: 2s }, u: { program: single-node, nodes: 1 },
   slow: { serviceTime: 1min, concurrency: 9, calls: v }, v: { program: single-node, nodes: 1 }`,
-      people(step(1000, 1), step(2000, 2)).replace("calls: s", "calls: s, retry: false"),
+      people(step(1000, 1), step(2000, 2)).replace(
+        "preset: failover",
+        "preset: failover, retry: { maxAttempts: 1 }",
+      ),
     );
     expect(delivered).toEqual(["invalid", "write k 2 (at 2 s) lost in u"]);
   },
@@ -558,7 +561,7 @@ it("finds an old write that overwrites the replacement of a newer, coalesced wri
   // The cache receives the writes in the order 3, 2, 1. Write 2 is concurrent with the others and replaces write 3.
   const [delivered, , inOrder] = checkResults(
     `s: { program: queue, consumer: cache, visibilityTimeout: 5s, prefetch: 9 }, cache: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 2s }, ${BANK}`,
-    `people: { calls: s, count: [c, d], timeout: 9s, deadline: 9s, script: [${step(1000, 1)}, { at: 900ms, client: d, write: [k, 2] }, ${step(1200, 3)}] }`,
+    `people: { calls: s, count: [c, d], policy: { preset: failover, timeout: 9s, deadline: 9s }, script: [${step(1000, 1)}, { at: 900ms, client: d, write: [k, 2] }, ${step(1200, 3)}] }`,
     "{ at: 990ms, cut: [s, cache], for: 100ms }, { at: 800ms, slow-link: [d, s], add: 1s, for: 200ms }",
   );
   expect([delivered![0], inOrder]).toEqual([
@@ -580,7 +583,7 @@ it("finds a write that an older one replaces through a concurrent one", () => {
   // The cache receives the writes in the order 3, 2, 1, and flushes only the last. Write 2 is concurrent with the others.
   const [delivered] = checkResults(
     `s: { program: queue, consumer: cache, visibilityTimeout: 5s, prefetch: 9 }, cache: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 9s }, ${BANK}`,
-    `people: { calls: s, count: [c, d], timeout: 9s, deadline: 9s, script: [${step(1000, 1)}, { at: 900ms, client: d, write: [k, 2] }, ${step(1200, 3)}] }`,
+    `people: { calls: s, count: [c, d], policy: { preset: failover, timeout: 9s, deadline: 9s }, script: [${step(1000, 1)}, { at: 900ms, client: d, write: [k, 2] }, ${step(1200, 3)}] }`,
     "{ at: 990ms, cut: [s, cache], for: 100ms }, { at: 800ms, slow-link: [d, s], add: 1s, for: 200ms }",
   );
   expect(delivered).toEqual(["invalid", "write k 3 (at 1.2 s) lost in bank"]);
@@ -589,7 +592,7 @@ it("finds a write that an older one replaces through a concurrent one", () => {
 it("treats a replaced write as pending while the cache still retries its flush", () => {
   const [delivered] = checkResults(
     `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 100ms, policy: { timeout: 1s, retry: { maxAttempts: 50, initialBackoff: 1s } } }, ${BANK}`,
-    `people: { calls: s, count: [c, d], timeout: 2s, deadline: 9s, script: [${step(1000, 1)}, { at: 2s, client: d, write: [k, 2] }] }`,
+    `people: { calls: s, count: [c, d], policy: { preset: failover, timeout: 2s, deadline: 9s }, script: [${step(1000, 1)}, { at: 2s, client: d, write: [k, 2] }] }`,
     "{ at: 990ms, cut: [s, c], for: 100ms }, { at: 1500ms, cut: [s, bank] }",
   );
   expect(delivered).toEqual(["valid", "it holds for bank; 1 update not delivered yet"]);

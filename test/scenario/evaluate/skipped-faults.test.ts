@@ -161,7 +161,7 @@ describe("faults on a node that is down or paused", () => {
     open(`lightcone: 2
 title: T
 services:
-  b: { program: load-balancer, calls: s, timeout: 200ms, healthCheck: {} }
+  b: { program: load-balancer, calls: s, policy: { timeout: 200ms }, healthCheck: {} }
   s: { serviceTime: 10ms, concurrency: 4, replicas: 2 }
 clients:
   c: { calls: b, rate: 10/s, policy: { timeout: 1s } }

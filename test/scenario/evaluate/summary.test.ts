@@ -162,7 +162,7 @@ run: { until: 10s }`).summary;
   ])("is the recovery only if the check is vacuous: mix %s at %s", (mix, rate, title) => {
     const { summary } = run(`cluster: { nodes: 1, program: single-node, cpuPerEvent: 5ms }
 network: { latency: 1ms }
-workload: { clients: 10, rate: ${rate}, mix: ${mix}, timeout: 300ms, retry: false }
+workload: { clients: 10, rate: ${rate}, mix: ${mix}, policy: { preset: failover, timeout: 300ms, retry: { maxAttempts: 1 } } }
 faults: [{ at: 5s, pause: n1, for: 1s }]
 run: { until: 20s }
 checks: [linearizable]`);
@@ -559,8 +559,7 @@ checks: [${checks}]`);
 workload:
   clients: [eve]
   session: token
-  timeout: 1min
-  deadline: 1min
+  policy: { preset: failover, timeout: 1min, deadline: 1min }
   script: [{ at: 100ms, client: eve, read: x }, { at: 200ms, client: eve, read: x }]
 faults: [{ at: 50ms, partition: [[eve], [n1, n2, n3]], for: 100ms }]
 run: { until: 3s }

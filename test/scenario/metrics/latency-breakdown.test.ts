@@ -85,7 +85,7 @@ describe("the latency breakdown is exact for constant times:", () => {
   });
 
   it("a late response to a retried attempt has that attempt's breakdown", () => {
-    const clients = `${SELDOM}, timeout: 100ms`;
+    const clients = `${SELDOM}, policy: { preset: failover, timeout: 100ms }`;
     expect(partsOf("front: { serviceTime: 250ms, concurrency: 9 }", clients)).toEqual({
       service: 250,
       network: 10,
@@ -116,7 +116,7 @@ describe("the latency breakdown sums to the mean", () => {
   });
 
   it("when a load balancer waits for connections and retries at another node", () => {
-    const services = `front: { program: load-balancer, calls: back, connections: { max: 1 }, timeout: 60ms, retries: 2 },
+    const services = `front: { program: load-balancer, calls: back, connections: { max: 1 }, policy: { preset: proxy, timeout: 60ms, retry: { maxAttempts: 3 } } },
       back: { replicas: 3, serviceTime: exponential(20ms) }`;
     expect(Object.keys(partsOf(services, BUSY))).toEqual([
       "queue",

@@ -62,7 +62,7 @@ const SOURCE = `lightcone: 2
 title: T
 cluster: { program: raft, nodes: 3, options: { initialLeader: n1 } }
 network: { latency: 1ms }
-workload: { clients: 2, rate: 100/s, mix: { write: 1 }, timeout: 100ms, deadline: 100ms }
+workload: { clients: 2, rate: 100/s, mix: { write: 1 }, policy: { preset: failover, timeout: 100ms, deadline: 100ms } }
 faults:
   - { at: 1s, crash: n1 }
   - { at: 2s, partition: [[c1], [n1, n2, n3, c2]], for: 1s }

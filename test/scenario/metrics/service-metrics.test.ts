@@ -85,7 +85,7 @@ it.each(["", "faults: [{ at: 0s, pause: back, for: 15s }]"])(
   "counts a load balancer's retries as retried requests %s",
   (faults) => {
     const front =
-      "front: { program: load-balancer, calls: back, timeout: 20ms, retries: { most: 2, to: another, on: [timeout] } }";
+      "front: { program: load-balancer, calls: back, policy: { preset: proxy, timeout: 20ms, retry: { maxAttempts: 3, target: another, retryOn: [timeout] } } }";
     const back = "back: { replicas: 3, serviceTime: 50ms }";
     const names =
       "requests of back, requests-retried of back, requests-retried of front, late-responses, wasted-work";
@@ -142,7 +142,10 @@ it.each(["serviceTime: 1ms", "program: cache"])("counts late responses to { %s }
 
 it("does not dilute wasted work with hops that do not time out", () => {
   const services = ["front: { program: load-balancer, calls: back }", SLOW];
-  for (const client of ["policy: { timeout: 20ms }", "timeout: 20ms, retry: false"])
+  for (const client of [
+    "policy: { timeout: 20ms }",
+    "policy: { preset: failover, timeout: 20ms, retry: { maxAttempts: 1 } }",
+  ])
     expect(countsOf(services, client, "late-responses, wasted-work")).toEqual([10, 1]);
 });
 
@@ -176,7 +179,7 @@ it.each([
   ["healthCheck: { interval: 100ms }", "{ at: 2s, admin: front1, command: drain, target: back1 }", [0, 0]],
   // The ejection ends before 6 s, and the next request for that backend causes another one.
   [
-    "timeout: 50ms, passiveHealthCheck: { maxFailures: 1, ejectionDuration: 4s }",
+    "policy: { timeout: 50ms }, passiveHealthCheck: { maxFailures: 1, ejectionDuration: 4s }",
     "{ at: 0s, crash: back1, for: 8s }",
     [2, 1],
   ],

@@ -53,7 +53,7 @@ it.each([0, 200, 1000])(
         open(`lightcone: 2
 title: T
 services: { q: { ${QUEUE} }, w: { concurrency: 1, serviceTime: 200ms } }
-clients: { c: { calls: q, rate: 0.5/s, arrivals: constant, from: ${endS - 200}s, deadline: 200s, mix: { write: 1 } } }
+clients: { c: { calls: q, rate: 0.5/s, arrivals: constant, from: ${endS - 200}s, policy: { preset: failover, deadline: 200s }, mix: { write: 1 } } }
 network: { latency: 1ms }
 faults: [{ at: ${(endS - 40) * 1000 - gapMs}ms, crash: q, for: 40s }]
 checks: []

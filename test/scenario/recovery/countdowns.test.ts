@@ -38,7 +38,9 @@ it.each([
   ["retry budget limit", STORM, clients("w", 12, `${RETRY}, retryBudget: { maxTokens: 60000 }`), PAUSE],
   [
     "ejection threshold",
-    balanced("timeout: 500ms, passiveHealthCheck: { maxFailures: 1000, window: 1h, ejectionDuration: 1h }"),
+    balanced(
+      "policy: { timeout: 500ms }, passiveHealthCheck: { maxFailures: 1000, window: 1h, ejectionDuration: 1h }",
+    ),
     clients("b", 5),
     "{ at: 5s, crash: w1 }",
   ],

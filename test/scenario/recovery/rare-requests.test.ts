@@ -29,7 +29,7 @@ it("reports all hanging requests", () => {
 it("does not report all in-flight requests as hanging because a few are slow", () => {
   const verdict = verdictOf(
     "s: { concurrency: 10000, serviceTime: exponential(5s) }",
-    "web: { calls: s, rate: 1000/s, timeout: 200s, deadline: 200s }",
+    "web: { calls: s, rate: 1000/s, policy: { preset: failover, timeout: 200s, deadline: 200s } }",
     "{ at: 40s, pause: s1, for: 10s }",
     120,
   );

@@ -324,7 +324,7 @@ describe("inconclusive until the run is longer", () => {
     ],
     [
       "an ejected server",
-      "s: { program: load-balancer, calls: t, timeout: 100ms, passiveHealthCheck: { ejectionDuration: 60s } }, t: { replicas: 2, serviceTime: 1ms }",
+      "s: { program: load-balancer, calls: t, policy: { timeout: 100ms }, passiveHealthCheck: { ejectionDuration: 60s } }, t: { replicas: 2, serviceTime: 1ms }",
       reads("rate: 50/s, policy: { timeout: 1s }"),
       "{ at: 5s, pause: t, for: 2s }",
       /return timer of s1/,
@@ -650,7 +650,7 @@ describe("state that outlasts the run", () => {
   it.each([
     "concurrency: 10, serviceTime: 10ms, policy: {}",
     "concurrency: 10, serviceTime: 10ms, policy: { timeout: 1h }",
-    "program: load-balancer, connections: 10, timeout: 1h",
+    "program: load-balancer, connections: 10, policy: { timeout: 1h }",
     "program: queue, prefetch: 10, visibilityTimeout: 1h",
   ])("does not report recovery while lost calls consume capacity: %s", (settings) => {
     const parts = [
@@ -747,7 +747,7 @@ describe.each(["full", "metrics"])("the lookahead with record: %s", (record) => 
 });
 
 it("detects a wave of retries long after the fault", () => {
-  const clients = reads("rate: 60/s, timeout: 15s, deadline: 60s");
+  const clients = reads("rate: 60/s, policy: { preset: failover, timeout: 15s, deadline: 60s }");
   const time = timeOf(
     recoveryOf("s: { serviceTime: 10ms }", clients, "{ at: 10s, crash: s, for: 8s }", "run: { until: 100s }"),
   );

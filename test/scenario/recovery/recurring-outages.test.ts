@@ -13,7 +13,7 @@ title: Ejections
 seed: ${seed}
 network: { latency: 1ms }
 services:
-  b: { program: load-balancer, calls: s, passiveHealthCheck: { maxFailures: 1, ejectionDuration: 30s }, timeout: 200ms }
+  b: { program: load-balancer, calls: s, passiveHealthCheck: { maxFailures: 1, ejectionDuration: 30s }, policy: { timeout: 200ms } }
   s: { replicas: 2, serviceTime: exponential(20ms) }
 clients: { c: { calls: b, rate: 40/s, policy: { timeout: 1s } } }
 faults: [{ at: 10s, pause: s1, for: 1s }]

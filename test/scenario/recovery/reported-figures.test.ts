@@ -114,7 +114,7 @@ it("excludes the latest requests from the failure rate if failures are slower th
   // Every third request goes to the dead server, and fails after three retries that are 1 s apart.
   expect(
     verdictOf(
-      "lb: { program: load-balancer, calls: app, timeout: 50ms, retries: { most: 3, to: same, wait: 1s } }, app: { replicas: 3, serviceTime: 0 }",
+      "lb: { program: load-balancer, calls: app, policy: { preset: proxy, timeout: 50ms, retry: { maxAttempts: 4, target: same, initialBackoff: 1s } } }, app: { replicas: 3, serviceTime: 0 }",
       "p: { calls: lb, rate: 50/s, mix: { read: 100 }, policy: { timeout: 10s } }",
       "{ at: 5s, crash: app3 }",
       30,

@@ -26,7 +26,7 @@ it.each<[string, string, string?, string?]>([
   [
     "`concurrency` if a single client's request has parallel branches",
     `blocking: false, concurrency: 4, ${PARALLEL_WORK}`,
-    "thinkTime: 1ms, timeout: 9s, deadline: 9s",
+    "thinkTime: 1ms, policy: { preset: failover, timeout: 9s, deadline: 9s }",
   ],
   [
     "queue settings if parallel branches can fill the slots",

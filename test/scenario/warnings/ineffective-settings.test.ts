@@ -254,7 +254,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
       [
         `services.s.${setting}`,
         scenarioText(
-          "s: { program: load-balancer, calls: b, shuffleShardSize: 1, timeout: 20ms }, b: { replicas: 2, serviceTime: 30ms }",
+          "s: { program: load-balancer, calls: b, shuffleShardSize: 1, policy: { timeout: 20ms } }, b: { replicas: 2, serviceTime: 30ms }",
         ),
         "services.s.shuffleShardSize=2",
       ] as const,
@@ -265,18 +265,23 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     "services.b.replicas=3",
   ],
   [
-    "services.s.retries.most=2",
+    "services.s.policy.retry.maxAttempts=3",
     scenarioText(
-      `s: { program: load-balancer, calls: b, timeout: 20ms, retries: { most: 1, to: another } }, ${BACKEND}`,
+      `s: { program: load-balancer, calls: b, policy: { preset: proxy, timeout: 20ms, retry: { maxAttempts: 2, target: another } } }, ${BACKEND}`,
     ),
     "services.b.replicas=3",
   ],
   [
-    "services.s.retries={ most: 2, to: another }",
-    scenarioText("s: { program: load-balancer, calls: b, timeout: 20ms }, b: { serviceTime: 30ms }"),
+    "services.s.policy.retry={ maxAttempts: 3, target: another }",
+    scenarioText(
+      "s: { program: load-balancer, calls: b, policy: { timeout: 20ms } }, b: { serviceTime: 30ms }",
+    ),
     "services.b.replicas=3",
   ],
-  ...["retries={ most: 2, on: [unreachable] }", "passiveHealthCheck={ on: [unreachable] }"].map(
+  ...[
+    "policy.retry={ maxAttempts: 3, retryOn: [unreachable] }",
+    "passiveHealthCheck={ on: [unreachable] }",
+  ].map(
     (setting) =>
       [
         `services.s.${setting}`,
@@ -291,7 +296,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   [
     "services.s.passiveHealthCheck.window=1us",
     scenarioText(
-      `s: { program: load-balancer, calls: b, timeout: 20ms, passiveHealthCheck: {} }, ${BACKEND}`,
+      `s: { program: load-balancer, calls: b, policy: { timeout: 20ms }, passiveHealthCheck: {} }, ${BACKEND}`,
     ),
     "services.s.passiveHealthCheck.maxFailures=2",
   ],
@@ -302,9 +307,11 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   ],
   ["services.s.slowStart=1s", scenarioText(`s: { program: load-balancer, calls: b }, ${BACKEND}`)],
   [
-    "services.s.retries.wait=9ms",
-    scenarioText(`s: { program: load-balancer, calls: b, timeout: 20ms, retries: { most: 2 } }, ${BACKEND}`),
-    "services.s.retries.to=same",
+    "services.s.policy.retry.initialBackoff=9ms",
+    scenarioText(
+      `s: { program: load-balancer, calls: b, policy: { preset: proxy, timeout: 20ms } }, ${BACKEND}`,
+    ),
+    "services.s.policy.retry.maxAttempts=3",
   ],
   [
     "services.s.flushInterval=5ms",
@@ -397,7 +404,11 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   ["clients.p.tenant=gold", scenarioText("s: {}")],
   ["clients.p.priority=0", scenarioText("s: {}")],
   ["clients.p.keyDistribution=zipf(2)", scenarioText("s: {}", "keys: 1"), "clients.p.keys=9"],
-  ["clients.p.backoff=1ms", scenarioText(store("raft"), "retry: false"), "clients.p.retry=true"],
+  [
+    "clients.p.policy.retry.initialBackoff=1ms",
+    scenarioText(store("raft"), "policy: { preset: failover, retry: { maxAttempts: 1 } }"),
+    "clients.p.policy.retry.maxAttempts=unlimited",
+  ],
   [
     "clients.p.session=token",
     scenarioText("s: { program: queue, consumer: db }, db: { program: causal }"),
@@ -466,18 +477,24 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     "clients.p.policy.retry.maxAttempts=3",
   ],
   [
-    "clients.p.deadline=61ms",
-    scenarioText("s: { serviceTime: 200ms }", "timeout: 20ms, retry: false"),
-    "clients.p.retry=true",
+    "clients.p.policy.deadline=61ms",
+    scenarioText(
+      "s: { serviceTime: 200ms }",
+      "policy: { preset: failover, timeout: 20ms, retry: { maxAttempts: 1 } }",
+    ),
+    "clients.p.policy.retry.maxAttempts=unlimited",
   ],
   [
-    "clients.p.overrides={ p1: { backoff: 1ms } }",
-    scenarioText(store("raft"), "retry: false"),
-    "clients.p.retry=true",
+    "clients.p.overrides={ p1: { policy: { retry: { initialBackoff: 1ms } } } }",
+    scenarioText(store("raft"), "policy: { preset: failover, retry: { maxAttempts: 1 } }"),
+    "clients.p.policy.retry.maxAttempts=unlimited",
   ],
   [
-    "clients.p.timeout=5ms",
-    scenarioText("s: {}", "overrides: { p1: { timeout: 1s }, p2: { timeout: 1s } }"),
+    "clients.p.policy.timeout=5ms",
+    scenarioText(
+      "s: {}",
+      "policy: { preset: failover }, overrides: { p1: { policy: { timeout: 1s } }, p2: { policy: { timeout: 1s } } }",
+    ),
     "clients.p.count=3",
   ],
   [
@@ -636,10 +653,10 @@ it.each([
 });
 
 it.each([
-  [5, ["`services.s.retries` never applies"]],
-  [1, []],
-])("checks the shorthand `retries: %i` with a preset that tries each node once", (retries, expected) => {
-  const services = `s: { program: load-balancer, calls: b, preset: nginx, retries: ${retries} }, ${BACKEND}`;
+  [6, ["`services.s.policy.retry.maxAttempts` never applies"]],
+  [2, []],
+])("checks `maxAttempts: %i` with a preset that tries each node once", (attempts, expected) => {
+  const services = `s: { program: load-balancer, calls: b, preset: nginx, policy: { retry: { maxAttempts: ${attempts} } } }, ${BACKEND}`;
   expect(warningsOf(open(scenarioText(services))).map((warning) => warning.split(":")[0])).toEqual(expected);
 });
 
@@ -680,7 +697,7 @@ it.each([
   ["policy.retry.retryOn=[disconnected, circuit-open]", "policy: { retry: {} }", undefined],
   ["policy.retry.retryOn=[]", "policy: { retry: {} }", undefined],
   ["policy.propagateCancellation=true", TIMEOUT, "never applies"],
-  ["timeout=2s", "deadline: 1s, rate: 5/s", "never applies"],
+  ["policy.timeout=2s", "policy: { preset: failover, deadline: 1s }, rate: 5/s", "never applies"],
 ])("does not report %s as ineffective, because it changes the run", (text, clients, wording) => {
   const service = text.includes("retry") ? "rateLimit: { rate: 50/s }" : "serviceTime: 2s";
   const source = scenarioText(`s: { ${service} }`, clients).replace("600ms", "2s");
@@ -893,7 +910,7 @@ const consumed = (work: string, stream = "program: stream, consumerGroups: { g: 
 const BLOCKING = consumed("30ms", "program: queue, consumer: b, overflow: block, maxLength: 999");
 const failing = (backend: string): string =>
   scenarioText(
-    `s: { program: load-balancer, calls: b, timeout: 20ms, retries: { most: 2 } }, b: { concurrency: 99, ${backend} }`,
+    `s: { program: load-balancer, calls: b, policy: { preset: "proxy", timeout: 20ms, retry: { maxAttempts: 3 } } }, b: { concurrency: 99, ${backend} }`,
     "count: 1, rate: 20/s, arrivals: constant",
     "faults: [{ at: 0s, crash: b1 }]",
   );
@@ -911,8 +928,8 @@ it.each<[setting: string, scenario: string, isReported: boolean]>([
   ["services.s.consumerGroups.g.commitInterval=50ms", consumed("1ms"), false],
   ["services.s.maxLength=500", BLOCKING, true],
   ["services.s.maxLength=2", BLOCKING, false],
-  ["services.s.retries.most=5", failing("replicas: 2, serviceTime: 1ms"), true],
-  ["services.s.retries.most=5", failing("replicas: 2, serviceTime: 30ms"), false],
+  ["services.s.policy.retry.maxAttempts=6", failing("replicas: 2, serviceTime: 1ms"), true],
+  ["services.s.policy.retry.maxAttempts=6", failing("replicas: 2, serviceTime: 30ms"), false],
   ["clients.p.maxOperations=999", scenarioText("s: {}"), true],
   ["clients.p.maxOperations=3", scenarioText("s: {}"), false],
   ["clients.p.until=1s", scenarioText("s: {}"), true],

@@ -152,7 +152,11 @@ describe("untriggered settings", () => {
 
   it.each([
     ["rateLimit", "load-balancer, calls: w, rateLimit: 500/s", "load-balancer, calls: w, rateLimit: 10/s"],
-    ["timeout", "load-balancer, calls: w, timeout: 1s", "load-balancer, calls: w, timeout: 500us"],
+    [
+      "policy.timeout",
+      "load-balancer, calls: w, policy: { timeout: 1s }",
+      "load-balancer, calls: w, policy: { timeout: 500us }",
+    ],
     [
       "contention",
       "service, calls: w, serviceTime: 0, contention: { halfSpeedAt: 1 }",
@@ -275,8 +279,8 @@ describe("untriggered settings", () => {
 
   it("exclude a timeout that expires while the response is using the CPU", () => {
     const services = (timeout: string): string =>
-      `s: { program: load-balancer, calls: w, cpuPerEvent: 2ms, timeout: ${timeout} }, w: { serviceTime: 1ms }`;
-    expect(run(services("1s"))).toEqual(["services.s.timeout"]);
+      `s: { program: load-balancer, calls: w, cpuPerEvent: 2ms, policy: { timeout: ${timeout} } }, w: { serviceTime: 1ms }`;
+    expect(run(services("1s"))).toEqual(["services.s.policy.timeout"]);
     expect(run(services("4ms"))).toEqual([]);
   });
 
@@ -299,8 +303,8 @@ describe("untriggered settings", () => {
   });
 
   it("exclude an ejection that has ended", () => {
-    const services = `s: { program: load-balancer, calls: w, timeout: 50ms, passiveHealthCheck: { ejectionDuration: 100ms } }, w: { replicas: 2, ${FAST} }`;
-    expect(run(services)).toEqual(["services.s.timeout", "services.s.passiveHealthCheck"]);
+    const services = `s: { program: load-balancer, calls: w, policy: { timeout: 50ms }, passiveHealthCheck: { ejectionDuration: 100ms } }, w: { replicas: 2, ${FAST} }`;
+    expect(run(services)).toEqual(["services.s.policy.timeout", "services.s.passiveHealthCheck"]);
     expect(run(services, "{}", "{ at: 500ms, pause: w1, for: 200ms }")).toEqual([]);
   });
 
@@ -425,7 +429,7 @@ run: { until: 2s }`,
   it.each([
     ["network.connections.timeout", "100ms", "pause: s1"],
     ["network.connections.retransmitTimeout", "10ms", "isolate: s1"],
-    ["clients.p.retry", "false", "pause: lb"],
+    ["clients.p.policy", "{ preset: failover, retry: { maxAttempts: 1 } }", "pause: lb"],
     ["services.lb.preset", "nginx", "crash: s1"],
   ])("include %s only while it leaves the history unchanged", (setting, value, fault) => {
     for (const faults of ["[]", `[{ at: 500ms, for: 1s, ${fault} }]`]) {
@@ -434,7 +438,7 @@ run: { until: 2s }`,
         ["faults", faults],
       ];
       const { history, untriggered } = runWith([...common, [setting, value]]);
-      expect(untriggered.includes(setting)).toBe(faults === "[]");
+      expect(untriggered.some((path) => path.startsWith(setting))).toBe(faults === "[]");
       expect(isDeepEqual(history, runWith(common).history)).toBe(faults === "[]");
     }
   });

@@ -100,11 +100,16 @@ it.each([
     "policy: { timeout: 100ms }",
     "",
   ],
-  ["a late response", "s: { concurrency: 99, serviceTime: 150ms }", "timeout: 100ms", ""],
+  [
+    "a late response",
+    "s: { concurrency: 99, serviceTime: 150ms }",
+    "policy: { preset: failover, timeout: 100ms }",
+    "",
+  ],
   [
     "an override",
     "s: { concurrency: 99, serviceTime: 150ms }",
-    "deadline: 100ms, overrides: { p1: { deadline: 1s } }",
+    "policy: { preset: failover, deadline: 100ms }, overrides: { p1: { policy: { deadline: 1s } } }",
     "",
   ],
   [

@@ -10,7 +10,7 @@ import { scaledRuns } from "../../thorough.ts";
 /** Returns a scripted client. Each step is a time in milliseconds and an operation, such as `[1000, "read: a"]`. */
 function people(...steps: readonly (readonly [atMs: number, what: string])[]): string {
   const script = steps.map(([at, what]) => `{ at: ${at}ms, client: c, ${what} }`).join(", ");
-  return `people: { calls: s, count: [c], timeout: 50s, deadline: 50s, script: [${script}] }`;
+  return `people: { calls: s, count: [c], policy: { preset: failover, timeout: 50s, deadline: 50s }, script: [${script}] }`;
 }
 
 const before = (settings: string): string =>
@@ -147,7 +147,7 @@ network: { latency: "lognormal(2ms, 1.2)" }
 services:
   s: { program: cache, calls: t, capacity: 3, ttl: 300ms, writePolicy: ${writes}, ${leases} }
   ${store}
-clients: { people: { calls: s, count: 12, thinkTime: 5ms, keys: 4, mix: { read: 60, write: 40 }, timeout: 20s, deadline: 20s } }
+clients: { people: { calls: s, count: 12, thinkTime: 5ms, keys: 4, mix: { read: 60, write: 40 }, policy: { preset: failover, timeout: 20s, deadline: 20s } } }
 run: { until: 3s }
 `);
           const run = createRun(scenario);

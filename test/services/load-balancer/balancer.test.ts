@@ -3,7 +3,7 @@ import { valuesOf } from "../../../src/base/index.ts";
 import { collectResponses, metricsOf, runOf, WITH_CONNECTIONS } from "../harness.ts";
 
 const people =
-  "people: { calls: front, count: 30, thinkTime: 0, timeout: 50s, deadline: 50s, mix: { read: 100 } }";
+  "people: { calls: front, count: 30, thinkTime: 0, policy: { preset: failover, timeout: 50s, deadline: 50s }, mix: { read: 100 } }";
 
 /**
  * Returns the percentage of requests that each of three replicas received. The third has ten times the service time.
@@ -59,7 +59,7 @@ describe("requests per node", () => {
     return metricsOf(
       Array.from({ length: replicas }, (_, index) => `requests of s${index + 1}`),
       `front: { program: load-balancer, calls: s, ${settings} }\ns: { replicas: ${replicas}, serviceTime: 1ms${options} }`,
-      "people: { calls: front, count: 1, thinkTime: 1ms, maxOperations: 840, retry: false }",
+      "people: { calls: front, count: 1, thinkTime: 1ms, maxOperations: 840, policy: { preset: failover, retry: { maxAttempts: 1 } } }",
       faults,
     );
   }
@@ -99,7 +99,7 @@ describe("requests per node", () => {
   );
 
   it.each(["round-robin", "least-connections"])("stay even when %s retries on another node", (rule) => {
-    const settings = `algorithm: ${rule}, retries: { most: 1, to: another, on: [throttled] }`;
+    const settings = `algorithm: ${rule}, policy: { preset: proxy, retry: { maxAttempts: 2, target: another, retryOn: [throttled] } }`;
     const [first, , third] = counts(settings, 3, ", nodeOptions: { s2: { rateLimit: 1/h } }");
     expect([first, third]).toEqual([420, 419]);
   });
@@ -111,7 +111,7 @@ describe("requests per node", () => {
         ["requests of s2", "requests of s3", "requests of s4"],
         `f${seed}: { program: load-balancer, calls: s, algorithm: power-of-two-choices }
 s: { replicas: 4, serviceTime: 0, nodeOptions: { s1: { serviceTime: 1h } } }`,
-        `people: { calls: f${seed}, count: 1, thinkTime: 1ms, maxOperations: 840, retry: false, timeout: 1s, deadline: 1s }`,
+        `people: { calls: f${seed}, count: 1, thinkTime: 1ms, maxOperations: 840, policy: { preset: failover, timeout: 1s, deadline: 1s, retry: { maxAttempts: 1 } } }`,
       ),
     );
     for (const node of [0, 1, 2]) {
@@ -126,7 +126,7 @@ describe("a retry that waits for a connection", () => {
     const script = atMs.map((at, index) => `{ at: ${at}ms, client: c, read: ${"abcd"[index]} }`);
     return collectResponses(
       `front: { program: load-balancer, calls: s, connections: 1, ${settings} }\ns: { replicas: 2, nodeOptions: { ${nodes} } }`,
-      `people: { calls: front, count: [c], timeout: 50s, deadline: 50s, retry: false, script: [${script.join(", ")}] }`,
+      `people: { calls: front, count: [c], policy: { preset: failover, timeout: 50s, deadline: 50s, retry: { maxAttempts: 1 } }, script: [${script.join(", ")}] }`,
       `faults: [${faults}]\n${WITH_CONNECTIONS}`,
     );
   }
@@ -135,7 +135,14 @@ describe("a retry that waits for a connection", () => {
     // b fails at s2 and waits for s1. d arrives while s2 is serving c, and is served by s2 next.
     const nodes = "s1: { serviceTime: 10s }, s2: { serviceTime: 1s }";
     const crash = "{ at: 1500ms, crash: s2, for: 100ms }";
-    expect(responsesOf("retries: { most: 1, to: another }", nodes, [1000, 1100, 2000, 2100], crash)).toEqual([
+    expect(
+      responsesOf(
+        "policy: { preset: proxy, retry: { maxAttempts: 2, target: another } }",
+        nodes,
+        [1000, 1100, 2000, 2100],
+        crash,
+      ),
+    ).toEqual([
       ["c", 3000],
       ["d", 4000],
       ["a", 11_000],
@@ -147,17 +154,23 @@ describe("a retry that waits for a connection", () => {
     // a fails at s1 and is retried there at 2.5 s. c arrives in between, and has to wait for s2 until 4.1 s.
     const nodes = "s1: { serviceTime: 10s }, s2: { serviceTime: 3s }";
     const crash = "{ at: 1500ms, crash: s1, for: 100ms }";
-    expect(responsesOf("retries: { most: 1, to: same, wait: 1s }", nodes, [1000, 1100, 2000], crash)).toEqual(
-      [
-        ["b", 4100],
-        ["c", 7100],
-        ["a", 12_500],
-      ],
-    );
+    expect(
+      responsesOf(
+        "policy: { preset: proxy, retry: { maxAttempts: 2, target: same, initialBackoff: 1s } }",
+        nodes,
+        [1000, 1100, 2000],
+        crash,
+      ),
+    ).toEqual([
+      ["b", 4100],
+      ["c", 7100],
+      ["a", 12_500],
+    ]);
   });
 });
 
-const steady = "people: { calls: front, rate: 100/s, timeout: 20s, deadline: 30s, mix: { read: 100 } }";
+const steady =
+  "people: { calls: front, rate: 100/s, policy: { preset: failover, timeout: 20s, deadline: 30s }, mix: { read: 100 } }";
 const down = "faults: [{ at: 10s, crash: s2, for: 20s }]";
 
 function healthNotes(settings: string): (readonly [number, string])[] {
@@ -185,7 +198,7 @@ describe("an unresponsive node", () => {
 
   it("is ejected when client requests fail and returns after ejectionDuration", () => {
     const [[first, text] = [], [again] = []] = healthNotes(
-      ", timeout: 1s, retries: 2, passiveHealthCheck: { ejectionDuration: 10s }",
+      ", policy: { preset: proxy, timeout: 1s, retry: { maxAttempts: 3 } }, passiveHealthCheck: { ejectionDuration: 10s }",
     );
     expect(text).toBe("s2 is ejected");
     expect(first).toBeCloseTo(11, 0);
@@ -194,7 +207,7 @@ describe("an unresponsive node", () => {
 
   it("causes no failures if requests are retried on another node", () => {
     const services =
-      "front: { program: load-balancer, calls: s, timeout: 1s, retries: 2, passiveHealthCheck: {} }\ns: { replicas: 3, concurrency: 9, serviceTime: 10ms }";
+      "front: { program: load-balancer, calls: s, policy: { preset: proxy, timeout: 1s, retry: { maxAttempts: 3 } }, passiveHealthCheck: {} }\ns: { replicas: 3, concurrency: 9, serviceTime: 10ms }";
     const { operations } = runOf(services, steady, down).result();
     expect([operations.fail, operations.info]).toEqual([0, 0]);
   });
@@ -215,7 +228,7 @@ s: { concurrency: 1, serviceTime: 100ms, cancellable: true }`;
 it("reports a write as indeterminate if an earlier attempt may have been applied", () => {
   // The first node accepts the write but does not respond in time. The second is full and rejects the retry.
   const run = runOf(
-    "front: { program: load-balancer, calls: s, timeout: 1s, retries: 1 }\ns: { replicas: 2, serviceTime: 5s, maxInFlight: 1 }",
+    "front: { program: load-balancer, calls: s, policy: { preset: proxy, timeout: 1s, retry: { maxAttempts: 2 } } }\ns: { replicas: 2, serviceTime: 5s, maxInFlight: 1 }",
     `writer: { calls: front, count: [w], policy: {}, script: [{ at: 2s, client: w, write: [x, 1] }] }
 reader: { calls: s, count: [r], policy: {}, target: s2, script: [{ at: 1s, client: r, read: x }] }`,
   );

@@ -84,7 +84,7 @@ describe("shuffle sharding", () => {
   it("confines a flood to the shard of its tenant", () => {
     const run = runOf(
       "b: { program: load-balancer, calls: s, shuffleShardSize: 2 }\ns: { replicas: 8, serviceTime: 10ms, maxInFlight: 5 }",
-      "flood: { calls: b, rate: 1000/s, retry: false }",
+      "flood: { calls: b, rate: 1000/s, policy: { preset: failover, retry: { maxAttempts: 1 } } }",
       "",
       "5s",
     );

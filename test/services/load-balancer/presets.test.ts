@@ -44,7 +44,7 @@ function waits(front: string, servers: string, atMs: readonly number[], faults: 
   const script = atMs.map((at) => `{ at: ${at}ms, client: c, read: k${at} }`).join(", ");
   const responses = collectResponses(
     `front: { program: load-balancer, calls: s, ${front} }\ns: { ${servers}, concurrency: 100, serviceTime: 0 }`,
-    `people: { calls: front, count: [c], timeout: 50s, deadline: 50s, retry: false, script: [${script}] }`,
+    `people: { calls: front, count: [c], policy: { preset: failover, timeout: 50s, deadline: 50s, retry: { maxAttempts: 1 } }, script: [${script}] }`,
     `faults: [${faults}]\n${WITH_CONNECTIONS}`,
   );
   return responses.map(([key, ms, error]) => {
@@ -59,11 +59,18 @@ describe("haproxy", () => {
   it("tries a dead server four times in 3 s, or another server immediately with redispatch", () => {
     const at = [5_000, 5_010];
     expect(waits("preset: haproxy", "replicas: 2", at, dead)).toEqual([0, "rejected after 3000"]);
-    expect(waits("preset: haproxy, retries: { to: algorithm }", "replicas: 2", at, dead)).toEqual([0, 0]);
+    expect(
+      waits(
+        "preset: haproxy, policy: { retry: { target: algorithm, initialBackoff: 0 } }",
+        "replicas: 2",
+        at,
+        dead,
+      ),
+    ).toEqual([0, 0]);
   });
 
   it("retries the same server for 2 s with redispatch and hashing", () => {
-    const front = "preset: haproxy, algorithm: hash, retries: { to: same-then-algorithm }";
+    const front = "preset: haproxy, algorithm: hash, policy: { retry: { target: same-then-algorithm } }";
     expect(waits(front, "replicas: 1", [5_000], dead)).toEqual(["rejected after 2000"]);
   });
 
@@ -86,7 +93,7 @@ describe("haproxy", () => {
   it("sends a recovered server 2.4% in the first second, 16% in the fifth, and a third after 10 s", () => {
     const run = runOf(
       "front: { program: load-balancer, calls: s, preset: haproxy, healthCheck: {}, slowStart: 10s }\ns: { replicas: 3, concurrency: 100, serviceTime: 0 }",
-      "people: { calls: front, count: 10, rate: 400/s, retry: false }",
+      "people: { calls: front, count: 10, rate: 400/s, policy: { preset: failover, retry: { maxAttempts: 1 } } }",
       `faults: [{ at: 1s, crash: s1, for: 10s }]\nmetrics: [${[14, 18, 26].map((at) => `requests of s1 from ${at}s to ${at + 1}s`).join(", ")}]\n${WITH_CONNECTIONS}`,
       "30s",
     );
@@ -99,7 +106,7 @@ describe("haproxy", () => {
     const script = Array.from("abcd", (key, index) => `{ at: ${1000 + index}ms, client: c, read: ${key} }`);
     const responses = collectResponses(
       "front: { program: load-balancer, calls: s, preset: haproxy, connections: 1 }\ns: { concurrency: 9, serviceTime: 2s }",
-      `people: { calls: front, count: [c], timeout: 50s, deadline: 50s, script: [${script.join(", ")}] }`,
+      `people: { calls: front, count: [c], policy: { preset: failover, timeout: 50s, deadline: 50s }, script: [${script.join(", ")}] }`,
     );
     expect(responses).toEqual([
       ["a", 3000],
@@ -111,7 +118,7 @@ describe("haproxy", () => {
 });
 
 describe("dead servers without health checks", () => {
-  const redispatch = "retries: { to: algorithm }";
+  const redispatch = "policy: { retry: { target: algorithm, initialBackoff: 0 } }";
 
   // Each percentage was measured over about 1,200 requests: Poisson arrivals at 40/s, and three servers that respond in 200 ms.
   it.each<readonly [string, string, number]>([
@@ -120,12 +127,12 @@ describe("dead servers without health checks", () => {
     ["haproxy, algorithm: random", "s3", 63.6],
     ["haproxy, algorithm: power-of-two-choices", "s3", 85],
     ["haproxy, algorithm: hash", "s3", 65.9],
-    ["haproxy, algorithm: least-connections, retries: 0", "s3", 20.5],
+    ["haproxy, algorithm: least-connections, policy: { retry: { maxAttempts: 1 } }", "s3", 20.5],
     ["haproxy, algorithm: round-robin, connections: 10", "s3", 91.8],
     ["haproxy, algorithm: power-of-two-choices, connections: 10", "s3", 92.4],
     ["haproxy, algorithm: hash, connections: 10", "s3", 65.9],
-    ["haproxy, algorithm: hash, retries: { to: same-then-algorithm }", "s3", 65.3],
-    ["haproxy, algorithm: consistent-hash, retries: { to: same-then-algorithm }", "s3", 100],
+    ["haproxy, algorithm: hash, policy: { retry: { target: same-then-algorithm } }", "s3", 65.3],
+    ["haproxy, algorithm: consistent-hash, policy: { retry: { target: same-then-algorithm } }", "s3", 100],
     [`haproxy, algorithm: least-connections, ${redispatch}`, "s3", 100],
     [`haproxy, algorithm: random, ${redispatch}`, "s3", 100],
     [`haproxy, algorithm: power-of-two-choices, ${redispatch}`, "s3", 100],
@@ -182,7 +189,7 @@ describe("a server that fails every request", () => {
     const run = runOf(
       `front: { program: load-balancer, calls: s, serviceTime: exponential(10ms), preset: haproxy, algorithm: least-connections${front} }
 s: { replicas: 3, concurrency: 100, serviceTime: 100ms, nodeOptions: { s3: { rateLimit: { rate: 1/h, burst: 1 } } } }`,
-      "people: { calls: front, count: 5, thinkTime: 0, retry: false, mix: { read: 100 } }",
+      "people: { calls: front, count: 5, thinkTime: 0, policy: { preset: failover, retry: { maxAttempts: 1 } }, mix: { read: 100 } }",
       "",
       "10s",
     );
@@ -192,7 +199,9 @@ s: { replicas: 3, concurrency: 100, serviceTime: 100ms, nodeOptions: { s3: { rat
 
   it("attracts most traffic with least-connections, so most requests fail unless they are retried elsewhere", () => {
     expect(share("")).toBeGreaterThan(0.85);
-    expect(share(", retries: { to: another, on: [throttled] }")).toBeLessThan(0.05);
+    expect(
+      share(", policy: { retry: { target: another, initialBackoff: 0, retryOn: [throttled] } }"),
+    ).toBeLessThan(0.05);
   });
 });
 
@@ -200,7 +209,7 @@ describe("nginx", () => {
   it("serves all requests while one of two servers is dead, and tries that server every 11 s", () => {
     const run = runOf(
       "front: { program: load-balancer, calls: s, preset: nginx }\ns: { replicas: 2, concurrency: 100, serviceTime: 0 }",
-      "people: { calls: front, rate: 20/s, retry: false }",
+      "people: { calls: front, rate: 20/s, policy: { preset: failover, retry: { maxAttempts: 1 } } }",
       `faults: [{ at: 1s, crash: s1 }]\n${WITH_CONNECTIONS}`,
     );
     const { ok, fail, info } = run.result().operations;
@@ -225,7 +234,7 @@ describe("nginx", () => {
     const outcome = (operation: string): string => {
       const run = runOf(
         "front: { program: load-balancer, calls: s, preset: nginx }\ns: { replicas: 2, serviceTime: 1s }",
-        `people: { calls: front, count: [c], timeout: 50s, retry: false, script: [{ at: 1s, client: c, ${operation} }] }`,
+        `people: { calls: front, count: [c], policy: { preset: failover, timeout: 50s, retry: { maxAttempts: 1 } }, script: [{ at: 1s, client: c, ${operation} }] }`,
         `faults: [{ at: 1500ms, crash: s1 }]\n${WITH_CONNECTIONS}`,
       );
       const { ok, info, inFlight } = run.result().operations;
@@ -245,7 +254,7 @@ it.each([
   ["preset: nginx@1.23", "unknown version 1.23 of nginx (nginx@1.22.1?)"],
   ["weights: { t1: 0, t2: 0 }", "at least one node must have a weight greater than 0"],
   ["weights: { t1: 1, t3: 2 }", 'unknown node "t3" (t1?)'],
-  ["retries: { to: nowhere }", "nowhere"],
+  ["policy: { retry: { target: nowhere } }", "nowhere"],
 ])("rejects %s", (options, problem) => {
   expect(problemsOf(`s: { program: load-balancer, calls: t, ${options} }\nt: { replicas: 2 }`)[0]).toContain(
     problem,
@@ -257,7 +266,7 @@ it("lets a draining node finish its in-flight requests and sends it no more unti
     "faults: [{ at: 10s, admin: front1, command: drain, target: s1 }, { at: 20s, admin: front1, command: ready, target: s1 }]";
   const run = runOf(
     "front: { program: load-balancer, calls: s }\ns: { replicas: 2, concurrency: 100, serviceTime: 1s }",
-    "people: { calls: front, rate: 50/s, timeout: 50s, deadline: 50s }",
+    "people: { calls: front, rate: 50/s, policy: { preset: failover, timeout: 50s, deadline: 50s } }",
     `${asks}\nmetrics: [requests of s1 from 10s to 20s, requests-served of s1 from 10s to 20s, requests of s1 from 20s to 30s]`,
     "32s",
   );

@@ -10,7 +10,7 @@ services:
   router: { program: load-balancer, calls: db, algorithm: hash }
   db: { program: ${program}, nodes: 3 }
 clients:
-  app: { calls: router, rate: 100/s, from: 1s, maxOperations: 50, keys: 50, mix: { write: 1 }, retry: false }
+  app: { calls: router, rate: 100/s, from: 1s, maxOperations: 50, keys: 50, mix: { write: 1 }, policy: { preset: failover, retry: { maxAttempts: 1 } } }
 run: { until: 3s }
 `);
 

@@ -20,12 +20,12 @@ function messages(count: number, bad = 0, more = ""): string {
     const what = index + 1 === bad ? "cas: [k, 777, 1]" : `write: [k${index % 2}, ${index + 1}]`;
     return `{ at: ${1000 + index * 10}ms, client: c, ${what} }`;
   });
-  return `people: { calls: s, count: [c], timeout: 50s, deadline: 50s, ${more} script: [${steps.join(", ")}] }`;
+  return `people: { calls: s, count: [c], policy: { preset: failover, timeout: 50s, deadline: 50s }, ${more} script: [${steps.join(", ")}] }`;
 }
 
 /** With {@link LOST_RESPONSE}, sends one message at 1 s and again at 6 s. */
 const RETRYING_CLIENT =
-  "people: { calls: s, count: [c], timeout: 5s, deadline: 50s, script: [{ at: 1s, client: c, write: [k, 1] }] }";
+  "people: { calls: s, count: [c], policy: { preset: failover, timeout: 5s, deadline: 50s }, script: [{ at: 1s, client: c, write: [k, 1] }] }";
 const LOST_RESPONSE = "{ at: 500ms, cut: [s, c], for: 1s }";
 
 /** Returns the values that the bank applied, in order, with `x` for each failed compare-and-set. */

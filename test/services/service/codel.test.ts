@@ -90,7 +90,8 @@ describe("CoDel", () => {
   });
 
   it("sheds 100, 170.7, 228.4, 278.5 and 323.2 ms after the first drop while the delay stays above the target", () => {
-    const clients = "people: { calls: s, rate: 12000/s, retry: false, mix: { read: 100 } }";
+    const clients =
+      "people: { calls: s, rate: 12000/s, policy: { preset: failover, retry: { maxAttempts: 1 } }, mix: { read: 100 } }";
     const { cluster } = runOf("s: { serviceTime: 200us, loadShedding: codel }", clients, "", "700ms");
     const [first, ...others] = valuesOf(cluster.history)
       .filter(({ error }) => error === "rejected")

@@ -65,8 +65,12 @@ describe("a write is indeterminate", () => {
       "",
       "policy: { timeout: 300ms, retry: { maxAttempts: 2, initialBackoff: 1ms } }",
     ],
-    ["a client without one", "", "timeout: 300ms"],
-    ["a balancer", "s: { program: load-balancer, calls: app, timeout: 300ms, retries: 1 }", "policy: {}"],
+    ["a client without one", "", "policy: { preset: failover, timeout: 300ms }"],
+    [
+      "a balancer",
+      "s: { program: load-balancer, calls: app, policy: { preset: proxy, timeout: 300ms, retry: { maxAttempts: 2 } } }",
+      "policy: {}",
+    ],
   ])("if %s retries a cas that then fails because of its own first attempt", (_, front, settings) => {
     // The first attempt of the cas reaches the store immediately and then spends 2 s in `mail`.
     const app = `${front === "" ? "s" : "app"}: { serviceTime: 0, concurrency: 9, calls: [db, mail], policy: {} }`;

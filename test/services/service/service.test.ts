@@ -3,7 +3,7 @@ import { collectResponses, runOf } from "../harness.ts";
 import { type ServiceState } from "../../../src/services/index.ts";
 
 /** Returns a client that reads the keys a, b, … at 1 s, 1.01 s, …, all before the first response. */
-function burst(keys: string, settings = "timeout: 50s, deadline: 50s"): string {
+function burst(keys: string, settings = "policy: { preset: failover, timeout: 50s, deadline: 50s }"): string {
   const steps = Array.from(keys, (key, index) => `{ at: ${1000 + index * 10}ms, client: c, read: ${key} }`);
   return `people: { calls: s, count: [c], ${settings}, script: [${steps.join(", ")}] }`;
 }
@@ -42,7 +42,7 @@ describe("a service with concurrency 1 and a constant service time", () => {
   it("frees expired requests in a LIFO queue", () => {
     const run = runOf(
       "s: { serviceTime: 10ms, queueDiscipline: lifo, queueTimeout: 50ms }",
-      "people: { calls: s, rate: 300/s, timeout: 10s, deadline: 20s }",
+      "people: { calls: s, rate: 300/s, policy: { preset: failover, timeout: 10s, deadline: 20s } }",
     );
     const { jobs, queue } = run.cluster.nodes[0]!.state as ServiceState;
     expect(queue.length).toBeLessThan(60);
@@ -50,10 +50,12 @@ describe("a service with concurrency 1 and a constant service time", () => {
   });
 
   it("serves tenants round-robin or by priority", () => {
-    const clients = ["many: { calls: s, count: [m], CLASS, timeout: 50s, deadline: 50s, script: [STEPS] }"];
+    const clients = [
+      "many: { calls: s, count: [m], CLASS, policy: { preset: failover, timeout: 50s, deadline: 50s }, script: [STEPS] }",
+    ];
     const many = Array.from("abcd", (key) => `{ at: 1s, client: m, read: ${key} }`).join(", ");
     const few =
-      "few: { calls: s, count: [f], timeout: 50s, deadline: 50s, script: [{ at: 1500ms, client: f, read: x }] }";
+      "few: { calls: s, count: [f], policy: { preset: failover, timeout: 50s, deadline: 50s }, script: [{ at: 1500ms, client: f, read: x }] }";
     const text = `${clients[0]!.replace("STEPS", many)}\n${few}`;
     expect(
       order(

@@ -9,7 +9,8 @@ import { runOf } from "../harness.ts";
 import { problemsOf } from "../validation-errors.ts";
 
 /** A load of five times the service's capacity. */
-const flood = "people: { calls: s, rate: 5000/s, retry: false, mix: { read: 100 } }";
+const flood =
+  "people: { calls: s, rate: 5000/s, policy: { preset: failover, retry: { maxAttempts: 1 } }, mix: { read: 100 } }";
 
 /** Returns the sorted latencies, in milliseconds, of the requests that succeeded after `fromS` seconds. */
 function timesInside(service: string, clients = flood, fromS = 1, untilS = 3): number[] {
@@ -27,7 +28,7 @@ function timesInside(service: string, clients = flood, fromS = 1, untilS = 3): n
 describe("load shedding with CoDel", () => {
   it("keeps the queueing delay near the target at 5% overload instead of growing to 500 ms", () => {
     const clients =
-      "people: { calls: s, rate: 1050/s, arrivals: constant, retry: false, mix: { read: 100 } }";
+      "people: { calls: s, rate: 1050/s, arrivals: constant, policy: { preset: failover, retry: { maxAttempts: 1 } }, mix: { read: 100 } }";
     const times = timesInside("s: { serviceTime: 1ms, loadShedding: codel }", clients, 5, 10);
     expect(times.length).toBeGreaterThan(4_990);
     expect(times.at(-1)).toBeLessThan(15);
@@ -52,7 +53,7 @@ describe("load shedding by timeout", () => {
 
   it("lets a short burst queue", () => {
     const steps = Array.from({ length: 50 }, () => "{ at: 1s, client: c, read: x }").join(", ");
-    const burst = `people: { calls: s, count: [c], retry: false, script: [${steps}] }`;
+    const burst = `people: { calls: s, count: [c], policy: { preset: failover, retry: { maxAttempts: 1 } }, script: [${steps}] }`;
     expect(timesInside("s: { serviceTime: 1ms, loadShedding: timeout }", burst).at(-1)).toBe(50);
   });
 });

@@ -11,7 +11,7 @@ function both(keys: string, settings = ""): string {
     .map((tenant) => {
       const own = tenant === "gold" ? keys.toLowerCase() : keys.toUpperCase();
       const steps = Array.from(own, (key) => `{ at: 1s, client: ${tenant[0]}, read: ${key} }`);
-      return `${tenant}s: { calls: s, count: [${tenant[0]}], tenant: ${tenant}, timeout: 50s, deadline: 50s, ${settings}script: [${steps.join(", ")}] }`;
+      return `${tenant}s: { calls: s, count: [${tenant[0]}], tenant: ${tenant}, policy: { preset: failover, timeout: 50s, deadline: 50s }, ${settings}script: [${steps.join(", ")}] }`;
     })
     .join("\n");
 }
@@ -66,7 +66,7 @@ it("propagates the tenant and priority of a request to downstream calls", () => 
 
 it("warms up after a restart, but not at the start of the run", () => {
   const steps = [1, 11, 16, 41].map((at) => `{ at: ${at}s, client: c, read: x }`).join(", ");
-  const clients = `people: { calls: s, count: [c], timeout: 50s, deadline: 50s, script: [${steps}] }`;
+  const clients = `people: { calls: s, count: [c], policy: { preset: failover, timeout: 50s, deadline: 50s }, script: [${steps}] }`;
   const faults = "faults: [{ at: 10s, crash: s1 }, { at: 11s, restart: s1 }]";
   const responses = collectResponses(
     "s: { serviceTime: 1s, concurrency: 9, warmUp: { duration: 10s, initialSpeed: 20% } }",

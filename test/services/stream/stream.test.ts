@@ -295,7 +295,7 @@ b: { serviceTime: 2ms }`,
 
   it("are appended once even if the client retries", () => {
     const write =
-      "people: { calls: orders, count: [c], timeout: 100ms, deadline: 2s, script: [{ at: 1s, client: c, write: [a, 1] }] }";
+      "people: { calls: orders, count: [c], policy: { preset: failover, timeout: 100ms, deadline: 2s }, script: [{ at: 1s, client: c, write: [a, 1] }] }";
     const run = runOf(services("", ", disk: { fsyncLatency: 350ms }, durable: true"), write, "", "2s");
     expect(numbersOf(run)).toMatchObject({
       arrived: 4,

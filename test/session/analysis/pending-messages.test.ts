@@ -18,7 +18,7 @@ function scenarioWith(settings: string): string {
   );
   return `lightcone: 2
 title: Pending messages
-workload: { clients: ${REQUESTS}, timeout: 5s, deadline: 5s, script: [${script.join(", ")}] }
+workload: { clients: ${REQUESTS}, policy: { preset: failover, timeout: 5s, deadline: 5s }, script: [${script.join(", ")}] }
 run: { until: 150ms }
 ${settings}
 `;

@@ -20,7 +20,7 @@ describe.each([
 title: Undelivered messages
 cluster: { nodes: 1, program: single-node${server} }
 network: { ${network} }
-workload: { clients: 3, timeout: 5s, deadline: 5s, script: [${SCRIPT}] }
+workload: { clients: 3, policy: { preset: failover, timeout: 5s, deadline: 5s }, script: [${SCRIPT}] }
 faults: [${fault}]
 run: { until: 150ms }`,
   );

@@ -26,11 +26,12 @@ export function ComponentPanel(): ReactNode {
   );
 }
 
-/** Returns whether a component has its own call policy. A load balancer only forwards requests. */
+/** Returns whether a component has its own call policy. */
 function isCaller(component: Component | undefined): component is Component {
-  return component !== undefined && component.kind !== "load-balancer" && component.calls.length > 0;
+  return component !== undefined && component.calls.length > 0;
 }
 
+/** Returns the origin of the requests to a component. A load balancer only forwards them. */
 function callerOf({ name }: Component, all: readonly Component[]): Component | undefined {
   const caller = all.find(({ calls }) => calls.includes(name));
   return caller === undefined || caller.kind !== "load-balancer" ? caller : callerOf(caller, all);

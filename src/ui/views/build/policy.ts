@@ -56,9 +56,6 @@ export const POLICY_FIELDS: readonly PolicyField[] = [
   },
 ];
 
-/** Shown instead of a number when attempts are unlimited. */
-const UNLIMITED = "unlimited";
-
 export const presetNames: readonly string[] = Object.keys(policyPresets);
 
 /** Returns the name in the policy's `preset` field, or an empty string if there is none. */
@@ -195,7 +192,5 @@ function valueAt(policy: Data, [first, second]: PolicyField["path"]): unknown {
 }
 
 function textOf(value: unknown): string {
-  // Presets use this value for unlimited retries.
-  if (value === Number.MAX_SAFE_INTEGER) return UNLIMITED;
   return typeof value === "string" || typeof value === "number" ? String(value) : "";
 }

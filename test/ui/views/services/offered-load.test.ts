@@ -194,7 +194,11 @@ test("shows a mean occupancy below one request", async () => {
 });
 
 test("counts the retries of clients without a policy", async () => {
-  const { load } = await run(PAUSE, undefined, steady("p", "rate: 100/s, timeout: 1s, deadline: 10s"));
+  const { load } = await run(
+    PAUSE,
+    undefined,
+    steady("p", "rate: 100/s, policy: { preset: failover, timeout: 1s, deadline: 10s }"),
+  );
   // From 4 s to 7 s, there are 300 first attempts, 200 second attempts and 100 third attempts.
   const { repeated, sent } = load.clients("p", load.rowAt(7e6));
   expect(repeated).toBeCloseTo(100, -1);
