@@ -8,6 +8,8 @@ import { FAILURES, RETRY_TARGETS, type Jitter } from "./retry.ts";
 const amount = z.number().min(0);
 const flag = z.boolean();
 
+const MAX_ATTEMPTS_TEXT = "Maximum number of attempts, including the first. Default: 3.";
+
 const JITTERS = ["0%..100%", "80%..120%", "100%", "exponential", "decorrelated"];
 /** A jitter type, or a range of factors such as `50%..100%`. Factors may exceed 1. */
 const jitter = field("a percentage range or a jitter strategy", JITTERS, parseJitter);
@@ -54,8 +56,11 @@ export const policyFields = z
     retry: z
       .strictObject({
         maxAttempts: z
-          .union([wholeNumber(1), z.literal("unlimited").transform(() => Number.MAX_SAFE_INTEGER)])
-          .describe("Maximum number of attempts, including the first. Default: 3."),
+          .union([
+            wholeNumber(1).describe(MAX_ATTEMPTS_TEXT),
+            z.literal("unlimited").transform(() => Number.MAX_SAFE_INTEGER),
+          ])
+          .describe(MAX_ATTEMPTS_TEXT),
         initialBackoff: duration.describe("Backoff before the first retry. Default: 50ms."),
         throttledBackoff: duration.describe(
           "Initial backoff after a `throttled` response. Default: `initialBackoff`.",

@@ -221,6 +221,7 @@ function visitMap(map: YAMLMap, given: Rule, pass: Pass): void {
       const replacement = entry.path.join(".");
       pass.renames.push({ offset: pair.key.range![0], old, replacement, advice: rule.policy?.advice });
       moved.push(pair);
+      dropAnchors(pair.value, pass);
       continue;
     }
     const [name, parent] = entry.path.toReversed();
@@ -235,6 +236,12 @@ function visitMap(map: YAMLMap, given: Rule, pass: Pass): void {
   if (rule.policy !== undefined && !map.has("policy")) writePolicy(map, moved, rule, pass);
 }
 
+/** Records the removal of a value as the edit of each anchor in it, so that `visitAlias` expands their aliases. */
+function dropAnchors(value: unknown, { anchors, yaml }: Pass): void {
+  if (isNode(value))
+    visitNodes(value, { Node: (_, node) => void anchors.set(node, [replaceNode(value, "", yaml)]) });
+}
+
 /** Replaces the pairs `moved` with a `policy` at the position of the first. Their comments are kept. */
 function writePolicy(map: YAMLMap, moved: readonly Pair[], rule: Rule, pass: Pass): void {
   const { yaml, edits } = pass;
@@ -247,11 +254,7 @@ function writePolicy(map: YAMLMap, moved: readonly Pair[], rule: Rule, pass: Pas
   const isJson = yaml.text[rangeOf(moved[0]!)[0]] === '"';
   const written = `${formatFlowYaml("policy", isJson)}: ${formatFlowYaml(policy, isJson)}`;
   moved.forEach((pair, index) => {
-    const edit = replacePair(pair, index === 0 ? written : "", map, yaml);
-    edits.push(edit);
-    // The anchors in the pair disappear. Recording an edit for them makes `visitAlias` expand their aliases.
-    if (isNode(pair.value))
-      visitNodes(pair.value, { Node: (_, node) => void pass.anchors.set(node, [edit]) });
+    edits.push(replacePair(pair, index === 0 ? written : "", map, yaml));
   });
 }
 
@@ -419,6 +422,9 @@ function settingText(node: unknown, yaml: YamlText): string {
 function visitSettingValue(node: unknown, rule: Rule, pass: Pass): void {
   if (isScalar(node) && typeof node.value === "string")
     replaceScalar(node, migrateValueText(node.value, rule, pass), pass);
+  else if (isScalar(node) && rule.convert?.(String(node.value)).startsWith("{") === true)
+    // A parameter's choices must be scalars, so a shorthand that expands to a map becomes a string.
+    pass.edits.push(replaceNode(node, JSON.stringify(rule.convert(String(node.value))), pass.yaml));
   else visit(node, rule, pass);
 }
 

@@ -452,7 +452,7 @@ const malformed: readonly (readonly [
   [
     "zero durations",
     `${HEAD}workload: { thinkTime: 1ms, policy: { preset: failover, timeout: 0 }, overrides: { c1: { policy: { deadline: 0s } } } }\n`,
-    ["5:38 the duration must be greater than 0", "5:70 the duration must be greater than 0"],
+    ["5:66 the duration must be greater than 0", "5:110 the duration must be greater than 0"],
   ],
   [
     "a prediction without its answer",

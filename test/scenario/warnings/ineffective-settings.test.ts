@@ -249,7 +249,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     ),
     "services.s.algorithm=random",
   ],
-  ...["weights={ b1: 9 }", "algorithm=hash", "retries={ most: 1, to: another }"].map(
+  ...["weights={ b1: 9 }", "algorithm=hash", "policy.retry={ maxAttempts: 2, target: another }"].map(
     (setting) =>
       [
         `services.s.${setting}`,

@@ -150,7 +150,7 @@ describe("a retry that waits for a connection", () => {
     ]);
   });
 
-  it("keeps its connection if `retries.to` is `same`", () => {
+  it("keeps its connection if `retry.target` is `same`", () => {
     // a fails at s1 and is retried there at 2.5 s. c arrives in between, and has to wait for s2 until 4.1 s.
     const nodes = "s1: { serviceTime: 10s }, s2: { serviceTime: 3s }";
     const crash = "{ at: 1500ms, crash: s1, for: 100ms }";
