@@ -71,14 +71,14 @@ it("reports a failed duplicated cas as indeterminate at Redis, which does not de
   ).toEqual(["info [1,2]"]);
 });
 
-it.each(["timeout: 100ms", "policy: { timeout: 100ms, retry: { maxAttempts: 5 } }"])(
-  "reports a cas that fails on a retry as indeterminate at Redis, with %s",
-  (settings) => {
-    const lostResponse = "faults: [{ at: 1900ms, cut: [s1, c], for: 150ms }]";
-    const clients = script(["write: [x, 1]", "cas: [x, 1, 2]"], settings);
-    expect(outcomesOf("s: { program: redis, nodes: 1 }", clients, lostResponse)).toEqual([
-      "ok 1",
-      "info [1,2]",
-    ]);
-  },
-);
+it.each([
+  "policy: { preset: failover, timeout: 100ms }",
+  "policy: { timeout: 100ms, retry: { maxAttempts: 5 } }",
+])("reports a cas that fails on a retry as indeterminate at Redis, with %s", (settings) => {
+  const lostResponse = "faults: [{ at: 1900ms, cut: [s1, c], for: 150ms }]";
+  const clients = script(["write: [x, 1]", "cas: [x, 1, 2]"], settings);
+  expect(outcomesOf("s: { program: redis, nodes: 1 }", clients, lostResponse)).toEqual([
+    "ok 1",
+    "info [1,2]",
+  ]);
+});
