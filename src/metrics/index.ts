@@ -56,6 +56,7 @@ export {
   MIN_REPORTED_WAIT_US,
   formatSystem,
   findStandingBacklog,
+  hasResidualBacklog,
   isSynchronous,
 } from "./recovery/backlogs.ts";
 export { FAILURE_NOISE, hasFailures, withBusyPeriod } from "./recovery/busy-periods.ts";

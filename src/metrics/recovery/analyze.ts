@@ -35,6 +35,7 @@ import {
   findReplicationLag,
   findSaturation,
 } from "./backlogs.ts";
+import { checkDegradedResponses, findDegradedResponses } from "./degraded-responses.ts";
 import { observedAtUs } from "./sampling.ts";
 import {
   endOfFaults,
@@ -131,8 +132,11 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
   const { repeatingFault, isLasting, hasLastingFault } = evidence;
   const normalUs = recovery.faultEndUs + recovery.recoveryTimeUs;
   const slowdown =
-    (isLasting ? (findLossIncrease(evidence, normalUs) ?? findSlowdown(evidence, normalUs)) : undefined) ??
-    (hasLastingFault ? findReplicationLag(evidence) : undefined);
+    (isLasting
+      ? (findLossIncrease(evidence, normalUs) ??
+        findDegradedResponses(evidence) ??
+        findSlowdown(evidence, normalUs))
+      : undefined) ?? (hasLastingFault ? findReplicationLag(evidence) : undefined);
   const saturation = findSaturation(evidence);
   return {
     ...recovery,
@@ -448,6 +452,8 @@ export function truncate(evidence: RecoveryEvidence, endUs: number): RecoveryEvi
       burst: system.burst.slice(0, rows),
       completed: system.completed.slice(0, rows),
       dropped: system.dropped.slice(0, rows),
+      degraded: system.degraded.slice(0, rows),
+      injected: system.injected.slice(0, rows),
       waits: system.waits.map((one) => ({ ...one, waitsUs: one.waitsUs.slice(0, rows) })),
     })),
   };
@@ -608,6 +614,7 @@ function checkSignalsAfterFault(evidence: RecoveryEvidence): Finding[] {
       ...checkSystem(system, requestsPerUs, evidence),
       ...checkSlowMessages(system, evidence),
       ...(system.isAsync ? [checkLoss(system, evidence)] : []),
+      checkDegradedResponses(system, evidence),
     ]),
   ];
   // Look for growing queues at CPUs, disks and links, unless the overload has already shown up as a growing backlog.
@@ -679,7 +686,11 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
           `${evidence.mask.description}${evidence.mask.isStoppedClient === true ? "" : ", but the clients have stopped"}`,
           KEEP_SENDING,
         )
-      : inconclusive(evidence, evidence.mask.description, evidence.mask.advice);
+      : inconclusive(
+          evidence,
+          [evidence.mask.description, findDegradedResponses(evidence) ?? []].flat().join("; "),
+          evidence.mask.advice,
+        );
   if (evidence.hasLastingFault && countRequests(evidence, 0, evidence.faultStartUs, "succeeded") === 0)
     return inconclusive(
       evidence,

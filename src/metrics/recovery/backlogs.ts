@@ -58,6 +58,11 @@ const HORIZON_BLOCKS = 20 * 2 * BLOCKS;
  */
 const MIN_PINNED_FRACTION = 0.7;
 /**
+ * A deadline or timeout limits the age of the waiting work instead of its amount, so the backlog varies with the
+ * arrivals. It is assumed to stay full if it never falls below this fraction of its mean.
+ */
+const MIN_EXPIRING_FRACTION = 0.5;
+/**
  * A full queue with fewer items than this can empty by chance. Its backlog therefore counts as permanent only if the
  * queue is full nearly all the time.
  */
@@ -177,7 +182,7 @@ export function checkSystem(
   const backlog = checkBacklog(
     formatBacklog(system),
     isDropping ? waiting : rebase(waiting, isReplicating && isUnqueued(waiting)),
-    isDropping,
+    isDropping ? countIn(system.dropped, dropped.lateFromUs, evidence.endUs, evidence) : 0,
     evidence,
   );
   const { laggingReplicas = [] } = system;
@@ -509,6 +514,22 @@ export function findStandingBacklog(evidence: RecoveryEvidence): string | undefi
 }
 
 /**
+ * Returns whether a backlog that was sometimes empty in the baseline is never empty in the second half of the
+ * observation. It can be within its normal range and still hold work that is stuck, as in a deadlock.
+ */
+export function hasResidualBacklog(evidence: RecoveryEvidence): boolean {
+  const { systems, baselineStartUs, faultStartUs, faultEndUs, endUs } = evidence;
+  const [first, end, middle] = [
+    (baselineStartUs + faultStartUs) / 2,
+    faultStartUs,
+    (faultEndUs + endUs) / 2,
+  ].map((us) => indexAt(us, evidence));
+  return systems
+    .filter(isSynchronous)
+    .some(({ backlog }) => backlog.slice(first, end).includes(0) && !backlog.includes(0, middle));
+}
+
+/**
  * Returns whether any queue is busy enough to build up by chance, so that a peak in its length may be unrelated to the
  * fault. It tests how often each queue is nonempty in the last quarter of the time between the end of the fault and the
  * end of the run.
@@ -697,7 +718,7 @@ function checkInFlight(label: string, values: readonly number[], evidence: Recov
   // The number of requests in flight is high and has no trend. If some of them are queued, the queue might still drain,
   // so report that as a hint. Without queueing, the number simply reflects the request rate and the latency (Little's
   // law).
-  return !isUnqueued(level) && mayDrain(level, false, evidence)
+  return !isUnqueued(level) && mayDrain(level, 0, evidence)
     ? { ...wanderingFinding(label, level), isHint: true }
     : { state: "normal" };
 }
@@ -711,7 +732,7 @@ function checkUnacknowledged(name: string, level: GaugeSummary, evidence: Recove
   return checkBacklog(
     `the number of unacknowledged messages of ${name}`,
     { ...level, normal, strictNormal: normal },
-    false,
+    0,
     evidence,
   );
 }
@@ -751,12 +772,14 @@ function checkWarming(name: string, values: readonly number[], evidence: Recover
     : { state: "normal" };
 }
 
+/** @param discarded - The work discarded in the second half of the observation if discards continue, and otherwise 0. */
 function checkBacklog(
   label: string,
   level: GaugeSummary,
-  isDropping: boolean,
+  discarded: number,
   evidence: RecoveryEvidence,
 ): Finding {
+  const isDropping = discarded > 0;
   const { after, late, blocks, normal } = level;
   if (after.length === 0) return { state: "normal" };
   if (isGrowing(level)) return growingFinding(label, level);
@@ -795,7 +818,7 @@ function checkBacklog(
     };
   if (driftScore(level) < (blocks.at(-1)! < 0.95 * blocks[0]! ? -2 : -5))
     return drainingFinding(label, level);
-  const canDrain = mayDrain(level, isDropping, evidence);
+  const canDrain = mayDrain(level, discarded, evidence);
   const isFlowing = !isDropping && standardDeviation(differences(late)) > 0;
   if (isFlowing && level.baselineState !== "steady") {
     // Suspect that the system was overloaded even before the fault if the queue was already growing, and is above
@@ -892,8 +915,9 @@ export function endOfStalledWork(evidence: RecoveryEvidence): number {
  * Returns whether a backlog that is high but has no clear trend might still drain through random fluctuation. If it
  * might, it is too early for the verdict "not recovered".
  */
-function mayDrain(level: GaugeSummary, isDropping: boolean, { isLasting }: RecoveryEvidence): boolean {
+function mayDrain(level: GaugeSummary, discarded: number, { isLasting }: RecoveryEvidence): boolean {
   const { late, blocks } = level;
+  const isDropping = discarded > 0;
   const peak = maximum(late);
   // A backlog that has repeatedly fallen and risen again is oscillating. It is not expected to drain and stay drained.
   const extremes = late
@@ -911,7 +935,9 @@ function mayDrain(level: GaugeSummary, isDropping: boolean, { isLasting }: Recov
   // A queue at its size limit is normally assumed to stay full. Still return true if the limit is small or the length
   // sometimes dips well below it, because such a queue can empty by chance.
   const isSmallBound = peak < SMALL_BOUND && mean(late) < 0.95 * peak;
-  return isFree || isSmallBound || late.some((value) => value < MIN_PINNED_FRACTION * peak);
+  // A queue that has discarded more than it ever held is overloaded, and its dips do not come from spare capacity.
+  const minPinned = discarded > peak ? MIN_EXPIRING_FRACTION * mean(late) : MIN_PINNED_FRACTION * peak;
+  return isFree || isSmallBound || late.some((value) => value < minPinned);
 }
 
 /**
@@ -1141,6 +1167,16 @@ function splitIntoBlocks(values: readonly number[], count = BLOCKS): number[][] 
 /** Returns the number of samples within `AFTERMATH_US` after the fault. */
 function countAftermath(evidence: Timing): number {
   return indexAt(evidence.faultEndUs + AFTERMATH_US, evidence) - indexAt(evidence.faultEndUs, evidence);
+}
+
+/** Returns the increase of a sampled counter in a time span. */
+export function countIn(
+  totals: readonly number[],
+  fromUs: number,
+  toUs: number,
+  evidence: RecoveryEvidence,
+): number {
+  return (totals[indexAt(toUs + 1, evidence) - 1] ?? 0) - (totals[indexAt(fromUs, evidence) - 1] ?? 0);
 }
 
 /** Returns the index of the first sample at or after a time. */

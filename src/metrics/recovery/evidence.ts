@@ -340,6 +340,9 @@ export interface SystemEvidence {
    */
   readonly completed: readonly number[];
   readonly dropped: readonly number[];
+  /** The total numbers of degraded responses and of errors from `errorRate`, from the start of the run to each sample. */
+  readonly degraded: readonly number[];
+  readonly injected: readonly number[];
   /**
    * For a system that responds before it processes a message, such as a queue: the cumulative number of discarded
    * messages at each sample, by outcome (such as `lost` or `dead-lettered`). Always covers the whole run, because
@@ -403,9 +406,8 @@ export interface Finding {
    */
   readonly description?: string;
   /**
-   * For a degraded measurement, returns whether it is significantly better in the given time span than at the end of
-   * the run. This confirms that a span that looks healthy really is, and does not just have too few requests to show
-   * the problem.
+   * Returns whether this degraded signal is significantly better in a time span than at the end of the run. A span can
+   * look healthy merely because it has few requests, so it counts as healthy only if it passes this test.
    */
   readonly isBetterIn?: (fromUs: number, toUs: number) => boolean;
   /** What the user can change to get a definite verdict, if this finding is inconclusive and such a change is known. */
@@ -415,9 +417,8 @@ export interface Finding {
 type Operations = ClientGroupEvidence["operations"];
 
 /**
- * Caches the result of `allRequestsOf`, which merges the request counts of all operation types of a client group into
- * one time series. The analysis examines many prefixes of the same run. Taking a prefix of the cached series is much
- * faster than merging the counts again.
+ * The results of `allRequestsOf`. For a truncated group, the entry starts as a function that truncates the series of
+ * the original group, which is much faster than merging again.
  */
 const mergedSeries = new WeakMap<Operations, RequestSeries | (() => RequestSeries)>();
 

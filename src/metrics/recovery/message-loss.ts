@@ -5,7 +5,7 @@
 import { pluralize, formatPercent, mean } from "../../base/index.ts";
 import { createBins, REQUEST_BIN_US, sumBins, type RequestBins } from "../request-log.ts";
 import { changeScenario, OWN_OBJECTIVE, RUN_LONGER } from "./recovery.ts";
-import { formatSystem, indexAt, timeOfIndex, summarizeDropRate } from "./backlogs.ts";
+import { countIn, formatSystem, indexAt, timeOfIndex, summarizeDropRate } from "./backlogs.ts";
 import type { Finding, RecoveryEvidence, SystemEvidence } from "./evidence.ts";
 import { checkOutcomes } from "./requests.ts";
 import { blockBounds, BLOCKS, formatSpan, isClearlyFewer, maximum, standardError } from "./trend.ts";
@@ -104,19 +104,28 @@ export function findLossIncrease(evidence: RecoveryEvidence, normalFromUs: numbe
   for (const system of systems.filter(({ isAsync, dropped }) => isAsync && dropped.at(-1)! > 0)) {
     const bins = toOutcomes(system, evidence);
     const { baselineUs } = checkOutcomes(bins, evidence);
-    const [before, after] = [sumBins(bins, ...baselineUs), sumBins(bins, ...lateUs)];
-    const pooled = (before.failed + after.failed) / (before.requests + after.requests);
-    const binomial = pooled * (1 - pooled) * (1 / before.requests + 1 / after.requests);
-    // The binomial variance assumes independent losses, but a full queue drops messages in bursts. So use the measured
-    // variance of the loss rate if it is larger.
-    const variance = Math.max(binomial, varianceIn(bins, ...baselineUs) + varianceIn(bins, ...lateUs));
-    if (lossIn(bins, ...lateUs) > lossIn(bins, ...baselineUs) + 3 * Math.sqrt(variance))
+    if (hasLossRisen(bins, baselineUs, lateUs))
       return describeLoss(system, bins, lateUs, baselineUs, evidence);
   }
   return undefined;
 }
 
-function lossIn(bins: RequestBins, fromUs: number, toUs: number): number {
+/** Returns whether the fraction of failures in `lateUs` exceeds that in `baselineUs` by three standard errors. */
+export function hasLossRisen(
+  bins: RequestBins,
+  baselineUs: readonly [number, number],
+  lateUs: readonly [number, number],
+): boolean {
+  const [before, after] = [sumBins(bins, ...baselineUs), sumBins(bins, ...lateUs)];
+  const pooled = (before.failed + after.failed) / (before.requests + after.requests);
+  const binomial = pooled * (1 - pooled) * (1 / before.requests + 1 / after.requests);
+  // The binomial variance assumes independent losses, but a full queue drops messages in bursts. So use the measured
+  // variance of the loss rate if it is larger.
+  const variance = Math.max(binomial, varianceIn(bins, ...baselineUs) + varianceIn(bins, ...lateUs));
+  return lossIn(bins, ...lateUs) > lossIn(bins, ...baselineUs) + 3 * Math.sqrt(variance);
+}
+
+export function lossIn(bins: RequestBins, fromUs: number, toUs: number): number {
   const { failed, requests } = sumBins(bins, fromUs, toUs);
   return failed / Math.max(1, requests);
 }
@@ -154,22 +163,13 @@ function describeLossCauses({ droppedByOutcome }: SystemEvidence, evidence: Reco
   return causes.length === 0 ? "discarded" : causes.join(" or ");
 }
 
-function countIn(
-  totals: readonly number[],
-  fromUs: number,
-  toUs: number,
-  evidence: RecoveryEvidence,
-): number {
-  return (totals[indexAt(toUs + 1, evidence) - 1] ?? 0) - (totals[indexAt(fromUs, evidence) - 1] ?? 0);
-}
-
 /**
  * Converts a system's message counts to the format of client request counts (totals per 100 ms bin), so that the same
  * checks apply. Completed messages become successes, and discarded messages become failures. The counts of each sample
  * go into the bin that ends at that sample.
  */
-function toOutcomes(
-  { completed, dropped }: SystemEvidence,
+export function toOutcomes(
+  { completed, dropped }: Pick<SystemEvidence, "completed" | "dropped">,
   { sampleTimesUs }: RecoveryEvidence,
 ): RequestBins {
   const bins = createBins();

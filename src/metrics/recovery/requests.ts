@@ -27,7 +27,7 @@ import {
   RUN_WITHOUT_FAULT,
   type Stragglers,
 } from "./recovery.ts";
-import { checkTrend, formatInFlight, hasBusyQueue } from "./backlogs.ts";
+import { checkTrend, countIn, formatInFlight, hasBusyQueue } from "./backlogs.ts";
 import {
   allRequestsOf,
   formatOwner,
@@ -69,10 +69,12 @@ import {
 /** For the system to count as recovered, goodput must reach this fraction of the rate of new requests. */
 const MIN_GOODPUT = 0.95;
 /**
- * A baseline failure rate up to this value counts as normal for the system. Above it, the system was not healthy to
- * begin with.
+ * A baseline failure rate up to this value, not counting the errors from `errorRate`, is normal for the system. Above
+ * it, the system was not healthy to begin with.
  */
 const MAX_BASELINE_FAILURES = 0.1;
+/** Above this rate of random failures, an outage is too hard to distinguish from normal operation. */
+export const MAX_RANDOM_FAILURES = 2 / 3;
 /**
  * To count as recovered under a permanent fault, closed-loop clients must reach this fraction of their goodput from
  * before the fault.
@@ -161,6 +163,8 @@ interface Stream {
    * prolong an outage.
    */
   readonly randomFailureRate?: number | undefined;
+  /** Whether the failures in the baseline are normal whatever their cause. */
+  readonly isBaselineNormal?: boolean;
   /**
    * A request that is still in flight at the end of the run counts as failed if it started before this time. If it
    * started later, it may yet succeed, so it is left out of the failure rate.
@@ -472,17 +476,54 @@ function overdueAgeUs(totals: RequestTotals, deviationUs = latencyDeviation(tota
  * Checks whether the failure rate in `bins` is back at its level from before the fault, using the same test as for
  * client requests. `bins` can count other things, such as a queue's messages, where a discarded message is a failure.
  *
+ * @param isBaselineNormal - Whether the failures in the baseline are normal whatever their cause.
  * @returns The result, and the time span before the fault in which the normal rate was measured, in microseconds.
  */
 export function checkOutcomes(
   bins: RequestBins,
   evidence: RecoveryEvidence,
+  isBaselineNormal = false,
 ): { finding: Finding; baselineUs: readonly [number, number] } {
   const stream = toStream("", { byStart: bins, byEnd: bins, byDuration: new Map() }, evidence);
   return {
-    finding: checkGoodput(stream, { isSending: evidence.hasLoadLeft }, evidence),
+    finding: checkGoodput({ ...stream, isBaselineNormal }, { isSending: evidence.hasLoadLeft }, evidence),
     baselineUs: [stream.baselineFromUs, stream.baselineToUs],
   };
+}
+
+/** The failures of a stream before the fault, as fractions of its requests. */
+interface BaselineFailures {
+  readonly before: number;
+  /** `before` plus a margin for sampling error. */
+  readonly highBefore: number;
+  readonly isHealthy: boolean;
+  /** Whether requests fail by design, as with `errorRate`. */
+  readonly hasRandomErrors: boolean;
+  /** The highest failure rate that may be normal. */
+  readonly background: number;
+}
+
+function baselineFailuresOf(stream: Stream, evidence: RecoveryEvidence): BaselineFailures {
+  const { baseline, completed, baselineToUs, randomFailureRate = 0 } = stream;
+  const { baselineStartUs, systems } = evidence;
+  const before = baseline.requests < MIN_REQUESTS ? 0 : baseline.failed / baseline.requests;
+  const highBefore = upperRate(before, baseline.requests);
+  // Random errors do not depend on a warm-up, so their rate is estimated from the whole time before the fault.
+  const { requests, failed } = sumBins(completed, baselineStartUs, baselineToUs);
+  const total = (role: "injected" | "dropped"): number =>
+    systems.reduce((sum, system) => sum + countIn(system[role], baselineStartUs, baselineToUs, evidence), 0);
+  // A retry or a fallback can absorb an injected error, so the failures that overload explains are excluded first.
+  const errors = stream.isBaselineNormal ? failed : Math.min(total("injected"), failed - total("dropped"));
+  const hasRandomErrors = requests >= MIN_REQUESTS && errors > 0 && errors <= MAX_RANDOM_FAILURES * requests;
+  const random = hasRandomErrors ? errors / requests : 0;
+  const highRandom = upperRate(random, requests);
+  const isHealthy = before <= highRandom + MAX_BASELINE_FAILURES;
+  // The margin is capped, because that of a small baseline would tolerate almost any failure rate.
+  const normal = hasRandomErrors
+    ? Math.min(Math.max(highBefore, highRandom), Math.max(before, random) + MAX_BASELINE_FAILURES)
+    : highBefore;
+  const background = Math.max(isHealthy ? normal : 0, randomFailureRate);
+  return { before, highBefore, isHealthy, hasRandomErrors: hasRandomErrors && isHealthy, background };
 }
 
 function checkGoodput(
@@ -492,9 +533,7 @@ function checkGoodput(
 ): Finding {
   const { faultEndUs, endUs } = evidence;
   const { label, baseline } = stream;
-  const before = baseline.requests < MIN_REQUESTS ? 0 : baseline.failed / baseline.requests;
-  const highBefore = upperRate(before, baseline.requests);
-  const background = Math.max(before > MAX_BASELINE_FAILURES ? 0 : highBefore, stream.randomFailureRate ?? 0);
+  const { before, highBefore, isHealthy, hasRandomErrors, background } = baselineFailuresOf(stream, evidence);
   const tolerated = toleratedRate(background);
   const outages = findOutages(stream, tolerated, background, evidence);
   const late = outcomesIn(stream, (faultEndUs + endUs) / 2, Infinity);
@@ -502,7 +541,7 @@ function checkGoodput(
   // If many requests failed even before the fault, a healthy period at the end of the run may be just a gap between
   // outages. For such a system, require that the last outage ended by the midpoint between the end of the fault and the
   // end of the run.
-  const isProven = before <= MAX_BASELINE_FAILURES || (last?.toUs ?? 0) <= (faultEndUs + endUs) / 2;
+  const isProven = isHealthy || (last?.toUs ?? 0) <= (faultEndUs + endUs) / 2;
   const isOver =
     last === undefined ? !exceeds(late, tolerated, 2) : hasEnded(stream, outages, tolerated, evidence);
   const isIdle = sumBins(stream.bins, (faultEndUs + endUs) / 2, Infinity).requests === 0;
@@ -523,7 +562,7 @@ function checkGoodput(
   if (isOver && isProven) {
     const normalFromUs = last?.toUs ?? faultEndUs;
     const since = outcomesIn(stream, normalFromUs, Infinity);
-    if (before > MAX_BASELINE_FAILURES && dependsOnBackground(stream, normalFromUs, evidence))
+    if (!isHealthy && dependsOnBackground(stream, normalFromUs, evidence))
       return {
         state: "unclear",
         description: `${describeFailures(stream, faultEndUs, endUs)}, and the baseline does not show how many failures are normal (${failedBefore})`,
@@ -538,7 +577,14 @@ function checkGoodput(
     )
       return {
         state: "normal",
-        normalFromUs: startOfRandomFailures(stream, faultEndUs, normalFromUs),
+        normalFromUs: hasRandomErrors
+          ? endOfExcessFailures(
+              stream,
+              tolerated,
+              last?.fromUs ?? faultEndUs,
+              Math.max(normalFromUs, faultEndUs + AFTERMATH_US),
+            )
+          : startOfRandomFailures(stream, faultEndUs, normalFromUs),
         signal: `the goodput of the ${label}`,
       };
     const description = `${symptom}, against a limit of ${formatPercent(tolerated, 1)}`;
@@ -558,7 +604,7 @@ function checkGoodput(
   const advice = changeScenario("Remove the cause of these failures to get a healthy baseline");
   if (baseline.failed > 0 && sumBins(stream.bins, 0, Infinity).succeeded === 0)
     return { state: "unclear", description: `the ${label} never succeeded, even before the fault`, advice };
-  if (before > MAX_BASELINE_FAILURES && before < MIN_GOODPUT && rate <= highBefore + 1 - MIN_GOODPUT) {
+  if (!isHealthy && before < MIN_GOODPUT && rate <= highBefore + 1 - MIN_GOODPUT) {
     return {
       state: "unclear",
       description: `${symptom} (${failedBefore})`,
@@ -635,6 +681,33 @@ function startOfRandomFailures(stream: Stream, fromUs: number, toUs: number): nu
       return timesUs[row]! + REQUEST_BIN_US;
   }
   return fromUs;
+}
+
+/**
+ * Returns the time, between `fromUs` and `toUs`, until which significantly more requests fail than is tolerated. This
+ * is the maximum likelihood estimate of the change point. Among frequent random errors, `findOutages` alone would miss
+ * a short outage and extend a long one.
+ */
+function endOfExcessFailures(stream: Stream, tolerated: number, fromUs: number, toUs: number): number {
+  const { timesUs } = stream.bins;
+  let [known, failed, best, endUs] = [0, 0, MIN_LOG_LIKELIHOOD, fromUs];
+  for (let row = countLeading(timesUs.length, (at) => timesUs[at]! < fromUs); timesUs[row]! < toUs; row++) {
+    const outcomes = outcomesOfRow(stream, row);
+    known += outcomes.known;
+    failed += outcomes.failed;
+    const evidence = logLikelihoodOfExcess({ known, failed }, tolerated);
+    if (evidence > best) [best, endUs] = [evidence, timesUs[row]! + REQUEST_BIN_US];
+  }
+  // A milder phase can follow a total outage.
+  return endUs === fromUs ? fromUs : endOfExcessFailures(stream, tolerated, endUs, toUs);
+}
+
+/** Returns the binomial log-likelihood ratio of the observed failure rate against `rate`, or 0 if it is no higher. */
+function logLikelihoodOfExcess({ known, failed }: Outcomes, rate: number): number {
+  if (failed <= rate * known) return 0;
+  const term = (count: number, fraction: number): number =>
+    count === 0 ? 0 : count * ln(count / (fraction * known));
+  return term(failed, rate) + term(known - failed, 1 - rate);
 }
 
 /** Returns a failure rate plus two binomial standard errors. */
@@ -1734,8 +1807,8 @@ function checkClosedLoopRate(
 
 /**
  * Compares each client group with the same group in the control run (the run without the faults), over a time span. It
- * compares the mean latency, the tail latency and, for closed-loop clients, the goodput. Describes the first that is
- * worse by more than its tolerance, or returns undefined.
+ * compares the mean latency, the tail latency, the failure rate and, for closed-loop clients, the goodput. Describes
+ * the first that is worse by more than its tolerance, or returns undefined.
  */
 export function findHarm(
   groups: readonly ClientGroupEvidence[],
@@ -1783,6 +1856,15 @@ function describeHarm(
     found.succeeded + 2 * Math.sqrt(normal.succeeded) < MIN_CLOSED_LOOP_GOODPUT * normal.succeeded
   )
     return `${groupDigits(found.succeeded)} of the ${label} ${formatSpan(fromUs, toUs)} succeed, against ${groupDigits(normal.succeeded)} without the faults`;
+  // A baseline with many random errors gives only a rough failure rate, which can hide a rise.
+  const [known, normalKnown] = [found.succeeded + found.failed, normal.succeeded + normal.failed];
+  const normalRate = normal.failed / Math.max(1, normalKnown);
+  const tolerated = toleratedRate(upperRate(normalRate, normalKnown));
+  if (
+    normal.failed > 0 &&
+    logLikelihoodOfExcess({ known, failed: found.failed }, tolerated) > MIN_LOG_LIKELIHOOD
+  )
+    return `${formatFailureRate(found.failed / known)} of the ${label} ${formatSpan(fromUs, toUs)} failed, against ${formatFailureRate(normalRate)} without the faults`;
   // Exclude requests that started before `fromUs`, because their latency reflects the system's earlier state.
   const samplesOf = (one: RequestSeries): LatencySample[] =>
     latencySamples(one, fromUs, toUs).filter(({ endUs, latencyUs }) => endUs - latencyUs >= fromUs);

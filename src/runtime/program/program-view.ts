@@ -153,8 +153,19 @@ export interface Measure {
    *   the system may be healthy only until the allowance runs out.
    * - `completed`: a counter of finished work.
    * - `dropped`: a counter of work that was rejected or discarded.
+   * - `degraded`: a counter of the `completed` work for which a fallback replaced a failed step.
+   * - `injected`: a counter of the errors that are configured to occur at random, whatever the load.
    */
-  readonly role?: "backlog" | "lag" | "in-flight" | "warmth" | "burst" | "completed" | "dropped";
+  readonly role?:
+    | "backlog"
+    | "lag"
+    | "in-flight"
+    | "warmth"
+    | "burst"
+    | "completed"
+    | "dropped"
+    | "degraded"
+    | "injected";
   /**
    * If this counter belongs to a queue, a stream or a cache, the category under which the run's summary reports its
    * value. If omitted, the summary does not report the counter.

@@ -10,6 +10,8 @@ type Measured = Omit<Measure, "of"> & { of(state: ServiceState, nowUs: number): 
 const counter = (description: string, of: Measured["of"]): Measured => ({ kind: "counter", description, of });
 const gauge = (description: string, of: Measured["of"]): Measured => ({ kind: "gauge", description, of });
 
+const hasEndpoints = (options: unknown): boolean => (options as ServiceOptions).endpoints !== undefined;
+
 /** The counters and gauges of a service. */
 export const serviceMeasures = {
   arrived: {
@@ -40,10 +42,17 @@ export const serviceMeasures = {
   failed: counter("requests that failed because of a call, a step or `errorRate`", ({ failed }) => failed),
   served: { ...counter("requests completed without an error", ({ served }) => served), role: "completed" },
   checked: counter("health checks completed", ({ checks }) => checks.served),
-  degraded: counter(
-    "successful responses for which a fallback replaced a failed step",
-    ({ degraded }) => degraded,
-  ),
+  "injected-errors": {
+    ...counter("steps that failed because of `errorRate`", ({ injectedErrors }) => injectedErrors),
+    role: "injected",
+  },
+  degraded: {
+    ...counter(
+      "successful responses for which a fallback replaced a failed step",
+      ({ degraded }) => degraded,
+    ),
+    role: "degraded",
+  },
   deduplicated: counter(
     "steps skipped as duplicates of an earlier request",
     ({ deduplicated }) => deduplicated,
@@ -59,10 +68,11 @@ export const serviceMeasures = {
     ({ cachedAgeUs }) => cachedAgeUs,
   ),
   "acquire-waits": counter("steps that had to wait for a pool or lock", ({ resourceWaits }) => resourceWaits),
-  "acquire-timeouts": counter(
-    "waits for a pool or lock that timed out",
-    (state) => state.acquireTimeoutCount,
-  ),
+  "acquire-timeouts": {
+    ...counter("waits for a pool or lock that timed out", (state) => state.acquireTimeoutCount),
+    role: "dropped",
+    canChange: hasEndpoints,
+  },
   "sagas-completed": counter("sagas whose steps all succeeded", ({ completedSagas }) => completedSagas),
   "sagas-compensated": counter(
     "sagas that ended after a step failed",
@@ -78,7 +88,7 @@ export const serviceMeasures = {
   "acquire-queue-length": {
     ...gauge("steps waiting for a pool or lock", ({ resourceWaiters }) => resourceWaiters),
     role: "backlog",
-    canChange: (options) => (options as ServiceOptions).endpoints !== undefined,
+    canChange: hasEndpoints,
   },
   "queue-length": {
     ...gauge("requests waiting for a slot", ({ queue }) => queue.length - queue.checks),

@@ -1,6 +1,7 @@
 import { planOf } from "./steps/compile.ts";
 import { usesDisk } from "./steps/step.ts";
 import { describeResources } from "./steps/resource-use.ts";
+import { leaseCooldowns } from "./steps/lease.ts";
 import { onConnected } from "./steps/resources.ts";
 import { wake, type Execution } from "./steps/task.ts";
 import { settle } from "./steps/run.ts";
@@ -233,14 +234,18 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   metrics: { measures: serviceMeasures, measure: measureService },
   recovery: {
     feedback: ({ contention }) => (contention === undefined ? [] : ["contention in"]),
-    cooldowns: ({ rpc, limiter, options, startedUs, coldStartUs }, nowUs, workUs) => [
-      ...(workUs < startedUs ? [{ name: "cold start", durationUs: coldStartUs }] : []),
-      ...rpc.edges.flatMap((edge) => cooldownsOf(edge, nowUs)),
-      ...limitCooldowns(limiter.values(), options.rateLimit, nowUs),
-      ...(options.warmUp !== undefined && workUs < startedUs + options.warmUp.duration
-        ? [{ name: "warm-up", durationUs: options.warmUp.duration }]
-        : []),
-    ],
+    cooldowns(state, nowUs, workUs) {
+      const { rpc, limiter, options, startedUs, coldStartUs } = state;
+      return [
+        ...(workUs < startedUs ? [{ name: "cold start", durationUs: coldStartUs }] : []),
+        ...rpc.edges.flatMap((edge) => cooldownsOf(edge, nowUs)),
+        ...limitCooldowns(limiter.values(), options.rateLimit, nowUs),
+        ...leaseCooldowns(state, nowUs),
+        ...(options.warmUp !== undefined && workUs < startedUs + options.warmUp.duration
+          ? [{ name: "warm-up", durationUs: options.warmUp.duration }]
+          : []),
+      ];
+    },
     // Returns true if the service might still recover from an overload even though its backlog is growing. The recovery
     // analysis uses this to avoid declaring a permanent failure. There are two reasons:
     //

@@ -170,6 +170,7 @@ type Counts = Pick<
 
 /** The initial values of the step counters. `measures.ts` describes each counter. */
 const NO_STEP_COUNTS = {
+  injectedErrors: 0,
   degraded: 0,
   deduplicated: 0,
   conflicts: 0,

@@ -750,9 +750,10 @@ export function isEverWorse(
       });
       return (
         hasLongerWait ||
-        (["backlog", "lag", "inFlight", "dropped"] as const).some((signal) => {
+        (["backlog", "lag", "inFlight", "dropped", "degraded"] as const).some((signal) => {
+          const isCounter = signal === "dropped" || signal === "degraded";
           const at = (values: readonly number[] = [], row: number): number =>
-            (values[row] ?? 0) - (signal === "dropped" ? (values[rows[0]!] ?? 0) : 0);
+            (values[row] ?? 0) - (isCounter ? (values[rows[0]!] ?? 0) : 0);
           return rows.some((row) => exceeds(at(system[signal], row), at(other?.[signal], row), 1));
         })
       );

@@ -837,7 +837,18 @@ function collectSystemEvidence(
   const byName = new Map<
     string,
     SystemEvidence &
-      Record<"backlog" | "lag" | "inFlight" | "warmth" | "burst" | "completed" | "dropped", number[]> & {
+      Record<
+        | "backlog"
+        | "lag"
+        | "inFlight"
+        | "warmth"
+        | "burst"
+        | "completed"
+        | "dropped"
+        | "degraded"
+        | "injected",
+        number[]
+      > & {
         waits: Waits;
         droppedByOutcome: Map<string, number[]>;
         unconfirmed?: number[];
@@ -868,6 +879,8 @@ function collectSystemEvidence(
         burst: zeros(),
         completed: zeros(),
         dropped: zeros(),
+        degraded: zeros(),
+        injected: zeros(),
         droppedByOutcome: new Map(),
         waits: [],
       });

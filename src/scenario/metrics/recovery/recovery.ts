@@ -15,6 +15,7 @@ import {
   findStandingBacklog,
   hasBusyQueue,
   hasHangingRequest,
+  hasResidualBacklog,
   hasUnclassifiedSlowRequests,
   inconclusive,
   isIdleBetween,
@@ -781,6 +782,7 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
       laterRateChange(cluster, evidence) !== undefined ||
       stuckCalls(cluster, evidence) !== undefined ||
       hasHangingRequest(evidence) ||
+      hasResidualBacklog(evidence) ||
       hasUnclassifiedSlowRequests(evidence) ||
       isLate(endOfRetries(evidence, evidence.endUs), evidence) ||
       failureRate(evidence, 0, evidence.faultStartUs) > MAX_HEALTHY_FAILURES ||

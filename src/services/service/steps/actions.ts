@@ -34,7 +34,9 @@ export const onWork: Handler<StepOf<"work">> = (execution, task, frame, step, er
     }
   }
   if (error !== undefined || errorRate === 0 || jobOf(state, task).isProbe) return error ?? DONE;
-  return ctx.random() < errorRate ? "internal" : DONE;
+  if (ctx.random() >= errorRate) return DONE;
+  state.injectedErrors++;
+  return "internal";
 };
 
 /** Samples the duration of a work step, in microseconds. */

@@ -6,7 +6,7 @@
  * skew: expiration is judged by true time, as if by the store. A holder is not told that its lease has expired.
  */
 import { LATENCY_COMPONENT } from "../../../rpc/index.ts";
-import type { Fence } from "../../../runtime/index.ts";
+import type { Cooldown, Fence } from "../../../runtime/index.ts";
 import type { ServiceState } from "../state.ts";
 import type { StepOf } from "./step.ts";
 import {
@@ -31,12 +31,16 @@ import {
 
 const DEFAULT_TTL_US = 10_000_000;
 const DEFAULT_RETRY_INTERVAL_US = 100_000;
+/** A record that has been neither released nor renewed for this long may belong to a holder that has crashed. */
+const MIN_ABANDONED_US = 1_000_000;
 
 interface Lease {
   /** The key of the lock's record. */
   readonly key: string;
   readonly giveUpUs: number;
   token: number;
+  /** The expiration in the last record that this task read while it waited, or 0. */
+  blockedUntilUs: number;
   /**
    * The lock records that the store may currently hold, oldest first. The first is this node's last confirmed write.
    * The others come from later renewals with an unknown outcome.
@@ -59,6 +63,7 @@ export const onLease: Handler<StepOf<"lease">> = (execution, task, frame, step, 
       key,
       giveUpUs,
       token: 0,
+      blockedUntilUs: 0,
       records: [],
       outerFence: task.fence,
       renewer: undefined,
@@ -86,6 +91,7 @@ export const onLease: Handler<StepOf<"lease">> = (execution, task, frame, step, 
   if (frame.phase === LEASE.read) {
     const { value } = task.result!;
     const [token = 0, expiresUs = 0] = typeof value === "string" ? value.split("@").map(Number) : [];
+    lease.blockedUntilUs = expiresUs;
     if (expiresUs <= nowUs) {
       frame.phase = LEASE.claim;
       lease.token = token + 1;
@@ -116,6 +122,19 @@ function waitToRetry(execution: Execution, task: Task, frame: Frame, { name, loc
     task,
     Math.min(lock.retryInterval ?? DEFAULT_RETRY_INTERVAL_US, remainingUs, timeLeftUs(execution, task)),
   );
+}
+
+/** Returns the leases that requests wait for, and that only their expiration may free. */
+export function leaseCooldowns({ tasks, plan }: ServiceState, nowUs: number): Cooldown[] {
+  const ttlsUs = new Map<string, number>();
+  for (const frame of tasks.items.flatMap((task) => task?.frame ?? [])) {
+    const step = plan.steps[frame.step]!;
+    if (step.kind !== "lease" || frame.phase === LEASE.start) continue;
+    const ttlUs = step.lock.ttl ?? DEFAULT_TTL_US;
+    const remainingUs = (frame.data as Lease).blockedUntilUs - nowUs;
+    if (remainingUs > 0 && remainingUs < ttlUs - MIN_ABANDONED_US) ttlsUs.set(step.name, ttlUs);
+  }
+  return Array.from(ttlsUs, ([name, durationUs]) => ({ name: `lease "${name}"`, durationUs }));
 }
 
 function hold(execution: Execution, task: Task, frame: Frame, step: StepOf<"lease">): Next {
