@@ -58,8 +58,8 @@ const HORIZON_BLOCKS = 20 * 2 * BLOCKS;
  */
 const MIN_PINNED_FRACTION = 0.7;
 /**
- * A deadline or timeout limits the age of the waiting work instead of its amount, so the backlog varies with the
- * arrivals. It is assumed to stay full if it never falls below this fraction of its mean.
+ * A backlog that is limited by a deadline or timeout counts as full if it never falls below this fraction of its mean.
+ * Such a limit bounds the age of the waiting work, not its amount, so the backlog varies with the arrivals.
  */
 const MIN_EXPIRING_FRACTION = 0.5;
 /**
@@ -515,7 +515,7 @@ export function findStandingBacklog(evidence: RecoveryEvidence): string | undefi
 
 /**
  * Returns whether a backlog that was sometimes empty in the baseline is never empty in the second half of the
- * observation. It can be within its normal range and still hold work that is stuck, as in a deadlock.
+ * observation. Such a backlog can be within its normal range and still hold stuck work, as in a deadlock.
  */
 export function hasResidualBacklog(evidence: RecoveryEvidence): boolean {
   const { systems, baselineStartUs, faultStartUs, faultEndUs, endUs } = evidence;
@@ -772,7 +772,7 @@ function checkWarming(name: string, values: readonly number[], evidence: Recover
     : { state: "normal" };
 }
 
-/** @param discarded - The work discarded in the second half of the observation if discards continue, and otherwise 0. */
+/** @param discarded - The work discarded in the second half of the observation, or 0 if discards have stopped. */
 function checkBacklog(
   label: string,
   level: GaugeSummary,

@@ -14,8 +14,8 @@ import { formatSpan } from "./trend.ts";
 const OWN_OBJECTIVE = changeScenario("Compare the metric `requests-degraded` with your own objective");
 
 /**
- * Applies the rule for goodput to a system's responses, with each degraded one as a failure. Under a lasting fault or
- * load change, a fallback is doing its job, so degraded responses are only reported (see `findDegradedResponses`).
+ * Applies the goodput rule to a system's responses, counting each degraded response as a failure. Under a lasting fault
+ * or load change, fallbacks are expected, so degraded responses are only reported (see `findDegradedResponses`).
  */
 export function checkDegradedResponses(system: SystemEvidence, evidence: RecoveryEvidence): Finding {
   const { faultEndUs, endUs, isLasting } = evidence;

@@ -340,8 +340,9 @@ export interface SystemEvidence {
    */
   readonly completed: readonly number[];
   readonly dropped: readonly number[];
-  /** The total numbers of degraded responses and of errors from `errorRate`, from the start of the run to each sample. */
+  /** The cumulative number of degraded responses at each sample. */
   readonly degraded: readonly number[];
+  /** The cumulative number of errors from `errorRate` at each sample. */
   readonly injected: readonly number[];
   /**
    * For a system that responds before it processes a message, such as a queue: the cumulative number of discarded

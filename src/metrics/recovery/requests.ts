@@ -163,7 +163,7 @@ interface Stream {
    * prolong an outage.
    */
   readonly randomFailureRate?: number | undefined;
-  /** Whether the failures in the baseline are normal whatever their cause. */
+  /** Whether all failures in the baseline count as normal, regardless of their cause. */
   readonly isBaselineNormal?: boolean;
   /**
    * A request that is still in flight at the end of the run counts as failed if it started before this time. If it
@@ -476,7 +476,7 @@ function overdueAgeUs(totals: RequestTotals, deviationUs = latencyDeviation(tota
  * Checks whether the failure rate in `bins` is back at its level from before the fault, using the same test as for
  * client requests. `bins` can count other things, such as a queue's messages, where a discarded message is a failure.
  *
- * @param isBaselineNormal - Whether the failures in the baseline are normal whatever their cause.
+ * @param isBaselineNormal - Whether all failures in the baseline count as normal, regardless of their cause.
  * @returns The result, and the time span before the fault in which the normal rate was measured, in microseconds.
  */
 export function checkOutcomes(
@@ -512,13 +512,14 @@ function baselineFailuresOf(stream: Stream, evidence: RecoveryEvidence): Baselin
   const { requests, failed } = sumBins(completed, baselineStartUs, baselineToUs);
   const total = (role: "injected" | "dropped"): number =>
     systems.reduce((sum, system) => sum + countIn(system[role], baselineStartUs, baselineToUs, evidence), 0);
-  // A retry or a fallback can absorb an injected error, so the failures that overload explains are excluded first.
+  // A retry or fallback can hide an injected error. So attribute to `errorRate` only the failures that dropped requests
+  // cannot explain.
   const errors = stream.isBaselineNormal ? failed : Math.min(total("injected"), failed - total("dropped"));
   const hasRandomErrors = requests >= MIN_REQUESTS && errors > 0 && errors <= MAX_RANDOM_FAILURES * requests;
   const random = hasRandomErrors ? errors / requests : 0;
   const highRandom = upperRate(random, requests);
   const isHealthy = before <= highRandom + MAX_BASELINE_FAILURES;
-  // The margin is capped, because that of a small baseline would tolerate almost any failure rate.
+  // Cap the margin. With few baseline requests, an uncapped margin would tolerate almost any failure rate.
   const normal = hasRandomErrors
     ? Math.min(Math.max(highBefore, highRandom), Math.max(before, random) + MAX_BASELINE_FAILURES)
     : highBefore;
@@ -684,9 +685,9 @@ function startOfRandomFailures(stream: Stream, fromUs: number, toUs: number): nu
 }
 
 /**
- * Returns the time, between `fromUs` and `toUs`, until which significantly more requests fail than is tolerated. This
- * is the maximum likelihood estimate of the change point. Among frequent random errors, `findOutages` alone would miss
- * a short outage and extend a long one.
+ * Returns the time at which the failure rate stops being significantly higher than `tolerated`. This is the maximum
+ * likelihood estimate of the change point between `fromUs` and `toUs`. If random errors are frequent, `findOutages`
+ * alone would miss a short outage and overestimate a long one.
  */
 function endOfExcessFailures(stream: Stream, tolerated: number, fromUs: number, toUs: number): number {
   const { timesUs } = stream.bins;

@@ -69,7 +69,7 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
     },
   },
   proxy: {
-    library: "A reverse proxy, and the default of a load balancer without a `policy`",
+    library: "A reverse proxy, and the default for a load balancer without a `policy`",
     versions: [],
     policy: {
       timeout: "1min",

@@ -193,8 +193,8 @@ interface PolicyError {
 }
 
 /**
- * Finds settings that can never take effect. `own` holds the keys that the scenario sets, and `all` adds those of its
- * presets.
+ * Finds settings that can never take effect. `own` holds the keys that the scenario sets, and `all` also includes
+ * the keys that its presets set.
  *
  * Some checks look only at `own`, because a scenario may deliberately make a preset's value irrelevant.
  */
@@ -278,7 +278,7 @@ function validateOrder(named: readonly Layer[] | undefined, hasHedges: boolean):
   return problem === undefined ? [] : [{ path: ["order"], problem }];
 }
 
-/** Returns the settings that `own` overrides: those of `base`, then those of its own presets in order. */
+/** Returns the settings that `own` inherits. They come from `base`, overridden by each preset of `own` in order. */
 function inheritedBy(own: PolicyConfig, base?: PolicyConfig): PolicyConfig {
   return [own.preset ?? []]
     .flat()
@@ -325,7 +325,10 @@ function checkPolicy(own: PolicyConfig, context: z.RefinementCtx): PolicyConfig 
 /** The schema of the `policy` key. Resolves presets and defaults. */
 export const callPolicy = policyFields.transform((own, context) => toCallPolicy(checkPolicy(own, context)));
 
-/** The schema of a `policy` that others override. It is validated, but left for `toCallPolicy` to resolve. */
+/**
+ * The schema of a `policy` that other policies override. It validates the policy but does not resolve it (see
+ * `toCallPolicy`).
+ */
 export const basePolicy = policyFields.transform(checkPolicy);
 
 /** The schema of a `policy` that overrides another. Its owner must validate the combination with `policyErrors`. */

@@ -1,4 +1,7 @@
-/** The totals of each endpoint and edge. They are apart from `call-metrics.ts`, which the web app loads on demand. */
+/**
+ * Computes the totals of each endpoint and edge. Kept separate from `call-metrics.ts`, which the web app loads on
+ * demand.
+ */
 import { groupBy } from "../../base/index.ts";
 import { sumCallCounts, UNNAMED, type CallCounts, type Cluster } from "../../runtime/index.ts";
 import { summarizeHistogram } from "./summary-statistics.ts";

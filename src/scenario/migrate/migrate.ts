@@ -67,7 +67,7 @@ interface Pass {
   readonly renames: Rename[];
   /** The edits made to each node that has an anchor. */
   readonly anchors: Map<Node, readonly Edit[]>;
-  /** The entries that the `policy` of a map needs because a parameter sets one of the map's version 1 keys. */
+  /** For each map, the entries to add to its `policy` because a parameter sets one of the map's version 1 keys. */
   readonly paramEntries: Map<unknown, readonly PolicyEntry[]>;
 }
 
@@ -106,8 +106,8 @@ export function migrateSetting([name, value]: SettingText, data: unknown): Setti
 }
 
 /**
- * Returns the settings that must follow a converted setting, for it to have the effect that it had in version 1. For
- * example, `workload.timeout` becomes `workload.policy.timeout`, which needs `workload.policy.preset=failover`.
+ * Returns the additional settings that a converted setting needs to keep its version 1 behavior. For example,
+ * `workload.timeout` becomes `workload.policy.timeout`, which needs `workload.policy.preset=failover`.
  */
 export function impliedSettings([name, value]: SettingText, data: unknown): SettingText[] {
   // The converted scenario already has the entries that its parameters need.
@@ -236,13 +236,13 @@ function visitMap(map: YAMLMap, given: Rule, pass: Pass): void {
   if (rule.policy !== undefined && !map.has("policy")) writePolicy(map, moved, rule, pass);
 }
 
-/** Records the removal of a value as the edit of each anchor in it, so that `visitAlias` expands their aliases. */
+/** Marks each anchor inside a removed value as edited, so that `visitAlias` expands the aliases that refer to it. */
 function dropAnchors(value: unknown, { anchors, yaml }: Pass): void {
   if (isNode(value))
     visitNodes(value, { Node: (_, node) => void anchors.set(node, [replaceNode(value, "", yaml)]) });
 }
 
-/** Replaces the pairs `moved` with a `policy` at the position of the first. Their comments are kept. */
+/** Replaces the pairs in `moved` with one `policy` entry at the position of the first pair. Keeps their comments. */
 function writePolicy(map: YAMLMap, moved: readonly Pair[], rule: Rule, pass: Pass): void {
   const { yaml, edits } = pass;
   const needed = pass.paramEntries.get(map) ?? [];
@@ -258,7 +258,10 @@ function writePolicy(map: YAMLMap, moved: readonly Pair[], rule: Rule, pass: Pas
   });
 }
 
-/** Replaces a pair with `written`, or removes it if that is empty. Comments inside the pair move in front of it. */
+/**
+ * Replaces a pair with `written`, or removes the pair if `written` is empty. Comments inside the pair are moved in
+ * front of it.
+ */
 function replacePair(pair: Pair, written: string, map: YAMLMap, { text, lines }: YamlText): Edit {
   const [start, end] = rangeOf(pair);
   const to = start + text.slice(start, end).trimEnd().length;

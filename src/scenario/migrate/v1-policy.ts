@@ -36,7 +36,7 @@ export function toPolicy({ data, rule, convert }: PolicyOwner, changes: readonly
   return preset === undefined ? rest : { preset, ...rest };
 }
 
-/** Returns the entries that must be set together with `change`, for it to have the effect that it had in version 1. */
+/** Returns the additional entries that `change` needs to keep its version 1 behavior. */
 export function impliedEntries(owner: PolicyOwner, change: PolicyEntry): PolicyEntry[] {
   const { data, rule } = owner;
   const hasPolicy = Object.entries(data).some(

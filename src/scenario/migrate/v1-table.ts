@@ -42,11 +42,14 @@ export interface Rule {
 
 export type Data = Readonly<Record<string, unknown>>;
 
-/** Describes what a `policy` needs in addition to the entries that move into it, to behave as they did. */
+/** Describes the additional settings that a `policy` needs to preserve the version 1 behavior of the moved entries. */
 export interface PolicyMove {
   /** The entries that the map inherits from the map around it. */
   readonly inherited?: Data;
-  /** Returns additional settings by dotted path, given the policy, its moved entries alone, and the map that has them. */
+  /**
+   * Returns additional settings by dotted path. `policy` is the whole policy, `moved` holds only the moved entries, and
+   * `owner` is the map that contains the policy.
+   */
   readonly implied?: (policy: unknown, moved: unknown, owner: Data) => Data;
   /** Advice for a version 2 scenario that has one of the old keys. */
   readonly advice?: string;
@@ -97,7 +100,7 @@ const POLICY: Rule = {
     cancels: "propagateCancellation",
     retry: {
       keys: {
-        // An old link can pass a boolean to a parameter that set `retry`, and now sets this key.
+        // An old link can pass a boolean here, through a parameter that used to set `retry`.
         attempts: { key: "maxAttempts", values: RETRY_SWITCH },
         wait: "initialBackoff",
         upTo: "maxBackoff",
@@ -364,7 +367,7 @@ function systemRule(section: "cluster" | "services"): Rule {
       const program = ownValue(PROGRAM_NAMES, written) ?? written;
       const keys = ownValue(OPTIONS, program) ?? {};
       const isBalancer = program === "load-balancer";
-      // A node's `policy` replaces that of its system, so it must repeat the system's settings.
+      // A node's `policy` replaces the system's policy, so it must repeat the system's settings.
       const shared = isBalancer ? ["like", "preset", "timeout", "retries", "policy"] : [];
       const inherited = Object.fromEntries(
         shared.map((key) => [key, get(key)] as const).filter(([, value]) => value !== undefined),
@@ -502,7 +505,7 @@ export function entryRule(
     const renamed = Object.values(map.keys ?? {}).find(
       (rule) => typeof rule === "object" && rule.key === key,
     );
-    // The value is already in version 2 if its key is, so `convert` must not apply to it.
+    // A version 2 key already has a version 2 value, so do not apply `convert`.
     const { convert: _, ...rule } = (renamed as Rule | undefined) ?? map.each ?? {};
     return { path: [key], rule };
   }

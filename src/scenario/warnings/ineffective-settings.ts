@@ -522,7 +522,10 @@ function clientFindings(group: ClientGroup, topology: Topology, addsFaults: bool
   ];
 }
 
-/** Replaces the key `policy` with the dotted paths of its settings, because each overrides the group's separately. */
+/**
+ * Replaces the key `policy` with the dotted paths of its settings, because each setting overrides the group's policy
+ * separately.
+ */
 function withFlatPolicy({ policy = {}, ...others }: { readonly policy?: object }): object {
   const entries = Object.entries(policy).flatMap(([layer, value]) =>
     isRecord(value) ? Object.keys(value).map((key) => `${layer}.${key}`) : layer === "preset" ? [] : layer,
@@ -530,7 +533,10 @@ function withFlatPolicy({ policy = {}, ...others }: { readonly policy?: object }
   return { ...others, ...Object.fromEntries(entries.map((path) => [`policy.${path}`, true])) };
 }
 
-/** Explains why a client's deadline never expires if its timers are punctual. Returns false if it can. */
+/**
+ * Explains why a client's deadline never expires, assuming that timers fire on time. Returns false if the deadline can
+ * expire.
+ */
 function whyNoDeadline(policy: CallPolicy): string | false {
   // Without retries, a request can still be redirected to another node up to twice. The timeout restarts each time, so
   // the request can take three timeouts in total.

@@ -19,7 +19,7 @@ export interface Edge {
   readonly sends?: SystemCall["sends"];
   readonly policy: CallPolicy | undefined;
   readonly policyAt: Path;
-  /** The path of the policy that the one at `policyAt` overrides key by key, if any. */
+  /** The path of the base policy, if the policy at `policyAt` overrides another policy key by key. */
   readonly basePolicyAt?: Path;
   readonly concurrency?: SystemCall["concurrency"];
   /** Whether `from` retries its failed calls to `to` when `policy` is undefined. */
@@ -211,7 +211,7 @@ export class Topology {
   }
 }
 
-/** Returns the edge of a client group, followed by one for each client that overrides the group's policy. */
+/** Returns a client group's edge, followed by an edge for each client that overrides the group's policy. */
 function clientEdges(from: ClientGroup, to: System): Edge[] {
   const { group, overrides } = clientPolicies(from.workload);
   const basePolicyAt = [...from.path, "policy"];

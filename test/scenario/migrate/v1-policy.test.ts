@@ -125,7 +125,7 @@ describe("a version 1 setting has the effect of the same key in the file", () =>
     expect(modelOf(text, [["p", choice!]])).toEqual(modelOf(scenario(1, after[0], after[1])));
   });
 
-  it("or is an error, if a parameter would have to set two keys", () => {
+  it("reports an error if a parameter would have to set two keys", () => {
     const params = "params: { p: { path: services.lb.retries.to, choices: [same, rule] } }";
     expect(migrateSource(scenario(1, "like: haproxy", "", params), "test.yaml").ok).toBe(false);
   });

@@ -11,7 +11,7 @@ const BREAKER = "policy: { timeout: 100ms, circuitBreaker: { consecutiveFailures
 const PAUSE_DEPENDENCY = "{ at: 10s, pause: t, for: 2s }";
 
 describe("a backlog that a timeout limits", () => {
-  it("does not recover if deadlines that pass through a cache keep it from growing", () => {
+  it("does not count as recovered if it stops growing only because propagated deadlines expire", () => {
     // After a surge, retries keep the service behind the cache overloaded. Its backlog varies between 190 and 420, and
     // no request succeeds in a run ten times as long.
     const run = runOf(generateGraph("graph-5"), RUN_SECONDS);
@@ -30,11 +30,11 @@ describe("errorRate", () => {
   const flaky = (rate: string, more = ""): string =>
     `s: { concurrency: 100, serviceTime: 10ms, errorRate: ${rate}${more} }`;
 
-  it.each(["10%", "30%"])("of %s is normal", (rate) => {
+  it.each(["10%", "30%"])("of %s counts as normal operation", (rate) => {
     expect(verdictOf(flaky(rate), CLIENTS, PAUSE, 30)).toMatch(/^Recovered (immediately|after 100 ms)/);
   });
 
-  it("is normal if the clients stop before the run ends", () => {
+  it("counts as normal operation if the clients stop before the run ends", () => {
     const clients = "c: { calls: s, rate: 20/s, until: 18s, policy: { timeout: 1s } }";
     expect(verdictOf(flaky("20%"), clients, PAUSE, 30)).toMatch(/^Recovered/);
   });
@@ -67,7 +67,7 @@ describe("degraded responses", () => {
     );
   });
 
-  it("are normal at the fraction of the baseline", () => {
+  it("count as normal if their fraction matches the baseline", () => {
     expect(verdictOf(withOptionalCall(TIMEOUT, "40%"), CLIENTS, PAUSE, 30)).toMatch(
       /^Recovered (immediately|after \d+ ms)/,
     );

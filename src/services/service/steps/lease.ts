@@ -39,7 +39,7 @@ interface Lease {
   readonly key: string;
   readonly giveUpUs: number;
   token: number;
-  /** The expiration in the last record that this task read while it waited, or 0. */
+  /** The expiration time in the last lock record that this task read while waiting, or 0. */
   blockedUntilUs: number;
   /**
    * The lock records that the store may currently hold, oldest first. The first is this node's last confirmed write.
@@ -124,7 +124,7 @@ function waitToRetry(execution: Execution, task: Task, frame: Frame, { name, loc
   );
 }
 
-/** Returns the leases that requests wait for, and that only their expiration may free. */
+/** Returns the leases that block requests and may not become free until they expire. */
 export function leaseCooldowns({ tasks, plan }: ServiceState, nowUs: number): Cooldown[] {
   const ttlsUs = new Map<string, number>();
   for (const frame of tasks.items.flatMap((task) => task?.frame ?? [])) {

@@ -84,7 +84,8 @@ function EventViolations({ event }: { readonly event: number }): ReactNode {
   const isHidden = useLesson(isWithheld);
   const violated = checks?.filter((check) => check.verdict === "invalid" && check.event === event) ?? [];
   const [first] = violated;
-  // A list of reads and writes explains a violation by itself, but one of requests to endpoints does not.
+  // A list of reads and writes is enough to explain a violation. A list of endpoint requests also needs the check's
+  // reason.
   const needsReason = useRun(
     ({ data }) =>
       first?.witness?.some((entry) => data?.operations.ofEntry(entry)?.endpoint !== undefined) ?? true,
