@@ -54,6 +54,8 @@ export interface RequestSeries {
    * `byEnd` bin. Undefined if no request was slow, or if the series was merged or truncated.
    */
   slow?: Map<number, number>;
+  /** The same for the successes with a degraded response. */
+  degraded?: Map<number, number>;
 }
 
 /** Request series by client group, then by operation. Plain data. */
@@ -99,10 +101,11 @@ export function recordEnd(series: RequestSeries, startUs: number, endUs: number,
   }
 }
 
-export function recordSlow(series: RequestSeries, endUs: number): void {
-  const slow = (series.slow ??= new Map());
+/** Marks a recorded success as slow or degraded. */
+export function markSuccess(series: RequestSeries, mark: "slow" | "degraded", endUs: number): void {
+  const counts = (series[mark] ??= new Map());
   const binUs = endUs - (endUs % REQUEST_BIN_US);
-  slow.set(binUs, (slow.get(binUs) ?? 0) + 1);
+  counts.set(binUs, (counts.get(binUs) ?? 0) + 1);
 }
 
 /** The sums of the columns of `RequestBins` over a time span. */

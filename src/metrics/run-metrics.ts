@@ -2,7 +2,7 @@ import { assert, clone, createHistogram, DenseMap, recordValue, type Histogram }
 import type { NodeId, Observer, RecordedEntry } from "../runtime/index.ts";
 import { hasDefiniteResult } from "../history/index.ts";
 import { countEntry, type CountsByKind } from "./operation-counts.ts";
-import { recordEnd, recordSlow, recordStart, seriesOf, type RequestLog } from "./request-log.ts";
+import { markSuccess, recordEnd, recordStart, seriesOf, type RequestLog } from "./request-log.ts";
 
 /**
  * Selects the operations invoked in `fromUs` ≤ t < `toUs` by the given clients, or by all clients if `clients` is
@@ -199,7 +199,8 @@ export class RunMetrics implements Observer {
     const hasSucceeded = isSuccess(entry);
     if (isStart) recordStart(series, startUs);
     else recordEnd(series, startUs, timeUs, hasSucceeded);
-    if (entry.isSlow === true) recordSlow(series, timeUs);
+    if (entry.isSlow === true) markSuccess(series, "slow", timeUs);
+    if (entry.isDegraded === true) markSuccess(series, "degraded", timeUs);
     if (startUs > this.#lastStartUs) return;
     for (let index = 0; index < this.tallies.length; index++) {
       const { scope, requests } = this.tallies[index]!;

@@ -1,7 +1,6 @@
 /** The RPC server functions that all components share. They handle request contexts, cancellation and responses. */
 import {
   failureOutcome,
-  isProbe,
   serverSpanOf,
   type CallId,
   type Cancel,
@@ -13,7 +12,6 @@ import {
 } from "../runtime/index.ts";
 import type { CallResult, RequestContext } from "./call.ts";
 import { withReceiverTime } from "./latency-breakdown.ts";
-import { outcomeOf } from "./wire.ts";
 
 /** The fields of a response that a server chooses. The rest are copied from the request. */
 export type ServerResponse = Pick<
@@ -60,18 +58,6 @@ export function respond(
   if (tokens !== undefined) reply.tokens = tokens;
   if (outcome !== "ok" && request.copy !== undefined) reply.copy = request.copy;
   ctx.send<ClientReply>(client, reply);
-}
-
-/** Records a finished request in its endpoint's metrics. The duration includes the time spent queued at the node. */
-export function recordServed(
-  { request, arrivedUs }: Incoming,
-  endpoint: string,
-  result: Pick<ServerResponse, "error" | "isDegraded">,
-  ctx: Context,
-): void {
-  if (isProbe(request)) return;
-  const durationUs = ctx.monotonicTime() - arrivedUs + (request.queuedUs ?? 0) + (request.cpuUs ?? 0);
-  ctx.recordServed(endpoint, outcomeOf(result.error, result), durationUs);
 }
 
 /** Converts the result of a downstream call into the response that an intermediary sends upstream. */
@@ -160,7 +146,7 @@ export function findCanceled(requests: Cancelable, cancel: Cancel): number | und
 /** Forgets a request that the server drops without a response, because its caller has canceled it. */
 export function dropCanceled(requests: Cancelable, request: ClientRequest, ctx: Context): void {
   removeCancelable(requests, request);
-  ctx.endSpan(serverSpanOf(request), "canceled");
+  ctx.recordCanceled(request);
 }
 
 function attemptKey({ session, id, attempt = 1 }: ClientRequest | Cancel): string {

@@ -19,7 +19,7 @@ import { EventKind } from "./event-kind.ts";
 import type { PlannedFault } from "./faults/fault.ts";
 import { FAULT_SEQUENCES, planFaults, replanFaults, scheduleFault } from "./faults/fault-schedule.ts";
 import { Groups } from "./groups.ts";
-import type { CallWindow } from "./recording/calls.ts";
+import type { CallWindow } from "./recording/resources.ts";
 import type { TrackedGauge } from "./recording/gauges.ts";
 import { restart } from "./node/lifecycle.ts";
 import { Monitors, type Violation } from "./monitors.ts";
@@ -370,7 +370,7 @@ export class Cluster {
     const tag = this.tags.ofMessage(kind);
     if (tag === 0 || this.nodes[to] === undefined) throw this.#invalidSendError(from, to, message);
     countOffered(this.nodes[to], message);
-    if (kind === "Response") this.recorder.spans?.onResponse(from, message as ClientReply);
+    if (kind === "Response") this.recorder.servers?.onResponse(from, to, message as ClientReply);
     const { program } = this.nodes[from]!;
     const sizeBytes = program.network?.sizeBytes === undefined ? 100 : program.network.sizeBytes(message);
     if (this.connections !== undefined && this.#sendConnected(from, to, tag, sizeBytes, message)) return;

@@ -48,13 +48,8 @@ export {
   stepAt,
   type Sample,
 } from "./recording/samples.ts";
-export {
-  sumCallCounts,
-  UNNAMED,
-  type CallCounts,
-  type CallOutcome,
-  type CallWindow,
-} from "./recording/calls.ts";
+export { sumCallCounts, UNNAMED, type CallCounts, type CallOutcome } from "./recording/calls.ts";
+export type { CallWindow } from "./recording/resources.ts";
 export { NO_SPAN, serverSpanOf, type Span, type SpanAttributes } from "./recording/spans.ts";
 export { isRandom, resolveNodes } from "./faults/select-nodes.ts";
 export { stateBytes } from "./recording/state-size.ts";

@@ -113,6 +113,7 @@ export const keyValue: WorkloadKind<Options> = {
   description: "Clients read, write, compare-and-set and delete the value of each key.",
   schema: schema as z.ZodType<Options>,
   operations,
+  sentOperations: ["read", "write", "cas"],
   toOperation: (form) => toOperation(form as OperationForm),
   clientNames: clientNamesOf,
   problems: clientProblems,

@@ -202,6 +202,8 @@ export interface WorkloadKind<O = unknown> {
    * whose key is the operation's name, such as `{ read: x }`.
    */
   readonly operations: Readonly<Record<string, z.ZodObject>>;
+  /** The operations that a store receives, if some of `operations` are sent under another name. */
+  readonly sentOperations?: readonly string[];
   /**
    * Converts an operation as written in a scenario, such as `{ read: x }`, to the engine's representation. `form` must
    * match one of the schemas in `operations`.

@@ -35,7 +35,7 @@ test("knows the units of built-in metrics before any program is loaded", () => {
 test("loads no other program for a metric of the scenario's own", async () => {
   const session = createSession(() => 0);
   expect((await session.open(source("utilization"))).ok).toBe(true);
-  expect(metricNames()).not.toContain("hit-ratio");
+  expect(metricNames()).not.toContain("cache-misses");
 });
 
 test("explains a metric of a program that the scenario does not run", async () => {
@@ -49,5 +49,5 @@ test("explains a metric of a program that the scenario does not run", async () =
 
 test("suggests a metric of a program that is not loaded", async () => {
   const session = createSession(() => 0);
-  expect(await session.open(source("hit-raito"))).toMatchObject({ error: [{ nearest: "hit-ratio" }] });
+  expect(await session.open(source("rebalnces"))).toMatchObject({ error: [{ nearest: "rebalances" }] });
 });

@@ -161,7 +161,8 @@ export class RecordingContext implements Context {
   }
 
   endSpan(): void {}
-  recordServed(): void {}
+  recordCanceled(): void {}
+  recordResource(): void {}
   recordCall(): void {}
   annotate(): void {}
   noteDiscard(): void {}

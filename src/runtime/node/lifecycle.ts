@@ -31,7 +31,7 @@ export function crash(cluster: Cluster, node: Node): void {
     node.accounting = node.program.metrics?.saveAccounting?.(state, readDurable(node.disk), node.context);
   dropQueued(cluster, node);
   closeAll(cluster, node);
-  cluster.recorder.spans?.onCrash(node.id);
+  cluster.recorder.servers?.onCrash(node.id);
   cluster.recorder.note(node.id, "status", "down", 0);
 }
 

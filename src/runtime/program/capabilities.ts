@@ -246,6 +246,8 @@ export interface ServerCapability<S, O> {
   workloads?(options: O): readonly string[];
   /** Returns the program's named endpoints, or undefined if it serves any request in the same way. */
   endpoints?(options: O): ReadonlyMap<string, EndpointInfo> | undefined;
+  /** Returns the names of the pools and locks that the program reports with `Context.recordResource`. */
+  resources?(options: O): readonly string[];
   /** Whether the program rejects requests with a stale fencing token. Default: false. */
   readonly checksFences?: true;
   /** Client operations to which the program always responds with `unsupported`. Default: none. */

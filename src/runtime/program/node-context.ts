@@ -8,7 +8,16 @@ import { issueWrite, sync } from "../node/disk.ts";
 import type { Groups } from "../groups.ts";
 import { callsInDoubt } from "../network/message-outcome.ts";
 import type { Node, NodeStatus } from "../node/node.ts";
-import type { ClientReply, ClientResponse, Context, Disk, Message, NodeId, Program } from "./program.ts";
+import type {
+  ClientReply,
+  ClientRequest,
+  ClientResponse,
+  Context,
+  Disk,
+  Message,
+  NodeId,
+  Program,
+} from "./program.ts";
 import { cancelTimer, setTimer } from "../node/timers.ts";
 import type { WrittenValue } from "../faults/fault.ts";
 import type { ClientEntry } from "../recording/recorder.ts";
@@ -163,9 +172,13 @@ export class NodeContext implements Context {
     this.#cluster.recorder.spans?.end(id, error);
   }
 
-  recordServed(endpoint: string, outcome: CallOutcome, durationUs: number): void {
+  recordCanceled(request: ClientRequest): void {
+    this.#cluster.recorder.servers?.onCanceled(this.self, request);
+  }
+
+  recordResource(name: string, size: number, held: number, waiters: number): void {
     const { recorder, nowUs } = this.#cluster;
-    recorder.calls?.onServed(nowUs, this.self, endpoint, outcome, durationUs);
+    recorder.calls?.resources.onChange(nowUs, this.self, name, size, held, waiters);
   }
 
   recordCall(callee: string | undefined, outcome: CallOutcome, durationUs: number, attempts: number): void {

@@ -115,6 +115,10 @@ export interface RecoveryCapability<S, O> {
    * the node started.
    */
   saturation?(state: S): readonly (Saturation | undefined)[];
+  /** Returns the pool or lock that holds up most of the node's waiting requests, if there is one. */
+  contendedResource?(
+    state: S,
+  ): { readonly kind: string; readonly name: string; readonly waiters: number } | undefined;
   /**
    * Returns the start times, in microseconds, of the node's outgoing calls that are still waiting for a response.
    * Includes only calls that tie up a limited resource of the node, such as a worker, while they wait.

@@ -249,8 +249,10 @@ export interface Context {
   startSpan(fields: SpanStart): number;
   /** Ends a span. `error` is the reason for a failure. Does nothing if the span has already ended. */
   endSpan(id: number, error?: string): void;
-  /** Counts a request that has ended at this server. `endpoint` is empty if the server has no named endpoints. */
-  recordServed(endpoint: string, outcome: CallOutcome, durationUs: number): void;
+  /** Reports a request that this server drops without a response, because its caller has canceled it. */
+  recordCanceled(request: ClientRequest): void;
+  /** Adds to the numbers of permits, holders and waiters of a resource, such as `pool db`. A crash resets them to 0. */
+  recordResource(name: string, size: number, held: number, waiters: number): void;
   /** Counts a call that this node has completed. `callee` is undefined in a scenario with a single system. */
   recordCall(callee: string | undefined, outcome: CallOutcome, durationUs: number, attempts: number): void;
   /** The `operationId` of the next invocation that is recorded; clients only. */

@@ -2,18 +2,20 @@
  * Records the rate, errors and duration of requests for each endpoint (at the server) and each edge (at the caller).
  * The counts are kept outside the programs' state, so they survive crashes and never affect a run.
  */
-import { addHistogram, clone, createHistogram, recordValue, type Histogram } from "../../base/index.ts";
+import {
+  addHistogram,
+  assert,
+  clone,
+  createHistogram,
+  recordValue,
+  type Histogram,
+} from "../../base/index.ts";
 import type { NodeSpec } from "../node/node.ts";
-import type { NodeId } from "../program/program.ts";
+import type { ClientRequest, NodeId } from "../program/program.ts";
+import { ResourceRecorder, type CallWindow, type ResourcesCheckpoint } from "./resources.ts";
 
 /** `degraded` is a success for which a fallback replaced part of the response. */
 export type CallOutcome = "ok" | "degraded" | "error";
-
-/** Selects the requests that end at fromUs ≤ t < toUs. */
-export interface CallWindow {
-  readonly fromUs: number;
-  readonly toUs: number;
-}
 
 export interface CallCounts {
   errors: number;
@@ -26,13 +28,14 @@ export interface CallCounts {
 
 /**
  * Counts for each window. For endpoints, the keys are the server's node and then the endpoint name, which is empty for
- * a service without `endpoints`. For edges, the keys are the caller's name and then the callee's name.
+ * a server that has none. For edges, the keys are the caller's name and then the callee's name.
  */
 type Table<Key> = Map<Key, Map<string, readonly CallCounts[]>>;
 
 export interface CallsCheckpoint {
   readonly endpoints: Table<NodeId>;
   readonly edges: Table<string>;
+  readonly resources: ResourcesCheckpoint;
 }
 
 /** The default names of the system and the client group in a scenario without `services`. */
@@ -41,16 +44,36 @@ export const UNNAMED = { replica: "cluster", client: "workload" } as const;
 export class CallRecorder {
   endpoints: Table<NodeId> = new Map();
   edges: Table<string> = new Map();
-  /** The time windows to count. The first covers the whole run, and the others are requested by metrics. */
-  readonly windows: readonly CallWindow[];
+  readonly resources: ResourceRecorder;
+  /** The whole run, followed by the windows that metrics request. A request belongs to the time at which it ends. */
+  readonly #windows: readonly CallWindow[];
+  readonly #nodes: readonly NodeSpec[];
   readonly #callers: readonly string[];
+  /** Filled on demand, because most nodes of a large run are clients. */
+  readonly #endpointOf: ((request: ClientRequest) => string)[] = [];
 
   constructor(nodes: readonly NodeSpec[], windows: readonly CallWindow[]) {
-    this.windows = [{ fromUs: 0, toUs: Infinity }, ...windows];
+    this.#windows = [{ fromUs: 0, toUs: Infinity }, ...windows];
+    this.resources = new ResourceRecorder(this.#windows);
+    this.#nodes = nodes;
     this.#callers = nodes.map(({ group, kind }) => group ?? UNNAMED[kind]);
   }
 
-  onServed(nowUs: number, node: NodeId, endpoint: string, outcome: CallOutcome, durationUs: number): void {
+  /** Returns the index of a window in the recorded counts. */
+  indexOf({ fromUs, toUs }: CallWindow): number {
+    const index = this.#windows.findIndex((one) => one.fromUs === fromUs && one.toUs === toUs);
+    assert(index >= 0, "the time span of a metric must be requested before the run starts");
+    return index;
+  }
+
+  onServed(
+    nowUs: number,
+    node: NodeId,
+    request: ClientRequest,
+    outcome: CallOutcome,
+    durationUs: number,
+  ): void {
+    const endpoint = (this.#endpointOf[node] ??= endpointResolver(this.#nodes[node]!))(request);
     this.#count(this.#countsOf(this.endpoints, node, endpoint), nowUs, outcome, durationUs, 0);
   }
 
@@ -70,7 +93,7 @@ export class CallRecorder {
     let row = table.get(key);
     if (row === undefined) table.set(key, (row = new Map()));
     let counts = row.get(name);
-    if (counts === undefined) row.set(name, (counts = this.windows.map(() => sumCallCounts([]))));
+    if (counts === undefined) row.set(name, (counts = this.#windows.map(() => sumCallCounts([]))));
     return counts;
   }
 
@@ -82,7 +105,8 @@ export class CallRecorder {
     attempts: number,
   ): void {
     for (let index = 0; index < byWindow.length; index++) {
-      if (index > 0 && (nowUs < this.windows[index]!.fromUs || nowUs >= this.windows[index]!.toUs)) continue;
+      if (index > 0 && (nowUs < this.#windows[index]!.fromUs || nowUs >= this.#windows[index]!.toUs))
+        continue;
       const counts = byWindow[index]!;
       counts.attempts += attempts;
       if (outcome === "error") counts.errors++;
@@ -92,14 +116,27 @@ export class CallRecorder {
   }
 
   checkpoint(): CallsCheckpoint {
-    return { endpoints: clone(this.endpoints), edges: clone(this.edges) };
+    return {
+      endpoints: clone(this.endpoints),
+      edges: clone(this.edges),
+      resources: this.resources.checkpoint(),
+    };
   }
 
   /** Restores a checkpoint of a run with the same windows. */
-  restore({ endpoints, edges }: CallsCheckpoint): void {
+  restore({ endpoints, edges, resources }: CallsCheckpoint): void {
+    this.resources.restore(resources);
     this.endpoints = clone(endpoints);
     this.edges = clone(edges);
   }
+}
+
+/** Returns a function that names the endpoint of a request at a node. A store's endpoints are its operations. */
+function endpointResolver({ program, options }: NodeSpec): (request: ClientRequest) => string {
+  if (program.store !== undefined) return ({ f }) => f;
+  const names = Array.from(program.server?.endpoints?.(options)?.keys() ?? []);
+  if (names.length === 0) return () => "";
+  return ({ endpoint, f }) => endpoint ?? (names.length === 1 ? names[0]! : f);
 }
 
 export function sumCallCounts(parts: readonly CallCounts[]): CallCounts {

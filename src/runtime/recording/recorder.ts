@@ -1,4 +1,6 @@
-import { CallRecorder, type CallsCheckpoint, type CallWindow } from "./calls.ts";
+import { CallRecorder, type CallsCheckpoint } from "./calls.ts";
+import type { CallWindow } from "./resources.ts";
+import { ServerRecorder, type ServersCheckpoint } from "./servers.ts";
 import { SpanRecorder, type SpansCheckpoint } from "./spans.ts";
 import {
   clone,
@@ -145,6 +147,7 @@ export interface RecorderCheckpoint {
   readonly observed: unknown;
   readonly spans: SpansCheckpoint | undefined;
   readonly calls: CallsCheckpoint | undefined;
+  readonly servers: ServersCheckpoint | undefined;
 }
 
 /** The fields of `ClusterSpec` that select the optional recorders. */
@@ -185,6 +188,8 @@ export class Recorder {
   readonly spans: SpanRecorder | undefined;
   /** Undefined if the run does not count requests by endpoint and edge. */
   readonly calls: CallRecorder | undefined;
+  /** Undefined if both `spans` and `calls` are. */
+  readonly servers: ServerRecorder | undefined;
   #historyDigest: Digest = createDigest();
   readonly #kernel: Kernel;
   readonly #recordedNoteKinds: ReadonlySet<string> | undefined;
@@ -197,6 +202,7 @@ export class Recorder {
     this.#kernel = kernel;
     this.spans = recordsSpans === true ? new SpanRecorder(kernel) : undefined;
     this.calls = callWindows && new CallRecorder(nodes, callWindows);
+    this.servers = (this.spans ?? this.calls) && new ServerRecorder(kernel, nodes, this.spans, this.calls);
     this.observer = recording?.observer;
     this.#recordedNoteKinds = recording?.notes;
   }
@@ -271,6 +277,7 @@ export class Recorder {
       observed: this.observer?.checkpoint(),
       spans: this.spans?.checkpoint(),
       calls: this.calls?.checkpoint(),
+      servers: this.servers?.checkpoint(),
     };
   }
 
@@ -285,6 +292,7 @@ export class Recorder {
     observed,
     spans,
     calls,
+    servers,
   }: RecorderCheckpoint): void {
     this.history = forkList(history);
     this.notes = forkList(notes);
@@ -296,6 +304,7 @@ export class Recorder {
     this.observer?.restore(observed);
     if (spans !== undefined) this.spans?.restore(spans);
     if (calls !== undefined) this.calls?.restore(calls);
+    if (servers !== undefined) this.servers?.restore(servers);
   }
 }
 

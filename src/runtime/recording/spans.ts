@@ -54,14 +54,7 @@ export interface SpanEnd {
 export interface SpansCheckpoint {
   readonly ended: AppendList<Span>;
   readonly open: ReadonlyMap<number, Span>;
-  readonly unanswered: ReadonlyMap<string, readonly Unanswered[]>;
-  readonly arrived: ReadonlySet<number>;
   readonly order: number;
-}
-
-interface Unanswered {
-  readonly span: number;
-  readonly attempt: number | undefined;
 }
 
 /**
@@ -81,10 +74,6 @@ export function serverSpanOf({ span, copy = 1 }: ClientRequest): number {
 export class SpanRecorder {
   #ended: AppendList<Span> = createAppendList();
   #open = new Map<number, Span>();
-  /** The open server spans, by node, session and call ID. */
-  #unanswered = new Map<string, readonly Unanswered[]>();
-  /** The client span IDs of delivered requests that set `ClientRequest.process`. Used to ignore retransmissions. */
-  #arrived = new Set<number>();
   #order = 0;
   readonly #kernel: Kernel;
 
@@ -133,16 +122,10 @@ export class SpanRecorder {
   }
 
   /** Starts the server span of a request that is being delivered. The span includes the request's wait at the node. */
-  onRequest(node: NodeId, from: NodeId, request: ClientRequest): void {
-    const { span: parent, session, attempt, endpoint, f, queuedUs = 0, cpuUs = 0 } = request;
+  startServer(node: NodeId, from: NodeId, request: ClientRequest, startUs: number): void {
+    const { span: parent, endpoint, f } = request;
     if (parent === undefined) return;
-    // If a request sets `process`, the server executes only the first copy to arrive, which may be a retransmission.
-    if (request.process !== undefined) {
-      if (this.#arrived.has(parent)) return;
-      this.#arrived.add(parent);
-    }
     const id = serverSpanOf(request);
-    const startUs = this.#kernel.queue.nowUs - queuedUs - cpuUs;
     const name = endpoint ?? f;
     this.#open.set(id, {
       kind: "server",
@@ -156,40 +139,23 @@ export class SpanRecorder {
       startEvent: this.#kernel.current,
       request,
     });
-    const key = `${node} ${session} ${request.id}`;
-    this.#unanswered.set(key, [...(this.#unanswered.get(key) ?? []), { span: id, attempt }]);
-  }
-
-  /** Ends the server span that a response answers. A response without an attempt number answers all attempts. */
-  onResponse(node: NodeId, { session, id, attempt, outcome, error }: ClientReply): void {
-    const key = `${node} ${session} ${id}`;
-    const waiting = (this.#unanswered.get(key) ?? []).filter(({ span }) => this.#open.has(span));
-    const answered =
-      attempt === undefined ? waiting : waiting.filter((one) => one.attempt === attempt).slice(0, 1);
-    for (const { span } of answered) this.end(span, outcome === "redirect" ? "redirected" : error, outcome);
-    if (answered.length === waiting.length) this.#unanswered.delete(key);
   }
 
   onCrash(node: NodeId): void {
     for (const span of this.#open.values()) if (span.node === node) this.end(span.id, "crashed");
-    for (const key of this.#unanswered.keys()) if (key.startsWith(`${node} `)) this.#unanswered.delete(key);
   }
 
   checkpoint(): SpansCheckpoint {
     return {
       ended: forkList(this.#ended),
       open: new Map(this.#open),
-      unanswered: new Map(this.#unanswered),
-      arrived: new Set(this.#arrived),
       order: this.#order,
     };
   }
 
-  restore({ ended, open, unanswered, arrived, order }: SpansCheckpoint): void {
+  restore({ ended, open, order }: SpansCheckpoint): void {
     this.#ended = forkList(ended);
     this.#open = new Map(open);
-    this.#unanswered = new Map(unanswered);
-    this.#arrived = new Set(arrived);
     this.#order = order;
   }
 }

@@ -56,6 +56,12 @@ import { withKeyNames, workloadKinds, type Store } from "./store-histories.ts";
 import { hasUnstoredWrites } from "../topology/call-graph.ts";
 import { historyMismatchOf } from "../topology/stores.ts";
 import { systemsOf } from "../topology/systems.ts";
+import {
+  countDegraded,
+  describeContention,
+  evaluateSlos,
+  findLastingDegradation,
+} from "./service-quality.ts";
 import { summarizeRun, type Summary } from "./summary.ts";
 
 const RUN_UNFINISHED = "the run is not over";
@@ -313,6 +319,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   const pending = growth === undefined ? undefined : pendingCooldown(cluster, cluster.spec.untilUs);
   const discards = discardsOf(view);
   const losses = discards.filter((one) => one.discarded + one.unflushed > 0);
+  const degraded = countDegraded(view);
   const summary = summarizeRun({
     checks: relevant,
     claims,
@@ -323,6 +330,10 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     splitSessions: findSplitSessions(scenario, view, checks),
     mismatches: countMismatches(view),
     recovery,
+    lastingDegradation: degraded > 0 ? findLastingDegradation(view, recovery) : undefined,
+    degraded,
+    slo: done ? evaluateSlos(view) : undefined,
+    contention: done ? describeContention(cluster) : "",
     overdue: countsOverdue && inFlight > 0 ? countOverdue(view) : undefined,
     outageSinceUs: countsOverdue ? findFinalOutage(view) : undefined,
     growingBacklog: pending === undefined ? growth : `${growth!}, but ${pending}`,

@@ -3,6 +3,7 @@ import {
   pluralize,
   formatInstant,
   formatList,
+  formatPercent,
   formatTime,
   groupBy,
   groupDigits,
@@ -16,6 +17,7 @@ import type { ClaimResult } from "../claims/claim.ts";
 import type { Outcomes } from "../metrics/operation-metrics.ts";
 import type { Discards } from "../metrics/recovery/recovery-evidence.ts";
 import type { CheckVerdict } from "../scenario.ts";
+import type { LastingDegradation, SloResult } from "./service-quality.ts";
 import type { StalledDeliveries } from "./stalled-deliveries.ts";
 
 /** A finding about a run, as plain data. */
@@ -58,6 +60,14 @@ interface RunFacts {
    */
   readonly splitSessions?: readonly string[];
   readonly recovery?: Recovery | undefined;
+  /** Set if the system has recovered, except that more of its responses are degraded than before the faults. */
+  readonly lastingDegradation?: LastingDegradation | undefined;
+  /** The number of successful requests whose response was degraded. */
+  readonly degraded?: number;
+  /** The worst result among the SLOs that the scenario configures. */
+  readonly slo?: SloResult | undefined;
+  /** Names the pools and locks that hold up requests at the end of the run. */
+  readonly contention?: string;
   /**
    * The number of requests still in flight at the end that have waited much longer than any completed request of the same
    * client group and operation. Undefined if not counted.
@@ -135,8 +145,9 @@ const MIN_DEGRADED_AVAILABILITY = 0.5;
  */
 export function summarizeRun(facts: RunFacts): Summary {
   const checks = concludeChecks(facts.checks);
-  const requests = concludeRequests(facts);
-  const recovery = facts.recovery && concludeRecovery(facts.recovery, requests);
+  const availability = concludeRequests(facts);
+  const requests = availability && withQuality(availability, facts);
+  const recovery = facts.recovery && qualifyRecovery(concludeRecovery(facts.recovery, availability), facts);
   const stopped: Conclusion | undefined =
     facts.stoppedEarly === undefined
       ? undefined
@@ -168,7 +179,7 @@ export function summarizeRun(facts: RunFacts): Summary {
       : {
           status: "degraded" as const,
           title: "Backlog is still growing at the end",
-          detail: facts.growingBacklog,
+          detail: joinDetails(facts.growingBacklog, facts.contention),
         },
     concludeDiscards(facts),
     concludeUndelivered(facts),
@@ -370,9 +381,7 @@ function concludeSessions({ splitSessions = [] }: RunFacts): Conclusion | undefi
 
 function concludeRecovery(recovery: Recovery, requests: Conclusion | undefined): Conclusion {
   const { title, reason } = formatRecovery(recovery);
-  const detail = [reason, formatIdleSpan(recovery), formatImpact(recovery)]
-    .filter((text) => text !== "")
-    .join("; ");
+  const detail = joinDetails(reason, formatIdleSpan(recovery), formatImpact(recovery));
   if (recovery.kind === "recovered" && recovery.isWithoutEffect)
     return { status: "unknown", title, detail: reason };
   if (recovery.kind === "recovered" && (recovery.stragglers?.inFlight ?? 0) > 0)
@@ -387,6 +396,31 @@ function concludeRecovery(recovery: Recovery, requests: Conclusion | undefined):
     recovery.kind
   ];
   return { status, title, detail };
+}
+
+/** Adds what the recovery verdict does not consider: responses that stay degraded, and the resource behind a backlog. */
+function qualifyRecovery(
+  conclusion: Conclusion,
+  { recovery, lastingDegradation, contention }: RunFacts,
+): Conclusion {
+  const { title, detail } = conclusion;
+  if (recovery?.kind !== "recovered") return { ...conclusion, detail: joinDetails(detail, contention) };
+  if (lastingDegradation === undefined) return conclusion;
+  const [before, atEnd] = [lastingDegradation.before, lastingDegradation.atEnd].map((one) =>
+    formatPercent(one, 1),
+  );
+  return {
+    status: "degraded",
+    title: `${title}, but responses are still degraded`,
+    detail: joinDetails(
+      `${atEnd} are degraded at the end, compared with ${before} before the first fault`,
+      detail,
+    ),
+  };
+}
+
+function joinDetails(...details: readonly (string | undefined)[]): string {
+  return details.filter(Boolean).join("; ");
 }
 
 function formatIdleSpan(recovery: Recovery): string {
@@ -469,10 +503,19 @@ function concludeUndelivered({ undelivered = 0 }: RunFacts): Conclusion | undefi
  * 2. A large backlog remains: reports the backlog.
  * 3. Some messages have waited unusually long for delivery: reports their number, even if it is small.
  */
-function concludeBacklog({ largeBacklog, undelivered = 0, stalled = [] }: RunFacts): Conclusion | undefined {
+function concludeBacklog({
+  largeBacklog,
+  contention,
+  undelivered = 0,
+  stalled = [],
+}: RunFacts): Conclusion | undefined {
   if (undelivered > 0) return undefined;
   if (largeBacklog !== undefined)
-    return { status: "degraded", title: "Large backlog remains at the end", detail: largeBacklog };
+    return {
+      status: "degraded",
+      title: "Large backlog remains at the end",
+      detail: joinDetails(largeBacklog, contention),
+    };
   const counts = stalled.map(({ name, count, waitUs }): SystemCount => [
     count,
     `in "${name}", the oldest for at least ${formatTime(Math.floor(waitUs / 1e6) * 1e6)}`,
@@ -607,6 +650,27 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
   if (!isInTitle) return { status, title, detail };
   const backlog = `${groupDigits(inFlight)} of ${groupDigits(started)} requests ${inFlight === 1 ? "is" : "are"} still in flight`;
   return { status, title: `${backlog}; ${title}`, detail };
+}
+
+/** Adds the degraded responses and the SLO to the finding about availability. Either can lower its status from `ok`. */
+function withQuality(availability: Conclusion, { requests, degraded = 0, slo }: RunFacts): Conclusion {
+  const { succeeded, failed } = requests;
+  const completed = succeeded + failed;
+  let { status, title } = availability;
+  if (degraded > 0) {
+    // Round up, so that 0% is never shown, but show 100% only if every response was degraded.
+    const percent = formatPercent(degraded / succeeded, 1, 2 * degraded < succeeded ? Math.ceil : Math.floor);
+    title += `; ${percent} of the responses were degraded`;
+    if (status === "ok" && (succeeded - degraded) / completed < MIN_OK_AVAILABILITY) status = "degraded";
+  }
+  if (slo === undefined) return { ...availability, status, title };
+  if (slo.verdict === "missed" && status !== "failed") status = "degraded";
+  if (slo.verdict === "undecided" && status === "ok") status = "unknown";
+  return {
+    status,
+    title: `${title}; SLO ${slo.verdict}`,
+    detail: joinDetails(availability.detail, slo.detail),
+  };
 }
 
 /**

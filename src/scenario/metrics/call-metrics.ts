@@ -1,5 +1,4 @@
-/** Rate, errors and duration (the RED method, Wilkie 2015) for each endpoint of a service and each edge of the call graph. */
-import { assert } from "../../base/index.ts";
+/** Rate, errors and duration (the RED method, Wilkie 2015) for each endpoint of a system and each edge of the call graph. */
 import { sumCallCounts, type CallCounts } from "../../runtime/index.ts";
 import { countEnded, latencyMs } from "./call-totals.ts";
 import type { CallSide, Metric, RunView } from "./metric.ts";
@@ -7,20 +6,22 @@ import { formatEdge } from "./metric-request.ts";
 import { perSecond } from "./operation-metrics.ts";
 import { STATISTICS } from "./summary-statistics.ts";
 
-const NOUNS = { server: "requests at services", caller: "calls" } as const;
+const NOUNS = { server: "requests at servers", caller: "calls" } as const;
+
+type Side = Exclude<CallSide, "resource">;
 
 export const callMetrics: readonly Metric[] = [
   define(
     "server",
     "server-requests",
-    "Requests that services responded to, or dropped because the caller canceled them. Each attempt is counted when it ends. Health checks and requests lost in a crash are not counted. Select a service with `of` and an endpoint with `endpoint`.",
+    "Requests that services, load balancers, caches, queues, streams and stores responded to, or dropped because the caller canceled them. Each attempt is counted when it ends. Health checks and requests lost in a crash are not counted. A request counts at each system on its way. Select a system with `of`, and an endpoint or the operation of a store with `endpoint`.",
     countEnded,
   ),
   rate("server", "server-request-rate", "server-requests"),
   define(
     "server",
     "server-errors",
-    "Requests at services that failed or were rejected, shed or canceled. A subset of `server-requests`.",
+    "Requests at servers that failed or were rejected, redirected, shed or canceled. A subset of `server-requests`.",
     ({ errors }) => errors,
   ),
   ...fractions("server", "server", "server-requests"),
@@ -53,7 +54,7 @@ export const callMetrics: readonly Metric[] = [
 ];
 
 function define(
-  side: CallSide,
+  side: Side,
   name: string,
   description: string,
   valueOf: (counts: CallCounts, view: RunView) => number | null,
@@ -72,7 +73,7 @@ function define(
   };
 }
 
-function rate(side: CallSide, name: string, counted: string): Metric {
+function rate(side: Side, name: string, counted: string): Metric {
   return {
     ...define(side, name, `\`${counted}\` per second of virtual time.`, (counts, { fromUs, untilUs }) =>
       perSecond(countEnded(counts), untilUs - fromUs),
@@ -81,7 +82,7 @@ function rate(side: CallSide, name: string, counted: string): Metric {
   };
 }
 
-function fractions(side: CallSide, prefix: string, counted: string): Metric[] {
+function fractions(side: Side, prefix: string, counted: string): Metric[] {
   const fraction = (name: string, field: "errors" | "degraded", what: string): Metric => ({
     ...define(side, `${prefix}-${name}`, `The fraction of \`${counted}\` that ${what}.`, (counts) =>
       countEnded(counts) === 0 ? null : counts[field] / countEnded(counts),
@@ -94,7 +95,7 @@ function fractions(side: CallSide, prefix: string, counted: string): Metric[] {
   ];
 }
 
-function latencies(side: CallSide, prefix: string, interval: string): Metric[] {
+function latencies(side: Side, prefix: string, interval: string): Metric[] {
   return Object.entries(STATISTICS).map(([statistic, { fraction, isExact }]) => ({
     ...define(
       side,
@@ -107,12 +108,11 @@ function latencies(side: CallSide, prefix: string, interval: string): Metric[] {
 }
 
 /** Sums the counts of the replicas, endpoint, edge and time span that `view` selects. */
-function countsOf(side: CallSide, { cluster, replicas, part = {} }: RunView): CallCounts | undefined {
+function countsOf(side: Side, { cluster, replicas, part = {} }: RunView): CallCounts | undefined {
   const { calls } = cluster.recorder;
   if (calls === undefined) return undefined;
   const { fromUs = 0, toUs = Infinity, endpoint, edge } = part;
-  const index = calls.windows.findIndex((one) => one.fromUs === fromUs && one.toUs === toUs);
-  assert(index >= 0, "the time span of a metric must be requested before the run starts");
+  const index = calls.indexOf({ fromUs, toUs });
   const select = <Key>(
     table: ReadonlyMap<Key, ReadonlyMap<string, readonly CallCounts[]>>,
     isSelected: (key: Key, name: string) => boolean,

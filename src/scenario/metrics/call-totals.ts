@@ -20,8 +20,10 @@ interface Totals {
 /** The requests that the replicas of a service have served. Every attempt counts. */
 export interface EndpointTotals extends Totals {
   readonly service: string;
-  /** Null for a service without `endpoints`. */
+  /** Null for a system that has none: a service without `endpoints`, a load balancer, a cache, a queue or a stream. */
   readonly endpoint: string | null;
+  /** Set for a store, whose endpoints are its operations. */
+  readonly isOperation?: true;
 }
 
 /** The calls from a system or client group to a system. Each call counts once, regardless of its number of attempts. */
@@ -44,10 +46,13 @@ export function callTotalsOf({ recorder: { calls }, nodes }: Cluster): {
   const endpoints = Array.from(systems).flatMap(([service, replicas]) => {
     const rows = replicas.flatMap(({ id }) => calls.endpoints.get(id) ?? []);
     const { program, spec } = replicas[0]!;
-    const names = program.server?.endpoints?.(spec.options)?.keys() ?? (rows.length === 0 ? [] : [""]);
+    const names =
+      program.server?.endpoints?.(spec.options)?.keys() ??
+      new Set(rows.flatMap((row) => Array.from(row.keys())).sort());
     return Array.from(names, (name) => ({
       service,
       endpoint: name === "" ? null : name,
+      ...(program.store !== undefined && { isOperation: true as const }),
       ...totalsOf(sumCallCounts(rows.flatMap((row) => row.get(name)?.[0] ?? []))),
     }));
   });

@@ -59,12 +59,12 @@ function tallyOf(request: MetricRequest, { counted, cluster }: RunView): Tally |
 }
 
 export function viewOf(request: MetricRequest, run: RunView): RunView {
-  const { name, of, fromUs, toUs, number, endpoint, edge } = request;
+  const { name, of, fromUs, toUs, number, endpoint, edge, resource } = request;
   const level = rangeOf(request);
   const view = level === undefined ? run : { ...run, level };
-  if ([of, fromUs, toUs, number, endpoint, edge].every((limit) => limit === undefined)) return view;
+  if ([of, fromUs, toUs, number, endpoint, edge, resource].every((limit) => limit === undefined)) return view;
   const limit = of === undefined ? {} : { [findMetric(name)!.scope!]: idsOf(of, run.cluster.nodes) };
-  return partOf(view, { fromUs, toUs, number, endpoint, edge, ...limit });
+  return partOf(view, { fromUs, toUs, number, endpoint, edge, resource, ...limit });
 }
 
 /**

@@ -36,6 +36,7 @@ export const KNOWN_METRICS: readonly KnownMetrics[] = [
   ["", true, undefined, "caller", undefined, ["calls", "call-attempts", "call-errors", "call-error-rate", "call-degraded-rate"]],
   ["per s", true, undefined, "caller", undefined, ["call-rate"]],
   ["ms", true, undefined, "caller", undefined, ["call-latency mean", "call-latency sd", "call-latency min", "call-latency p10", "call-latency p25", "call-latency p50", "call-latency p75", "call-latency p90", "call-latency p95", "call-latency p99", "call-latency p99.9", "call-latency max"]],
+  ["", true, "replicas", "resource", undefined, ["resource-utilization", "resource-waiters mean", "resource-waiters max"]],
   ["", false, undefined, "samples", "exact", ["error-budget"]],
   ["ms", false, undefined, "samples", undefined, ["time-to-detect 1h", "time-to-detect 6h", "time-to-detect 3d"]],
   ["", false, undefined, undefined, undefined, ["messages", "network-delivered", "network-dropped", "network-dropped loss", "network-dropped partition", "network-dropped down", "network-dropped overflow", "network-dropped closed", "network-dropped fault", "events"]],
@@ -46,4 +47,4 @@ export const KNOWN_METRICS: readonly KnownMetrics[] = [
 export const PROGRAM_METRIC_UNITS: ReadonlyMap<string, Unit> = new Map([["ejections", ""], ["cache-hits", ""], ["cache-misses", ""], ["cache-fetches", ""], ["cache-evictions", ""], ["hit-ratio", ""], ["messages-processed", ""], ["messages-redelivered", ""], ["queue-age max", "ms"], ["message-age max", "ms"], ["messages-dropped", ""], ["dead-letters", ""], ["requests-expired", ""], ["requests-shed", ""], ["requests-served", ""], ["requests-failed", ""], ["requests-degraded", ""], ["requests-deduplicated", ""], ["update-conflicts", ""], ["local-cache-hits", ""], ["local-cache-misses", ""], ["acquire-waits", ""], ["acquire-timeouts", ""], ["sagas-completed", ""], ["sagas-compensated", ""], ["compensations", ""], ["compensations-failed", ""], ["utilization", ""], ["cpu-utilization", ""], ["in-flight mean", ""], ["time-until active", "ms"], ["rebalances", ""], ["consumer-lag max", ""], ["time-until consumer-lag", "ms"]]);
 
 // prettier-ignore
-export const FRACTION_METRICS: readonly string[] = ["availability", "error-rate", "degraded-rate", "fresh-reads", "wasted-work", "server-error-rate", "server-degraded-rate", "call-error-rate", "call-degraded-rate", "hit-ratio", "utilization", "cpu-utilization"];
+export const FRACTION_METRICS: readonly string[] = ["availability", "error-rate", "degraded-rate", "fresh-reads", "wasted-work", "server-error-rate", "server-degraded-rate", "call-error-rate", "call-degraded-rate", "resource-utilization", "hit-ratio", "utilization", "cpu-utilization"];

@@ -46,7 +46,7 @@ const byName = new Map<string, KnownMetric>(
       hasLevel: needs === "level",
       usesTally: tally !== undefined,
       isEstimated: tally === "estimate",
-      side: needs === "server" || needs === "caller" ? needs : undefined,
+      side: needs === "server" || needs === "caller" || needs === "resource" ? needs : undefined,
     };
     return names.map((name) => [name, { ...known, isFraction: FRACTION_METRICS.includes(name) }] as const);
   }),

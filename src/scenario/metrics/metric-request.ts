@@ -27,6 +27,8 @@ export interface MetricRequest {
   readonly endpoint?: string;
   /** A caller and a callee, as in `shop->stock`. */
   readonly edge?: string;
+  /** The name of a pool or lock. */
+  readonly resource?: string;
   readonly fromUs?: number;
   /** The exclusive end of the time span that the metric covers, in microseconds. */
   readonly toUs?: number;
@@ -56,6 +58,8 @@ export interface MetricNames extends Readonly<Record<Scope, readonly string[]>> 
   readonly regions?: ReadonlyMap<string, readonly string[]>;
   /** The endpoints that each replica serves and that each client calls, by node name. */
   readonly endpoints?: ReadonlyMap<string, readonly string[]>;
+  /** The pools and local locks of each replica, by node name. */
+  readonly resources?: ReadonlyMap<string, readonly string[]>;
   /** The edges of the call graph. See `formatEdge`. */
   readonly edges?: readonly string[];
   /** The end of the run. */
@@ -64,13 +68,14 @@ export interface MetricNames extends Readonly<Record<Scope, readonly string[]>> 
 
 /** The text that describes metric clauses (`of`, `from`, `to` and so on) in the reference documentation. */
 export const METRIC_CLAUSES =
-  "A metric limited to some clients or replicas, an endpoint, an edge, a time span or one operation: latency p99 of c1 c2 from 2s to 6s, availability endpoint checkout, call-error-rate edge shop->stock, latency mean number 100. A time-until metric takes a threshold: time-until queue-length >= 100";
+  "A metric limited to some clients or replicas, an endpoint, an edge, a pool or lock, a time span or one operation: latency p99 of c1 c2 from 2s to 6s, availability endpoint checkout, call-error-rate edge shop->stock, resource-utilization resource db, latency mean number 100. A time-until metric takes a threshold: time-until queue-length >= 100";
 
 /** Maps each clause keyword to the request field that it sets. */
 const KEYS = {
   of: "of",
   endpoint: "endpoint",
   edge: "edge",
+  resource: "resource",
   from: "fromUs",
   to: "toUs",
   number: "number",
@@ -82,6 +87,7 @@ const KEYWORDS = {
   of: "a node",
   endpoint: "an endpoint",
   edge: "a caller and a callee, such as shop->stock",
+  resource: "a pool or lock",
   from: "a time",
   to: "a time",
   number: "a number",
@@ -110,6 +116,9 @@ export function parseMetric(text: string, names: MetricNames): Result<MetricRequ
   const endpoint = clauses.find(({ keyword }) => keyword.text === "endpoint")?.values[0];
   const unknownEndpoint = endpoint && checkEndpoint(request, endpoint, names);
   if (unknownEndpoint !== undefined) return err(unknownEndpoint);
+  const resource = clauses.find(({ keyword }) => keyword.text === "resource")?.values[0];
+  const unknownResource = resource && checkResource(request, resource, names);
+  if (unknownResource !== undefined) return err(unknownResource);
   const problem = checkRequest(request, names.untilUs);
   if (problem !== undefined) return err({ problem, offset: 0 });
   // Spans exclude their end, but events also occur at the last instant of a run. Extend a span that ends there to
@@ -178,6 +187,7 @@ const CLAUSE_OF: Readonly<Record<string, string>> = {
   node: "of",
   endpoint: "endpoint",
   edge: "edge",
+  resource: "resource",
   from: "from",
   to: "to",
   number: "number",
@@ -221,8 +231,8 @@ function parseClause(
   }
   if (second !== undefined)
     return { problem: `"${second.text}" is not expected here`, offset: second.offset, accepted: CLAUSES };
-  if (key === "endpoint") {
-    request.endpoint = first.text;
+  if (key === "endpoint" || key === "resource") {
+    request[key] = first.text;
     return undefined;
   }
   if (key !== "fromUs" && key !== "toUs") {
@@ -264,7 +274,7 @@ function checkEndpoint(
   names: MetricNames,
 ): TextDiagnostic | undefined {
   const { scope, side, isSampled } = knownMetric(name)!;
-  if (scope === undefined || isSampled || (scope === "replicas" && side === undefined))
+  if (scope === undefined || isSampled || (scope === "replicas" && side !== "server"))
     return {
       problem: `${name} cannot be limited to an endpoint`,
       offset,
@@ -280,6 +290,23 @@ function checkEndpoint(
   const hint =
     scope === "clients" ? "; to measure it at its service, use a metric such as server-latency p99" : "";
   return { problem: `${subject} the endpoint "${text}"${hint}`, offset, accepted };
+}
+
+function checkResource(
+  { name, of }: MetricRequest,
+  { text, offset }: Word,
+  { resources, replicas }: MetricNames,
+): TextDiagnostic | undefined {
+  if (knownMetric(name)!.side !== "resource")
+    return {
+      problem: `${name} cannot be limited to a pool or lock`,
+      offset,
+      accepted: ["resource-utilization", "resource-waiters mean", "resource-waiters max"],
+    };
+  const accepted = Array.from(new Set((of ?? replicas).flatMap((node) => resources?.get(node) ?? [])));
+  return accepted.includes(text)
+    ? undefined
+    : { problem: `unknown pool or local lock "${text}"`, offset, found: text, accepted };
 }
 
 /** Validates a clause such as `number 100`, which limits a metric to a single operation. */

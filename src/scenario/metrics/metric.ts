@@ -16,8 +16,8 @@ export type Unit = "ms" | "per s" | "" | "1 or 0";
  */
 export type Scope = "clients" | "replicas";
 
-/** Where requests are counted: by the server for each endpoint, or by the caller for each edge of the call graph. */
-export type CallSide = "server" | "caller";
+/** Where requests are counted: by the server for each endpoint, by the caller for each edge, or at a pool or lock. */
+export type CallSide = "server" | "caller" | "resource";
 
 /**
  * A number computed from a run. It is null if the run produces no value, for example if no leader was elected or
@@ -195,6 +195,8 @@ export interface Part {
   readonly endpoint?: string | undefined;
   /** A caller and a callee, as in `shop->stock`. */
   readonly edge?: string | undefined;
+  /** The name of a pool or lock. */
+  readonly resource?: string | undefined;
   /** The single operation to select among the matching ones, numbered from 1. */
   readonly number?: number | undefined;
 }

@@ -398,7 +398,8 @@ const DESCRIPTIONS: Readonly<Record<keyof typeof LATENCY_COMPONENT, string>> = {
   network:
     "in the network between clients, balancers, caches and services, in both directions, including waits for bandwidth and retransmissions",
   backoff: "in backoff before a retry",
-  "pool-wait": "waiting in a caller's bulkhead (`policy.bulkhead`), or at a balancer for a connection",
+  "pool-wait":
+    "waiting for a service's pool or lock, for an earlier request with the same idempotency key, in a caller's bulkhead (`policy.bulkhead`), or at a balancer for a connection",
   store:
     "in calls to stores, queues and streams: the network in both directions, and every wait there, such as for the CPU, a pause, a disk, a lock or replication",
   retry:

@@ -7,6 +7,7 @@ import { latencyBreakdownMetrics, operationMetrics } from "./operation-metrics.t
 import { lostUpdates } from "./stores/lost-updates.ts";
 import { messageMetrics } from "./message-metrics.ts";
 import type { Metric } from "./metric.ts";
+import { resourceMetrics } from "./resource-metrics.ts";
 import { skippedFaultsMetric } from "./skipped-faults.ts";
 import { sloMetrics } from "./slo-metrics.ts";
 import { recoveryMetrics } from "./recovery/recovery.ts";
@@ -39,6 +40,7 @@ export const commonMetrics: readonly Metric[] = [
   messagesLost(),
   ...latencyBreakdownMetrics,
   ...callMetrics,
+  ...resourceMetrics,
   ...sloMetrics,
   ...messageMetrics,
   skippedFaultsMetric,

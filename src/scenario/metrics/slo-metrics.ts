@@ -3,10 +3,12 @@ import type { Cluster, Node, PlannedFault } from "../../runtime/index.ts";
 import {
   ResponseCountSeries,
   BURN_ALERTS,
+  countInFlight,
   findAlertFirings,
   isCensored,
   mergeSeries,
   priorRateOf,
+  REQUEST_BIN_US,
   strictestSlo,
   sumBins,
   type ResponseCounts,
@@ -36,6 +38,8 @@ const PRIOR_TRAFFIC_DESCRIPTION =
 interface Group {
   readonly nodes: readonly Node[];
   readonly slo: number;
+  /** The latency threshold of the SLO, or Infinity. */
+  readonly latencyUs: number;
   readonly series: readonly RequestSeries[];
   /** The number of successful requests that exceeded the SLO's latency threshold. */
   readonly slow: number;
@@ -46,17 +50,19 @@ interface Group {
 export const sloMetrics: readonly Metric[] = [
   {
     ...clientMetricFields("error-budget", ""),
-    description: `The fraction of a month's error budget that the run has used up. ${PRIOR_TRAFFIC_DESCRIPTION}. ${SLO_DESCRIPTION}, and the worst group counts. None if requests that are overdue or piling up at the end could more than double it.`,
+    description: `The fraction of a month's error budget that the run has used up. ${PRIOR_TRAFFIC_DESCRIPTION}. ${SLO_DESCRIPTION}, and the worst group counts. A request that has been in flight for longer than \`slo.latency\` also counts as an error. None if requests that are overdue or piling up at the end could more than double it.`,
     coverage(view) {
-      const { requests, covered, inFlight } = countRequests(groupsOf(view.cluster));
-      return { requests, covered, inFlight };
+      const groups = groupsOf(view.cluster);
+      const { requests } = countRequests(groups);
+      const covered = groups.reduce((sum, group) => sum + countDecided(group, view).covered, 0);
+      return { requests, covered, inFlight: requests - covered };
     },
     note: (view) => describePriorRates(view),
-    whyUnknown: whyBudgetIsUnknown,
+    whyUnknown: (view) => whyBudgetIsUnknown(view),
     compute(view) {
       if (whyBudgetIsUnknown(view) !== undefined) return null;
       const budgets = groupsOf(view.cluster).flatMap((group) => {
-        const { covered, failed } = countRequests([group]);
+        const { covered, failed } = countDecided(group, view);
         return covered === 0 ? [] : [errorBudgetAt(1 - failed / covered, group, view, covered)];
       });
       return budgets.length === 0 ? null : Math.max(...budgets);
@@ -88,7 +94,12 @@ export const sloMetrics: readonly Metric[] = [
       const found = detectionOf(name, view);
       // If the alert has not fired, requests that are still in flight could fail and fire it, so the result may be
       // unknown. If it has fired, those requests no longer matter.
-      if (found === undefined) return whyBudgetIsUnknown(view);
+      // An alert sees a request only when it completes, so a request that exceeds `slo.latency` is still undecided.
+      if (found === undefined)
+        return whyBudgetIsUnknown(
+          view,
+          groupsOf(view.cluster).map((group) => ({ ...group, latencyUs: Infinity })),
+        );
       if ("advice" in found) return `${found.reason}. ${found.advice}`;
       if (found.delayUs === -Infinity) return "the alert fires without a fault or load change";
       return found.delayUs < 0 ? "the alert was already firing before the first fault" : undefined;
@@ -194,7 +205,10 @@ export function groupsOf(cluster: Cluster): Group[] {
       const nodes = cluster.nodes.filter(({ isReplica, spec }) => !isReplica && (spec.group ?? "") === name);
       const objectives = nodes.map(({ spec }) => (spec.options as { slo?: number } | undefined)?.slo);
       const series = Array.from(operations.values());
-      return { nodes, slo: strictestSlo(objectives), series, ...countSlow(cluster, name) };
+      const { sloLatencyUs: latencyUs = Infinity } = (nodes[0]?.spec.options ?? {}) as {
+        sloLatencyUs?: number;
+      };
+      return { nodes, slo: strictestSlo(objectives), latencyUs, series, ...countSlow(cluster, name) };
     })
     .filter((group) => countRequests([group]).requests > 0);
 }
@@ -219,12 +233,32 @@ function countRequests(groups: readonly Group[]): Coverage & { failed: number } 
 }
 
 /**
+ * Like `countRequests`, but a request that has been in flight for longer than the SLO's latency threshold counts as
+ * failed, because it is bad however it ends. Its age is known to within `REQUEST_BIN_US`, and the lower bound is used.
+ */
+export function countDecided(group: Group, { untilUs }: RunView): Coverage & { failed: number } {
+  const { requests, covered, inFlight, failed } = countRequests([group]);
+  const beforeUs = untilUs - group.latencyUs - REQUEST_BIN_US + 1;
+  const late = group.series.reduce((sum, { byStart }) => sum + countInFlight(byStart, 0, beforeUs), 0);
+  return { requests, covered: covered + late, inFlight: inFlight - late, failed: failed + late };
+}
+
+/** Counts the requests in flight that `countDecided` leaves out, and that are overdue or piling up. */
+export function countUndecided(group: Group, view: RunView): number {
+  const decided = countDecided(group, view);
+  if (isCensored(decided)) return decided.inFlight;
+  const clients = new Set(group.nodes.map(({ id }) => id));
+  const late = countRequests([group]).inFlight - decided.inFlight;
+  return Math.max(0, countOverdue({ ...view, clients }) - late);
+}
+
+/**
  * Explains why the error budget consumption is unknown, or returns undefined if it is known. It is unknown if too many
  * requests are still waiting for a response at the end. Those requests count as neither good nor bad
- * until they complete or time out.
+ * until they complete, time out or exceed the SLO's latency threshold.
  */
-function whyBudgetIsUnknown(view: RunView): string | undefined {
-  const groups = groupsOf(view.cluster).map((group) => ({ ...group, ...countRequests([group]) }));
+function whyBudgetIsUnknown(view: RunView, all = groupsOf(view.cluster)): string | undefined {
+  const groups = all.map((group) => ({ ...group, ...countDecided(group, view) }));
   const burnRate = Math.max(
     ...groups.map(({ failed, slow, covered, slo }) =>
       covered === 0 ? 0 : (failed + slow) / covered / (1 - slo),
@@ -232,13 +266,11 @@ function whyBudgetIsUnknown(view: RunView): string | undefined {
   );
   return groups
     .map((group) => {
-      const clients = new Set(group.nodes.map(({ id }) => id));
-      const undecided = isCensored(group) ? group.inFlight : countOverdue({ ...view, clients });
       // The `error-budget` metric reports only the worst client group. So a group's in-flight requests matter only if
       // there are enough of them to change that result by failing. As a yardstick, use the number of failures that this
       // group would have at the worst group's burn rate.
       return describeUndecided(
-        undecided,
+        countUndecided(group, view),
         group.inFlight,
         Math.round(burnRate * (1 - group.slo) * group.covered),
       );

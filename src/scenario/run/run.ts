@@ -18,6 +18,7 @@ import {
   samplingOf,
 } from "../compile/recording.ts";
 import { callTotalsOf, type EdgeTotals, type EndpointTotals } from "../metrics/call-totals.ts";
+import { resourceTotalsOf, type ResourceTotals } from "../metrics/resource-metrics.ts";
 import { copyOf } from "../metrics/recovery/follow-up.ts";
 import { isPlanEmpty } from "../compile/plan.ts";
 import { worstVerdict, type Scenario, type Verdict } from "../scenario.ts";
@@ -111,7 +112,7 @@ export interface RunResult {
    */
   readonly recovery?: Recovery;
   /**
-   * Requests, errors and latency for each endpoint, measured at its service. Always present for a single run. In an
+   * Requests, errors and latency for each endpoint, measured at its server. Always present for a single run. In an
    * experiment, present only if an endpoint or edge metric is requested.
    */
   readonly endpoints?: readonly EndpointTotals[];
@@ -120,6 +121,8 @@ export interface RunResult {
    * is present.
    */
   readonly edges?: readonly EdgeTotals[];
+  /** The utilization and waiters of each pool and local lock. Present if `endpoints` is and there are any. */
+  readonly resources?: readonly ResourceTotals[];
   /** Entries of `faults` that had no effect. */
   readonly skippedFaults: readonly SkippedFault[];
   /** Default checks that were skipped, if any, with the reason. They do not affect the verdict. */
@@ -328,13 +331,15 @@ class ScenarioRun implements Run {
       ...options,
     });
     const isComplete = report.done && this.#exceededLimit === undefined;
+    const virtualTimeUs = isComplete ? cluster.spec.untilUs : (options.pausedAtUs ?? cluster.nowUs);
+    const resources = resourceTotalsOf(cluster, virtualTimeUs);
     return {
       summary: report.summary,
       fingerprint: cluster.fingerprint(),
       seed,
       engine: ENGINE,
       events: cluster.events,
-      virtualTimeUs: isComplete ? cluster.spec.untilUs : (options.pausedAtUs ?? cluster.nowUs),
+      virtualTimeUs,
       operations: report.operations,
       checks: report.checks,
       ...(report.whyUnknown === undefined ? {} : { whyUnknown: report.whyUnknown }),
@@ -349,6 +354,7 @@ class ScenarioRun implements Run {
       coverage: report.coverage,
       ...(report.recovery === undefined ? {} : { recovery: report.recovery }),
       ...callTotalsOf(cluster),
+      ...(resources.length === 0 ? {} : { resources }),
       skippedFaults: findSkippedFaults(this.scenario, seed, cluster),
       ...(report.discarded === undefined ? {} : { discardedWrites: report.discarded }),
       verdict: isComplete ? report.verdict : worstVerdict([report.verdict, "unknown"]),

@@ -1,12 +1,12 @@
 import { formatDuration } from "../../base/index.ts";
 import { UNNAMED, type Program } from "../../runtime/index.ts";
-import type { EndpointMix, WorkloadContext } from "../../workloads/index.ts";
+import { workloads, type EndpointMix, type WorkloadContext } from "../../workloads/index.ts";
 import { checkFaults } from "./faults.ts";
 import { checkNetwork } from "./network.ts";
 import { checkNodeLists, checkNodeNames, checkOptions } from "./nodes.ts";
 import { checkProgram } from "./program.ts";
 import { parseStateCondition } from "./state-condition.ts";
-import { checkSystems } from "./systems.ts";
+import { checkSystems, supportedWorkloads } from "./systems.ts";
 import { checkNamesOf, expandChecks } from "../evaluate/checks.ts";
 import { validateClaims } from "../claims/validate-claims.ts";
 import type { Claim, VariantClaim } from "../claims/claim.ts";
@@ -60,6 +60,7 @@ export function checkNames(
     members: membersOf(nodes),
     regions: regionMembers(sections),
     endpoints: endpointsOf(nodes),
+    resources: resourcesOf(nodes),
     edges: edgesOf(nodes),
     untilUs: sections.run?.until ?? Infinity,
   };
@@ -123,8 +124,12 @@ function membersOf({ systems, groups }: Nodes): NonNullable<MetricNames["members
 
 /** Returns the endpoints that each replica serves and that each client calls by name. */
 function endpointsOf({ systems, groups }: Nodes): NonNullable<MetricNames["endpoints"]> {
-  const served = systems.flatMap(({ program, settings, replicas }) => {
-    const names = Array.from(program.server?.endpoints?.(settings.options)?.keys() ?? []);
+  const served = systems.flatMap((system) => {
+    const { program, settings, replicas } = system;
+    const names =
+      program.store === undefined
+        ? Array.from(program.server?.endpoints?.(settings.options)?.keys() ?? [])
+        : operationsOf(system);
     return replicas.map((name) => [name, names] as const);
   });
   const called = groups.flatMap(({ workload, clients }) => {
@@ -136,6 +141,23 @@ function endpointsOf({ systems, groups }: Nodes): NonNullable<MetricNames["endpo
     return clients.map((name) => [name, names] as const);
   });
   return new Map([...served, ...called]);
+}
+
+/** Returns the operations that a store can receive. */
+function operationsOf({ program, settings }: System): string[] {
+  const served = supportedWorkloads(program, settings.options);
+  return workloads
+    .filter(({ name }) => served.includes(name))
+    .flatMap(({ operations, sentOperations }) => sentOperations ?? Object.keys(operations));
+}
+
+function resourcesOf({ systems }: Nodes): NonNullable<MetricNames["resources"]> {
+  return new Map(
+    systems.flatMap(({ program, settings, replicas }) => {
+      const names = program.server?.resources?.(settings.options) ?? [];
+      return replicas.map((name) => [name, names] as const);
+    }),
+  );
 }
 
 function edgesOf({ systems, groups }: Nodes): string[] {

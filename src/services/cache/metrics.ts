@@ -1,4 +1,5 @@
 import type { MeasuredSpan, ProgramMetric } from "../../runtime/index.ts";
+import { hitRatio } from "../hit-ratio.ts";
 
 export const cacheMetrics: readonly ProgramMetric[] = [
   {
@@ -26,16 +27,7 @@ export const cacheMetrics: readonly ProgramMetric[] = [
     measure: "evicted",
     description: "Cache entries that were evicted to free capacity.",
   },
-  {
-    name: "hit-ratio",
-    kind: "derived",
-    isFraction: true,
-    description: "The fraction of reads that caches served from memory, 0 to 1.",
-    compute(span) {
-      const [hits, misses] = [countHits(span), span.increase("misses")];
-      return hits === null || misses === null || hits + misses === 0 ? null : hits / (hits + misses);
-    },
-  },
+  hitRatio,
 ];
 
 function countHits(span: MeasuredSpan): number | null {

@@ -1,5 +1,6 @@
 import { formatPercent } from "../../base/index.ts";
 import type { MeasuredSpan, ProgramMetric } from "../../runtime/index.ts";
+import { hitRatio } from "../hit-ratio.ts";
 
 export const serviceMetrics: readonly ProgramMetric[] = [
   {
@@ -62,6 +63,7 @@ export const serviceMetrics: readonly ProgramMetric[] = [
     description:
       "Times that services ran a step with `cache` because they had no fresh result. Background refreshes are not counted.",
   },
+  hitRatio,
   {
     name: "acquire-waits",
     kind: "counter",
@@ -105,7 +107,7 @@ export const serviceMetrics: readonly ProgramMetric[] = [
     kind: "derived",
     isFraction: true,
     description:
-      "The mean fraction of slots in use, while their replicas were not down. The slots of a paused replica stay as they were. It is weighted by slot time, so a service with many slots can hide a saturated one with few. It ignores `cores`; see `cpu-utilization`.",
+      "The mean fraction of slots in use, while their replicas were not down. The slots of a paused replica stay as they were. It is weighted by slot time, so a service with many slots can hide a saturated one with few. It ignores `cores`; see `cpu-utilization`. For pools and locks, see `resource-utilization`.",
     compute: (span) => fractionInUse(span, "slot"),
     note: describeBusierCores,
     whyUnknown: (span) =>

@@ -14,7 +14,6 @@ import {
   dropCanceled,
   findCanceled,
   LATENCY_COMPONENT,
-  recordServed,
   removeCancelable,
   type ServerResponse,
 } from "../../rpc/index.ts";
@@ -59,7 +58,6 @@ const REJECTED: ServerResponse = { outcome: "fail", error: "rejected" };
  * release the request.
  */
 const DEADLINE_EXCEEDED: ServerResponse = { outcome: "fail", error: "deadline-exceeded" };
-const CANCELED = { error: "canceled" } as const;
 
 /** The reason for dropping a request before service: its deadline, `queueTimeout` or `loadShedding`. */
 type DropReason = "deadline-exceeded" | "expired" | "shed";
@@ -84,7 +82,6 @@ export function onRequest(execution: Execution, client: NodeId, request: ClientR
   const rejection = rejectionOf(state, job, nowUs);
   if (rejection !== undefined) {
     reply(state, client, request, rejection, ctx);
-    countEnded(state, job, rejection, ctx);
     return;
   }
   const hasSlot = state.inUse.count < options.concurrency;
@@ -148,15 +145,6 @@ function endpointOf({ plan: { endpoints }, options }: ServiceState, { endpoint, 
   return endpoint ?? (endpoints.size === 1 ? endpoints.keys().next().value! : f);
 }
 
-function countEnded(
-  state: ServiceState,
-  job: Job,
-  result: Pick<ServerResponse, "error" | "isDegraded">,
-  ctx: Context,
-): void {
-  if (ctx.recordsCalls) recordServed(job, endpointOf(state, job.request), result, ctx);
-}
-
 function limitWait(state: ServiceState, job: Job, nowUs: number, ctx: Context): void {
   const { queueTimeout, loadShedding } = state.options;
   if (queueTimeout !== undefined) job.queueTimeoutUs = ctx.sampleUs(queueTimeout);
@@ -210,7 +198,6 @@ function drop(state: ServiceState, job: Job, reason: DropReason, ctx: Context): 
   countsOf(state, job)[reason === "shed" ? "shed" : "expired"]++;
   const response = reason === "deadline-exceeded" ? DEADLINE_EXCEEDED : REJECTED;
   reply(state, client, request, response, ctx);
-  countEnded(state, job, response, ctx);
 }
 
 function isFull(state: ServiceState): boolean {
@@ -243,7 +230,6 @@ export function onCancel(execution: Execution, cancel: Cancel): void {
     return;
   }
   countsOf(state, job).expired++;
-  countEnded(state, job, CANCELED, ctx);
   ctx.endSpan(job.queueSpan, "canceled");
   dropCanceled(state.cancelable, job.request, ctx);
   depart(state, job, ctx.monotonicTime());
@@ -365,7 +351,6 @@ function finish(state: ServiceState, job: Job, task: Task, error: StepError | un
   else if (isFailure) counts.failed++;
   else counts.served++;
   if (result.isDegraded === true) state.degraded++;
-  countEnded(state, job, task.isAborted ? CANCELED : result, ctx);
 }
 
 /** Combines the outcomes of a request's steps. After any possible side effect, a failure is indeterminate. */

@@ -1,7 +1,7 @@
 import { planOf } from "./steps/compile.ts";
 import { usesDisk } from "./steps/step.ts";
-import { describeResources } from "./steps/resource-use.ts";
 import { leaseCooldowns } from "./steps/lease.ts";
+import { contendedResource, describeResources, localResources } from "./steps/resource-use.ts";
 import { onConnected } from "./steps/resources.ts";
 import { wake, type Execution } from "./steps/task.ts";
 import { settle } from "./steps/run.ts";
@@ -151,8 +151,12 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   name: "service",
   messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" } },
   timers: ["work", "progress", "pause", "wait-timeout", "step", "connect", ...RPC_TIMERS],
-  init: (options, ctx) => createService(options, ctx),
+  init(options, ctx) {
+    recordResources(options, ctx);
+    return createService(options, ctx);
+  },
   onRestart(durable, ctx, options) {
+    recordResources(options, ctx);
     const state = createService(options, ctx, durable);
     startProcess(state, ctx.workTime(), ctx);
     const execution = executionOf(state, ctx);
@@ -216,6 +220,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   server: {
     answersHeartbeats: true,
     endpoints: serviceEndpoints,
+    resources: (options) => localResources(options).map(([, name]) => name),
     requestPath: requestPathOf,
     cancels: true,
     hasOtherBottleneck: ({ concurrency, cores, contention, maxInFlight, rateLimit, pools, locks }) =>
@@ -262,6 +267,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     ],
     countdowns: ({ rpc }) => rpc.edges.flatMap((edge) => countdownsOf(edge)),
     spentReserve: ({ rpc }) => rpc.edges.map((edge) => spentReserveOf(edge)).find(Boolean),
+    contendedResource,
     outstanding: ({ rpc }) => outstandingOf(rpc),
     saturation: ({ plan, rpc }) => plan.sites.map(({ edge }) => saturationOf(rpc.edges[edge]!)),
   },
@@ -289,6 +295,11 @@ export const entry = createProgramEntry({
   metrics: serviceMetrics,
   isFlat: true,
 });
+
+function recordResources(options: ServiceOptions, ctx: Context): void {
+  if (!ctx.recordsCalls) return;
+  for (const [kind, name, size] of localResources(options)) ctx.recordResource(`${kind} ${name}`, size, 0, 0);
+}
 
 function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => string | false): Ineffective {
   const { options, adaptiveLimit, checks, hadWork, plan, rpc } = state;

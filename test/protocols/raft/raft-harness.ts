@@ -140,7 +140,8 @@ export class RaftHarness {
       startSpan: () => NO_SPAN,
       endSpan: () => {},
       recordsCalls: false,
-      recordServed: () => {},
+      recordCanceled: () => {},
+      recordResource: () => {},
       recordCall: () => {},
       nameOf: (id) => `n${id + 1}`,
       send: (to, message) =>

@@ -120,3 +120,72 @@ it.each([
 ])("rejects %s", (metric, error) => {
   expect(() => open(`${SHOP}run: { until: 10s }\nmetrics: [${metric}]`)).toThrow(error);
 });
+
+const metricsOf = (source: string, names: readonly string[]) =>
+  resultOf(
+    open(`lightcone: 2\ntitle: T\nnetwork: { latency: 1ms }\n${source}\nmetrics: [${names.join(", ")}]`),
+  ).metrics;
+
+it("counts requests at load balancers, caches and stores", () => {
+  // The first read misses the cache (2 ms to the store and back), the second hits it, and the third is throttled.
+  const source = `services:
+  lb: { program: load-balancer, calls: c, rateLimit: 1/s }
+  c: { program: cache, calls: db }
+  db: { program: single-node, nodes: 1, disk: { fsyncLatency: 5ms } }
+clients:
+  u:
+    calls: lb
+    count: [a]
+    policy: { timeout: 1s }
+    script:
+      - { at: 1s, client: a, read: x }
+      - { at: 3s, client: a, read: x }
+      - { at: 3100ms, client: a, read: x }
+      - { at: 5s, client: a, write: [x, 1] }
+run: { until: 6s }`;
+  const expected = {
+    "server-requests of lb": 4,
+    "server-errors of lb": 1,
+    "server-latency max of lb to 2s": 4,
+    "server-requests of c": 3,
+    "server-latency max of c to 2s": 2,
+    "server-requests of db endpoint read": 1,
+    "server-latency max of db endpoint write": 5,
+    "server-requests of db endpoint cas": 0,
+  };
+  expect(metricsOf(source, Object.keys(expected))).toEqual(expected);
+});
+
+it.each([
+  "{ program: queue, consumer: s }",
+  "{ program: stream, consumerGroups: { g: { consumer: s } } }",
+  "{ program: raft, nodes: 3 }",
+  "{ program: multi-paxos, nodes: 3 }",
+  "{ program: primary-backup, nodes: 3 }",
+  "{ program: quorum, nodes: 3 }",
+  "{ program: abd, nodes: 3 }",
+])("counts every attempt at %s", (system) => {
+  const consumer = system.includes("consumer") ? ", s: { serviceTime: 1ms }" : "";
+  const source = `services: { x: ${system}${consumer} }
+clients: { u: { calls: x, rate: 10/s, from: 2s, until: 4s, mix: { write: 1 } } }
+run: { until: 6s }`;
+  const names = ["server-requests of x", "attempts", "server-errors of x", "operations-ok"];
+  const [requests, attempts, errors, ok] = Object.values(metricsOf(source, names));
+  expect(ok).toBeGreaterThan(10);
+  expect([requests, requests! - errors!]).toEqual([attempts, ok]);
+});
+
+it("counts a canceled request as an error at every server on its way", () => {
+  const source = `services:
+  lb: { program: load-balancer, calls: s }
+  s: { serviceTime: 1s, cancellable: true }
+clients:
+  u:
+    calls: lb
+    count: [a]
+    policy: { timeout: 100ms, propagateCancellation: true }
+    script: [{ at: 1s, client: a, read: x }]
+run: { until: 1500ms }`;
+  const expected = { "server-errors of lb": 1, "server-errors of s": 1, "server-requests": 2 };
+  expect(metricsOf(source, Object.keys(expected))).toEqual(expected);
+});

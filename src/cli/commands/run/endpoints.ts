@@ -5,13 +5,27 @@ import { formatThousands } from "../../output/print.ts";
 
 /** Formats a table of request statistics per endpoint. Returns no lines if no service has named endpoints. */
 export function formatEndpoints({ endpoints = [] }: RunResult): string[] {
-  if (endpoints.every(({ endpoint }) => endpoint === null)) return [];
+  if (endpoints.every(({ endpoint, isOperation }) => endpoint === null || isOperation)) return [];
   return formatTable([
     ["at the server", "requests", "errors", "degraded", "p50", "p99"],
     ...endpoints.map(({ service, endpoint, requests, errors, degraded, p50Ms, p99Ms }) => [
       endpoint === null ? service : `${service}.${endpoint}`,
       ...[requests, errors, degraded].map((count) => formatThousands(count)),
       ...[p50Ms, p99Ms].map((ms) => (ms === null ? "–" : formatMetric("server-latency p50", ms))),
+    ]),
+  ]);
+}
+
+/** Formats a table of the use of each pool and local lock. */
+export function formatResources({ resources = [] }: RunResult): string[] {
+  if (resources.length === 0) return [];
+  return formatTable([
+    ["resource", "utilization", "mean waiters", "max waiters"],
+    ...resources.map(({ service, kind, name, utilization, meanWaiters, maxWaiters }) => [
+      `${kind} ${name} of ${service}`,
+      utilization === null ? "–" : formatMetric("resource-utilization", utilization),
+      formatMetric("resource-waiters mean", meanWaiters),
+      formatThousands(maxWaiters),
     ]),
   ]);
 }

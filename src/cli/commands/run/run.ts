@@ -32,7 +32,7 @@ import {
   type UntriggeredSetting,
 } from "../../../scenario/index.ts";
 import { abridge, formatWarnings } from "../../output/abridge.ts";
-import { formatEndpoints } from "./endpoints.ts";
+import { formatEndpoints, formatResources } from "./endpoints.ts";
 import { formatViolationCauses } from "./causes.ts";
 import { STOP_REASON_TEXT, withCancellation, type Cancellation } from "../../cancellation.ts";
 import { checkHeap } from "../../heap-limit.ts";
@@ -464,6 +464,7 @@ function describeResult(
           ]),
     ]),
     ...section("Endpoints", formatEndpoints(result)),
+    ...section("Pools and locks", formatResources(result)),
     ...section(
       "Metrics",
       formatTable(

@@ -1,4 +1,5 @@
 import type { ResourceView } from "../../../runtime/index.ts";
+import type { ServiceOptions } from "../options.ts";
 import type { ServiceState } from "../state.ts";
 import { leaseUseOf } from "./lease.ts";
 
@@ -23,4 +24,28 @@ function semaphoreUse({ semaphores }: ServiceState, name: string): ResourceView 
     use.waiting += waiting;
   }
   return use;
+}
+
+/** Returns the kind, name and size of each pool and local lock. A lock with `perKey` has no fixed size, and so has 0. */
+export function localResources({ pools, locks }: ServiceOptions): (readonly [string, string, number])[] {
+  return [
+    ...Object.entries(pools).map(([name, { size }]) => ["pool", name, size] as const),
+    ...Object.entries(locks)
+      .filter(([, { store }]) => store === undefined)
+      .map(([name, { perKey }]) => ["lock", name, perKey ? 0 : 1] as const),
+  ];
+}
+
+/**
+ * Returns the pool or local lock with the most waiters, unless the slots are the bottleneck: more requests wait for a
+ * slot, and the waiters occupy fewer than half of the slots.
+ */
+export function contendedResource(state: ServiceState) {
+  const { options, queue } = state;
+  const [most] = localResources(options)
+    .map(([kind, name]) => ({ kind, name, waiters: semaphoreUse(state, `${kind} ${name}`).waiting }))
+    .sort((a, b) => b.waiters - a.waiters);
+  if (most === undefined || most.waiters === 0) return undefined;
+  const fillsSlots = options.blocking && 2 * most.waiters >= options.concurrency;
+  return fillsSlots || most.waiters >= queue.length ? most : undefined;
 }

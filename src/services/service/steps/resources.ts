@@ -1,6 +1,7 @@
 /** Connection pools and locks: counting semaphores with a first-in, first-out queue. */
 import { createFifo, dequeue, enqueue, type Fifo } from "../../../base/index.ts";
 import { LATENCY_COMPONENT } from "../../../rpc/index.ts";
+import type { Context } from "../../../runtime/index.ts";
 import type { ServiceState } from "../state.ts";
 import type { StepOf } from "./step.ts";
 import {
@@ -66,8 +67,9 @@ export function waitForPermit(execution: Execution, task: Task, timeoutUs = Infi
 
 /** Releases a held permit, or removes a waiting task from the queue. */
 export function release(execution: Execution, claim: Claim, isPool = false): void {
-  const { state } = execution;
+  const { state, ctx } = execution;
   const semaphore = state.semaphores.get(claim.resource)!;
+  if (ctx.recordsCalls) recordClaim(claim, -1, ctx);
   if (claim.isHeld) {
     semaphore.held--;
     grant(execution, semaphore);
@@ -90,7 +92,9 @@ function grant({ state, ctx }: Execution, semaphore: Semaphore): void {
     semaphore.held++;
     semaphore.waiting--;
     state.resourceWaiters--;
+    if (ctx.recordsCalls) recordClaim(claim!, -1, ctx);
     claim!.isHeld = true;
+    if (ctx.recordsCalls) recordClaim(claim!, 1, ctx);
     ctx.cancelTimer("step", task.handle);
     wake(state, task);
   }
@@ -152,6 +156,7 @@ function tryAcquire(
   const size = pool?.size ?? 1;
   const resource = lock?.perKey === true ? `lock ${name}/${task.key}` : `${kind} ${name}`;
   const claim = (frame.data = acquire(state, task, resource, pool?.connectTime === undefined ? size : 0));
+  if (ctx.recordsCalls) recordClaim(claim, 1, ctx);
   if (claim.isHeld) return true;
   state.resourceWaits++;
   state.contended.add(`${kind}s.${name}`);
@@ -178,4 +183,10 @@ export function onConnected(execution: Execution, timerKey: number): void {
   semaphore.connecting--;
   semaphore.open++;
   grant(execution, semaphore);
+}
+
+/** Records a claim under its pool or lock, without the key of a `perKey` lock. Idempotency keys are not recorded. */
+function recordClaim({ resource, isHeld }: Claim, change: 1 | -1, ctx: Context): void {
+  if (resource.startsWith("key ")) return;
+  ctx.recordResource(resource.split("/", 1)[0]!, 0, isHeld ? change : 0, isHeld ? 0 : change);
 }

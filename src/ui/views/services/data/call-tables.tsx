@@ -64,7 +64,10 @@ export function CallTables({ group: { name } }: Props): ReactNode {
     ...edges.filter(({ caller, callee }) => caller === name && callee !== name),
   ].map((totals) => ({ ...totals, name: `${totals.caller} → ${totals.callee}` }));
   return (
-    <details className="all-settings" open={endpoints.some(({ endpoint }) => endpoint !== null)}>
+    <details
+      className="all-settings"
+      open={endpoints.some(({ endpoint, isOperation }) => endpoint !== null && !isOperation)}
+    >
       <summary>Endpoints and calls so far</summary>
       <StaleNote />
       {served.length + calls.length === 0 && <p className="quiet">No call has ended yet.</p>}

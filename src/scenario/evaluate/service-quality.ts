@@ -1,0 +1,110 @@
+/** Finds what the availability of a run does not show: degraded responses, missed SLOs and contended resources. */
+import { formatList, formatPercent, formatTime, pluralize } from "../../base/index.ts";
+import { REQUEST_BIN_US, sumBins, type Recovery, type RequestSeries } from "../../metrics/index.ts";
+import { UNNAMED, type Cluster } from "../../runtime/index.ts";
+import type { RunView } from "../metrics/metric.ts";
+import { requestLog } from "../metrics/request-log.ts";
+import { requestsOf } from "../metrics/requests.ts";
+import { countDecided, countUndecided, groupsOf } from "../metrics/slo-metrics.ts";
+import { disturbancesOf } from "../metrics/recovery/disturbances.ts";
+
+export interface SloResult {
+  readonly verdict: "met" | "missed" | "undecided";
+  readonly detail: string;
+}
+
+/** Evaluates the configured SLOs over the whole run, and returns the worst result. Undefined if there are none. */
+export function evaluateSlos(view: RunView): SloResult | undefined {
+  const isConfigured = ({ spec }: Cluster["nodes"][number]): boolean => {
+    const { slo, sloLatencyUs } = (spec.options ?? {}) as { slo?: number; sloLatencyUs?: number };
+    return (slo ?? sloLatencyUs) !== undefined;
+  };
+  if (!view.cluster.nodes.some(isConfigured)) return undefined;
+  const results = groupsOf(view.cluster)
+    .filter(({ nodes }) => nodes.some(isConfigured))
+    .map((group): SloResult => {
+      const { covered, failed } = countDecided(group, view);
+      const good = covered - failed - group.slow;
+      const undecided = countUndecided(group, view);
+      // Allow for floating-point error, so that 99 of 100 requests meet 99%.
+      const meets = (count: number): boolean => count >= group.slo * (covered + undecided) - 1e-9;
+      const { group: name = UNNAMED.client } = group.nodes[0]!.spec;
+      const within = group.latencyUs === Infinity ? "" : ` within ${formatTime(group.latencyUs)}`;
+      const share = covered === 0 ? "none" : formatPercent(good / covered, 2, Math.floor);
+      return {
+        verdict: !meets(good + undecided) ? "missed" : covered > 0 && meets(good) ? "met" : "undecided",
+        detail: `${share} of the requests of "${name}" succeeded${within} (SLO: ${Number((group.slo * 100).toPrecision(12))}%)`,
+      };
+    });
+  const verdict = (["missed", "undecided", "met"] as const).find((wanted) =>
+    results.some((one) => one.verdict === wanted),
+  );
+  const details = results.filter((one) => one.verdict === verdict).map(({ detail }) => detail);
+  return verdict && { verdict, detail: formatList(details, "; ", "client group") };
+}
+
+/** Counts the successful requests whose response was degraded. */
+export function countDegraded(view: RunView): number {
+  if (view.counted !== undefined) return view.counted.tallies[0]!.requests.degraded;
+  return requestsOf(view).reduce((sum, { isDegraded }) => sum + Number(isDegraded), 0);
+}
+
+/** The fractions of successful responses that were degraded. */
+export interface LastingDegradation {
+  readonly before: number;
+  readonly atEnd: number;
+}
+
+/** A rise in the fraction of degraded responses is significant if it exceeds both of these. */
+const MIN_RISE = { fraction: 0.01, standardErrors: 3 };
+
+/**
+ * Compares the degraded responses before the first fault with those in the last quarter of the time after the
+ * recovery. Returns undefined unless their fraction has risen significantly for some client group.
+ */
+export function findLastingDegradation(
+  { cluster, untilUs }: RunView,
+  recovery: Recovery | undefined,
+): LastingDegradation | undefined {
+  if (recovery?.kind !== "recovered") return undefined;
+  const faultUs = disturbancesOf(cluster, untilUs).find(({ hadEffect }) => hadEffect)?.fromUs ?? 0;
+  const lateUs = untilUs - Math.max(0, untilUs - recovery.faultEndUs - recovery.recoveryTimeUs) / 4;
+  const rises = Array.from(requestLog(cluster).values()).flatMap((operations) => {
+    const series = Array.from(operations.values());
+    const before = countResponses(series, 0, faultUs - (faultUs % REQUEST_BIN_US));
+    const late = countResponses(series, lateUs - (lateUs % REQUEST_BIN_US), Infinity);
+    if (before.all === 0 || late.all === 0) return [];
+    const pooled = (before.degraded + late.degraded) / (before.all + late.all);
+    const error = Math.sqrt(pooled * (1 - pooled) * (1 / before.all + 1 / late.all));
+    const rise = { before: before.degraded / before.all, atEnd: late.degraded / late.all };
+    return rise.atEnd - rise.before > Math.max(MIN_RISE.fraction, MIN_RISE.standardErrors * error)
+      ? rise
+      : [];
+  });
+  return rises.sort((a, b) => b.atEnd - a.atEnd)[0];
+}
+
+function countResponses(series: readonly RequestSeries[], fromUs: number, toUs: number) {
+  const counts = { all: 0, degraded: 0 };
+  for (const { byEnd, degraded } of series) {
+    counts.all += sumBins(byEnd, fromUs, toUs).succeeded;
+    for (const [binUs, count] of degraded ?? [])
+      if (binUs >= fromUs && binUs < toUs) counts.degraded += count;
+  }
+  return counts;
+}
+
+/** Names the pools and locks that hold up the requests of their services at this time. Empty if there are none. */
+export function describeContention({ nodes }: Cluster): string {
+  const waiters = new Map<string, number>();
+  for (const { program, state, spec } of nodes) {
+    const contended = state === undefined ? undefined : program.recovery?.contendedResource?.(state);
+    if (contended === undefined) continue;
+    const name = `${contended.kind} "${contended.name}" of "${spec.group ?? UNNAMED.replica}"`;
+    waiters.set(name, (waiters.get(name) ?? 0) + contended.waiters);
+  }
+  const phrases = Array.from(waiters)
+    .sort(([, a], [, b]) => b - a)
+    .map(([name, count]) => `the ${name} has ${pluralize(count, "waiter")}`);
+  return phrases.length === 0 ? "" : `at the end, ${formatList(phrases, ", ")}`;
+}
