@@ -30,6 +30,7 @@ import { callRandom, IMMEDIATELY, NO_RETRY, planRetry } from "./policy/plan-retr
 import { failureOf, matchesFailure, recordFailure, type Failure } from "./policy/retry.ts";
 import { recordThrottleResult } from "./policy/throttle.ts";
 import { chooseNode, forgetNode, nextNode, replicasOf } from "./target.ts";
+import { traceBulkhead, traceConnectionWait } from "./waits.ts";
 import { outcomeOf, sendCancel, sendRequest } from "./wire.ts";
 
 /**
@@ -45,6 +46,7 @@ export function startCall(caller: Caller, call: Call, from = 0): void {
     const permit = (call.permit ??= { breakerPermit: 0, bulkheadState: "outside", dueUs: Infinity });
     const random = callRandom(call.jitter, options.ordinal, call.id, 0);
     const entered = enterLayers(layers, policy, policy.outerGates, from, permit, call, random, nowUs);
+    traceBulkhead(caller, call, permit);
     if (entered === "waits") {
       permit.dueUs = nowUs + policy.bulkhead!.queueTimeoutUs;
       armTimer(caller, call);
@@ -112,6 +114,7 @@ export function advanceAttempt(caller: Caller, call: Call, attempt: Attempt, fro
   if (from < policy.innerGates.length) {
     const random = callRandom(call.jitter, ordinal, call.id, 3 * (call.rounds + copiesOf(call)));
     const entered = enterLayers(edge.layers, policy, policy.innerGates, from, attempt, call, random, nowUs);
+    traceBulkhead(caller, call, attempt);
     if (entered === "waits") waitUntil(caller, call, attempt, nowUs + policy.bulkhead!.queueTimeoutUs);
     else if (entered !== undefined) failAttempt(caller, call, attempt, entered);
     if (entered !== undefined) return;
@@ -127,6 +130,7 @@ export function advanceAttempt(caller: Caller, call: Call, attempt: Attempt, fro
     dropAttempt(caller, call, attempt);
   } else if (node === "wait") {
     attempt.awaitsConnection = true;
+    traceConnectionWait(caller, call, attempt);
     if (!policy.timeoutIncludesQueue) attempt.dueUs = Infinity;
     waitUntil(caller, call, attempt, nowUs + selector!.queueTimeoutUs);
   } else {
@@ -185,8 +189,12 @@ export function closeAttempt(
   leaveLayers(layers, options.policy, attempt, result, ctx.monotonicTime());
   if (attempt.awaitsConnection) caller.selector!.onWaitEnded(call, result === "rejected");
   if (attempt.number > 0) selectorOf(caller, call)?.release(attempt.node);
-  if (attempt.span !== NO_SPAN)
-    ctx.endSpan(attempt.span, result === "ok" ? undefined : result === "unused" ? "canceled" : result);
+  if (attempt.span !== NO_SPAN) ctx.endSpan(attempt.span, spanErrorOf(result));
+  if (attempt.traced !== undefined) traceBulkhead(caller, call, attempt, spanErrorOf(result));
+}
+
+function spanErrorOf(result: "ok" | "unused" | ErrorCode): ErrorCode | undefined {
+  return result === "ok" ? undefined : result === "unused" ? "canceled" : result;
 }
 
 function unlink(call: Call, attempt: Attempt): void {
@@ -349,8 +357,10 @@ export function endCall(
     sendCancel(edge, call, call.open, ctx);
     closeAttempt(caller, call, call.open, "unused");
   }
-  if (call.permit !== undefined)
+  if (call.permit !== undefined) {
     leaveLayers(edge.layers, edge.options.policy, call.permit, reported, ctx.monotonicTime());
+    traceBulkhead(caller, call, call.permit, error);
+  }
   if (call.retries?.staysOnNode === true) selectorOf(caller, call)?.release(call.node);
   if (call.armedUs < Infinity) ctx.cancelTimer("timeout", call.slot);
   if (call.retries?.isBackingOff === true) ctx.cancelTimer("backoff", call.slot);
@@ -407,6 +417,7 @@ export function admit(caller: Caller, { options: { policy }, layers }: Edge): vo
     layers.waiting--;
     layers.inFlight++;
     permit.bulkheadState = "inside";
+    traceBulkhead(caller, call, permit);
     if (call.permit !== undefined) call.permit.dueUs = Infinity;
     if (attempt === undefined) startCall(caller, call, policy.outerGates.indexOf("bulkhead") + 1);
     else advanceAttempt(caller, call, attempt, policy.innerGates.indexOf("bulkhead") + 1);

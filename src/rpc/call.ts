@@ -235,6 +235,7 @@ export interface Attempt extends Permit {
   /** The time at which the attempt entered the policy's layers. */
   startedUs: number;
   sentUs: number;
+  /** The span of the wait for a connection, and then the client span. */
   span: number;
   next: Attempt | undefined;
 }
@@ -264,6 +265,8 @@ export interface Selector {
    * connection becomes free.
    */
   acquire(call: Call): NodeId | "wait" | "none";
+  /** After `acquire` has returned `wait`, returns the nodes that could serve the call, and the connection limit of each. */
+  awaitedConnections(call: Call): { readonly nodes: readonly NodeId[]; readonly limit: number };
   /** Reserves a connection to a specific node, such as the target of a redirect. Returns whether this succeeded. */
   acquireNode(node: NodeId): boolean;
   release(node: NodeId): void;

@@ -8,6 +8,7 @@ import { createFifo, createSlab, dequeue, slabInsert } from "../base/index.ts";
 import {
   isReadOnly,
   NO_NODE,
+  NO_SPAN,
   type CallId,
   type Context,
   type NodeId,
@@ -42,6 +43,7 @@ import {
 import type { CallPolicy } from "./policy/call-policy.ts";
 import { createPolicyState } from "./policy/layers.ts";
 import { replicasOf } from "./target.ts";
+import { traceBulkhead } from "./waits.ts";
 import { sendRequest } from "./wire.ts";
 
 const NO_TOKENS = {};
@@ -230,6 +232,7 @@ export function retransmitCall(caller: Caller, slot: number): void {
 export function resumeCall(caller: Caller, call: Call, node: NodeId): void {
   const attempt = openAttempts(call).find(({ awaitsConnection }) => awaitsConnection)!;
   attempt.awaitsConnection = false;
+  if (attempt.span !== NO_SPAN) caller.ctx.endSpan(attempt.span);
   sendAttempt(caller, call, attempt, node);
 }
 
@@ -259,7 +262,12 @@ export function changePolicy(caller: Caller, edgeIndex: number, policy: CallPoli
   const calls = callsInFlight(caller.rpc, (call) => call.edge === edgeIndex);
   for (const call of calls) {
     const holdsBulkhead = policy.outerGates.includes("bulkhead") && call.attempts > 0;
-    call.permit = holdsBulkhead ? { breakerPermit: 0, bulkheadState: "inside", dueUs: Infinity } : undefined;
+    const permit = call.permit ?? { breakerPermit: 0, bulkheadState: "outside", dueUs: Infinity };
+    permit.breakerPermit = 0;
+    permit.bulkheadState = holdsBulkhead ? "inside" : "outside";
+    permit.dueUs = Infinity;
+    traceBulkhead(caller, call, permit, "reconfigured");
+    call.permit = holdsBulkhead ? permit : undefined;
     if (holdsBulkhead) layers.inFlight++;
     if (call.hedges !== undefined && copiesOf(call) >= (policy.hedging?.maxAttempts ?? 0))
       call.hedges.dueUs = Infinity;
@@ -268,6 +276,7 @@ export function changePolicy(caller: Caller, edgeIndex: number, policy: CallPoli
       attempt.bulkheadState =
         policy.innerGates.includes("bulkhead") && attempt.number > 0 ? "inside" : "outside";
       if (attempt.bulkheadState === "inside") layers.inFlight++;
+      traceBulkhead(caller, call, attempt, "reconfigured");
     }
   }
   for (const call of calls) reenter(caller, call, policy);

@@ -8,6 +8,7 @@ import {
   type Context,
 } from "../runtime/index.ts";
 import type { Attempt, Call, Edge } from "./call.ts";
+import { parentSpanOf } from "./waits.ts";
 
 /** Sends the request of an attempt, with the call's context. */
 export function sendRequest(
@@ -59,7 +60,7 @@ export function sendRequest(
     request.span = attempt.span = ctx.startSpan({
       kind: "client",
       name: endpoint ?? f,
-      parent: context?.span ?? NO_SPAN,
+      parent: parentSpanOf(call, attempt),
       peer: attempt.node,
       attributes: { attempt: attempt.number },
     });

@@ -80,6 +80,8 @@ export interface Permit {
   /** The circuit breaker's permit, or 0 if none is held. */
   breakerPermit: number;
   bulkheadState: "outside" | "waits" | "inside";
+  /** The open span of that state. Set only in a run that records spans. */
+  traced?: { readonly state: "waits" | "inside"; readonly span: number } | undefined;
 }
 
 /** The error with which each layer rejects a call. */

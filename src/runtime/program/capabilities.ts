@@ -361,6 +361,8 @@ export interface ForwardingCapability<S, O> {
    * wait for a downstream call.
    */
   defersWrites?(options: O): boolean;
+  /** Whether a program that `isAsync` makes producers wait for its consumers while it is full. */
+  blocksProducers?(options: O): boolean;
   /**
    * The number of consumer groups, each of which gets every message. The program's measures are sums over these groups.
    * Default: 1.

@@ -113,6 +113,8 @@ export interface SystemCall {
    * key or value. The clients' history then cannot be checked against that data.
    */
   readonly changesOperation?: boolean;
+  /** The lease that the call maintains, if its `use` is `lease`. Its settings are next to the option at `at`. */
+  readonly lease?: { readonly name: string; readonly perKey: boolean };
   /** Whether the call carries a fencing token. */
   readonly isFenced?: boolean;
   /** Whether a hit in a step's `cache` skips the call. */

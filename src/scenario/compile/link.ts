@@ -1,5 +1,5 @@
 /** Resolves the endpoints that systems and clients call, and reports the calls that no endpoint can serve. */
-import { formatList, pushAll } from "../../base/index.ts";
+import { formatList, groupBy, pushAll } from "../../base/index.ts";
 import { splitTarget, type Linked, type SystemCall } from "../../runtime/index.ts";
 import { KEY_VALUE_OPERATIONS, type EndpointMix } from "../../workloads/index.ts";
 import { MAX_REPORTED_ERRORS, unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
@@ -45,7 +45,10 @@ export function linkSections(
       ),
     }),
   };
-  return { values, problems: [...linker.problems, ...linker.checkRecursion(systems)] };
+  return {
+    values,
+    problems: [...linker.problems, ...linker.checkRecursion(systems), ...linker.checkLeases(systems)],
+  };
 }
 
 function isStore({ program }: System): boolean {
@@ -114,6 +117,34 @@ class Linker {
         found: formatSite({ system: graph.system(call.system)!, endpoint: call.endpoint }),
       },
     ];
+  }
+
+  /**
+   * Reports services that declare a lease with the same name in the same store, but disagree on `perKey`. They would use
+   * different records, and never exclude each other. All other settings concern only a service's own holders.
+   */
+  checkLeases(systems: readonly System[]): Diagnostic[] {
+    const graph = this.#graph;
+    const uses = systems.flatMap((system) =>
+      graph.callsOf(system).flatMap(({ lease, system: callee, at }) => {
+        if (lease === undefined) return [];
+        const store = graph.reachedBy(graph.system(callee)!, "reads").find(isStore);
+        return store === undefined ? [] : [{ ...lease, system, store, at }];
+      }),
+    );
+    return Array.from(groupBy(uses, ({ name, store }) => `${name} ${store.name}`).values()).flatMap(
+      (same) => {
+        const [keyed, whole] = [true, false].map((perKey) => same.find((use) => use.perKey === perKey));
+        if (keyed === undefined || whole === undefined) return [];
+        return {
+          path: [...keyed.system.optionsAt, ...keyed.at.slice(0, -1), "perKey"],
+          atKey: true,
+          problem: `the lease "${keyed.name}" in "${keyed.store.name}" has \`perKey\` in "${keyed.system.name}" but not in "${whole.system.name}", so they would not exclude each other`,
+          found: "perKey",
+          accepted: ["the same `perKey` in both services", "another name for one of the leases"],
+        };
+      },
+    );
   }
 
   linkClients<T extends object>(group: T, path: Path): T {

@@ -41,7 +41,7 @@ export const DELIVERY_CHECKS: Readonly<
 /** The descriptions of the checks that are computed from spans. They are implemented in `endpoints/`. */
 export const ENDPOINT_CHECKS = {
   "no-deadlock":
-    "Requests never deadlock on connections, locks or the worker slots of a blocking service. A deadlock is a violation even if a timeout, crash or lease expiration later resolves it.",
+    "Requests never deadlock on connections, locks, bulkheads, shared results or the worker slots of a blocking service. A deadlock is a violation even if a timeout, crash or lease expiration later resolves it.",
   "mutual-exclusion":
     "No two holders of a lease are in their critical sections at the same time. With `fencing`, critical sections may overlap, but no system may accept a write with a stale fencing token.",
   "no-lost-updates":
@@ -49,7 +49,7 @@ export const ENDPOINT_CHECKS = {
   "balance-conserved":
     "Finished transfers leave the total of the affected keys unchanged. A transfer is a request to an endpoint whose updates, including updates in downstream endpoints, add up to zero.",
   "saga-atomicity":
-    "In each finished saga, either every step took effect once, or every step that took effect was then compensated once. The check uses what the called systems actually executed, regardless of the responses that callers received.",
+    "In each finished saga, either every step took effect once, or every step that took effect was then compensated once. The check uses what the called systems actually executed, regardless of the responses that callers received. The verdict is `unknown` while a saga is stuck.",
 } as const;
 
 export type EndpointCheck = keyof typeof ENDPOINT_CHECKS;
@@ -93,6 +93,8 @@ export interface CheckResult {
   readonly event?: number;
   /** The indexes of the history entries that form the witness. */
   readonly witness?: readonly number[];
+  /** The number of sagas that have been running for unusually long, and the age of the oldest in microseconds. */
+  readonly stuckSagas?: { readonly count: number; readonly waitUs: number };
 }
 
 /**

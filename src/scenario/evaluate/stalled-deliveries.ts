@@ -25,13 +25,18 @@ export interface StalledDeliveries {
  */
 const MIN_WAIT_FRACTION = 0.1;
 
+/** Returns the longest wait, in microseconds, that still counts as normal latency in a run. */
+export function minStalledWaitUs({ spec }: Cluster): number {
+  return Math.max(MAX_TRANSIT_US, MIN_WAIT_FRACTION * spec.untilUs);
+}
+
 /**
  * Returns the systems that, at the end of a run, hold acknowledged messages or writes that have waited unusually long
  * for delivery. Messages that are stored on the disk of a crashed node count too.
  */
 export function findStalledDeliveries(cluster: Cluster): StalledDeliveries[] {
   const { untilUs } = cluster.spec;
-  const minWaitUs = Math.max(MAX_TRANSIT_US, MIN_WAIT_FRACTION * untilUs);
+  const minWaitUs = minStalledWaitUs(cluster);
   const holders = cluster.nodes.filter(({ program }) => program.forwarding?.undelivered !== undefined);
   const hasCrashed = holders.some(({ status }) => status === "down");
   const { nodes } = hasCrashed ? cluster.withAllRestarted() : cluster;

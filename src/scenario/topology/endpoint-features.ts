@@ -33,14 +33,16 @@ export class EndpointFeatures {
 
   /**
    * Whether a deadlock is possible: a step holds a pool or lock, or a call returns to a service while the caller holds
-   * a worker slot there.
+   * a worker slot there, or to a queue that blocks its producers.
    */
   get mayDeadlock(): boolean {
     if (this.#endpoints.some(({ info }) => info.holdsResources)) return true;
-    return Array.from(new Set(this.#endpoints.map(({ system }) => system))).some((system) =>
-      [system, ...systemsBehind(system, this.#systems, isAsync)].some(
+    const neverWaits = (system: System): boolean => isAsync(system) && !blocksProducers(system);
+    const starts = [...this.#endpoints.map(({ system }) => system), ...this.#systems.filter(blocksProducers)];
+    return Array.from(new Set(starts)).some((system) =>
+      [system, ...systemsBehind(system, this.#systems, neverWaits)].some(
         (caller) =>
-          !isAsync(caller) && this.#graph.callsOf(caller).some((call) => call.system === system.name),
+          !neverWaits(caller) && this.#graph.callsOf(caller).some((call) => call.system === system.name),
       ),
     );
   }
@@ -66,6 +68,18 @@ export class EndpointFeatures {
       system !== undefined &&
       this.#graph.endpointsOf(system) !== undefined &&
       this.#isBalanced(this.#graph.siteAt(system, endpoint))
+    );
+  }
+
+  /** Returns whether a request to an endpoint can cause a call that has an effect. */
+  delegates(name: string, endpoint: string): boolean {
+    const graph = this.#graph;
+    const system = graph.system(name);
+    return (
+      system !== undefined &&
+      graph
+        .callsFrom(system, graph.siteAt(system, endpoint).endpoint)
+        .some((call) => call.use !== "lease" && call.only !== "reads" && graph.accessOfCall(call) !== "read")
     );
   }
 
@@ -105,4 +119,8 @@ export class EndpointFeatures {
     this.#amounts.set(key, amounts);
     return amounts;
   }
+}
+
+function blocksProducers({ program, settings }: System): boolean {
+  return program.forwarding?.blocksProducers?.(settings.options) === true;
 }

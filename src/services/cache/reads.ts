@@ -11,7 +11,7 @@ import {
   type CallResult,
   type ServerResponse,
 } from "../../rpc/index.ts";
-import type { Context } from "../../runtime/index.ts";
+import { NO_SPAN, serverSpanOf, type Context } from "../../runtime/index.ts";
 import {
   accessEntry,
   cacheLatency,
@@ -67,7 +67,10 @@ export function onRead(state: CacheState, pending: PendingRequest, ctx: Context)
       fetch(state, pending, [pending], ctx);
     } else {
       state.joined++;
-      (state.tasks.items[inFlight] as Fetch).callers.push(pending);
+      const joined = ctx.recordsSpans
+        ? { ...pending, waitSpan: startFetchSpan("wait", pending, inFlight, ctx) }
+        : pending;
+      (state.tasks.items[inFlight] as Fetch).callers.push(joined);
     }
   }
 }
@@ -90,18 +93,32 @@ function sharesFetches({ options }: CacheState): boolean {
 function fetch(state: CacheState, cause: PendingRequest, callers: PendingRequest[], ctx: Context): void {
   const { request } = cause;
   const key = entryKeyOf(state, request);
-  const task: Fetch = { kind: "fetch", key, callers, isInvalidated: false, slot: undefined };
+  const task: Fetch = { kind: "fetch", key, callers, isInvalidated: false, slot: undefined, span: NO_SPAN };
   const handle = slabInsert<Task>(state.tasks, task);
   const others = state.fetches.get(key);
   if (others === undefined) state.fetches.set(key, [handle]);
   else others.push(handle);
   const isExclusive = callers.length > 0 && !sharesFetches(state);
   const inherited = contextOf(cause, isExclusive);
-  const context = isExclusive || inherited === undefined ? inherited : { ...inherited, untilUs: Infinity };
+  let context = isExclusive || inherited === undefined ? inherited : { ...inherited, untilUs: Infinity };
+  if (request.span !== undefined && sharesFetches(state)) {
+    task.span = startFetchSpan("hold", cause, handle, ctx);
+    context = { ...context!, span: task.span };
+  }
   const { slot } = callDownstream({ rpc: state.rpc, ctx }, 0, handle, request, context);
   if (!isExclusive) return;
   task.slot = slot;
   addCancelable(state.cancelable, request, handle);
+}
+
+function startFetchSpan(
+  name: "wait" | "hold",
+  { request }: PendingRequest,
+  handle: number,
+  ctx: Context,
+): number {
+  const attributes = { resource: `fetch of "${request.key}"`, instance: handle, size: 1 };
+  return ctx.startSpan({ kind: "internal", name, parent: serverSpanOf(request), attributes });
 }
 
 /** Handles the result of a fetch and responds to the requests waiting for it. */
@@ -115,13 +132,15 @@ export function onFetched(
   const { key, callers, isInvalidated } = fetched;
   const nowUs = ctx.monotonicTime();
   const fetchedValue = callResult.response?.isStateless === true ? undefined : callResult.value;
+  if (fetched.span !== NO_SPAN) ctx.endSpan(fetched.span, callResult.error);
   if (callResult.type === "ok") state.refreshedUs = nowUs;
   if (!isInvalidated) endFetch(state, key, handle);
   if (callResult.type === "ok" && isInvalidated) state.discardedFetches++;
   else if (isCacheable(callResult) && !hasNewer(state, key, callResult.call.sinceUs, nowUs))
     storeEntry(state, key, fetchedValue, ctx);
   callers.forEach((pending, index) => {
-    const { client, request, readyUs } = pending;
+    const { client, request, readyUs, waitSpan } = pending;
+    if (waitSpan !== undefined) ctx.endSpan(waitSpan, callResult.error);
     const time = cacheLatency(pending);
     const hasStarted = index === 0 && readyUs === callResult.call.sinceUs;
     if (hasStarted) addCallLatency(time, callResult, nowUs);

@@ -118,6 +118,8 @@ export interface PendingRequest extends Incoming {
    * system starts after this time.
    */
   readonly readyUs: number;
+  /** The span of the request's wait for a fetch that it has joined. */
+  readonly waitSpan?: number;
 }
 
 export type Task =
@@ -132,6 +134,8 @@ export type Task =
       isInvalidated: boolean;
       /** The slot of the fetch's call. Set only if the fetch serves a single caller, which can cancel it. */
       slot: number | undefined;
+      /** The span of a fetch that other requests can join, or `NO_SPAN`. */
+      span: number;
     }
   | { readonly kind: "write"; readonly caller: PendingRequest; slot: number }
   | { readonly kind: "write-behind"; readonly key: string; readonly version: number };
@@ -147,6 +151,8 @@ export interface WritesInFlight {
 export interface DirtyEntry extends WrittenValue, Pick<Operation, "idempotencyKey"> {
   /** The sequence number of the latest write to this key, counted over all writes that the cache has received. */
   readonly version: number;
+  /** The `buffer` span of that write, which ends when the write is flushed or replaced. It is the parent of the flushes. */
+  readonly span: number;
   /** The version being flushed, or undefined if no flush is in flight. */
   readonly flushingVersion?: number;
   /** The version that the last finished flush sent. Flushing the same version again counts as a retry. */

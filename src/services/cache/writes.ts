@@ -11,7 +11,14 @@ import {
   RETRY_CONTEXT,
   type CallResult,
 } from "../../rpc/index.ts";
-import { FENCED_READ, type ClientRequest, type Context, type Value } from "../../runtime/index.ts";
+import {
+  FENCED_READ,
+  NO_SPAN,
+  serverSpanOf,
+  type ClientRequest,
+  type Context,
+  type Value,
+} from "../../runtime/index.ts";
 import {
   cacheLatency,
   deleteEntry,
@@ -137,7 +144,17 @@ function writeBehind(state: CacheState, pending: PendingRequest, ctx: Context): 
   ctx.annotate("buffered", "buffers the write", operationId);
   const before = state.unwritten.get(key);
   if (before !== undefined) ctx.noteDiscard(key, before, request);
-  state.unwritten.set(key, { ...before, value, operationId, idempotencyKey, version: state.writes });
+  let span = NO_SPAN;
+  if (ctx.recordsSpans) {
+    if (before !== undefined) ctx.endSpan(before.span);
+    span = ctx.startSpan({
+      kind: "internal",
+      name: "buffer",
+      parent: serverSpanOf(request),
+      attributes: { key },
+    });
+  }
+  state.unwritten.set(key, { ...before, value, operationId, idempotencyKey, version: state.writes, span });
   storeEntry(state, key, value, ctx);
   respond(client, request, { outcome: "ok", value }, ctx, cacheLatency(pending));
 }
@@ -146,13 +163,13 @@ function writeBehind(state: CacheState, pending: PendingRequest, ctx: Context): 
 export function onWriteBehind(state: CacheState, ctx: Context): void {
   for (const [
     key,
-    { value, operationId, idempotencyKey, version, flushingVersion, lastFlushVersion },
+    { value, operationId, idempotencyKey, version, span, flushingVersion, lastFlushVersion },
   ] of Array.from(state.unwritten)) {
     if (flushingVersion !== undefined) {
       markOverdue(state, key, ctx);
       continue;
     }
-    state.unwritten.set(key, { value, operationId, idempotencyKey, version, flushingVersion: version });
+    state.unwritten.set(key, { value, operationId, idempotencyKey, version, span, flushingVersion: version });
     const handle = slabInsert<Task>(state.tasks, { kind: "write-behind", key, version });
     const requestContext = lastFlushVersion === version ? RETRY_CONTEXT : undefined;
     callDownstream(
@@ -160,7 +177,7 @@ export function onWriteBehind(state: CacheState, ctx: Context): void {
       0,
       handle,
       { f: "write", key, value, operationId, idempotencyKey },
-      requestContext,
+      span === NO_SPAN ? requestContext : { untilUs: Infinity, ...requestContext, span },
     );
   }
   if (state.unwritten.size > 0) scheduleFlush(state, ctx);
@@ -178,12 +195,15 @@ export function onFlushResult(
   { type }: CallResult,
   ctx: Context,
 ): void {
-  const { value, operationId, idempotencyKey, version } = state.unwritten.get(key)!;
+  const { value, operationId, idempotencyKey, version, span } = state.unwritten.get(key)!;
   if (type === "fail") state.rejectedFlushes++;
   if (type === "ok") state.overdue.delete(key);
   else markOverdue(state, key, ctx);
-  if (type === "ok" && version === sent) state.unwritten.delete(key);
-  else state.unwritten.set(key, { value, operationId, idempotencyKey, version, lastFlushVersion: sent });
+  if (type === "ok" && version === sent) {
+    state.unwritten.delete(key);
+    ctx.endSpan(span);
+  } else
+    state.unwritten.set(key, { value, operationId, idempotencyKey, version, span, lastFlushVersion: sent });
 }
 
 function markOverdue({ overdue }: CacheState, key: string, ctx: Context): void {

@@ -20,6 +20,8 @@ export class Backends implements Caller, Selector {
   readonly state: BalancerState;
   readonly rpc: RpcClient;
   readonly ctx: Context;
+  /** The only backend that could serve the last attempt that had to wait, or `full` if any eligible one could. */
+  #awaited: number | "full" = "full";
 
   constructor(state: BalancerState, ctx: Context) {
     this.state = state;
@@ -53,7 +55,18 @@ export class Backends implements Caller, Selector {
     enqueue(state.queues[queue]!, { slot: call.slot, ticket: state.lastTicket });
     this.#countWaiting(call, 1);
     state.triggered.connections = true;
+    this.#awaited = server;
     return "wait";
+  }
+
+  awaitedConnections(call: Call): { nodes: NodeId[]; limit: number } {
+    const { state, ctx } = this;
+    const servers =
+      this.#awaited === "full" ? candidatesFor(state, this.#routed(call), ctx) : [this.#awaited];
+    return {
+      nodes: servers.map((server) => state.servers.all[server]!.node),
+      limit: state.options.connections!.max,
+    };
   }
 
   acquireNode(node: NodeId): boolean {

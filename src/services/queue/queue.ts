@@ -6,6 +6,7 @@ import {
   isProbe,
   isRetry,
   queueUntilSynced,
+  serverSpanOf,
   takeSynced,
   toCanonicalJson,
   type ClientReply,
@@ -171,6 +172,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
   },
   forwarding: {
     isAsync: true,
+    blocksProducers: ({ overflow }) => overflow === "block",
     pendingWrites: pendingOperations,
     atMostOnceDeliveries: (state) => atMostOnceDeliveries(state).map(({ node, id }) => ({ node, id })),
     undelivered(state, _nowUs, missing) {
@@ -348,7 +350,7 @@ function acceptMessage(state: QueueState, sender: Sender, ctx: Context): void {
     storeNew(state, sender, ctx);
   } else if (overflow === "block") {
     state.triggered.backpressure = true;
-    block(state, sender);
+    block(state, sender, ctx);
   } else if (overflow === "reject") {
     state.counts.refused++;
     respond(sender.client, sender.request, { outcome: "fail", error: "rejected" }, ctx);
@@ -359,8 +361,14 @@ function acceptMessage(state: QueueState, sender: Sender, ctx: Context): void {
   }
 }
 
-function block({ blocked, blockedCopies, window }: QueueState, sender: Sender): void {
-  enqueue(blocked, sender);
+function block({ blocked, blockedCopies, window }: QueueState, sender: Sender, ctx: Context): void {
+  const waitSpan = ctx.startSpan({
+    kind: "internal",
+    name: "wait",
+    parent: serverSpanOf(sender.request),
+    attributes: { resource: "space", size: 1, peers: "any" },
+  });
+  enqueue(blocked, { ...sender, waitSpan });
   if (window === undefined) return;
   const copies = blockedCopies.get(idempotencyKeyOf(sender.request));
   if (copies === undefined)
@@ -398,7 +406,8 @@ function sendAck({ client, request }: Sender, ctx: Context): void {
  */
 export function admit(state: QueueState, ctx: Context): void {
   while (fifoLength(state.blocked) > 0 && state.waiting < state.options.maxLength) {
-    const sender = dequeue(state.blocked)!;
+    const { waitSpan, ...sender } = dequeue(state.blocked)!;
+    ctx.endSpan(waitSpan);
     const copies = state.blockedCopies.get(idempotencyKeyOf(sender.request));
     if (copies?.isStored === true || isDuplicate(state, sender, ctx))
       acknowledgeDuplicate(state, sender, ctx);

@@ -55,7 +55,7 @@ export interface QueueState extends SyncedSteps<Sender> {
   readonly consumers: readonly Consumer[];
   readonly freeSlots: FreeSlots;
   /** Producers blocked until the queue has capacity. */
-  readonly blocked: Fifo<Sender>;
+  readonly blocked: Fifo<Sender & { readonly waitSpan: number }>;
   /**
    * Tracks duplicates among the messages of blocked producers, which arise when a producer retries while the queue is
    * full. For each idempotency key, holds the number of blocked copies and whether one of them has since been stored.

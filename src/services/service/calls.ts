@@ -14,7 +14,7 @@ import type { ServiceOptions } from "./options.ts";
 import type { ServiceState } from "./state.ts";
 import { listSteps, planOf, resolveTarget } from "./steps/compile.ts";
 import type { StepConfig, Steps } from "./steps/schema.ts";
-import { DEFAULT_ENDPOINT, type CallSite } from "./steps/step.ts";
+import { DEFAULT_ENDPOINT, type CallSite, type StepOf } from "./steps/step.ts";
 import { visitSteps } from "./steps/validate.ts";
 
 export function serviceEndpoints({
@@ -124,6 +124,7 @@ function describeCalls(options: ServiceOptions): readonly SystemCall[] {
       ...call,
       from,
       use,
+      ...(use === "lease" && { lease: leaseOf(options, site) }),
       isFenced,
       isCached,
       sends,
@@ -132,6 +133,11 @@ function describeCalls(options: ServiceOptions): readonly SystemCall[] {
       changesOperation: isReplaced && (sends !== "reads" || kind === "reads"),
     };
   });
+}
+
+function leaseOf(options: ServiceOptions, { step }: CallSite): NonNullable<SystemCall["lease"]> {
+  const { name, lock } = planOf(options).steps[step] as StepOf<"lease">;
+  return { name, perKey: lock.perKey };
 }
 
 function isAlwaysMade({ probability = 1, isSkippable }: CallSite): boolean {

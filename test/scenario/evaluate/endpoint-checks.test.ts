@@ -9,7 +9,7 @@ const DB = "db: { program: single-node, nodes: 1, disk: { fsyncLatency: 0ms } }"
 function scenarioOf(services: readonly string[], requests: readonly string[], rest = "", run = "until: 5s") {
   const clients = requests.map((request, index) => {
     const [system, endpoint, at] = request.split(/[.@]/);
-    return `u${index}: { calls: ${system}, count: [c${index}], policy: { timeout: 1min }, script: [{ at: ${at}, client: c${index}, call: ${endpoint} }] }`;
+    return `u${index}: { calls: ${system}, count: [user${index}], policy: { timeout: 1min }, script: [{ at: ${at}, client: user${index}, call: ${endpoint} }] }`;
   });
   return open(`lightcone: 2
 title: T
@@ -80,6 +80,74 @@ describe("no-deadlock", () => {
     ];
     expect(check("no-deadlock", services, ["a.front@0ms"]).why).toContain(why);
   });
+
+  it.each([
+    [1, 1, 1, "deadlock at 3 ms: connections of lb1 → connections of lb1"],
+    [2, 1, 1, "no requests ever waited"],
+    [1, 2, 1, "no requests ever waited"],
+    [1, 2, 2, "deadlock at 3 ms: connections of lb1"],
+  ])("follows %i connections to each of %i backends with %i requests", (connections, nodes, count, why) => {
+    const services = [
+      `a: { replicas: ${nodes}, concurrency: 9, policy: {}, endpoints: { front: lb.back, back: { serviceTime: 1ms } } }`,
+      `lb: { program: load-balancer, calls: a, connections: ${connections} }`,
+    ];
+    expect(check("no-deadlock", services, Array<string>(count).fill("lb.front@0ms")).why).toContain(why);
+  });
+
+  const bulkhead = (settings: string, rest = "") => [
+    `a: { concurrency: 9, policy: { bulkhead: { queueSize: 5, ${settings} }, ${rest} }, endpoints: { front: b.relay, back: b.leaf } }`,
+    "b: { concurrency: 9, policy: {}, endpoints: { relay: a.back, leaf: { serviceTime: 1ms } } }",
+  ];
+
+  it.each(["", "retry: { maxAttempts: 2 }, order: [bulkhead, retry]"])(
+    "follows a bulkhead in a policy with { %s }",
+    (rest) => {
+      const why = (settings: string) => check("no-deadlock", bulkhead(settings, rest), ["a.front@0ms"]).why;
+      expect(why("maxConcurrent: 1")).toMatch(
+        /^deadlock at 3 ms: bulkhead for b of a1 → bulkhead .*end of the run$/,
+      );
+      expect(why("maxConcurrent: 1, queueTimeout: 100ms")).toContain('"bulkhead-full" broke it at 103 ms');
+      expect(why("maxConcurrent: 2")).toContain("no requests ever waited");
+    },
+  );
+
+  it("follows a read that joins a cache's fetch", () => {
+    // The fetch reaches `a` while `front` has the only slot. `front` then joins it.
+    const services = (concurrency: number) => [
+      `a: { concurrency: ${concurrency}, policy: {}, endpoints: { front: [{ serviceTime: 10ms }, c.back], back: { serviceTime: 20ms, readOnly: true } } }`,
+      "c: { program: cache, calls: a, singleFlight: true, policy: {} }",
+    ];
+    const requests = ["a.front@0ms", "c.back@0ms"];
+    expect(check("no-deadlock", services(1), requests).why).toContain(
+      'deadlock at 12 ms: fetch of "x" of c1 → worker slots of a1 → fetch',
+    );
+    expect(check("no-deadlock", services(2), requests).verdict).toBe("valid");
+  });
+
+  it("follows a duplicate that waits for its original", () => {
+    // The hedge takes the second slot at 12 ms, which the original needs at 54 ms.
+    const services = (concurrency: number) => [
+      "s: { policy: { hedging: { delay: 10ms, maxAttempts: 2 } }, endpoints: { e: a.front } }",
+      `a: { concurrency: ${concurrency}, policy: {}, endpoints: { front: { idempotent: true, steps: [{ serviceTime: 50ms }, b.relay] }, back: { serviceTime: 1ms } } }`,
+      "b: { policy: {}, endpoints: { relay: a.back } }",
+    ];
+    expect(check("no-deadlock", services(2), ["s.e@0ms"]).why).toMatch(
+      /^deadlock at 54 ms: .*end of the run$/,
+    );
+    expect(check("no-deadlock", services(3), ["s.e@0ms"]).verdict).toBe("valid");
+  });
+
+  it("suspects a consumer that waits for space in its own queue", () => {
+    const services = (maxLength: number) => [
+      "a: { concurrency: 9, policy: {}, endpoints: { split: [q.part, q.part], part: { serviceTime: 1ms } } }",
+      `q: { program: queue, consumer: a, prefetch: 1, maxLength: ${maxLength}, overflow: block }`,
+    ];
+    expect(check("no-deadlock", services(1), ["q.split@0ms"])).toMatchObject({
+      verdict: "unknown",
+      why: expect.stringMatching(/^possible deadlock at .*: space of q1 → space of q1/),
+    });
+    expect(check("no-deadlock", services(2), ["q.split@0ms"]).verdict).toBe("valid");
+  });
 });
 
 describe("mutual-exclusion", () => {
@@ -124,6 +192,32 @@ describe("mutual-exclusion", () => {
     expect(check("mutual-exclusion", all, requests).why).toMatch(
       /^"mail" accepted a write with token 1 .* served token 2$/,
     );
+  });
+
+  const sharing = (first: string, second: string) => [
+    `s: { locks: { l: { ${first} } }, endpoints: { e: { lock: l, serviceTime: 300ms } } }`,
+    `t: { locks: { l: { ${second} } }, endpoints: { e: { lock: l, serviceTime: 300ms } } }`,
+    DB,
+    ...(second.includes("lb") ? ["lb: { program: load-balancer, calls: db }"] : []),
+    ...(second.includes("other") ? [DB.replace("db", "other")] : []),
+  ];
+
+  it("recognizes a lease that two services reach by different routes", () => {
+    const all = sharing("store: db, ttl: 100ms", "store: lb, ttl: 1s");
+    expect(check("mutual-exclusion", all, ["s.e@0ms", "t.e@20ms"]).why).toMatch(
+      /^t1 \(token 2\) acquired lease l in db/,
+    );
+  });
+
+  it("rejects a lease that is per key in only one of its services", () => {
+    const declare = (second: string) => () =>
+      scenarioOf(sharing("store: db, perKey: true", second), ["s.e@0ms", "t.e@0ms"]);
+    for (const store of ["db", "lb"])
+      expect(declare(`store: ${store}`)).toThrow(
+        /5:33: the lease "l" in "db" has `perKey` in "s" but not in "t"/,
+      );
+    expect(declare("store: other")).not.toThrow();
+    expect(declare("store: db, perKey: true")).not.toThrow();
   });
 });
 
@@ -177,6 +271,33 @@ describe("no-lost-updates", () => {
       check("no-lost-updates", counter("write: cas"), ["s.e@0ms"], "faults: [{ at: 1s, crash: db1 }]")
         .verdict,
     ).toBe("unknown");
+  });
+
+  describe("behind a write-behind cache", () => {
+    const found = (requests: readonly string[], rest = "", run?: string) => {
+      const services = [
+        "s: { concurrency: 9, endpoints: { e: { update: c, add: 5 }, put: c.write } }",
+        "c: { program: cache, calls: db, writePolicy: write-behind, flushInterval: 1s }",
+        DB,
+      ];
+      return check("no-lost-updates", services, requests, rest, run);
+    };
+    const sequential = ["s.e@0ms", "s.e@100ms", "s.e@200ms"];
+
+    it.each(["until: 500ms", "until: 5s"])("compares the latest value, flushed or not, with %s", (run) => {
+      expect(found(sequential, "", run).why).toBe("the stored values of 1 key match 3 applied updates");
+      expect(found(concurrent, "", run).why).toBe('"x" in "db" is 5, but the applied updates add up to 15');
+    });
+
+    it("reports updates that a crash loses", () => {
+      expect(found(sequential, "faults: [{ at: 500ms, crash: c1, for: 1s }]").why).toBe(
+        '"x" in "db" is 0, but the applied updates add up to 15',
+      );
+    });
+
+    it("skips a key whose plain write is replaced before the flush", () => {
+      expect(found(["s.put@0ms", "s.e@100ms"]).verdict).toBe("inapplicable");
+    });
   });
 
   it.each(["program: raft, nodes: 3", "program: quorum, nodes: 3"])(
@@ -305,9 +426,108 @@ describe("saga-atomicity", () => {
 
   it("skips a saga that is still running or would resume after a restart", () => {
     expect(why({}, "", "until: 100ms")).toBe("every saga is still running");
-    expect(why({}, "faults: [{ at: 100ms, crash: shop1 }]", "until: 2min")).toBe(
-      "every saga is still running",
+    expect(why({}, "faults: [{ at: 100ms, crash: shop1 }]", "until: 2min")).toMatch(
+      /has neither completed nor rolled back; 1 of 1 saga is stuck$/,
     );
+  });
+
+  describe("with steps that succeed without their effect", () => {
+    const [TAKE, GIVE] = ["{ update: db, add: -1 }", "{ update: db, add: 1 }"];
+    const WORK = "{ serviceTime: 1ms }";
+    const skipped = (step: string) => `{ optional: true, steps: [{ ${FAILS} }, ${step}] }`;
+    const services = (
+      action: string,
+      compensation: string,
+      last = FAILS,
+      broker = "queue, consumer: worker, maxDeliveries: 2",
+    ) => [
+      `shop: { concurrency: 9, endpoints: { buy: { saga: order, steps: [{ call: stock.take, compensate: stock.give }, pay] } } }`,
+      `stock: { concurrency: 9, endpoints: { take: ${action}, give: ${compensation} } }`,
+      `pay: { serviceTime: 200ms, ${last} }`,
+      `q: { program: ${broker} }`,
+      `worker: { endpoints: { give: ${GIVE}, broken: [{ ${FAILS} }, ${GIVE}] } }`,
+      "c: { program: cache, calls: db, writePolicy: write-behind, flushInterval: 150ms }",
+      DB,
+    ];
+    const found = (all: readonly string[], rest = "") => check("saga-atomicity", all, ["shop.buy@0ms"], rest);
+    const NOT_UNDONE =
+      /step 1 \(stock.take\) took effect and (its compensation had no effect|was not compensated)/;
+    const NEVER_DONE = /step 1 \(stock.take\) never took effect, but was compensated once/;
+
+    it.each([
+      [TAKE, "q.give", "valid", /1 rolled back/],
+      [TAKE, "q.broken", "invalid", NOT_UNDONE],
+      [WORK, "q.broken", "invalid", NOT_UNDONE],
+      [TAKE, skipped(GIVE), "invalid", NOT_UNDONE],
+      [TAKE, `[${WORK}, ${skipped(GIVE)}]`, "invalid", NOT_UNDONE],
+      [TAKE, `[${WORK}, { probability: 0%, steps: ${GIVE} }]`, "invalid", NOT_UNDONE],
+      [TAKE, `{ ${FAILS}, fallback: ${GIVE} }`, "valid", /1 rolled back/],
+      [TAKE, `[${GIVE}, ${skipped(WORK)}]`, "valid", /1 rolled back/],
+      [skipped(TAKE), GIVE, "invalid", NEVER_DONE],
+      ["q.broken", TAKE, "invalid", NEVER_DONE],
+      [skipped(TAKE), skipped(GIVE), "valid", /1 rolled back/],
+      [
+        WORK,
+        `[${WORK}, ${skipped(WORK)}]`,
+        "unknown",
+        /"stock" did only a part of the compensation of step 1/,
+      ],
+      [`[${TAKE}, ${TAKE}]`, `[${GIVE}, ${skipped(GIVE)}]`, "unknown", /their updates do not cancel out/],
+    ])("judges %s with the compensation %s as %s", (action, compensation, verdict, text) => {
+      expect(found(services(action, compensation))).toMatchObject({
+        verdict,
+        why: expect.stringMatching(text),
+      });
+    });
+
+    it("lets a saga complete without an optional step, but not without a message", () => {
+      const why = "1 saga: 1 completed (1 with skipped steps), 0 rolled back";
+      expect(found(services(skipped(TAKE), GIVE, "")).why).toBe(why);
+      expect(found(services(`[${WORK}, ${skipped(TAKE)}]`, GIVE, "")).why).toBe(why);
+      expect(found(services("q.broken", GIVE, "")).why).toContain("step 1 (stock.take) did not take effect");
+    });
+
+    it("follows a stream", () => {
+      const stream = "stream, consumerGroups: { g: { consumer: worker } }";
+      expect(found(services(TAKE, "q.give", FAILS, stream)).why).toContain("1 rolled back");
+      expect(found(services(TAKE, "q.broken", FAILS, stream)).verdict).not.toBe("valid");
+    });
+
+    it.each([
+      ["{ update: c, add: -1 }", "{ update: c, add: 1 }"],
+      ["c.write", "c.write"],
+    ])("reports a compensation that a write-behind cache loses after %s", (action, compensation) => {
+      // The step is flushed after about 150 ms. The compensation follows after 200 ms, and is flushed after 350 ms.
+      const all = services(action, compensation);
+      expect(found(all).why).toContain("1 rolled back");
+      expect(found(all, "faults: [{ at: 300ms, crash: c1, for: 1s }]").why).toMatch(NOT_UNDONE);
+      expect(found(all, "faults: [{ at: 500ms, crash: c1, for: 1s }]").why).toContain("1 rolled back");
+    });
+
+    it("puts sagas whose compensation never succeeds in the headline", () => {
+      const saga = (last: string) =>
+        `{ saga: order, steps: [{ call: stock.take, compensate: stock.give }, ${last}] }`;
+      const all = [
+        `shop: { concurrency: 9, endpoints: { good: ${saga(WORK)}, bad: ${saga(`{ ${FAILS} }`)} } }`,
+        `stock: { concurrency: 9, endpoints: { take: ${WORK}, give: { ${FAILS} } } }`,
+      ];
+      const requests = ["good@0ms", "good@0ms", "good@0ms", "bad@500ms", "bad@1s", "bad@4500ms", "good@1s"];
+      const { checks, summary } = resultOf(
+        scenarioOf(
+          all,
+          requests.map((one) => `shop.${one}`),
+        ),
+      );
+      expect(checks.find(({ name }) => name === "saga-atomicity")).toMatchObject({
+        verdict: "unknown",
+        why: expect.stringContaining("the compensation of step 1 (stock.take) fails; 2 of 7 sagas are stuck"),
+      });
+      expect(summary).toMatchObject({
+        status: "degraded",
+        title: "2 sagas stuck at the end",
+        detail: "neither completed nor rolled back, the oldest after at least 4 s",
+      });
+    });
   });
 
   it.each([
@@ -350,6 +570,26 @@ describe("the selection of endpoint checks", () => {
     const results = scenarios.map((one) => resultOf(one));
     expect(new Set(results.map(({ fingerprint }) => fingerprint)).size).toBe(1);
     expect(results[2]!.claims[0]!.verdict).toBe("valid");
+  });
+
+  it("records the waits of calls without changing the run, and ends every one", () => {
+    const all = [
+      "s: { concurrency: 9, policy: { timeout: 30ms, retry: { maxAttempts: 2 }, bulkhead: { maxConcurrent: 2, queueSize: 9 } }, endpoints: { e: { idempotent: true, steps: [{ update: c }, q] } } }",
+      "c: { program: cache, calls: lb, singleFlight: true, writePolicy: write-behind }",
+      "lb: { program: load-balancer, calls: db, connections: 1 }",
+      "q: { program: queue, consumer: w, prefetch: 1, maxLength: 1, overflow: block }",
+      "w: { serviceTime: 20ms }",
+      DB,
+    ];
+    const requests = Array<string>(6).fill("s.e@0ms");
+    const [plain, traced] = ["[]", "[no-deadlock]"].map((checks) => {
+      const run = createRun(scenarioOf(all, requests, `checks: ${checks}`));
+      run.advance();
+      return run;
+    });
+    expect(traced!.result().fingerprint).toBe(plain!.result().fingerprint);
+    expect(traced!.result().checks[0]!.verdict).toBe("valid");
+    expect(traced!.cluster.recorder.spans!.all().filter(({ end }) => end === undefined)).toEqual([]);
   });
 
   it("runs endpoint checks in a sweep despite its minimal recording", () => {

@@ -6,20 +6,24 @@
  * span with none. The remaining spans are deadlocked. A cycle alone does not prove a deadlock, because a holder outside
  * the cycle may still release a pooled connection.
  *
- * The graph does not include waits at call limits, such as bulkheads, or a duplicate request's wait for the original.
+ * A `wait` span names its `resource` and that resource's `size`, and `instance` tells apart resources with one name. The
+ * holders are the resource's `hold` spans, except in these cases:
+ * - Worker slots are held by the node's server spans.
+ * - If the wait lists `peers`, the client spans to each of those nodes hold `size` units, and any unit will do.
+ * - With `peers: any`, a full queue waits for any of its deliveries. It can also free space in other ways.
  */
 import { formatInstant } from "../../../base/index.ts";
 import type { Span } from "../../../runtime/index.ts";
 import { endOrderOf, isInternal, type Boundary, type Outcome, type Traces } from "./traces.ts";
 
 const MAX_NAMED_RESOURCES = 8;
-const NONE: ReadonlySet<Span> = new Set();
 
 export function checkDeadlock(traces: Traces): Outcome {
   const graph = new WaitGraph(traces);
   const hasWaits = [...traces.named("wait"), ...traces.named("queue")].some(isWait);
   const timeline = hasWaits ? traces.timeline() : [];
   let changed: Span[] = [];
+  let suspicion: string | undefined;
   for (const [index, boundary] of timeline.entries()) {
     const suspect = graph.apply(boundary);
     if (suspect !== undefined) changed.push(suspect);
@@ -27,18 +31,21 @@ export function checkDeadlock(traces: Traces): Outcome {
     if (timeline[index + 1]?.event === boundary.event) continue;
     for (const span of changed) {
       const blocked = graph.findBlocked(span);
-      const ending = blocked && describeEnding(blocked);
+      if (blocked === undefined) continue;
+      const ending = describeEnding(blocked);
       if (ending === undefined) continue;
       const cycle = graph.cycleFrom(span);
-      const names = cycle.map((wait) => graph.resourceOf(wait));
+      const names = cycle.map((wait) => traces.resourceOf(wait));
       const shown =
         names.length > MAX_NAMED_RESOURCES ? [...names.slice(0, MAX_NAMED_RESOURCES), "…"] : names;
       const atUs = boundary.isStart ? boundary.span.startUs : boundary.span.end!.timeUs;
       const why = `deadlock at ${formatInstant(atUs)}: ${[...shown, names[0]].join(" → ")} (each resource is held by a request that waits for the next resource); ${ending}`;
-      return traces.violation(why, boundary.event, cycle);
+      if (!blocked.some(isForQueueSpace)) return traces.violation(why, boundary.event, cycle);
+      suspicion ??= `possible ${why}; a full queue can also free space without waiting for these deliveries`;
     }
     changed = [];
   }
+  if (suspicion !== undefined) return { verdict: "unknown", why: suspicion };
   return {
     verdict: "valid",
     why: "no requests ever waited for each other in a cycle that could not be resolved",
@@ -67,7 +74,11 @@ function isLease({ attributes }: Span): boolean {
   return attributes?.["shared"] === 1;
 }
 
-/** Returns whether a span is a wait for a pool, a lock or the worker slots of a blocking service. */
+function isForQueueSpace({ attributes }: Span): boolean {
+  return attributes?.["peers"] === "any";
+}
+
+/** Returns whether a span is a wait for a resource that other requests can hold while they wait themselves. */
 function isWait(span: Span): boolean {
   return isInternal(span, "wait", "queue") && span.attributes?.["resource"] !== undefined;
 }
@@ -83,18 +94,16 @@ class WaitGraph {
    * The resource name for the worker slots of each blocking node. A node is added when a request first queues there.
    */
   readonly #slots = new Map<number, string>();
+  /** The nodes at which a request has waited for calls of that node to end. */
+  readonly #callers = new Set<number>();
   /** The open wait spans, excluding waits for uncontended leases. */
   readonly #waits = new Set<Span>();
 
   constructor(traces: Traces) {
     this.#traces = traces;
-    for (const queue of traces.named("queue").filter(isWait))
-      this.#slots.set(queue.node, this.resourceOf(queue));
-  }
-
-  resourceOf(span: Span): string {
-    const name = String(span.attributes!["resource"]);
-    return isLease(span) ? name : `${name} of ${this.#traces.cluster.nameOf(span.node)}`;
+    for (const queue of traces.named("queue").filter(isWait)) this.#slots.set(queue.node, this.#keyOf(queue));
+    for (const { node, attributes } of traces.named("wait"))
+      if (attributes?.["peers"] !== undefined) this.#callers.add(node);
   }
 
   /** Updates the graph. Returns the span that the change may have blocked, if any. */
@@ -108,6 +117,8 @@ class WaitGraph {
       siblings?.delete(span);
     }
     if (span.kind === "server") this.#setHolder(this.#slots.get(span.node), span, isStart);
+    else if (span.kind === "client" && this.#callers.has(span.node))
+      for (const peer of [span.peer!, "any"]) this.#setHolder(`${span.node} to ${peer}`, span, isStart);
     else if (isInternal(span, "hold")) this.#onHold(span, isStart);
     else if (isWait(span)) {
       const request =
@@ -132,9 +143,9 @@ class WaitGraph {
       if (span === undefined) stack.pop();
       else if (!seen.has(span)) {
         const successors = this.#successorsOf(span);
-        if (successors.size === 0) return undefined;
+        if (successors.length === 0) return undefined;
         seen.add(span);
-        stack.push(successors.values());
+        for (const group of successors) stack.push(group.values());
       }
     }
     return Array.from(seen);
@@ -144,19 +155,35 @@ class WaitGraph {
   cycleFrom(start: Span): Span[] {
     const path = new Set<Span>();
     let span = start;
-    for (; !path.has(span); span = this.#successorsOf(span).values().next().value!) path.add(span);
+    for (; !path.has(span); span = this.#successorsOf(span)[0]!.values().next().value!) path.add(span);
     const spans = Array.from(path);
     return spans.slice(spans.indexOf(span)).filter(isWait);
   }
 
-  #successorsOf(span: Span): ReadonlySet<Span> {
-    if (!isWait(span)) return this.#children.get(span.id) ?? NONE;
-    const holders = this.#holders.get(this.resourceOf(span)) ?? NONE;
-    return this.#waits.has(span) && holders.size >= Number(span.attributes!["size"]) ? holders : NONE;
+  /** Returns what a span waits for, as sets that are not empty. */
+  #successorsOf(span: Span): ReadonlySet<Span>[] {
+    if (!isWait(span)) {
+      const children = this.#children.get(span.id);
+      return children !== undefined && children.size > 0 ? [children] : [];
+    }
+    if (!this.#waits.has(span)) return [];
+    const { size, peers } = span.attributes!;
+    const keys =
+      peers === undefined
+        ? [this.#keyOf(span)]
+        : String(peers)
+            .split(" ")
+            .map((peer) => `${span.node} to ${peer}`);
+    const holders = keys.map((key) => this.#holders.get(key) ?? new Set<Span>());
+    return holders.every((group) => group.size >= Number(size)) ? holders : [];
+  }
+
+  #keyOf(span: Span): string {
+    return `${this.#traces.resourceOf(span)} ${span.attributes!["instance"] ?? ""}`;
   }
 
   #onHold(span: Span, isStart: boolean): void {
-    const resource = this.resourceOf(span);
+    const resource = this.#keyOf(span);
     // A holder whose lease has been taken over blocks no request.
     if (isStart && isLease(span)) {
       const token = Number(span.attributes!["token"]);
@@ -179,7 +206,7 @@ class WaitGraph {
    */
   #isContended(wait: Span): boolean {
     const reads = this.#traces
-      .childrenOf(wait)
+      .subtreeOf(wait, ({ kind }) => kind === "client")
       .filter(({ name, end }) => name === "read" && end?.error === undefined);
     return reads.length > 1 || wait.end?.error !== undefined;
   }

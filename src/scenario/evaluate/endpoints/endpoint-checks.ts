@@ -15,6 +15,7 @@ export function endpointChecker(
   cluster: Cluster,
   systems: readonly System[],
   operations: readonly Operation[],
+  untilUs: number,
 ): (name: EndpointCheck) => Outcome {
   let traces: Traces | undefined;
   let accounts: readonly Account[] | undefined;
@@ -32,7 +33,7 @@ export function endpointChecker(
       case "balance-conserved":
         return checkBalance(traces, (accounts ??= accountsOf(traces)), new EndpointFeatures(systems));
       case "saga-atomicity":
-        return checkSagas(traces, new EndpointFeatures(systems));
+        return checkSagas(traces, new EndpointFeatures(systems), untilUs);
     }
   };
 }

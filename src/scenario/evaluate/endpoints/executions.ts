@@ -1,16 +1,29 @@
 /** Determines how often a step of a saga took effect, from the spans of the systems that it called. */
 import { groupBy } from "../../../base/index.ts";
 import type { Span } from "../../../runtime/index.ts";
+import type { EndpointFeatures } from "../../topology/endpoint-features.ts";
 import { endOrderOf, isInternal, type Traces } from "./traces.ts";
 
-/** The number of times that a step took effect. The bounds differ if the outcome of a write is unknown. */
-export interface Executions {
+/** The number of times that a step took effect. The bounds differ if it is unknown whether an attempt did. */
+interface Executions {
   readonly min: number;
   readonly max: number;
-  /** The span of the last effect that definitely happened. */
+  /** The spans of the last effect that definitely happened, and of the first that may have. */
   readonly last: Span | undefined;
+  readonly doubtful: Span | undefined;
   /** Whether repeating the step changes nothing, as with a plain write to a store. */
   readonly isIdempotent: boolean;
+  /** Whether a step was skipped, so that a request succeeded without all of its effects. */
+  readonly hasSkipped: boolean;
+  /** Whether a queue, stream or cache acknowledged a message or write that then had no effect. */
+  readonly hasLost: boolean;
+}
+
+export interface StepExecutions {
+  readonly done: Executions;
+  readonly undone: Executions;
+  /** Whether the step or its compensation ran only in part, and the amounts of their updates do not cancel out. */
+  readonly isPartial: boolean;
 }
 
 interface Effect {
@@ -19,11 +32,53 @@ interface Effect {
   readonly span: Span;
   readonly isCertain: boolean;
   readonly isIdempotent: boolean;
+  /**
+   * - `data`: an update or a write.
+   * - `work`: a request or step that succeeded, and stands for an effect that the scenario does not model.
+   * - `remainder`: such work, if the steps that could have had other effects were skipped.
+   */
+  readonly kind: "data" | "work" | "remainder";
+  readonly update?: { readonly account: string; readonly amount: number };
 }
 
-/** Counts the executions of a step, given the spans of all attempts to run it. */
-export function executionsOf(traces: Traces, attempts: readonly Span[]): Executions {
-  const effects = attempts.flatMap((attempt) => effectsOf(traces, attempt));
+/** What happened below a span. */
+interface Findings {
+  /** Whether a descendant had an effect, or left it to an earlier request. */
+  hasEffect: boolean;
+  /** Whether the span's own service completed some work. */
+  hasWorked: boolean;
+  /** Whether a failure was tolerated, or a request succeeded without doing anything. */
+  hasSkipped: boolean;
+  hasLost: boolean;
+  hasFailed: boolean;
+}
+
+interface Attempts extends Findings {
+  readonly effects: readonly Effect[];
+}
+
+/** Counts the executions of a step and of its compensation, given the spans of all attempts to run them. */
+export function executionsOf(
+  traces: Traces,
+  features: EndpointFeatures,
+  actions: readonly Span[],
+  compensations: readonly Span[],
+): StepExecutions {
+  const [done, undone] = [examine(traces, features, actions), examine(traces, features, compensations)];
+  const isIncomplete = [done, undone].some(
+    ({ hasSkipped, hasLost, hasFailed }) => hasSkipped || hasLost || hasFailed,
+  );
+  return {
+    done: count(done, undone),
+    undone: count(undone, done),
+    isPartial: isIncomplete && undone.effects.length > 0 && !cancelOut([...done.effects, ...undone.effects]),
+  };
+}
+
+function count({ effects: all, hasSkipped, hasLost }: Attempts, opposite: Attempts): Executions {
+  // Work alone neither undoes a change to data, nor is undone by one.
+  const needsData = opposite.effects.some(({ kind, isCertain }) => kind === "data" && isCertain);
+  const effects = all.filter(({ kind }) => !needsData || kind !== "remainder");
   const certain = effects.filter(({ isCertain }) => isCertain);
   return {
     min: countRepetitions(certain),
@@ -32,8 +87,19 @@ export function executionsOf(traces: Traces, attempts: readonly Span[]): Executi
       .map(({ span }) => span)
       .sort((a, b) => endOrderOf(a) - endOrderOf(b))
       .at(-1),
+    doubtful: effects.find(({ isCertain }) => !isCertain)?.span,
     isIdempotent: effects.length > 0 && effects.every(({ isIdempotent }) => isIdempotent),
+    hasSkipped,
+    hasLost,
   };
+}
+
+/** Returns whether the updates of a step and of its compensation leave every key unchanged. */
+function cancelOut(effects: readonly Effect[]): boolean {
+  const updates = effects.flatMap(({ update }) => update ?? []);
+  return Array.from(groupBy(updates, ({ account }) => account).values()).every(
+    (same) => same.reduce((sum, { amount }) => sum + amount, 0) === 0,
+  );
 }
 
 function countRepetitions(effects: readonly Effect[]): number {
@@ -43,66 +109,123 @@ function countRepetitions(effects: readonly Effect[]): number {
   );
 }
 
-/**
- * Returns the effects of one attempt: the updates, writes and nested sagas that it caused. A request that a service
- * executed without causing any of these counts as one effect. Reads and deduplicated requests have no effect.
- */
-function effectsOf(traces: Traces, attempt: Span): Effect[] {
-  const isChoreographed = isInternal(attempt, "saga-step", "saga-compensation");
-  // In a choreographed saga, a message starts the step of another service.
-  const isOtherStep = (span: Span): boolean =>
-    isChoreographed &&
-    span !== attempt &&
-    (traces.isAtBroker(span) || isInternal(span, "saga-step", "saga-compensation"));
-  const isUnit = (span: Span): boolean => isInternal(span, "write", "saga") || traces.isAtStore(span);
-  const effects: Effect[] = [];
-  /** The spans that do not count as effects, because a descendant or an earlier request already accounts for them. */
-  const delegating = new Set<number>();
-  for (const span of traces.subtreeOf(attempt, (one) => isUnit(one) || isOtherStep(one)).reverse()) {
-    if (isOtherStep(span)) continue;
-    const isDelegating = delegating.has(span.id) || isInternal(span, "deduplicated");
-    const effect = isDelegating
-      ? undefined
-      : span === attempt
-        ? localEffect(traces, span, isChoreographed)
-        : effectOf(traces, span);
-    if (effect !== undefined) effects.push(effect);
-    if (isDelegating || effect !== undefined) delegating.add(span.parent);
-  }
-  return effects;
+function createFindings(): Findings {
+  return { hasEffect: false, hasWorked: false, hasSkipped: false, hasLost: false, hasFailed: false };
 }
 
-function effectOf(traces: Traces, span: Span): Effect | undefined {
-  const { request, attributes, end } = span;
-  const create = (key: unknown, isCertain: boolean, isIdempotent = false, at = span): Effect => ({
-    identity: `${traces.systemOf(span)} ${span.name} ${String(key)}`,
-    span: at,
-    isCertain,
-    isIdempotent,
-  });
-  if (isInternal(span, "write")) {
-    const isApplied = traces.isApplied(span);
-    const applying = traces.atStore(span).find((one) => one.end?.outcome === "ok");
-    return isApplied === false
-      ? undefined
-      : create(attributes!["idempotencyKey"], isApplied === true, false, applying);
+/**
+ * Finds the effects of attempts: the updates, writes and nested sagas that they caused, and the requests that a service
+ * executed without any of those. A read or a deduplicated request has no effect, and neither has a message by itself.
+ */
+function examine(traces: Traces, features: EndpointFeatures, attempts: readonly Span[]): Attempts {
+  const effects: Effect[] = [];
+  const overall = createFindings();
+  const isUnit = (span: Span): boolean => isInternal(span, "write", "saga") || traces.isStoreRequest(span);
+  for (const attempt of attempts) {
+    // In a choreographed saga, a message starts the step of another service.
+    const isOtherStep = (span: Span): boolean =>
+      isChoreographed(attempt) && span !== attempt && (traces.isAtBroker(span) || isChoreographed(span));
+    const findings = new Map([[attempt.parent, overall]]);
+    for (const span of traces.subtreeOf(attempt, (one) => isUnit(one) || isOtherStep(one)).reverse()) {
+      if (isOtherStep(span)) continue;
+      const found = findings.get(span.id) ?? createFindings();
+      let effect: Effect | undefined;
+      if (isUnit(span)) effect = unitEffect(traces, span, found);
+      else if (!found.hasEffect)
+        effect =
+          span === attempt ? localEffect(traces, span, found) : requestEffect(traces, features, span, found);
+      if (effect !== undefined) effects.push(effect);
+      const outer = findings.get(span.parent) ?? createFindings();
+      findings.set(span.parent, outer);
+      const hasError = span.end?.error !== undefined;
+      outer.hasEffect ||= found.hasEffect || effect !== undefined || isInternal(span, "deduplicated");
+      outer.hasWorked ||=
+        span.kind === "internal" && (found.hasWorked || (span.name === "work" && !hasError));
+      outer.hasSkipped ||= found.hasSkipped || isInternal(span, "fallback");
+      outer.hasLost ||= found.hasLost;
+      outer.hasFailed ||= found.hasFailed || (found.hasEffect && hasError);
+    }
   }
-  if (isInternal(span, "saga"))
-    return end?.error === "compensated"
-      ? undefined
-      : create(attributes!["instance"], end?.error === undefined);
-  // Only `call` steps send an idempotency key, so this skips the requests that maintain a lease.
-  if (request?.idempotencyKey === undefined || request.f === "read" || end?.outcome === "fail")
+  return { ...overall, effects };
+}
+
+function isChoreographed(span: Span): boolean {
+  return isInternal(span, "saga-step", "saga-compensation");
+}
+
+function identityOf(traces: Traces, span: Span, key: unknown): string {
+  return `${traces.systemOf(span)} ${span.name} ${String(key)}`;
+}
+
+/** Only `call` steps send an idempotency key, so this is false for the requests that maintain a lease. */
+function mayHaveEffect({ request, end }: Span): boolean {
+  return request?.idempotencyKey !== undefined && request.f !== "read" && end?.outcome !== "fail";
+}
+
+/** Returns the effect of an update, a nested saga or a request to a store. */
+function unitEffect(traces: Traces, span: Span, found: Findings): Effect | undefined {
+  const { request, attributes, end } = span;
+  if (isInternal(span, "saga")) {
+    if (end?.error === "compensated") return undefined;
+    const identity = identityOf(traces, span, attributes!["instance"]);
+    return { kind: "work", identity, span, isCertain: end?.error === undefined, isIdempotent: false };
+  }
+  const applying = traces.atStore(span).filter((one) => one.end?.outcome === "ok");
+  const writes = request === undefined ? applying : [span];
+  found.hasLost = writes.length > 0 && writes.every((one) => traces.isLostInCache(one));
+  if (found.hasLost) return undefined;
+  if (request !== undefined) {
+    if (!mayHaveEffect(span)) return undefined;
+    const identity = identityOf(traces, span, request.idempotencyKey);
+    return { kind: "data", identity, span, isCertain: end?.outcome === "ok", isIdempotent: true };
+  }
+  const isApplied = traces.isApplied(span);
+  if (isApplied === false) return undefined;
+  const { idempotencyKey, system, key, amount } = attributes!;
+  return {
+    kind: "data",
+    identity: identityOf(traces, span, idempotencyKey),
+    span: applying[0] ?? span,
+    isCertain: isApplied === true,
+    isIdempotent: false,
+    update: { account: `${traces.storeBehind(String(system))} ${key}`, amount: Number(amount) },
+  };
+}
+
+/** Returns the effect of a request that succeeded without an effect in any other system, if its own work stands for one. */
+function requestEffect(
+  traces: Traces,
+  features: EndpointFeatures,
+  span: Span,
+  found: Findings,
+): Effect | undefined {
+  if (!mayHaveEffect(span) || span.end?.outcome !== "ok") return undefined;
+  const delegates = features.delegates(traces.systemOf(span), span.name);
+  if (delegates && !found.hasWorked) {
+    found[traces.isAtBroker(span) ? "hasLost" : "hasSkipped"] = true;
     return undefined;
-  if (traces.isAtStore(span)) return create(request.idempotencyKey, end?.outcome === "ok", true);
-  return end?.outcome === "ok" ? create(request.idempotencyKey, true) : undefined;
+  }
+  const effect = workEffect(span, identityOf(traces, span, span.request!.idempotencyKey), found);
+  return effect !== undefined && delegates ? { ...effect, kind: "remainder" } : effect;
 }
 
 /** Returns an effect for a successful step that did local work but changed no other system. */
-function localEffect(traces: Traces, attempt: Span, isChoreographed: boolean): Effect | undefined {
+function localEffect(traces: Traces, attempt: Span, found: Findings): Effect | undefined {
   const hasLocalWork =
-    isChoreographed || (attempt.attributes!["compensable"] === 1 && traces.childrenOf(attempt).length > 0);
+    isChoreographed(attempt) ||
+    (attempt.attributes!["compensable"] === 1 && traces.childrenOf(attempt).length > 0);
   if (!hasLocalWork || attempt.end?.error !== undefined) return undefined;
-  const identity = `local ${attempt.attributes!["idempotencyKey"]}`;
-  return { identity, span: attempt, isCertain: true, isIdempotent: !isChoreographed };
+  const effect = workEffect(attempt, `local ${attempt.attributes!["idempotencyKey"]}`, found);
+  return effect && { ...effect, isIdempotent: !isChoreographed(attempt) };
+}
+
+/** If a part of the span came to nothing, it is unknown whether the remaining work or that part was the actual effect. */
+function workEffect(
+  span: Span,
+  identity: string,
+  { hasWorked, hasSkipped, hasLost }: Findings,
+): Effect | undefined {
+  const isWhole = !hasSkipped && !hasLost;
+  if (!isWhole && !hasWorked) return undefined;
+  return { kind: isWhole ? "work" : "remainder", identity, span, isCertain: isWhole, isIdempotent: false };
 }

@@ -12,13 +12,13 @@ import { endOrderOf, type Outcome, type Traces } from "./traces.ts";
 export function checkMutualExclusion(traces: Traces): Outcome {
   const holds = traces.named("hold").filter(({ attributes }) => attributes!["shared"] === 1);
   if (holds.length === 0) return { verdict: "inapplicable", why: "no request held a lease" };
-  const overlaps = findOverlaps(holds);
+  const overlaps = findOverlaps(traces, holds);
   const unfenced = overlaps.find((pair) => !pair.every(isFenced));
   const describe = ({ node, attributes }: Span): string =>
     `${traces.cluster.nameOf(node)} (token ${attributes!["token"]})`;
   if (unfenced !== undefined) {
     const [earlier, later] = unfenced;
-    const why = `${describe(later)} acquired ${later.attributes!["resource"]} at ${formatInstant(later.startUs)}, while ${describe(earlier)} was still in its critical section`;
+    const why = `${describe(later)} acquired ${traces.resourceOf(later)} at ${formatInstant(later.startUs)}, while ${describe(earlier)} was still in its critical section`;
     return traces.violation(why, later.startEvent, unfenced);
   }
   const stale = findStaleWrite(traces);
@@ -35,11 +35,11 @@ function isFenced({ attributes }: Span): boolean {
 }
 
 /** Returns the pairs of overlapping critical sections, in chronological order. */
-function findOverlaps(holds: readonly Span[]): (readonly [earlier: Span, later: Span])[] {
+function findOverlaps(traces: Traces, holds: readonly Span[]): (readonly [earlier: Span, later: Span])[] {
   const overlaps: (readonly [Span, Span])[] = [];
   // Track the latest-ending critical section separately for fenced and unfenced holders, so that a fenced overlap
   // cannot hide an unfenced one.
-  for (const own of groupBy(holds, ({ attributes }) => attributes!["resource"]).values()) {
+  for (const own of groupBy(holds, (hold) => traces.resourceOf(hold)).values()) {
     const longest: (Span | undefined)[] = [undefined, undefined];
     for (const hold of own) {
       const earlier = longest.find((one) => one !== undefined && endOrderOf(one) > hold.startOrder);

@@ -5,8 +5,9 @@
 import { formatInstant, groupBy, groupDigits, pluralize } from "../../../base/index.ts";
 import type { Span } from "../../../runtime/index.ts";
 import type { EndpointFeatures } from "../../topology/endpoint-features.ts";
-import { executionsOf, type Executions } from "./executions.ts";
-import { endOrderOf, type Outcome, type Traces } from "./traces.ts";
+import { minStalledWaitUs } from "../stalled-deliveries.ts";
+import { executionsOf, type StepExecutions } from "./executions.ts";
+import { endOrderOf, isInternal, type Outcome, type Traces } from "./traces.ts";
 
 interface Instance {
   readonly saga: string;
@@ -23,10 +24,12 @@ interface StepAttempts {
   readonly isOptional: boolean;
 }
 
-interface StepResult {
+interface Finished extends Instance {
+  readonly results: readonly StepResult[];
+}
+
+interface StepResult extends StepExecutions {
   readonly name: string;
-  readonly done: Executions;
-  readonly undone: Executions;
   /** A lower bound on the number of executions minus the number of compensations. */
   readonly low: number;
   /** An upper bound on the number of executions minus the number of compensations. */
@@ -37,19 +40,34 @@ interface StepResult {
   readonly needsNoEffect: boolean;
 }
 
-export function checkSagas(traces: Traces, features: EndpointFeatures): Outcome {
-  const all = [...orchestratedInstances(traces), ...choreographedInstances(traces, features)];
+/** @param untilUs - The time up to which the run has been simulated. */
+export function checkSagas(traces: Traces, features: EndpointFeatures, untilUs: number): Outcome {
+  const all = [...orchestratedInstances(traces), ...choreographedInstances(traces, features)].sort(
+    (a, b) => a.start.startOrder - b.start.startOrder,
+  );
   const judged = all
     .filter(({ start }) => !traces.isInFlight(start))
-    .sort((a, b) => a.start.startOrder - b.start.startOrder)
-    .map((instance) => ({ ...instance, results: instance.steps.map((step) => resultOf(traces, step)) }));
+    .map((instance) => ({
+      ...instance,
+      results: instance.steps.map((step) => resultOf(traces, features, step)),
+    }));
+  const stuck = findStuck(traces, all, judged, untilUs);
+  const outcome = judge(traces, all.length, judged);
+  if (stuck.length === 0) return outcome;
+  const stuckSagas = { count: stuck.length, waitUs: untilUs - stuck[0]!.start.startUs };
+  if (outcome.verdict === "invalid" || outcome.verdict === "unknown") return { ...outcome, stuckSagas };
+  const failing = stuck[0]!.steps.find(hasFailingCompensation);
+  const cause = failing === undefined ? "" : `, because the compensation of ${failing.name} fails`;
+  const why = `${nameOf(stuck[0]!)} has neither completed nor rolled back${cause}; ${groupDigits(stuck.length)} of ${pluralize(all.length, "saga")} ${stuck.length === 1 ? "is" : "are"} stuck`;
+  return { verdict: "unknown", why, stuckSagas };
+}
+
+function judge(traces: Traces, started: number, judged: readonly Finished[]): Outcome {
   if (judged.length === 0)
     return {
       verdict: "inapplicable",
-      why: all.length === 0 ? "no saga started" : "every saga is still running",
+      why: started === 0 ? "no saga started" : "every saga is still running",
     };
-  const nameOf = ({ saga, start }: Instance): string =>
-    `the saga "${saga}" that started at ${formatInstant(start.startUs)}`;
   const broken = judged.filter(({ results }) => !results.every(isComplete) && !results.every(isUndone));
   if (broken.length > 0) {
     const first = broken[0]!;
@@ -58,20 +76,68 @@ export function checkSagas(traces: Traces, features: EndpointFeatures): Outcome 
     return traces.violation(why, span?.end?.event, [first.start]);
   }
   for (const instance of judged) {
-    const step = instance.results.find(({ low, high }) => low !== high);
-    if (step !== undefined)
-      return {
-        verdict: "unknown",
-        why: `in ${nameOf(instance)}, a store never responded to a write for ${step.name}, so its outcome is unknown`,
-      };
+    const doubt = instance.results.map((step) => describeDoubt(traces, step)).find(Boolean);
+    if (doubt !== undefined) return { verdict: "unknown", why: `in ${nameOf(instance)}, ${doubt}` };
   }
-  const completed = judged.filter(({ results }) => results.every(isComplete)).length;
-  const running =
-    all.length > judged.length ? `, ${groupDigits(all.length - judged.length)} still running` : "";
-  return {
-    verdict: "valid",
-    why: `${pluralize(all.length, "saga")}: ${groupDigits(completed)} completed, ${groupDigits(judged.length - completed)} rolled back${running}`,
-  };
+  const completed = judged.filter(({ results }) => results.every(isComplete));
+  const degraded = completed.filter(({ results }) => results.some(({ done }) => done.hasSkipped)).length;
+  const counts = [
+    `${groupDigits(completed.length)} completed${degraded === 0 ? "" : ` (${groupDigits(degraded)} with skipped steps)`}`,
+    `${groupDigits(judged.length - completed.length)} rolled back`,
+    ...(started > judged.length ? [`${groupDigits(started - judged.length)} still running`] : []),
+  ];
+  return { verdict: "valid", why: `${pluralize(started, "saga")}: ${counts.join(", ")}` };
+}
+
+function nameOf({ saga, start }: Instance): string {
+  return `the saga "${saga}" that started at ${formatInstant(start.startUs)}`;
+}
+
+/**
+ * Returns the sagas that have been running for unusually long. The threshold is that for pending messages. A saga must
+ * also have taken longer than every finished one, unless its compensation fails.
+ */
+function findStuck(
+  traces: Traces,
+  all: readonly Instance[],
+  finished: readonly Finished[],
+  untilUs: number,
+): Instance[] {
+  let longestUs = 0;
+  for (const { start, results } of finished)
+    for (const span of [start, ...results.flatMap(({ done, undone }) => [done.last, undone.last])])
+      longestUs = Math.max(longestUs, (span?.end?.timeUs ?? 0) - start.startUs);
+  const minWaitUs = minStalledWaitUs(traces.cluster);
+  return all.filter(({ start, steps }) => {
+    const ageUs = untilUs - start.startUs;
+    return (
+      ageUs > minWaitUs &&
+      traces.isInFlight(start) &&
+      (ageUs > longestUs || steps.some(hasFailingCompensation))
+    );
+  });
+}
+
+function hasFailingCompensation({ compensations }: StepAttempts): boolean {
+  return compensations.findLast(({ end }) => end !== undefined)?.end!.error !== undefined;
+}
+
+/** Describes why it is unknown whether a step ended as its saga requires. Returns undefined if that is known. */
+function describeDoubt(traces: Traces, step: StepResult): string | undefined {
+  const { name, done, undone, low, high, needsNoEffect, isPartial } = step;
+  // A step that may be skipped is complete with or without its effect.
+  const isHarmless = needsNoEffect && high <= 1 && done.hasSkipped;
+  if (low !== high && !isHarmless) {
+    const span = (done.doubtful ?? undone.doubtful)!;
+    const subject = span === done.doubtful ? name : `the compensation of ${name}`;
+    if (isInternal(span, "saga")) return `${subject} started another saga, which did not finish`;
+    return isInternal(span, "write") || traces.isAtStore(span)
+      ? `a store never responded to a write for ${subject}, so its outcome is unknown`
+      : `"${traces.systemOf(span)}" did only a part of ${subject}, so it is unknown whether that took effect`;
+  }
+  return isPartial
+    ? `${name} or its compensation ran only in part, and their updates do not cancel out`
+    : undefined;
 }
 
 /**
@@ -119,8 +185,12 @@ function choreographedInstances(traces: Traces, features: EndpointFeatures): Ins
   });
 }
 
-function resultOf(traces: Traces, { name, actions, compensations, isOptional }: StepAttempts): StepResult {
-  const [done, undone] = [executionsOf(traces, actions), executionsOf(traces, compensations)];
+function resultOf(
+  traces: Traces,
+  features: EndpointFeatures,
+  { name, actions, compensations, isOptional }: StepAttempts,
+): StepResult {
+  const { done, undone, isPartial } = executionsOf(traces, features, actions, compensations);
   const isCertain = done.min === done.max && undone.min === undone.max;
   const isLate =
     isCertain && done.min > 0 && undone.min > 0 && endOrderOf(done.last!) > endOrderOf(undone.last!);
@@ -133,7 +203,9 @@ function resultOf(traces: Traces, { name, actions, compensations, isOptional }: 
     low: Math.max(floor, done.min - undone.max),
     high: Math.max(floor, done.max - undone.min),
     isLate,
-    needsNoEffect: compensations.length === 0 && (hasSucceeded || (isOptional && actions.length === 0)),
+    isPartial,
+    needsNoEffect:
+      compensations.length === 0 && !done.hasLost && (hasSucceeded || (isOptional && actions.length === 0)),
   };
 }
 
@@ -162,6 +234,8 @@ function describeViolation(steps: readonly StepResult[]): readonly [problem: str
   const kept = steps.find((step) => !isUndone(step))!;
   if (kept.isLate) return [`${kept.name} took effect after its compensation`, kept.done.last];
   const missing = steps.find((step) => !isComplete(step))!;
+  const fate =
+    kept.undone.hasSkipped || kept.undone.hasLost ? "its compensation had no effect" : "was not compensated";
   const outcome = missing.done.min > 0 ? "was compensated" : "did not take effect";
-  return [`${kept.name} took effect and was not compensated, but ${missing.name} ${outcome}`, kept.done.last];
+  return [`${kept.name} took effect and ${fate}, but ${missing.name} ${outcome}`, kept.done.last];
 }

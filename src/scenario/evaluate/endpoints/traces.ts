@@ -8,7 +8,7 @@ import {
   type Message,
   type Span,
 } from "../../../runtime/index.ts";
-import { storesData } from "../../topology/stores.ts";
+import { dataReplicasOf, storesData } from "../../topology/stores.ts";
 import type { CheckResult } from "../checks.ts";
 import { heldUpdates } from "../missing-updates.ts";
 
@@ -24,7 +24,9 @@ export class Traces {
   readonly #byName = new Map<string, Span[]>();
   /** The ID of the client operation that caused each span, by span ID. */
   readonly #operationIds = new Map<number, number | undefined>();
+  readonly #stores = new Map<string, string>();
   #restarted: Cluster | undefined;
+  #lostWrites: ReadonlySet<number> | undefined;
   #inFlight: ReadonlySet<number | undefined> | undefined;
 
   constructor(cluster: Cluster, spans: readonly Span[], operations: readonly Operation[]) {
@@ -80,6 +82,29 @@ export class Traces {
     return storesData([this.cluster.nodes[node]!]);
   }
 
+  /** Returns whether a span is a request that a store received, or a write that a write-behind cache accepted in its place. */
+  isStoreRequest(span: Span): boolean {
+    return (
+      span.kind === "server" &&
+      (this.isAtStore(span) || this.childrenOf(span).some((one) => isInternal(one, "buffer")))
+    );
+  }
+
+  /** Returns the store that holds a system's data, which may be the system itself. */
+  storeBehind(system: string): string {
+    if (!this.#stores.has(system))
+      this.#stores.set(system, dataReplicasOf(system, this.cluster)[0]!.spec.group!);
+    return this.#stores.get(system)!;
+  }
+
+  /** Returns the name of what a span waits for or holds. A lease is the same through every proxy for its store. */
+  resourceOf({ attributes, node }: Span): string {
+    const { resource, system } = attributes!;
+    return system === undefined
+      ? `${resource} of ${this.cluster.nameOf(node)}`
+      : `${resource} in ${this.storeBehind(String(system))}`;
+  }
+
   isAtBroker({ node }: Span): boolean {
     return this.cluster.nodes[node]!.program.forwarding?.isAsync === true;
   }
@@ -118,9 +143,26 @@ export class Traces {
     return atStore.every(({ end }) => end?.outcome === "fail") && !this.isInFlight(write) ? false : undefined;
   }
 
-  /** Returns the server spans at stores among the descendants of a span. */
+  /** Returns whether a write-behind cache accepted a write, and crashed before it flushed that or a later value of the key. */
+  isLostInCache(request: Span): boolean {
+    if (this.#lostWrites === undefined) {
+      const lost = new Set<number>();
+      const isNextLost = new Map<string, boolean>();
+      for (const buffer of this.named("buffer").toReversed()) {
+        const entry = `${buffer.node} ${buffer.attributes!["key"]}`;
+        const isFlushed = this.subtreeOf(buffer).some(({ end }) => end?.outcome === "ok");
+        const isLost = !isFlushed && (buffer.end?.error === "crashed" || isNextLost.get(entry) === true);
+        isNextLost.set(entry, isLost);
+        if (isLost) lost.add(buffer.parent);
+      }
+      this.#lostWrites = lost;
+    }
+    return this.#lostWrites.has(request.id);
+  }
+
+  /** Returns the outermost descendants of a span for which `isStoreRequest` holds. */
   atStore(span: Span): Span[] {
-    const isStoreRequest = (one: Span): boolean => one.kind === "server" && this.isAtStore(one);
+    const isStoreRequest = (one: Span): boolean => this.isStoreRequest(one);
     return this.subtreeOf(span, isStoreRequest).filter(isStoreRequest);
   }
 

@@ -4,7 +4,7 @@ import type { Value } from "../../../history/index.ts";
 import type { Span } from "../../../runtime/index.ts";
 import { reachedByEveryWrite } from "../../topology/call-graph.ts";
 import type { EndpointFeatures } from "../../topology/endpoint-features.ts";
-import { callsOf, dataReplicasOf, downstreamSystems, membersOf, storesData } from "../../topology/stores.ts";
+import { callsOf, dataReplicasOf, membersOf, storesData } from "../../topology/stores.ts";
 import { describeDownStore } from "../../metrics/stores/down-stores.ts";
 import { contentsFromLog, describeSplitBrain } from "../store-logs.ts";
 import { endOrderOf, isInternal, type Outcome, type Traces } from "./traces.ts";
@@ -24,7 +24,7 @@ export interface Account {
   readonly writes: readonly Write[];
   /** Whether writes other than `update` steps also change the key. If so, its value is not a sum of updates. */
   readonly isOverwritten: boolean;
-  /** The final value. For a store without a log, there is one value per replica. */
+  /** The final value. There is one per replica of a store without a log, or one per cache that has yet to flush the key. */
   readonly values: readonly number[];
   /** Set if the final value might not be in `values`. Holds the reason. */
   readonly whyUnknown: string | undefined;
@@ -129,9 +129,15 @@ export function accountsOf(traces: Traces): Account[] {
   const fromUpdates = traces.within((span) => isInternal(span, "write"));
   const overwritten = new Set(
     traces.spans
-      .filter((span) => (span.request?.f === "write" || span.request?.f === "cas") && traces.isAtStore(span))
+      .filter(
+        (span) => (span.request?.f === "write" || span.request?.f === "cas") && traces.isStoreRequest(span),
+      )
       .filter(({ id }) => !fromUpdates.has(id))
-      .map((span) => `${traces.systemOf(span)} ${span.request!.key}`),
+      .map((span) => `${traces.storeBehind(traces.systemOf(span))} ${span.request!.key}`),
+  );
+  const unflushed = groupBy(
+    traces.named("buffer").filter(({ end }) => end === undefined),
+    (span) => `${traces.storeBehind(traces.systemOf(span))} ${span.attributes!["key"]}`,
   );
   const targetOf = ({ attributes }: Span): string => String(attributes!["system"]);
   const routes = new Map(
@@ -144,9 +150,13 @@ export function accountsOf(traces: Traces): Account[] {
         groupBy(spans, ({ attributes }) => String(attributes!["key"])),
         ([key, own]): Account => {
           const whyIndirect = own.map((span) => routes.get(targetOf(span))!.whyIndirect).find(Boolean);
-          const values = copies
-            .filter(({ ownsKey }) => ownsKey(key))
-            .map(({ contents }) => Number(contents.get(key) ?? 0));
+          const values =
+            unflushed
+              .get(`${store} ${key}`)
+              ?.map((buffer) => Number(traces.parentOf(buffer)!.request!.value)) ??
+            copies
+              .filter(({ ownsKey }) => ownsKey(key))
+              .map(({ contents }) => Number(contents.get(key) ?? 0));
           return {
             name: `"${key}" in "${store}"`,
             writes: own.map((span) => ({
@@ -174,17 +184,13 @@ export function accountsOf(traces: Traces): Account[] {
 function routeOf({ cluster }: Traces, target: string): { store: string; whyIndirect: string | undefined } {
   const replicas = dataReplicasOf(target, cluster);
   const store = replicas[0]!.spec.group!;
-  const path = [membersOf(target, cluster.nodes), ...downstreamSystems(target, cluster.nodes, storesData)];
   const isDirect =
     store === target ||
     (replicas.every(({ spec }) => spec.group === store) &&
-      reachedByEveryWrite(target, cluster).has(replicas[0]!) &&
-      path.every(([node]) => node!.program.forwarding?.defersWrites?.(node!.spec.options) !== true));
+      reachedByEveryWrite(target, cluster).has(replicas[0]!));
   return {
     store,
-    whyIndirect: isDirect
-      ? undefined
-      : `"${target}" does not pass each write to a single store before it responds`,
+    whyIndirect: isDirect ? undefined : `"${target}" does not pass each write to a single store`,
   };
 }
 

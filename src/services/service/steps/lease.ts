@@ -6,7 +6,7 @@
  * skew: expiration is judged by true time, as if by the store. A holder is not told that its lease has expired.
  */
 import { LATENCY_COMPONENT } from "../../../rpc/index.ts";
-import type { Cooldown, Fence } from "../../../runtime/index.ts";
+import type { Cooldown, Fence, SpanAttributes } from "../../../runtime/index.ts";
 import type { ServiceState } from "../state.ts";
 import type { StepOf } from "./step.ts";
 import {
@@ -69,9 +69,8 @@ export const onLease: Handler<StepOf<"lease">> = (execution, task, frame, step, 
       renewer: undefined,
     } satisfies Lease;
     openSpan(execution, task, frame, "wait", {
-      resource: resourceOf(execution, step, frame),
+      ...identityOf(execution, step, frame),
       size: 1,
-      shared: 1,
     });
   }
   const lease = frame.data as Lease;
@@ -140,11 +139,9 @@ export function leaseCooldowns({ tasks, plan }: ServiceState, nowUs: number): Co
 function hold(execution: Execution, task: Task, frame: Frame, step: StepOf<"lease">): Next {
   if (isPastDeadline(execution, task)) return releaseLease(execution, task, frame, step, "deadline-exceeded");
   const lease = frame.data as Lease;
-  const resource = resourceOf(execution, step, frame);
   closeSpan(execution, task, frame);
   openSpan(execution, task, frame, "hold", {
-    resource,
-    shared: 1,
+    ...identityOf(execution, step, frame),
     token: lease.token,
     fenced: Number(step.lock.fencing === true),
   });
@@ -248,6 +245,7 @@ function dropMismatch({ result }: Task, { records }: Lease): boolean {
   return true;
 }
 
-function resourceOf({ rpc }: Execution, { edge }: StepOf<"lease">, frame: Frame): string {
-  return `lease ${(frame.data as Lease).key.slice("lock:".length)} in ${rpc.edges[edge]!.options.to!}`;
+function identityOf({ rpc }: Execution, { edge }: StepOf<"lease">, frame: Frame): SpanAttributes {
+  const resource = `lease ${(frame.data as Lease).key.slice("lock:".length)}`;
+  return { resource, system: rpc.edges[edge]!.options.to!, shared: 1 };
 }

@@ -5,6 +5,7 @@ import { tenantOf } from "../../tenants.ts";
 import { acquire, release, waitForPermit, type Claim } from "./resources.ts";
 import type { StepOf } from "./step.ts";
 import {
+  closeSpan,
   createTask,
   DONE,
   jobOf,
@@ -84,6 +85,8 @@ const IDEMPOTENT = { start: 0, claimed: 1, running: 2, syncing: 3 };
 /** The salt for deriving the idempotency key under which a failure is stored. */
 const FAILURE_SALT = 1;
 
+const KEY_RESOURCE = "idempotency key";
+
 /**
  * Runs a step once per idempotency key (Helland, "Idempotence is not a medical condition", 2012).
  *
@@ -98,7 +101,10 @@ export const onIdempotent: Handler<StepOf<"idempotent">> = (execution, task, fra
   if (frame.phase === IDEMPOTENT.start) {
     frame.phase = IDEMPOTENT.claimed;
     frame.data = acquire(state, task, `key ${undone ?? key}`, 1);
-    if (!(frame.data as Claim).isHeld) return waitForPermit(execution, task);
+    if (!(frame.data as Claim).isHeld) {
+      openSpan(execution, task, frame, "wait", { resource: KEY_RESOURCE, instance: undone ?? key, size: 1 });
+      return waitForPermit(execution, task);
+    }
   }
   if (frame.phase === IDEMPOTENT.running) {
     const isFinal =
@@ -113,6 +119,7 @@ export const onIdempotent: Handler<StepOf<"idempotent">> = (execution, task, fra
   recordLatency(task, LATENCY_COMPONENT[isSyncing ? "store" : "pool-wait"], ctx.monotonicTime());
   if (isSyncing || error !== undefined) return finish(execution, frame, frame.error ?? error);
   if (!(frame.data as Claim).isHeld) return finish(execution, frame, "deadline-exceeded");
+  closeSpan(execution, task, frame);
   const isKnown = (idempotencyKey: number): boolean =>
     findOriginal(state.idempotencyKeys!, { idempotencyKey }, ctx.monotonicTime()) !== undefined;
   const hasFailed = step.storesFailure && isKnown(deriveKey(key, FAILURE_SALT));
@@ -120,6 +127,7 @@ export const onIdempotent: Handler<StepOf<"idempotent">> = (execution, task, fra
   if (!isKnown(key) && !hasFailed && !hasNothingToUndo) {
     frame.phase = IDEMPOTENT.running;
     frame.count = task.effects;
+    openSpan(execution, task, frame, "hold", { resource: KEY_RESOURCE, instance: undone ?? key });
     return step.body;
   }
   openSpan(execution, task, frame, "deduplicated");
