@@ -60,7 +60,7 @@ interface RunFacts {
    */
   readonly splitSessions?: readonly string[];
   readonly recovery?: Recovery | undefined;
-  /** Set if the system has recovered, except that more of its responses are degraded than before the faults. */
+  /** Set if more responses are degraded at the end than before the faults, unless the system has clearly not recovered. */
   readonly lastingDegradation?: LastingDegradation | undefined;
   /** The number of successful requests whose response was degraded. */
   readonly degraded?: number;
@@ -404,15 +404,15 @@ function qualifyRecovery(
   conclusion: Conclusion,
   { recovery, lastingDegradation, contention }: RunFacts,
 ): Conclusion {
-  const { title, detail } = conclusion;
-  if (recovery?.kind !== "recovered") return { ...conclusion, detail: joinDetails(detail, contention) };
-  if (lastingDegradation === undefined) return conclusion;
+  const isRecovered = recovery?.kind === "recovered";
+  const detail = isRecovered ? conclusion.detail : joinDetails(conclusion.detail, contention);
+  if (lastingDegradation === undefined) return { ...conclusion, detail };
   const [before, atEnd] = [lastingDegradation.before, lastingDegradation.atEnd].map((one) =>
     formatPercent(one, 1),
   );
   return {
     status: "degraded",
-    title: `${title}, but responses are still degraded`,
+    title: `${conclusion.title}, ${isRecovered ? "but" : "and"} responses are still degraded`,
     detail: joinDetails(
       `${atEnd} are degraded at the end, compared with ${before} before the first fault`,
       detail,

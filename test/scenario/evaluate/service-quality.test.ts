@@ -48,7 +48,7 @@ ${rest}`),
   });
 
   it.each([
-    ["5min", "degraded", "Recovered immediately, but responses are still degraded"],
+    ["5min", "degraded", "Recovery inconclusive, and responses are still degraded"],
     ["1s", "ok", "Recovered immediately"],
   ])(
     "qualifies a recovery if a breaker that opens for %s keeps responses degraded",
@@ -59,6 +59,16 @@ ${rest}`),
       expect(summary).toMatchObject({ status, title });
     },
   );
+
+  it("qualifies a recovery if an optional dependency keeps failing", () => {
+    const services = "a: { endpoints: { x: { call: b, optional: true } } }, b: { serviceTime: 1ms }";
+    const faults = "faults: [{ at: 10s, reconfigure: b, to: { errorRate: 100% } }]";
+    expect(run(services, TIMEOUT, faults, "30s").summary).toMatchObject({
+      status: "degraded",
+      title: expect.stringMatching(/, but responses are still degraded$/),
+      detail: expect.stringMatching(/^100% are degraded at the end, compared with 0% before/),
+    });
+  });
 
   it.each([
     [1000, "lock: m", /the lock "m" of "a" has 299 waiters$/],
