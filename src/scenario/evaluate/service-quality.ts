@@ -66,10 +66,9 @@ export function findLastingDegradation(
   { cluster, untilUs }: RunView,
   recovery: Recovery | undefined,
 ): LastingDegradation | undefined {
-  if (recovery === undefined || recovery.kind === "not-recovered") return undefined;
+  if (recovery?.kind !== "recovered") return undefined;
   const faultUs = disturbancesOf(cluster, untilUs).find(({ hadEffect }) => hadEffect)?.fromUs ?? 0;
-  const normalUs = recovery.faultEndUs + (recovery.kind === "recovered" ? recovery.recoveryTimeUs : 0);
-  const lateUs = untilUs - Math.max(0, untilUs - normalUs) / 4;
+  const lateUs = untilUs - Math.max(0, untilUs - recovery.faultEndUs - recovery.recoveryTimeUs) / 4;
   const rises = Array.from(requestLog(cluster).values()).flatMap((operations) => {
     const series = Array.from(operations.values());
     const before = countResponses(series, 0, faultUs - (faultUs % REQUEST_BIN_US));

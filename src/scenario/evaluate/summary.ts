@@ -60,7 +60,7 @@ interface RunFacts {
    */
   readonly splitSessions?: readonly string[];
   readonly recovery?: Recovery | undefined;
-  /** Set if more responses are degraded at the end than before the faults, unless the system has clearly not recovered. */
+  /** Set if the system has recovered, except that more of its responses are degraded than before the faults. */
   readonly lastingDegradation?: LastingDegradation | undefined;
   /** The number of successful requests whose response was degraded. */
   readonly degraded?: number;
@@ -181,7 +181,6 @@ export function summarizeRun(facts: RunFacts): Summary {
           title: "Backlog is still growing at the end",
           detail: joinDetails(facts.growingBacklog, facts.contention),
         },
-    concludeStuckSagas(facts),
     concludeDiscards(facts),
     concludeUndelivered(facts),
     // This list is in order of importance. If the run is otherwise healthy, a remaining backlog is the main news, so it
@@ -399,20 +398,20 @@ function concludeRecovery(recovery: Recovery, requests: Conclusion | undefined):
   return { status, title, detail };
 }
 
-/** Adds what the recovery verdict does not consider: responses that stay degraded, and the resource behind a backlog. */
+/** Adds the responses that stay degraded despite a recovery, or else the resource behind a backlog. */
 function qualifyRecovery(
   conclusion: Conclusion,
   { recovery, lastingDegradation, contention }: RunFacts,
 ): Conclusion {
-  const isRecovered = recovery?.kind === "recovered";
-  const detail = isRecovered ? conclusion.detail : joinDetails(conclusion.detail, contention);
-  if (lastingDegradation === undefined) return { ...conclusion, detail };
+  const { title, detail } = conclusion;
+  if (recovery?.kind !== "recovered") return { ...conclusion, detail: joinDetails(detail, contention) };
+  if (lastingDegradation === undefined) return conclusion;
   const [before, atEnd] = [lastingDegradation.before, lastingDegradation.atEnd].map((one) =>
     formatPercent(one, 1),
   );
   return {
     status: "degraded",
-    title: `${conclusion.title}, ${isRecovered ? "but" : "and"} responses are still degraded`,
+    title: `${title}, but responses are still degraded`,
     detail: joinDetails(
       `${atEnd} are degraded at the end, compared with ${before} before the first fault`,
       detail,
@@ -489,16 +488,6 @@ function concludeUnconfirmed({ discards = [], lostUpdates }: RunFacts): Conclusi
       ", ",
       "system",
     )} got no successful response and cannot redeliver, so acknowledged work may be lost`,
-  };
-}
-
-function concludeStuckSagas({ checks }: RunFacts): Conclusion | undefined {
-  const stuck = checks.find(({ stuckSagas }) => stuckSagas !== undefined)?.stuckSagas;
-  if (stuck === undefined) return undefined;
-  return {
-    status: "degraded",
-    title: `${pluralize(stuck.count, "saga")} stuck at the end`,
-    detail: `neither completed nor rolled back, the oldest after at least ${formatTime(Math.floor(stuck.waitUs / 1e6) * 1e6)}`,
   };
 }
 

@@ -48,17 +48,14 @@ ${rest}`),
   });
 
   it.each([
-    ["5min", "degraded", "Recovery inconclusive, and responses are still degraded"],
+    ["5min", "unknown", "Recovery inconclusive"],
     ["1s", "ok", "Recovered immediately"],
-  ])(
-    "qualifies a recovery if a breaker that opens for %s keeps responses degraded",
-    (duration, status, title) => {
-      const policy = `{ timeout: 100ms, circuitBreaker: { openDuration: ${duration}, window: 2s, minCalls: 5 } }`;
-      const services = `a: { concurrency: 10, policy: ${policy}, endpoints: { x: { call: b, optional: true } } }, b: { serviceTime: 1ms }`;
-      const { summary } = run(services, TIMEOUT, "faults: [{ at: 10s, crash: b, for: 3s }]", "40s");
-      expect(summary).toMatchObject({ status, title });
-    },
-  );
+  ])("reports a recovery only once a breaker that opens for %s has closed", (duration, status, title) => {
+    const policy = `{ timeout: 100ms, circuitBreaker: { openDuration: ${duration}, window: 2s, minCalls: 5 } }`;
+    const services = `a: { concurrency: 10, policy: ${policy}, endpoints: { x: { call: b, optional: true } } }, b: { serviceTime: 1ms }`;
+    const { summary } = run(services, TIMEOUT, "faults: [{ at: 10s, crash: b, for: 3s }]", "40s");
+    expect(summary).toMatchObject({ status, title });
+  });
 
   it("qualifies a recovery if an optional dependency keeps failing", () => {
     const services = "a: { endpoints: { x: { call: b, optional: true } } }, b: { serviceTime: 1ms }";
