@@ -127,9 +127,6 @@ export interface RequestContext {
   readonly process?: number | undefined;
 }
 
-/** The context of a background call that repeats a failed one. */
-export const RETRY_CONTEXT: RequestContext = { untilUs: Infinity, isResent: true };
-
 export interface CallOptions {
   /** A number by which the program recognizes the call's result. */
   readonly handle: number;

@@ -1,6 +1,5 @@
 export {
   callsInFlight,
-  RETRY_CONTEXT,
   type Call,
   type Caller,
   type CallResult,
@@ -12,7 +11,9 @@ export {
   type Target,
 } from "./call.ts";
 export * from "./client.ts";
+export * from "./deferred.ts";
 export { onResponse } from "./responses.ts";
+export { handleDuplicate, respondAndStore, type LastRequests } from "./retransmissions.ts";
 export * from "./server.ts";
 export * from "./timeouts.ts";
 export {

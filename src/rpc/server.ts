@@ -81,7 +81,7 @@ export function relayed({ type, value, error, response, call }: CallResult): Ser
  * @param origin - The session in which a write reaches a store (see `originOf`). Default: a session of the server.
  */
 export function contextOf(
-  { request, arrivedUs }: Incoming,
+  { request, arrivedUs }: Omit<Incoming, "client">,
   cancels: boolean,
   origin?: CallId,
   isResent?: boolean,

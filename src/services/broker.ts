@@ -1,4 +1,4 @@
-/** Code shared by queues and streams: the message format and the calls that deliver messages to consumers. */
+/** Code shared by queues and streams: the calls that deliver messages to consumers. */
 import {
   beginCall,
   callPolicy,
@@ -6,48 +6,27 @@ import {
   cancelCall,
   cooldownsOf,
   countdownsOf,
+  deferredContext,
   hasTimeout,
-  idempotencyKeyOf,
   reactionsOf,
   spentReserveOf,
   type Call,
   type Caller,
   type CallPolicy,
+  type DeferredRequest,
   type EdgeOptions,
   type RpcClient,
 } from "../rpc/index.ts";
 import {
   HEARTBEAT,
-  serverSpanOf,
   splitTarget,
   type ClientReply,
-  type ClientRequest,
   type Context,
   type Linked,
   type NodeId,
-  type Operation,
   type OptionProblem,
   type SystemCall,
 } from "../runtime/index.ts";
-
-/**
- * An operation that a broker has accepted, together with the publisher's tenant, priority and span. The publisher's
- * deadline, cancellation and session tokens are not kept, because the publisher does not wait for the consumer.
- */
-export interface Published extends Operation {
-  readonly idempotencyKey: number;
-  readonly tenant: string | undefined;
-  readonly priority: number | undefined;
-  /** The span of the publish request. It is the parent span of all deliveries. */
-  readonly span: number;
-}
-
-export function publishedOf(request: ClientRequest): Published {
-  const { f, key, value, operationId, endpoint, batchSize, fence, tenant, priority } = request;
-  const idempotencyKey = idempotencyKeyOf(request);
-  const span = serverSpanOf(request);
-  return { f, key, value, operationId, endpoint, idempotencyKey, batchSize, fence, tenant, priority, span };
-}
 
 /** The system that receives the messages of a queue or a consumer group. */
 export interface ConsumerOptions {
@@ -149,17 +128,16 @@ interface DeliveryOptions {
 export function beginDelivery(
   caller: Caller,
   edge: number,
-  message: Published,
+  message: DeferredRequest,
   { handle, id, node, endpoint, isRedelivery, process }: DeliveryOptions,
 ): Call {
-  const { tenant, priority, span } = message;
   return beginCall(caller, edge, endpoint === undefined ? message : { ...message, endpoint }, {
     handle,
     id,
     isReadOnly: false,
     nodeDraw: 0,
     jitter: callRandom(0, caller.ctx.index, id, 0),
-    context: { untilUs: Infinity, tenant, priority, span, isResent: isRedelivery, process },
+    context: deferredContext(message, isRedelivery, process),
     pinned: node,
   });
 }

@@ -1,29 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
-import { Cluster, EventKind, isLoad, type ClientRequest, type Message } from "../../src/runtime/index.ts";
-import type { Run } from "../../src/scenario/index.ts";
 import { metricsOf, runOf, script, WITH_CONNECTIONS } from "./harness.ts";
+import { record, requestsAt, type Received } from "./received-requests.ts";
 import { problemsOf } from "./validation-errors.ts";
-
-type Received = ClientRequest & { readonly atMs: number };
-
-/** Repeats a run with a trace and spans. */
-function record({ cluster: { spec }, seed }: Run): Cluster {
-  const cluster = Cluster.create({ ...spec, recordsSpans: true }, seed, "full");
-  cluster.run(spec.untilUs);
-  return cluster;
-}
-
-/** Returns the requests that a system has received, without heartbeats and retransmissions. */
-function requestsAt(system: string, run: Run): Received[] {
-  const { nodes, kernel } = record(run);
-  const { trace } = kernel;
-  return Array.from({ length: trace.length }, (_, at) => at).flatMap((at) => {
-    if (trace.kind(at) !== EventKind.deliver || nodes[trace.node(at)]!.spec.group !== system) return [];
-    const message = trace.payload(at) as Message;
-    return isLoad(message) ? { ...message, atMs: Math.round(trace.timeUs(at) / 1000) } : [];
-  });
-}
 
 /** Returns the time of each request relative to the first, in milliseconds. */
 function offsetsOf(requests: readonly Received[]): number[] {

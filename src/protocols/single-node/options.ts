@@ -1,20 +1,45 @@
 import * as z from "zod";
-import { positiveDuration, wholeNumber, type OptionProblem, type SystemCall } from "../../runtime/index.ts";
+import { callPolicy, type CallPolicy } from "../../rpc/index.ts";
+import {
+  positiveDuration,
+  splitTarget,
+  wholeNumber,
+  type Linked,
+  type OptionProblem,
+  type SystemCall,
+} from "../../runtime/index.ts";
 
 /** The store's options. Times are in microseconds, and an undefined option disables the feature. */
 export interface SingleNodeOptions {
-  readonly cdc?: { readonly to: string; readonly pollInterval?: number | undefined } | undefined;
+  readonly cdc?: CdcOptions | undefined;
   readonly idempotency?: number | undefined;
   readonly replayTime?: number | undefined;
   readonly snapshotEvery?: number | undefined;
+  readonly linked?: Linked | undefined;
+}
+
+export interface CdcOptions {
+  readonly to: string;
+  readonly pollInterval?: number | undefined;
+  readonly policy?: CallPolicy | undefined;
 }
 
 const cdcOptions = z.strictObject({
-  to: z.string().min(1).describe("System that receives the changes, by its key under `services`."),
+  to: z
+    .string()
+    .min(1)
+    .describe(
+      "System that receives the changes, by its key under `services`, or one of its endpoints, such as `view.update`.",
+    ),
   pollInterval: positiveDuration
     .optional()
     .describe(
       "Time between polls for new changes, as in a relay that reads an outbox table. Default: changes are published immediately.",
+    ),
+  policy: callPolicy
+    .optional()
+    .describe(
+      "Call policy for each change. Has the same keys as a service's `policy`. A change whose call fails is published again. Default: the preset `failover`.",
     ),
 });
 
@@ -48,8 +73,10 @@ export const singleNodeOptions = z.strictObject({
     ),
 }) satisfies z.ZodType<SingleNodeOptions>;
 
-export function singleNodeCalls({ cdc: target }: SingleNodeOptions): readonly SystemCall[] {
-  return target === undefined ? [] : [{ at: ["cdc"], system: target.to, only: "writes" }];
+export function singleNodeCalls({ cdc }: SingleNodeOptions): readonly SystemCall[] {
+  if (cdc === undefined) return [];
+  const { system, endpoint } = splitTarget(cdc.to);
+  return [{ at: ["cdc"], system, endpoint, only: "writes", policy: cdc.policy, policyAt: ["cdc", "policy"] }];
 }
 
 export function singleNodeProblems({

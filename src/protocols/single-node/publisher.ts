@@ -3,17 +3,21 @@ import {
   callDownstream,
   createRpcClient,
   DEFAULT_POLICY,
+  deferredContext,
+  deferRequest,
   edgeTo,
-  RETRY_CONTEXT,
-  type CallResult,
+  takeResult,
   type RpcClient,
 } from "../../rpc/index.ts";
-import type { Context, Durable, Operation } from "../../runtime/index.ts";
+import { splitTarget, type Context, type Durable, type Linked, type Operation } from "../../runtime/index.ts";
 import { entryAt, flush, writeCell, type DurableLog } from "../replicated-log/log.ts";
+import type { CdcOptions } from "./options.ts";
 
 /** The state of a publisher, which forwards the log's changes to another system one at a time. Plain data. */
 export interface Publisher {
   readonly rpc: RpcClient;
+  /** The endpoint to call. Default: the one that the write named. */
+  readonly endpoint: string | undefined;
   readonly pollIntervalUs: number | undefined;
   /**
    * The index of the last acknowledged change. It is persisted by the next fsync, so some changes may be published
@@ -36,6 +40,8 @@ export interface Publisher {
    * has not tried yet.
    */
   firstSentUs: number | undefined;
+  /** Whether this process has sent that change. The policy may have refused to. */
+  wasSent: boolean;
 }
 
 const CELL = "published";
@@ -43,20 +49,24 @@ const CELL = "published";
 const RETRY_DELAY_US = 100_000;
 
 export function createPublisher(
-  { to, pollInterval }: { readonly to: string; readonly pollInterval?: number | undefined },
+  { to, pollInterval, policy = DEFAULT_POLICY }: CdcOptions,
+  linked: Linked | undefined,
   log: DurableLog,
   ctx: Context,
   durable?: Durable,
 ): Publisher {
   if (pollInterval !== undefined) ctx.setTimer("publish", pollInterval);
+  const target = splitTarget(to);
   const publisher: Publisher = {
-    rpc: createRpcClient([edgeTo(to, DEFAULT_POLICY, ctx)], ctx),
+    rpc: createRpcClient([edgeTo(target.system, policy, ctx)], ctx),
+    endpoint: (linked?.targets[to] ?? target).endpoint,
     pollIntervalUs: pollInterval,
     published: 0,
     lastIds: new PersistentMap(),
     isCalling: false,
     isOverdue: durable !== undefined,
     firstSentUs: undefined,
+    wasSent: false,
   };
   while (publisher.published < publishedOnDisk(durable)) advance(publisher, log);
   return publisher;
@@ -87,21 +97,28 @@ export function publishNext(publisher: Publisher, log: DurableLog, applied: numb
     publisher.isOverdue = false;
     return;
   }
-  const { f, key, value, operationId, idempotencyKey } = entryAt(log, publisher.published + 1)!.command!;
+  const change = deferRequest(entryAt(log, publisher.published + 1)!.command!);
+  // This store has checked the fencing token. A rejection downstream would be retried forever and block all later changes.
+  const operation = { ...change, endpoint: publisher.endpoint ?? change.endpoint, fence: undefined };
   publisher.isCalling = true;
-  const origin = publisher.firstSentUs === undefined ? undefined : RETRY_CONTEXT;
   publisher.firstSentUs ??= ctx.monotonicTime();
-  callDownstream({ rpc: publisher.rpc, ctx }, 0, 0, { f, key, value, operationId, idempotencyKey }, origin);
+  callDownstream({ rpc: publisher.rpc, ctx }, 0, 0, operation, deferredContext(change, publisher.wasSent));
+  // The policy can end the call immediately, for example at an open circuit breaker.
+  takePublishResult(publisher, log, applied, ctx);
 }
 
-export function onPublished(
+/** Handles the result of the call that publishes a change, if that call has ended. */
+export function takePublishResult(
   publisher: Publisher,
-  { type, error }: CallResult,
   log: DurableLog,
   applied: number,
   ctx: Context,
 ): void {
+  const result = takeResult(publisher.rpc);
+  if (result === undefined) return;
+  const { type, error, call } = result;
   publisher.isCalling = false;
+  publisher.wasSent ||= call.attempts > 0;
   // Retry the change if the downstream system returned an error or the outcome is unknown. A compare-and-set whose
   // comparison failed there is not an error, so that change counts as published.
   if (type === "info" || error !== undefined) {
@@ -116,6 +133,7 @@ export function onPublished(
 function markPublished(publisher: Publisher, log: DurableLog, ctx: Context): void {
   advance(publisher, log);
   publisher.firstSentUs = undefined;
+  publisher.wasSent = false;
   writeCell(log, CELL, publisher.published, ctx);
   flush(log, ctx);
 }

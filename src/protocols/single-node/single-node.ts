@@ -1,14 +1,21 @@
 import { clone, PersistentMap } from "../../base/index.ts";
 import {
   addIdempotencyKey,
+  cooldownsOf,
+  countdownsOf,
   createWindow,
   findOriginal,
+  isAdaptiveCaller,
   onCallTimer,
   onDisconnect,
   onResponse,
+  reactionsOf,
   RPC_TIMERS,
-  takeResult,
+  saturationOf,
+  spentReserveOf,
+  untriggeredLayers,
   type DeduplicationWindow,
+  type Edge,
 } from "../../rpc/index.ts";
 import {
   CLIENT_MESSAGES,
@@ -39,9 +46,9 @@ import { executeOnce, readKey, requestErrorOf, toResponse, type SessionStore } f
 import { singleNodeCalls, singleNodeOptions, singleNodeProblems, type SingleNodeOptions } from "./options.ts";
 import {
   createPublisher,
-  onPublished,
   publishedOnDisk,
   publishNext,
+  takePublishResult,
   unpublished,
   type Publisher,
 } from "./publisher.ts";
@@ -72,7 +79,7 @@ export interface SingleNodeState {
    */
   readonly loggedIds?: PersistentMap<number, number>;
   hasDeduplicated?: true;
-  /** The log replay after a restart, during which the node ignores messages. */
+  /** The log replay after a restart, during which the node ignores requests. */
   readonly replaying?: {
     /**
      * The time at which the node finishes replaying its log after a restart, µs. It is on the clock of
@@ -81,7 +88,7 @@ export interface SingleNodeState {
     readonly untilUs: number;
     readonly durationUs: number;
     /**
-     * The monotonic time just after the node last dropped a message during its log replay, µs, or 0 if it dropped none.
+     * The monotonic time just after the node last dropped a request during its log replay, µs, or 0 if it dropped none.
      * The node has accepted every request since this time, so `readySince` returns it once the replay is over.
      */
     ignoredUntilUs: number;
@@ -103,11 +110,12 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   init: (options, ctx) => start(createLog(), options, ctx),
   onRestart: (durable: Durable, ctx, options) => start(createLog(durable), options, ctx, durable),
   onMessage(state, from, message, ctx) {
-    if (isReplaying(state, ctx)) state.replaying!.ignoredUntilUs = ctx.monotonicTime() + 1;
-    else if (message.kind === "Request") onRequest(state, from, message, ctx);
-    else if (state.publisher !== undefined) {
+    if (message.kind === "Request") {
+      if (isReplaying(state, ctx)) state.replaying!.ignoredUntilUs = ctx.monotonicTime() + 1;
+      else onRequest(state, from, message, ctx);
+    } else if (state.publisher !== undefined) {
       onResponse({ rpc: state.publisher.rpc, ctx }, from, message);
-      takePublishResult(state, ctx);
+      takePublishResult(state.publisher, state.log, state.applied, ctx);
     }
   },
   onTimer(state, name, ctx, key) {
@@ -115,7 +123,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
     if (publisher === undefined) return;
     if (name !== "publish") {
       onCallTimer({ rpc: publisher.rpc, ctx }, name, key);
-      takePublishResult(state, ctx);
+      takePublishResult(publisher, state.log, state.applied, ctx);
       return;
     }
     if (publisher.pollIntervalUs !== undefined) ctx.setTimer("publish", publisher.pollIntervalUs);
@@ -132,15 +140,19 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
     onDisconnect(state, peer, reason, ctx) {
       if (state.publisher === undefined) return;
       onDisconnect({ rpc: state.publisher.rpc, ctx }, peer, reason);
-      takePublishResult(state, ctx);
+      takePublishResult(state.publisher, state.log, state.applied, ctx);
     },
   },
   timing: { readsWallClock: ({ idempotency }) => idempotency !== undefined },
   config: {
-    untriggeredOptions({ self, server, hasDeduplicated }) {
+    untriggeredOptions({ self, server, hasDeduplicated, publisher }) {
       const isSpare = self !== server && "a spare stores no data";
       const idempotency = hasDeduplicated !== true && "no duplicate dropped";
-      return { cdc: isSpare, idempotency, replayTime: isSpare, snapshotEvery: isSpare };
+      const policy = untriggeredLayers(
+        "cdc.policy",
+        edgesOf({ publisher }).map(({ layers }) => layers),
+      );
+      return { ...policy, cdc: isSpare, idempotency, replayTime: isSpare, snapshotEvery: isSpare };
     },
     ineffectiveOptions: (_, { restarts, hasWrites }) => {
       const staysUp = !restarts && "the node never restarts";
@@ -163,6 +175,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
     readySince: (state, ctx) => (isReplaying(state, ctx) ? Infinity : (state.replaying?.ignoredUntilUs ?? 0)),
   },
   forwarding: {
+    forwards: ["tenant", "priority"],
     pendingWrites: ({ publisher, log }) => (publisher === undefined ? [] : unpublished(publisher, log)),
     undelivered: ({ publisher, log }) => ({
       count: publisher === undefined ? 0 : unpublished(publisher, log).length,
@@ -195,10 +208,17 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
     measureDown: (unpublishedCount) => [unpublishedCount as number, 0, 0],
   },
   recovery: {
-    cooldowns: ({ replaying }, _, workUs) =>
-      replaying !== undefined && workUs < replaying.untilUs + replaying.durationUs
+    cooldowns: ({ replaying, publisher }, nowUs, workUs) => [
+      ...(replaying !== undefined && workUs < replaying.untilUs + replaying.durationUs
         ? [{ name: "log replay", durationUs: replaying.durationUs }]
-        : [],
+        : []),
+      ...edgesOf({ publisher }).flatMap((edge) => cooldownsOf(edge, nowUs)),
+    ],
+    isAdaptive: (state) => edgesOf(state).some(isAdaptiveCaller),
+    reactions: (state) => edgesOf(state).flatMap(reactionsOf),
+    countdowns: (state) => edgesOf(state).flatMap(countdownsOf),
+    spentReserve: (state) => edgesOf(state).map(spentReserveOf)[0],
+    saturation: (state) => edgesOf(state).map(saturationOf),
   },
   display: {
     describe,
@@ -217,18 +237,21 @@ export const entry = createProgramEntry({
   options: singleNodeOptions,
   problems: singleNodeProblems,
   calls: singleNodeCalls,
+  link: (options, linked) => (options.cdc === undefined ? options : { ...options, linked }),
 });
 
 function start(log: DurableLog, options: SingleNodeOptions, ctx: Context, disk?: Durable): SingleNodeState {
   const server = ctx.replicas[0]!;
-  const { cdc, idempotency } = options;
+  const { cdc, idempotency, linked } = options;
   const state: SingleNodeState = {
     self: ctx.self,
     server,
     log,
     applied: log.durable,
     machine: replay(log, log.durable),
-    ...(cdc === undefined || ctx.self !== server ? {} : { publisher: createPublisher(cdc, log, ctx, disk) }),
+    ...(cdc === undefined || ctx.self !== server
+      ? {}
+      : { publisher: createPublisher(cdc, linked, log, ctx, disk) }),
     ...(idempotency === undefined
       ? {}
       : { window: createWindow(idempotency, disk), loggedIds: new PersistentMap<number, number>() }),
@@ -257,12 +280,6 @@ function planReplay(
 
 function isReplaying({ replaying }: SingleNodeState, ctx: Context): boolean {
   return replaying !== undefined && ctx.workTime() < replaying.untilUs;
-}
-
-/** Handles the completion of a call that publishes a change, whether or not it succeeded. */
-function takePublishResult({ publisher, log, applied }: SingleNodeState, ctx: Context): void {
-  const published = takeResult(publisher!.rpc);
-  if (published !== undefined) onPublished(publisher!, published, log, applied, ctx);
 }
 
 function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest, ctx: Context): void {
@@ -331,6 +348,10 @@ function applyDurable(state: SingleNodeState, ctx: Context): void {
   const canCompact = !ctx.recordsHistory && publisher === undefined;
   if (canCompact && state.applied >= compacted + COMPACT_EVERY)
     compactLog(log, state.applied, clone(machine), ctx);
+}
+
+function edgesOf({ publisher }: { readonly publisher?: Publisher | undefined }): readonly Edge[] {
+  return publisher?.rpc.edges ?? [];
 }
 
 function roleOf({ self, server }: SingleNodeState): string {

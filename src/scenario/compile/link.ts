@@ -282,7 +282,7 @@ class Linker {
     } else if (isAccess(endpoint) && !graph.hasEndpoint(callee, endpoint)) {
       if (endpoint === "read" && isAsync(callee))
         report(`"${callee.name}" accepts only messages, so it cannot be read`, [callee.name!]);
-      else if (endpoint === "read" && isAsync(caller))
+      else if (endpoint === "read" && (isAsync(caller) || isStore(caller)))
         report("messages are delivered as writes, so a consumer cannot be a `read` endpoint", [callee.name!]);
       else this.#checkOperation(callee, endpoint, path);
     } else if (endpoint !== undefined) {

@@ -213,7 +213,20 @@ function otherProgramHint(path: Path): string | undefined {
   if (map.length !== (path[0] === "services" ? 2 : path[0] === "cluster" ? 1 : -1)) return undefined;
   const owners = programsWith(key);
   if (owners.length === 0) return undefined;
-  return `"${key}" is an option of ${owners.map((name) => `program: ${name}`).join(", ")}`;
+  const nested = Object.keys(programs)
+    .filter((name) => !owners.includes(name))
+    .flatMap((name) => optionsWith(key, name).map((option) => `${name} (in "${option}")`));
+  return `"${key}" is an option of ${[...owners, ...nested].map((name) => `program: ${name}`).join(", ")}`;
+}
+
+/** Returns the options of a program that have a key, themselves or in each of their entries, like `consumerGroups.NAME`. */
+function optionsWith(key: string, program: string): string[] {
+  const data = { cluster: { program } };
+  const at = ["cluster", "options"];
+  return keysAt(at, data)
+    .flatMap((option) => [[option], [option, "NAME"]])
+    .filter((path) => keysAt([...at, ...path], data).includes(key))
+    .map((path) => path.join("."));
 }
 
 export function missing(path: Path): Diagnostic {

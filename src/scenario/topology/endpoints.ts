@@ -2,8 +2,8 @@
  * The call graph between endpoints. It determines which endpoint serves a call, whether the call reads or writes, and
  * whether calls recurse.
  *
- * Only a service with `endpoints` interprets an endpoint name. Load balancers, caches, queues, streams and services
- * without `endpoints` forward it.
+ * Only a service with `endpoints` interprets an endpoint name. Load balancers, caches, queues, streams, outboxes and
+ * services without `endpoints` forward it.
  */
 import { groupBy } from "../../base/index.ts";
 import type { EndpointInfo, LinkedTarget, SystemCall } from "../../runtime/index.ts";
@@ -167,6 +167,8 @@ export class EndpointGraph {
     const isNamed = this.endpointsOf(from.system) !== undefined;
     const calls = this.#calls.get(from.system)!.get(isNamed ? from.endpoint : undefined) ?? [];
     return calls.flatMap((call) => {
+      // The consumer of a store's changes may read that store, because a read is not published.
+      if (!isNamed && from.endpoint === "read" && call.only === "writes") return [];
       const callee = this.#systems.get(call.system);
       const endpoint = call.endpoint ?? (isNamed ? undefined : from.endpoint);
       // Skip a callee that the program cannot call. That error is reported separately.

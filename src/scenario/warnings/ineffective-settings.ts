@@ -19,7 +19,6 @@ import {
   forwardedBy,
   isSequential,
   maxInFlight,
-  mergedTenants,
   priorityOf,
   tenantProblem,
   tenantsOf,
@@ -69,7 +68,6 @@ export function ineffectiveSettings(topology: Topology, addsFaults: boolean): st
   return [
     ...warnings,
     ...topology.systems.flatMap((system) => [
-      ...mergedTenantWarnings(system, flows.get(system)!),
       ...deduplicationWarnings(system, flows.get(system)!, topology),
       ...adaptiveLifoWarnings(system, topology),
       ...unusableConcurrencyWarnings(system, topology, warnings),
@@ -416,14 +414,6 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
       !flows.some(({ contextFields }) => contextFields.has("cancellation")) &&
       "no cancellation arrives. A caller's `policy` needs `propagateCancellation: true` and a timeout or hedging, and any service in between needs `cancellable: true`",
   };
-}
-
-/** Warns if a system distinguishes tenants, but some requests lose their tenant before they reach it. */
-function mergedTenantWarnings(system: System, flows: readonly Flow[]): string[] {
-  const merged = mergedTenants(flows);
-  const { program, settings } = system;
-  if (merged === false || program.server?.honors?.(settings.options).includes("tenant") !== true) return [];
-  return [`"${system.name}" distinguishes tenants, but ${merged}.`];
 }
 
 /** Warns if compare-and-set operations arrive at a system that deduplicates only plain writes. */

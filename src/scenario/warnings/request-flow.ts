@@ -124,23 +124,11 @@ const FIELD_REQUIREMENTS = {
 
 /**
  * Returns the reason for a warning that a system's per-tenant settings have no effect, if all of its requests belong to
- * one tenant. Returns false if there are several tenants, or if {@link mergedTenants} reports that several clients were
- * merged into one.
+ * one tenant. Returns false if there are several tenants.
  */
 export function tenantProblem(flows: readonly Flow[]): string | false {
   const senders = flows.flatMap(tenantsOf);
-  return new Set(senders).size <= 1 && mergedTenants(flows) === false && "all requests belong to one tenant";
-}
-
-/**
- * Returns warning text if a system cannot tell several clients apart as tenants, and false otherwise. This happens when
- * an intermediate system drops the tenant. Each node of the system that delivers the requests then counts as one tenant.
- */
-export function mergedTenants(flows: readonly Flow[]): string | false {
-  const merged = flows.filter(({ contextFields }) => !contextFields.has("tenant"));
-  if (new Set(merged.flatMap(({ group }) => group.clients)).size <= 1) return false;
-  const { name } = merged[0]!.via!;
-  return `behind "${name}", all clients count as one tenant per node of "${name}"`;
+  return new Set(senders).size <= 1 && "all requests belong to one tenant";
 }
 
 /** Returns the tenants of a flow's requests. A client without a `tenant` setting is its own tenant. */

@@ -250,8 +250,13 @@ export function reachedSystems(
   return reached;
 }
 
-function forwardsTo({ program: { forwarding }, settings }: System, isRead: boolean): readonly string[] {
-  if (forwarding?.forwards === undefined || forwarding.isAsync === true) return [];
+function forwardsTo(
+  { program: { forwarding, store }, settings }: System,
+  isRead: boolean,
+): readonly string[] {
+  // A store responds before it publishes a change.
+  if (forwarding?.forwards === undefined || forwarding.isAsync === true || store?.contents !== undefined)
+    return [];
   if (!isRead && forwarding.defersWrites?.(settings.options) === true) return [];
   const kind = isRead ? "reads" : "writes";
   return programs[settings.program]!.calls(settings.options)

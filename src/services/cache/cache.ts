@@ -132,7 +132,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply | Cancel, Ca
     isProxy: true,
     pendingWrites: ({ unwritten, tasks, rpc }) => [
       ...callsInProgress(rpc),
-      ...Array.from(unwritten, ([key, { value, operationId }]) => ({ f: "write", key, value, operationId })),
+      ...Array.from(unwritten.values(), ({ write }) => write),
       ...tasks.items.flatMap((task) => (task !== undefined && "caller" in task ? task.caller.request : [])),
     ],
     undelivered: ({ unwritten, overdue }) => ({

@@ -43,7 +43,7 @@ export function onRead(state: CacheState, pending: PendingRequest, ctx: Context)
     state.hasRenewedHit = true;
   if (unwritten !== undefined) {
     state.hits++;
-    reply(pending, unwritten.value, ctx);
+    reply(pending, unwritten.write.value, ctx);
   } else if (entry !== undefined && nowUs < entry.freshUntilUs) {
     state.hits++;
     reply(pending, entry.value, ctx);

@@ -6,11 +6,12 @@ import {
   edgeTo,
   LATENCY_COMPONENT,
   type Cancelable,
+  type DeferredRequest,
   type Incoming,
   type LatencyBreakdown,
   type RpcClient,
 } from "../../rpc/index.ts";
-import type { Context, Operation, Value, WrittenValue } from "../../runtime/index.ts";
+import type { Context, Operation, Value } from "../../runtime/index.ts";
 import type { CacheOptions } from "./options.ts";
 import type { Replacement } from "./policy.ts";
 import { accessKey, createReplacement, invalidateKey } from "./replacement.ts";
@@ -148,7 +149,9 @@ export interface WritesInFlight {
   hasOverlap: boolean;
 }
 
-export interface DirtyEntry extends WrittenValue, Pick<Operation, "idempotencyKey"> {
+export interface DirtyEntry {
+  /** The latest write to this key. */
+  readonly write: DeferredRequest;
   /** The sequence number of the latest write to this key, counted over all writes that the cache has received. */
   readonly version: number;
   /** The `buffer` span of that write, which ends when the write is flushed or replaced. It is the parent of the flushes. */

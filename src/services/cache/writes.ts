@@ -4,11 +4,12 @@ import {
   addCancelable,
   callDownstream,
   contextOf,
+  deferredContext,
+  deferRequest,
   originOf,
   relayed,
   removeCancelable,
   respond,
-  RETRY_CONTEXT,
   type CallResult,
 } from "../../rpc/index.ts";
 import {
@@ -134,7 +135,7 @@ function writtenValue({ f, value }: ClientRequest): Value {
 /** Acknowledges a write from memory. A crash before the flush loses it. */
 function writeBehind(state: CacheState, pending: PendingRequest, ctx: Context): void {
   const { client, request } = pending;
-  const { f, key, value, operationId, idempotencyKey } = request;
+  const { f, key, value, operationId } = request;
   if (f !== "write") {
     respond(client, request, { outcome: "fail", error: "unsupported" }, ctx);
     return;
@@ -143,7 +144,7 @@ function writeBehind(state: CacheState, pending: PendingRequest, ctx: Context): 
   if (state.unwritten.size === 0) scheduleFlush(state, ctx);
   ctx.annotate("buffered", "buffers the write", operationId);
   const before = state.unwritten.get(key);
-  if (before !== undefined) ctx.noteDiscard(key, before, request);
+  if (before !== undefined) ctx.noteDiscard(key, before.write, request);
   let span = NO_SPAN;
   if (ctx.recordsSpans) {
     if (before !== undefined) ctx.endSpan(before.span);
@@ -154,30 +155,29 @@ function writeBehind(state: CacheState, pending: PendingRequest, ctx: Context): 
       attributes: { key },
     });
   }
-  state.unwritten.set(key, { ...before, value, operationId, idempotencyKey, version: state.writes, span });
+  state.unwritten.set(key, { ...before, write: deferRequest(request), version: state.writes, span });
   storeEntry(state, key, value, ctx);
   respond(client, request, { outcome: "ok", value }, ctx, cacheLatency(pending));
 }
 
 /** Flushes the latest value of each dirty key to the store, with at most one write in flight per key. */
 export function onWriteBehind(state: CacheState, ctx: Context): void {
-  for (const [
-    key,
-    { value, operationId, idempotencyKey, version, span, flushingVersion, lastFlushVersion },
-  ] of Array.from(state.unwritten)) {
+  for (const [key, { write, version, span, flushingVersion, lastFlushVersion }] of Array.from(
+    state.unwritten,
+  )) {
     if (flushingVersion !== undefined) {
       markOverdue(state, key, ctx);
       continue;
     }
-    state.unwritten.set(key, { value, operationId, idempotencyKey, version, span, flushingVersion: version });
+    state.unwritten.set(key, { write, version, span, flushingVersion: version });
     const handle = slabInsert<Task>(state.tasks, { kind: "write-behind", key, version });
-    const requestContext = lastFlushVersion === version ? RETRY_CONTEXT : undefined;
+    const context = deferredContext(write, lastFlushVersion === version);
     callDownstream(
       { rpc: state.rpc, ctx },
       0,
       handle,
-      { f: "write", key, value, operationId, idempotencyKey },
-      span === NO_SPAN ? requestContext : { untilUs: Infinity, ...requestContext, span },
+      write,
+      span === NO_SPAN ? context : { untilUs: Infinity, ...context, span },
     );
   }
   if (state.unwritten.size > 0) scheduleFlush(state, ctx);
@@ -195,15 +195,14 @@ export function onFlushResult(
   { type }: CallResult,
   ctx: Context,
 ): void {
-  const { value, operationId, idempotencyKey, version, span } = state.unwritten.get(key)!;
+  const { write, version, span } = state.unwritten.get(key)!;
   if (type === "fail") state.rejectedFlushes++;
   if (type === "ok") state.overdue.delete(key);
   else markOverdue(state, key, ctx);
   if (type === "ok" && version === sent) {
     state.unwritten.delete(key);
     ctx.endSpan(span);
-  } else
-    state.unwritten.set(key, { value, operationId, idempotencyKey, version, span, lastFlushVersion: sent });
+  } else state.unwritten.set(key, { write, version, span, lastFlushVersion: sent });
 }
 
 function markOverdue({ overdue }: CacheState, key: string, ctx: Context): void {

@@ -1,7 +1,6 @@
 import { slabRemove, slabSize } from "../../base/index.ts";
-import { cancelCall, type Call } from "../../rpc/index.ts";
+import { cancelCall, type Call, type DeferredRequest } from "../../rpc/index.ts";
 import type { Context, Durable } from "../../runtime/index.ts";
-import type { Published } from "../broker.ts";
 import { releaseSlots } from "./free-slots.ts";
 import { remove, requeueMessage, scheduleFlush, store } from "./messages.ts";
 import type { Delivery, QueueState } from "./state.ts";
@@ -92,10 +91,10 @@ export function redrive(state: QueueState, ctx: Context): void {
   scheduleFlush(state, ctx);
 }
 
-export function deadLettersOnDisk({ cells }: Durable): Published[] {
-  const letters: Published[] = [];
+export function deadLettersOnDisk({ cells }: Durable): DeferredRequest[] {
+  const letters: DeferredRequest[] = [];
   for (;;) {
-    const letter = cells[CELL_PREFIX + letters.length] as Published | null | undefined;
+    const letter = cells[CELL_PREFIX + letters.length] as DeferredRequest | null | undefined;
     if (letter === undefined || letter === null) return letters;
     letters.push(letter);
   }

@@ -158,7 +158,8 @@ function deliveryOrder({
   return (one, other) => {
     const [a, b] = [items[one]!, items[other]!];
     const lead = byPriority
-      ? (b.published.priority ?? DEFAULT_PRIORITY) - (a.published.priority ?? DEFAULT_PRIORITY)
+      ? (b.published.context?.priority ?? DEFAULT_PRIORITY) -
+        (a.published.context?.priority ?? DEFAULT_PRIORITY)
       : 0;
     return lead === 0 ? a.position < b.position : lead > 0;
   };

@@ -49,6 +49,7 @@ import { queueCalls, queueOptions, queueProblems, type QueueConfig } from "./opt
 import { createQueueState, type QueueState, type Sender } from "./state.ts";
 import {
   addIdempotencyKey,
+  deferRequest,
   findOriginal,
   idempotencyKeyOf,
   onCallTimer,
@@ -56,7 +57,7 @@ import {
   RPC_TIMERS,
   untriggeredLayers,
 } from "../../rpc/index.ts";
-import { heartbeatKeyOf, policyRecovery, publishedOf } from "../broker.ts";
+import { heartbeatKeyOf, policyRecovery } from "../broker.ts";
 
 /**
  * A message queue. Each write request is a message, which the queue acknowledges once it is stored and delivers to one
@@ -377,7 +378,7 @@ function block({ blocked, blockedCopies, window }: QueueState, sender: Sender, c
 }
 
 function storeNew(state: QueueState, sender: Sender, ctx: Context): void {
-  store(state, { published: publishedOf(sender.request), isRedriven: false }, ctx);
+  store(state, { published: deferRequest(sender.request), isRedriven: false }, ctx);
   if (state.window !== undefined)
     addIdempotencyKey(
       state.window,

@@ -7,8 +7,14 @@ import type {
   SyncedSteps,
   Saturation,
 } from "../../runtime/index.ts";
-import { createRpcClient, createWindow, type DeduplicationWindow, type RpcClient } from "../../rpc/index.ts";
-import { consumerEdges, type Published } from "../broker.ts";
+import {
+  createRpcClient,
+  createWindow,
+  type DeduplicationWindow,
+  type DeferredRequest,
+  type RpcClient,
+} from "../../rpc/index.ts";
+import { consumerEdges } from "../broker.ts";
 import { createFreeSlots, type FreeSlots } from "./free-slots.ts";
 import { resolveQueueOptions, type QueueOptions, type QueueConfig } from "./options.ts";
 
@@ -67,7 +73,7 @@ export interface QueueState extends SyncedSteps<Sender> {
    * set.
    */
   readonly window: DeduplicationWindow | undefined;
-  readonly deadLetterQueue: Published[];
+  readonly deadLetterQueue: DeferredRequest[];
   /** Whether a sync of recent acknowledgments is scheduled. */
   isFlushScheduled: boolean;
   /**
@@ -138,7 +144,7 @@ export interface Sender {
 }
 
 export interface Message {
-  readonly published: Published;
+  readonly published: DeferredRequest;
   /**
    * The message's id. Messages and deliveries take their ids from one increasing counter, so the ids show which was
    * created first. `onLateAck` uses this to avoid acknowledging a newer message that is stored at the same index as the

@@ -13,8 +13,10 @@ import {
   deadlineOf,
   dropCanceled,
   findCanceled,
+  handleDuplicate,
   LATENCY_COMPONENT,
   removeCancelable,
+  respondAndStore,
   type ServerResponse,
 } from "../../rpc/index.ts";
 import {
@@ -29,7 +31,6 @@ import {
 import { changeOccupancy } from "../occupancy.ts";
 import { checkRate } from "../rate-limit.ts";
 import { updateAdaptiveLimit } from "./adaptive-limit.ts";
-import { handleDuplicate, reply } from "./deduplication.ts";
 import { createJob, remainingWaitUs, waitOf, type Job } from "./job.ts";
 import type { ServiceOptions } from "./options.ts";
 import { onEmptyQueue, shouldShed, trackCpuBacklog, type Shedding } from "./shedding.ts";
@@ -72,7 +73,7 @@ export function executionOf(state: ServiceState, ctx: Context): Execution {
 export function onRequest(execution: Execution, client: NodeId, request: ClientRequest): void {
   const { state, ctx } = execution;
   const { options, occupancy } = state;
-  if (handleDuplicate(state, client, request, ctx)) return;
+  if (handleDuplicate(state.lastRequestBySession, state.occupancy.startUs, client, request, ctx)) return;
   const nowUs = ctx.monotonicTime();
   const job = createJob(client, request, nowUs);
   const counts = countsOf(state, job);
@@ -81,7 +82,7 @@ export function onRequest(execution: Execution, client: NodeId, request: ClientR
   if (options.loadShedding !== undefined) trackCpuBacklog(state.cpuBacklog, request, nowUs);
   const rejection = rejectionOf(state, job, nowUs);
   if (rejection !== undefined) {
-    reply(state, client, request, rejection, ctx);
+    respondAndStore(state.lastRequestBySession, client, request, rejection, ctx);
     return;
   }
   const hasSlot = state.inUse.count < options.concurrency;
@@ -197,7 +198,7 @@ function drop(state: ServiceState, job: Job, reason: DropReason, ctx: Context): 
   ctx.endSpan(job.queueSpan, reason);
   countsOf(state, job)[reason === "shed" ? "shed" : "expired"]++;
   const response = reason === "deadline-exceeded" ? DEADLINE_EXCEEDED : REJECTED;
-  reply(state, client, request, response, ctx);
+  respondAndStore(state.lastRequestBySession, client, request, response, ctx);
 }
 
 function isFull(state: ServiceState): boolean {
@@ -345,7 +346,15 @@ function finish(state: ServiceState, job: Job, task: Task, error: StepError | un
   job.hasLeft = true;
   depart(state, job, nowUs);
   if (task.isAborted) dropCanceled(state.cancelable, job.request, ctx);
-  else reply(state, job.client, job.request, result, ctx, isFailure ? undefined : task.latency);
+  else
+    respondAndStore(
+      state.lastRequestBySession,
+      job.client,
+      job.request,
+      result,
+      ctx,
+      isFailure ? undefined : task.latency,
+    );
   if (task.isAborted || (result.error === "deadline-exceeded" && isPastDeadline(job, nowUs)))
     counts.expired++;
   else if (isFailure) counts.failed++;

@@ -21,6 +21,7 @@ import {
   edgeTo,
   type Cancelable,
   type DeduplicationWindow,
+  type LastRequests,
   type RpcClient,
 } from "../../rpc/index.ts";
 import type { Context, Durable } from "../../runtime/index.ts";
@@ -30,7 +31,6 @@ import { createAdaptiveLimit, type AdaptiveLimit } from "./adaptive-limit.ts";
 import { createCodel, type Codel, type CpuBacklog } from "./shedding.ts";
 import type { ServiceOptions } from "./options.ts";
 import { createProcessorSharing, needsProcessorSharing, type ProcessorSharing } from "./processor-sharing.ts";
-import type { LastRequest } from "./deduplication.ts";
 import { createQueue, type WaitingQueue } from "./waiting-queue.ts";
 
 export interface ServiceState extends StepCounts {
@@ -59,7 +59,7 @@ export interface ServiceState extends StepCounts {
   /** The requests that callers may cancel. Empty unless the service is `cancellable`. */
   readonly cancelable: Cancelable;
   /** For each session whose requests are deduplicated, its latest request. */
-  readonly lastRequestBySession: Map<number, LastRequest>;
+  readonly lastRequestBySession: LastRequests;
   queue: WaitingQueue;
   /**
    * The number of worker slots in use, and its integral over time. Each slot serves one request at a time. The number

@@ -1,6 +1,7 @@
 import { createSlab, DenseMap, type Slab } from "../../base/index.ts";
+import type { DeferredRequest } from "../../rpc/index.ts";
 import type { Context, Durable, NodeId, Saturation } from "../../runtime/index.ts";
-import type { ConsumerOptions, Published } from "../broker.ts";
+import type { ConsumerOptions } from "../broker.ts";
 import type { GroupOptions } from "./options.ts";
 
 /**
@@ -121,7 +122,7 @@ export interface Member {
 }
 
 export interface Delivery {
-  readonly message: Published;
+  readonly message: DeferredRequest;
   /** The ID of the call that carries the message. Each redelivery is a new call. */
   id: number;
   /** The call's slot in the RPC client. */

@@ -1,7 +1,7 @@
 import { slabInsert, slabRemove, valueAt } from "../../base/index.ts";
-import { cancelCall, deriveKey, retransmitCall } from "../../rpc/index.ts";
+import { cancelCall, deriveKey, retransmitCall, type DeferredRequest } from "../../rpc/index.ts";
 import type { Context } from "../../runtime/index.ts";
-import { beginDelivery, type Published } from "../broker.ts";
+import { beginDelivery } from "../broker.ts";
 import { commit } from "./commits.ts";
 import { countUnsettled, seek, setDone, type ConsumerGroup, type Delivery } from "./consumer-group.ts";
 import { MAX_CONSUMER_GROUPS } from "./options.ts";
@@ -59,8 +59,8 @@ export function deliver(state: StreamState, group: ConsumerGroup, partition: num
 function messageFor(
   { groups }: StreamState,
   { index, options }: ConsumerGroup,
-  message: Published,
-): Published {
+  message: DeferredRequest,
+): DeferredRequest {
   const isFirst = groups.findIndex((other) => other.options.consumer === options.consumer) === index;
   return isFirst ? message : { ...message, idempotencyKey: deriveKey(message.idempotencyKey, index) };
 }

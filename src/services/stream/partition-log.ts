@@ -6,12 +6,12 @@ import {
   valueAt,
   type AppendList,
 } from "../../base/index.ts";
+import type { DeferredRequest } from "../../rpc/index.ts";
 import type { CallId, Context } from "../../runtime/index.ts";
-import type { Published } from "../broker.ts";
 import type { Retention } from "./options.ts";
 
 /** A message in a partition, with the identity of the request that produced it. */
-export interface LogRecord extends Published, CallId {
+export interface LogRecord extends DeferredRequest, CallId {
   /** The time at which the message was appended, in microseconds on the monotonic clock of the stream's node. */
   readonly atUs: number;
 }

@@ -17,6 +17,7 @@ import {
   type Program,
 } from "../../runtime/index.ts";
 import {
+  deferRequest,
   onCallTimer,
   onDisconnect,
   recordArrival,
@@ -24,7 +25,7 @@ import {
   RPC_TIMERS,
   untriggeredLayers,
 } from "../../rpc/index.ts";
-import { policyRecovery, publishedOf } from "../broker.ts";
+import { policyRecovery } from "../broker.ts";
 import { onPoll, onReply, onRetry, replay, takeResults } from "./responses.ts";
 import { setCommitTimer } from "./commits.ts";
 import { measureStream, streamMeasures, undeliveredOf } from "./measures.ts";
@@ -83,7 +84,7 @@ function append(state: StreamState, request: ClientRequest, ctx: Context): void 
   const { session, id, key } = request;
   const { options, lastIdBySession, logs, groups } = state;
   const partition = hashText(key) % options.partitions;
-  const message = { ...publishedOf(request), session, id, atUs: ctx.monotonicTime() };
+  const message = { ...deferRequest(request), session, id, atUs: ctx.monotonicTime() };
   lastIdBySession.set(session, id);
   state.appended++;
   addMessage(logs[partition]!, partition, message, options.retention, ctx);

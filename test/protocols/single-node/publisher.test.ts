@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import { toCanonicalJson } from "../../../src/history/index.ts";
-import type { Run } from "../../../src/scenario/index.ts";
-import { collectResponses, runOf } from "../../services/harness.ts";
+import { parseScenario, untriggeredSettings, type Run } from "../../../src/scenario/index.ts";
+import { collectResponses, runOf, script } from "../../services/harness.ts";
+import { requestsAt } from "../../services/received-requests.ts";
 import { problemsOf } from "../../services/validation-errors.ts";
 
 /** Returns a client group that writes 1, 2, 3 and so on, every 10 ms starting at 1 s. */
@@ -42,6 +43,88 @@ describe("change data capture", () => {
       const published = appliedWrites(run, "view");
       expect(Array.from(new Set(published)).join(""), node).toBe(appliedWrites(run, "db"));
     }
+  });
+});
+
+describe("the edge of an outbox", () => {
+  const outbox = (cdc: string, more = ""): string =>
+    `s: { program: single-node, nodes: 1, options: { cdc: ${cdc}, ${more} } }`;
+  const WORKER = "w: { endpoints: { a: { serviceTime: 1ms }, b: { serviceTime: 1ms } } }";
+  const TWO_WRITES = script(["write: [x, 1]", "write: [y, 2]"]);
+  const keysAt = (run: Run): string[] => requestsAt("w", run).map(({ key }) => key);
+
+  it("waits for a slow consumer as long as its policy allows", () => {
+    const run = runOf(
+      `${outbox("{ to: w, policy: { timeout: 5s } }")}\nw: { serviceTime: 1500ms }`,
+      TWO_WRITES,
+    );
+    expect(keysAt(run)).toEqual(["x", "y"]);
+    expect(untriggeredSettings(run.scenario, run.cluster, []).map(({ setting }) => setting)).toEqual([
+      "services.s.options.cdc.policy.timeout",
+    ]);
+  });
+
+  it("keeps a change that its policy refuses, and does not count the later call as a retry", () => {
+    const cdc = "{ to: w, pollInterval: 20s, policy: { rateLimit: 12/min } }";
+    const writes = script(Array.from({ length: 14 }, (_, at) => `write: [k${at}, 1]`));
+    const run = runOf(`${outbox(cdc)}\nw: { serviceTime: 1ms }`, writes);
+    const requests = requestsAt("w", run);
+    expect(requests.map(({ key }) => key)).toEqual(Array.from({ length: 14 }, (_, at) => `k${at}`));
+    expect(requests.slice(11).map(({ atMs }) => Math.round(atMs / 1000))).toEqual([20, 25, 30]);
+    expect(requests.filter(({ isResent }) => isResent)).toEqual([]);
+  });
+
+  it("accepts a response while the store replays its log", () => {
+    const services = `${outbox("{ to: w, policy: {} }", "replayTime: 5s")}\nw: { serviceTime: 2s }`;
+    const run = runOf(services, TWO_WRITES, "faults: [{ at: 2500ms, crash: s, for: 1s }]");
+    expect(keysAt(run)).toEqual(["x", "x", "y"]);
+  });
+
+  it.each([
+    ["w.b", WORKER, "write: [x, 1]", "b"],
+    ["{ to: w.a }", WORKER, "write: [x, 1]", "a"],
+    ["w", WORKER, "call: b", "b"],
+    ["w.write", "w: { serviceTime: 1ms }", "write: [x, 1]", undefined],
+  ])("with `cdc: %s` calls the right endpoint", (cdc, worker, operation, expected) => {
+    const run = runOf(`${outbox(cdc)}\n${worker}`, script([operation]));
+    expect(requestsAt("w", run).map(({ endpoint }) => endpoint)).toEqual([expected]);
+  });
+
+  it.each([
+    ["w.c", 'unknown endpoint "c" of "w"'],
+    ["w.read", "cannot be a `read` endpoint"],
+  ])("rejects `cdc: %s`", (cdc, problem) => {
+    expect(problemsOf(`${outbox(cdc)}\n${WORKER}`)).toContainEqual(expect.stringContaining(problem));
+  });
+
+  it("lets the consumer read the store, but not write to it", () => {
+    expect(problemsOf(`${outbox("w.a")}\nw: { endpoints: { a: s.write } }`)).toContainEqual(
+      expect.stringContaining("the recursion is unbounded"),
+    );
+    const run = runOf(`${outbox("w.a")}\nw: { endpoints: { a: s.read } }`, TWO_WRITES);
+    expect(requestsAt("s", run).map(({ f }) => f)).toEqual(["write", "read", "write", "read"]);
+  });
+
+  it("does not pass on a fencing token", () => {
+    const run = runOf(
+      `s: { locks: { l: { store: leases, ttl: 5s, fencing: true } }, endpoints: { go: { call: db.write, lock: l } } }
+leases: { program: single-node, nodes: 1 }
+${db("cdc: view")}
+${view()}`,
+      script(["call: go"]),
+    );
+    expect(["db", "view"].map((name) => requestsAt(name, run)[0]!.fence !== undefined)).toEqual([
+      true,
+      false,
+    ]);
+  });
+
+  it("is among the places that the hint for a misplaced `policy` lists", () => {
+    const text =
+      "lightcone: 2\ntitle: t\ncluster: { program: raft, options: { policy: {} } }\nrun: { until: 1s }";
+    const parsed = JSON.stringify(parseScenario(text, "test.yaml")).replaceAll("\\", "");
+    expect(parsed).toContain('program: single-node (in "cdc")');
+    expect(parsed).toContain('program: stream (in "consumerGroups.NAME")');
   });
 });
 

@@ -681,13 +681,11 @@ it.each([
   expect(warningsOf(scenario)).toEqual([expect.stringContaining(expected)]);
 });
 
-it("warns that clients lose their tenant behind an outbox, but not behind a load balancer", () => {
+it("accepts a limit per tenant behind a load balancer or an outbox", () => {
   const warningsBehind = (settings: string): readonly string[] =>
     warningsOf(open(scenarioText(`s: { ${settings} }, b: { rateLimit: { rate: 20/s, per: tenant } }`)));
   expect(warningsBehind("program: load-balancer, calls: b")).toEqual([]);
-  expect(warningsBehind("program: single-node, nodes: 1, options: { cdc: b }")).toContainEqual(
-    expect.stringContaining('behind "s", all clients count as one'),
-  );
+  expect(warningsBehind("program: single-node, nodes: 1, options: { cdc: b }")).toEqual([]);
 });
 
 it.each([

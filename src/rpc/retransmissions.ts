@@ -1,13 +1,16 @@
-import { respond, type ServerResponse } from "../../rpc/index.ts";
-import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
-import type { ServiceState } from "./state.ts";
+/** The server side of `retransmitCall`: executes a request once, however often its caller retransmits it. */
+import type { ClientRequest, Context, NodeId } from "../runtime/index.ts";
+import { respond, type ServerResponse } from "./server.ts";
+
+/** The latest call of each session. Plain data. */
+export type LastRequests = Map<number, LastRequest>;
 
 /**
  * The latest call of a session and its responses, kept so that a retransmission is not executed twice. Only requests
  * that ask for deduplication are tracked, which they do by setting `ClientRequest.process`. The Kafka-like stream sets
- * that field when it delivers a message to this service.
+ * that field when it delivers a message to a service.
  */
-export interface LastRequest {
+interface LastRequest {
   readonly id: number;
   /**
    * Maps the number of each attempt that has arrived to its response, or to undefined while it is running. A retry has
@@ -21,16 +24,19 @@ export interface LastRequest {
  *
  * - It is a duplicate. The stored response, if there is one, is sent again.
  * - This node has restarted, and the request is addressed to the process that ran before the restart.
+ *
+ * @param incarnation - The start time of the server's process (see `ClientRequest.process`).
  */
 export function handleDuplicate(
-  { lastRequestBySession, occupancy }: ServiceState,
+  lastRequestBySession: LastRequests,
+  incarnation: number,
   client: NodeId,
   request: ClientRequest,
   ctx: Context,
 ): boolean {
   const { session, id, attempt = 1, process } = request;
   if (process === undefined) return false;
-  if (process !== occupancy.startUs) return true;
+  if (process !== incarnation) return true;
   let last = lastRequestBySession.get(session);
   if (last === undefined || id > last.id) {
     last = { id, responses: new Map() };
@@ -47,8 +53,8 @@ export function handleDuplicate(
 }
 
 /** Sends a response, and stores it if the request may be retransmitted. */
-export function reply(
-  { lastRequestBySession }: ServiceState,
+export function respondAndStore(
+  lastRequestBySession: LastRequests,
   client: NodeId,
   request: ClientRequest,
   result: ServerResponse,

@@ -1,0 +1,41 @@
+/** Requests that a component acknowledges first and passes on later: in a queue, stream, outbox or write-behind cache. */
+import type { ClientRequest, Operation } from "../runtime/index.ts";
+import type { RequestContext } from "./call.ts";
+import { idempotencyKeyOf } from "./deduplication.ts";
+import { contextOf } from "./server.ts";
+
+/** What a component stores of such a request. Plain data. */
+export interface DeferredRequest extends Operation {
+  readonly idempotencyKey: number;
+  readonly context: RequestContext | undefined;
+}
+
+/**
+ * Returns a request's operation and the part of its context that outlives the acknowledgment. The deadline,
+ * cancellation and session tokens do not, because the caller does not wait for the later call.
+ */
+export function deferRequest(request: ClientRequest): DeferredRequest {
+  const { f, key, value, operationId, endpoint, compensates, batchSize, fence } = request;
+  const context = contextOf({ request, arrivedUs: 0 }, false);
+  return {
+    f,
+    key,
+    value,
+    operationId,
+    endpoint,
+    idempotencyKey: idempotencyKeyOf(request),
+    compensates,
+    batchSize,
+    fence,
+    context: context && { ...context, untilUs: Infinity, tokens: undefined },
+  } satisfies Record<keyof DeferredRequest, unknown>;
+}
+
+/** Returns the context of a call that passes on a deferred request. See `RequestContext` for the other parameters. */
+export function deferredContext(
+  { context }: DeferredRequest,
+  isResent: boolean,
+  process?: number,
+): RequestContext | undefined {
+  return isResent || process !== undefined ? { ...context, untilUs: Infinity, isResent, process } : context;
+}
