@@ -14,7 +14,7 @@ import { indexOf, onFailure } from "./servers.ts";
 import { EDGES, type BalancerState } from "./state.ts";
 
 /**
- * Selects a backend for each attempt, or queues the attempt until a connection is free. Created anew for each event.
+ * Selects a backend for each attempt, or queues the attempt until a connection is free. A new instance is created for each event.
  */
 export class Backends implements Caller, Selector {
   readonly state: BalancerState;
