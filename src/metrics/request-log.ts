@@ -54,7 +54,7 @@ export interface RequestSeries {
    * `byEnd` bin. Undefined if no request was slow, or if the series was merged or truncated.
    */
   slow?: Map<number, number>;
-  /** The same for the successes with a degraded response. */
+  /** The number of degraded responses, keyed like `slow`. */
   degraded?: Map<number, number>;
 }
 

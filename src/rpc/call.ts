@@ -232,7 +232,7 @@ export interface Attempt extends Permit {
   /** The time at which the attempt entered the policy's layers. */
   startedUs: number;
   sentUs: number;
-  /** The span of the wait for a connection, and then the client span. */
+  /** The attempt's current span: a `wait` span while it waits for a connection, and a client span after it is sent. */
   span: number;
   next: Attempt | undefined;
 }

@@ -4,15 +4,15 @@ import type { RequestContext } from "./call.ts";
 import { idempotencyKeyOf } from "./deduplication.ts";
 import { contextOf } from "./server.ts";
 
-/** What a component stores of such a request. Plain data. */
+/** The stored form of a deferred request. Plain data. */
 export interface DeferredRequest extends Operation {
   readonly idempotencyKey: number;
   readonly context: RequestContext | undefined;
 }
 
 /**
- * Returns a request's operation and the part of its context that outlives the acknowledgment. The deadline,
- * cancellation and session tokens do not, because the caller does not wait for the later call.
+ * Returns a request's operation and the context to keep for the later call. The deadline, cancellation and session
+ * tokens are dropped, because the caller does not wait for that call.
  */
 export function deferRequest(request: ClientRequest): DeferredRequest {
   const { f, key, value, operationId, endpoint, compensates, batchSize, fence } = request;

@@ -1,4 +1,4 @@
-/** Records the spans of a call's waits for a bulkhead or a connection, from which deadlocks are detected. */
+/** Records spans for a call's waits for a bulkhead or a connection. Deadlock detection uses these spans. */
 import { NO_SPAN } from "../runtime/index.ts";
 import { edgeOf, type Attempt, type Call, type Caller } from "./call.ts";
 import type { Permit } from "./policy/layers.ts";

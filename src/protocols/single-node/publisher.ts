@@ -16,7 +16,7 @@ import type { CdcOptions } from "./options.ts";
 /** The state of a publisher, which forwards the log's changes to another system one at a time. Plain data. */
 export interface Publisher {
   readonly rpc: RpcClient;
-  /** The endpoint to call. Default: the one that the write named. */
+  /** The endpoint to call. Defaults to the endpoint that the write named. */
   readonly endpoint: string | undefined;
   readonly pollIntervalUs: number | undefined;
   /**
@@ -40,7 +40,7 @@ export interface Publisher {
    * has not tried yet.
    */
   firstSentUs: number | undefined;
-  /** Whether this process has sent that change. The policy may have refused to. */
+  /** Whether this process has sent the current change. False if the policy refused the call. */
   wasSent: boolean;
 }
 

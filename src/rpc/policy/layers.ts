@@ -80,7 +80,7 @@ export interface Permit {
   /** The circuit breaker's permit, or 0 if none is held. */
   breakerPermit: number;
   bulkheadState: "outside" | "waits" | "inside";
-  /** The open span of that state. Set only in a run that records spans. */
+  /** The open span for the current `bulkheadState`. Set only in a run that records spans. */
   traced?: { readonly state: "waits" | "inside"; readonly span: number } | undefined;
 }
 

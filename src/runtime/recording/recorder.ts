@@ -188,7 +188,7 @@ export class Recorder {
   readonly spans: SpanRecorder | undefined;
   /** Undefined if the run does not count requests by endpoint and edge. */
   readonly calls: CallRecorder | undefined;
-  /** Undefined if both `spans` and `calls` are. */
+  /** Undefined if the run records neither spans nor calls. */
   readonly servers: ServerRecorder | undefined;
   #historyDigest: Digest = createDigest();
   readonly #kernel: Kernel;

@@ -4,7 +4,7 @@ import type { Span } from "../../../runtime/index.ts";
 import type { EndpointFeatures } from "../../topology/endpoint-features.ts";
 import { endOrderOf, isInternal, type Traces } from "./traces.ts";
 
-/** The number of times that a step took effect. The bounds differ if it is unknown whether an attempt did. */
+/** The number of times that a step took effect. The bounds differ if the outcome of an attempt is unknown. */
 interface Executions {
   readonly min: number;
   readonly max: number;
@@ -76,7 +76,7 @@ export function executionsOf(
 }
 
 function count({ effects: all, hasSkipped, hasLost }: Attempts, opposite: Attempts): Executions {
-  // Work alone neither undoes a change to data, nor is undone by one.
+  // Service time alone cannot undo a data change, and a data change cannot undo service time.
   const needsData = opposite.effects.some(({ kind, isCertain }) => kind === "data" && isCertain);
   const effects = all.filter(({ kind }) => !needsData || kind !== "remainder");
   const certain = effects.filter(({ isCertain }) => isCertain);
@@ -114,8 +114,9 @@ function createFindings(): Findings {
 }
 
 /**
- * Finds the effects of attempts: the updates, writes and nested sagas that they caused, and the requests that a service
- * executed without any of those. A read or a deduplicated request has no effect, and neither has a message by itself.
+ * Finds the effects of attempts: the updates, writes and nested sagas that they caused. A request that a service
+ * executed without causing any of these counts as one effect. Reads, deduplicated requests and unconsumed messages have
+ * no effect.
  */
 function examine(traces: Traces, features: EndpointFeatures, attempts: readonly Span[]): Attempts {
   const effects: Effect[] = [];
@@ -219,7 +220,10 @@ function localEffect(traces: Traces, attempt: Span, found: Findings): Effect | u
   return effect && { ...effect, isIdempotent: !isChoreographed(attempt) };
 }
 
-/** If a part of the span came to nothing, it is unknown whether the remaining work or that part was the actual effect. */
+/**
+ * Returns the effect of a span's own work. The effect is uncertain if part of the span failed, because that part may
+ * have been the intended effect.
+ */
 function workEffect(
   span: Span,
   identity: string,

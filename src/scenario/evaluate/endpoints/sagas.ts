@@ -94,8 +94,8 @@ function nameOf({ saga, start }: Instance): string {
 }
 
 /**
- * Returns the sagas that have been running for unusually long. The threshold is that for pending messages. A saga must
- * also have taken longer than every finished one, unless its compensation fails.
+ * Returns the sagas that have been running for unusually long, using the same threshold as for pending messages. Unless
+ * its compensation fails, a saga must also have taken longer than every finished saga.
  */
 function findStuck(
   traces: Traces,
