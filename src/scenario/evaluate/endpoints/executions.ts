@@ -221,7 +221,7 @@ function localEffect(traces: Traces, attempt: Span, found: Findings): Effect | u
 }
 
 /**
- * Returns the effect of a span's own work. The effect is uncertain if part of the span failed, because that part may
+ * Returns the effect of a span's own work. The effect is uncertain if a step was skipped or lost, because that step may
  * have been the intended effect.
  */
 function workEffect(
