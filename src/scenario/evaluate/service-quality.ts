@@ -1,4 +1,4 @@
-/** Finds what the availability of a run does not show: degraded responses, missed SLOs and contended resources. */
+/** Finds problems that availability does not show: degraded responses, missed SLOs and contended resources. */
 import { formatList, formatPercent, formatTime, pluralize } from "../../base/index.ts";
 import { REQUEST_BIN_US, sumBins, type Recovery, type RequestSeries } from "../../metrics/index.ts";
 import { UNNAMED, type Cluster } from "../../runtime/index.ts";

@@ -398,7 +398,7 @@ function concludeRecovery(recovery: Recovery, requests: Conclusion | undefined):
   return { status, title, detail };
 }
 
-/** Adds the responses that stay degraded despite a recovery, or else the resource behind a backlog. */
+/** Extends a recovery finding with any lasting degraded responses, or else with the resource that causes a backlog. */
 function qualifyRecovery(
   conclusion: Conclusion,
   { recovery, lastingDegradation, contention }: RunFacts,

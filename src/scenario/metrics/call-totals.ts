@@ -20,7 +20,7 @@ interface Totals {
 /** The requests that the replicas of a service have served. Every attempt counts. */
 export interface EndpointTotals extends Totals {
   readonly service: string;
-  /** Null for a system that has none: a service without `endpoints`, a load balancer, a cache, a queue or a stream. */
+  /** Null for a service without `endpoints`, a load balancer, a cache, a queue or a stream. */
   readonly endpoint: string | null;
   /** Set for a store, whose endpoints are its operations. */
   readonly isOperation?: true;

@@ -10,21 +10,21 @@ export interface ResourceTotals {
   readonly name: string;
   /** Null for a lock with `perKey`, and if the replicas were down throughout. */
   readonly utilization: number | null;
-  /** Summed over the replicas. */
+  /** The mean number of waiters, summed over the replicas. */
   readonly meanWaiters: number;
-  /** At any one replica. */
+  /** The maximum number of waiters at any one replica. */
   readonly maxWaiters: number;
 }
 
 const SELECTION =
-  "Select a service with `of`, and a pool or lock with `resource`. Of several, the greatest value counts. Locks with `store` are not measured.";
+  "Select a service with `of`, and a pool or lock with `resource`. If several match, the highest value is reported. Locks with `store` are not measured.";
 
 export const resourceMetrics: readonly Metric[] = [
   {
     ...define(
       "resource-utilization",
       "utilization",
-      "The mean fraction of a pool's `size` in use, or the fraction of time for which a lock is held, while their replicas were not down. A lock with `perKey` has no value.",
+      "The mean fraction of a pool's `size` in use, or the fraction of time for which a lock is held. Time during which a replica is down is excluded. A lock with `perKey` has no value.",
     ),
     isFraction: true,
   },

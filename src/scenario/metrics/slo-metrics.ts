@@ -234,7 +234,7 @@ function countRequests(groups: readonly Group[]): Coverage & { failed: number } 
 
 /**
  * Like `countRequests`, but a request that has been in flight for longer than the SLO's latency threshold counts as
- * failed, because it is bad however it ends. Its age is known to within `REQUEST_BIN_US`, and the lower bound is used.
+ * failed, because it can no longer meet the SLO. Its age is known to within `REQUEST_BIN_US`, and the lower bound is used.
  */
 export function countDecided(group: Group, { untilUs }: RunView): Coverage & { failed: number } {
   const { requests, covered, inFlight, failed } = countRequests([group]);

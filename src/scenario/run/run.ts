@@ -121,7 +121,7 @@ export interface RunResult {
    * is present.
    */
   readonly edges?: readonly EdgeTotals[];
-  /** The utilization and waiters of each pool and local lock. Present if `endpoints` is and there are any. */
+  /** The utilization and waiters of each pool and local lock. Present with `endpoints`, if the scenario has pools or locks. */
   readonly resources?: readonly ResourceTotals[];
   /** Entries of `faults` that had no effect. */
   readonly skippedFaults: readonly SkippedFault[];

@@ -97,7 +97,7 @@ export class Traces {
     return this.#stores.get(system)!;
   }
 
-  /** Returns the name of what a span waits for or holds. A lease is the same through every proxy for its store. */
+  /** Returns the name of the resource that a span waits for or holds. A lease's name uses its store, never a proxy. */
   resourceOf({ attributes, node }: Span): string {
     const { resource, system } = attributes!;
     return system === undefined
@@ -143,7 +143,7 @@ export class Traces {
     return atStore.every(({ end }) => end?.outcome === "fail") && !this.isInFlight(write) ? false : undefined;
   }
 
-  /** Returns whether a write-behind cache accepted a write, and crashed before it flushed that or a later value of the key. */
+  /** Returns whether a write-behind cache accepted a write, and then crashed before flushing the key. */
   isLostInCache(request: Span): boolean {
     if (this.#lostWrites === undefined) {
       const lost = new Set<number>();
