@@ -9,7 +9,14 @@ import {
   takeResult,
   type RpcClient,
 } from "../../rpc/index.ts";
-import { splitTarget, type Context, type Durable, type Linked, type Operation } from "../../runtime/index.ts";
+import {
+  FENCED_READ,
+  splitTarget,
+  type Context,
+  type Durable,
+  type Linked,
+  type Operation,
+} from "../../runtime/index.ts";
 import { entryAt, flush, writeCell, type DurableLog } from "../replicated-log/log.ts";
 import type { CdcOptions } from "./options.ts";
 
@@ -29,6 +36,8 @@ export interface Publisher {
    * change.
    */
   readonly lastIds: PersistentMap<number, number>;
+  /** The highest fencing token of each lock among the published entries. The store rejects a write with a lower one. */
+  readonly tokens: PersistentMap<string, number>;
   isCalling: boolean;
   /**
    * Whether the publisher has fallen behind. It is set if an attempt to publish a change fails, if an attempt is still
@@ -63,6 +72,7 @@ export function createPublisher(
     pollIntervalUs: pollInterval,
     published: 0,
     lastIds: new PersistentMap(),
+    tokens: new PersistentMap(),
     isCalling: false,
     isOverdue: durable !== undefined,
     firstSentUs: undefined,
@@ -74,13 +84,21 @@ export function createPublisher(
 
 /** Marks the next entry of the log as published. */
 function advance(publisher: Publisher, log: DurableLog): void {
-  const { session, id } = entryAt(log, ++publisher.published)!.command!;
+  const command = entryAt(log, ++publisher.published)!.command!;
+  const { session, id, fence } = command;
+  if (fence !== undefined && !isFenced(publisher, command)) publisher.tokens.set(fence.lock, fence.token);
   publisher.lastIds.set(session, Math.max(id, publisher.lastIds.get(session) ?? id));
 }
 
-function isRetry({ lastIds }: Publisher, log: DurableLog, index: number): boolean {
-  const { session, id } = entryAt(log, index)!.command!;
-  return id <= (lastIds.get(session) ?? -Infinity);
+/** Returns false for a log entry that changes no data: a retry, a fenced read, or a write with a stale fencing token. */
+function isChange(publisher: Publisher, log: DurableLog, index: number): boolean {
+  const command = entryAt(log, index)!.command!;
+  const isRetry = command.id <= (publisher.lastIds.get(command.session) ?? -Infinity);
+  return !isRetry && command.f !== FENCED_READ && !isFenced(publisher, command);
+}
+
+function isFenced({ tokens }: Publisher, { fence }: Operation): boolean {
+  return fence !== undefined && fence.token < (tokens.get(fence.lock) ?? 0);
 }
 
 /** Returns the number of changes that the disk records as published. */
@@ -91,7 +109,7 @@ export function publishedOnDisk(durable: Durable | undefined): number {
 /** Publishes the next change, if any. `applied` is the number of log entries that have been executed. */
 export function publishNext(publisher: Publisher, log: DurableLog, applied: number, ctx: Context): void {
   if (publisher.isCalling) return;
-  while (publisher.published < applied && isRetry(publisher, log, publisher.published + 1))
+  while (publisher.published < applied && !isChange(publisher, log, publisher.published + 1))
     markPublished(publisher, log, ctx);
   if (publisher.published >= applied) {
     publisher.isOverdue = false;
@@ -139,8 +157,9 @@ function markPublished(publisher: Publisher, log: DurableLog, ctx: Context): voi
 }
 
 /** Returns the durable changes that the other system has not yet acknowledged. */
-export function unpublished({ published }: Publisher, log: DurableLog): readonly Operation[] {
+export function unpublished(publisher: Publisher, log: DurableLog): readonly Operation[] {
   const changes: Operation[] = [];
-  for (let index = published + 1; index <= log.durable; index++) changes.push(entryAt(log, index)!.command!);
+  for (let index = publisher.published + 1; index <= log.durable; index++)
+    if (isChange(publisher, log, index)) changes.push(entryAt(log, index)!.command!);
   return changes;
 }

@@ -119,6 +119,29 @@ ${view()}`,
     ]);
   });
 
+  it.each(["", ", { at: 5s, crash: db, for: 100ms }"])(
+    "publishes neither fenced reads nor writes with a stale token%s",
+    (crash) => {
+      const client = (name: string, target: string, at: string): string =>
+        `${name}: { calls: api, target: ${target}, count: [${name}1], policy: {}, script: [{ at: ${at}, client: ${name}1, call: go }] }`;
+      const run = runOf(
+        `api: { replicas: 2, locks: { l: { store: locks, ttl: 2s, fencing: true } }, endpoints: { go: { lock: l, steps: { update: db, steps: { serviceTime: 200ms } } } } }
+locks: { nodes: 1, program: single-node }
+view: { nodes: 1, program: single-node }
+${db("cdc: view")}`,
+        `${client("a", "api1", "1s")}\n${client("b", "api2", "2s")}`,
+        `faults: [{ at: 1100ms, pause: api1, for: 5s }${crash}]`,
+      );
+      expect(requestsAt("db", run).map(({ f }) => f)).toEqual([
+        "fenced-read",
+        "fenced-read",
+        "write",
+        "write",
+      ]);
+      expect(requestsAt("view", run).map(({ f }) => f)).toEqual(["write"]);
+    },
+  );
+
   it("is among the places that the hint for a misplaced `policy` lists", () => {
     const text =
       "lightcone: 2\ntitle: t\ncluster: { program: raft, options: { policy: {} } }\nrun: { until: 1s }";
