@@ -54,7 +54,6 @@ export {
   policyOverride,
   toCallPolicy,
 } from "./policy/schema.ts";
-export type { PolicyConfig } from "./policy/fields.ts";
 export { untriggeredDeadline, untriggeredLayers } from "./policy/untriggered-layers.ts";
 export { hasTimeout, type CallPolicy } from "./policy/call-policy.ts";
 export {

@@ -170,7 +170,7 @@ function createChoices(
     },
     ...(hasUpdates && { freshValue: (memory: ClientMemory) => freshNumber(memory, largestScripted) }),
     isReadOnly: ({ f }) => f === "read",
-    ...(mix.some(({ f, weight }) => f === "cas" && weight > 0) && { resultOf }),
+    ...(mix.some((choice) => choice.f === "cas" && choice.weight > 0) && { resultOf }),
   };
 }
 

@@ -403,7 +403,7 @@ const DESCRIPTIONS: Readonly<Record<keyof typeof LATENCY_COMPONENT, string>> = {
   store:
     "in calls to stores, queues and streams: the network in both directions, and every wait there, such as for the CPU, a pause, a disk, a lock or replication",
   retry:
-    "before the successful attempt started, on earlier attempts that failed, timed out, were redirected or were overtaken",
+    "before the successful attempt started, on earlier attempts that failed, timed out, were redirected or were overtaken, and on failed calls that a fallback or `optional` replaced",
 };
 
 /** The metrics that break mean latency down into its components. */

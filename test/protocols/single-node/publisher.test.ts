@@ -66,8 +66,8 @@ describe("the edge of an outbox", () => {
 
   it("keeps a change that its policy refuses, and does not count the later call as a retry", () => {
     const cdc = "{ to: w, pollInterval: 20s, policy: { rateLimit: 12/min } }";
-    const writes = script(Array.from({ length: 14 }, (_, at) => `write: [k${at}, 1]`));
-    const run = runOf(`${outbox(cdc)}\nw: { serviceTime: 1ms }`, writes);
+    const changes = script(Array.from({ length: 14 }, (_, at) => `write: [k${at}, 1]`));
+    const run = runOf(`${outbox(cdc)}\nw: { serviceTime: 1ms }`, changes);
     const requests = requestsAt("w", run);
     expect(requests.map(({ key }) => key)).toEqual(Array.from({ length: 14 }, (_, at) => `k${at}`));
     expect(requests.slice(11).map(({ atMs }) => Math.round(atMs / 1000))).toEqual([20, 25, 30]);

@@ -481,9 +481,9 @@ describe("saga-atomicity", () => {
     });
 
     it("lets a saga complete without an optional step, but not without a message", () => {
-      const why = "1 saga: 1 completed (1 with skipped steps), 0 rolled back";
-      expect(found(services(skipped(TAKE), GIVE, "")).why).toBe(why);
-      expect(found(services(`[${WORK}, ${skipped(TAKE)}]`, GIVE, "")).why).toBe(why);
+      const expected = "1 saga: 1 completed (1 with skipped steps), 0 rolled back";
+      expect(found(services(skipped(TAKE), GIVE, "")).why).toBe(expected);
+      expect(found(services(`[${WORK}, ${skipped(TAKE)}]`, GIVE, "")).why).toBe(expected);
       expect(found(services("q.broken", GIVE, "")).why).toContain("step 1 (stock.take) did not take effect");
     });
 
