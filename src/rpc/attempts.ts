@@ -151,6 +151,10 @@ export function sendAttempt(caller: Caller, call: Call, attempt: Attempt, node: 
   edge.layers.counts.attempts++;
   attempt.number = ++call.attempts;
   if (attempt.number > 1) edge.resent++;
+  else if (call.context?.isDeferred === true) {
+    edge.delivered++;
+    if (call.context.isResent === true) edge.redelivered++;
+  }
   if (call.isReadOnly) edge.readsSent++;
   call.node = attempt.node = node;
   attempt.sentUs = nowUs;
@@ -368,11 +372,16 @@ export function endCall(
   edge.inFlight--;
   slabRemove(rpc.calls, call.slot);
   releaseSession(caller, edge, call, type);
-  if (ctx.recordsCalls && edge.options.isProbe !== true) {
+  if (ctx.recordsCalls && edge.options.isProbe !== true && !hasOnlyWaited(call)) {
     const outcome = outcomeOf(error, response);
     ctx.recordCall(edge.options.to, outcome, ctx.monotonicTime() - call.sinceUs, call.attempts);
   }
   enqueue(rpc.results, { call, type, value, error, response });
+}
+
+/** Returns whether a call stands for a message that the policy did not let through. The message is offered again later. */
+function hasOnlyWaited({ attempts, context }: Call): boolean {
+  return attempts === 0 && context?.isDeferred === true;
 }
 
 function releaseSession({ rpc }: Caller, edge: Edge, call: Call, type: CallResult["type"]): void {

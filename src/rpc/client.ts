@@ -69,6 +69,8 @@ export function createRpcClient(
       lastId: nowUs,
       inFlight: 0,
       resent: 0,
+      delivered: 0,
+      redelivered: 0,
       readsSent: 0,
       idle: [],
       hint: undefined,

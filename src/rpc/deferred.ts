@@ -31,11 +31,15 @@ export function deferRequest(request: ClientRequest): DeferredRequest {
   } satisfies Record<keyof DeferredRequest, unknown>;
 }
 
+const FIRST_CALL: RequestContext = { untilUs: Infinity, isDeferred: true };
+
 /** Returns the context of a call that passes on a deferred request. See `RequestContext` for the other parameters. */
 export function deferredContext(
   { context }: DeferredRequest,
   isResent: boolean,
   process?: number,
-): RequestContext | undefined {
-  return isResent || process !== undefined ? { ...context, untilUs: Infinity, isResent, process } : context;
+): RequestContext {
+  return context === undefined && !isResent && process === undefined
+    ? FIRST_CALL
+    : { ...context, untilUs: Infinity, isDeferred: true, isResent, process };
 }

@@ -35,7 +35,7 @@ export {
   addIdempotencyKey,
   type DeduplicationWindow,
 } from "./deduplication.ts";
-export { recordArrival, saturationOf, describeLayers } from "./policy/layers.ts";
+export { recordArrival, recordMessageArrival, saturationOf, describeLayers } from "./policy/layers.ts";
 export * from "./latency-breakdown.ts";
 export {
   DISCOVERY_MESSAGES,

@@ -118,6 +118,22 @@ bank: { program: single-node, nodes: 1 }`,
     expect(requests[0]!.deadlineUs).toBe(50_000);
   });
 
+  it.each(["", "retry: { maxAttempts: 3 },", "bulkhead: 1,"])(
+    "does not count a message that waits for the policy { %s rateLimit } as a call",
+    (layer) => {
+      const policy = `policy: { ${layer} rateLimit: { rate: 0.2/s, burst: 1 } }`;
+      const services = `s: ${broker(`consumer: w, ${policy}`)}\nw: { serviceTime: 1ms }`;
+      expect(metricsOf(["calls edge s->w", "call-errors edge s->w"], services, THREE_WRITES)).toEqual([3, 0]);
+    },
+  );
+
+  it("counts a redelivery only when the policy lets it through", () => {
+    const policy = "policy: { retry: { maxAttempts: 2 }, rateLimit: { rate: 0.2/s, burst: 1 } }";
+    const services = `s: ${broker(`consumer: w, ${policy}`)}\nw: { serviceTime: 1ms, errorRate: 100% }`;
+    const names = ["server-requests of w", "messages-redelivered"];
+    expect(metricsOf(names, services, ONE_WRITE, "", "14s")).toEqual([3, 2]);
+  });
+
   it.each([broker, atMostOnce])("keeps the messages that a rate limit refuses (%#)", (config) => {
     const policy = "policy: { rateLimit: { rate: 0.2/s, burst: 1 } }";
     const run = runOf(`s: ${config(`consumer: w, ${policy}`)}\nw: { serviceTime: 1ms }`, THREE_WRITES);
@@ -268,4 +284,14 @@ ledger: { program: single-node, nodes: 1 }`;
   ])("%s", (_, services, outcomes) => {
     expect(new Set(outcomesOf(services))).toEqual(new Set(outcomes));
   });
+});
+
+const RATE_LIMIT = "policy: { rateLimit: { rate: 0.2/s, burst: 1 } }";
+
+it.each([
+  `program: single-node, nodes: 1, cdc: { to: db, ${RATE_LIMIT} }`,
+  `program: cache, calls: db, writePolicy: write-behind, ${RATE_LIMIT}`,
+])("does not count a write that waits for the policy of { %s } as a call", (system) => {
+  const services = `s: { ${system} }\ndb: { program: single-node, nodes: 1 }`;
+  expect(metricsOf(["calls edge s->db", "call-errors edge s->db"], services, THREE_WRITES)).toEqual([3, 0]);
 });

@@ -119,3 +119,12 @@ db: { program: single-node }`;
     [],
   );
 });
+
+it.each(["program: cache, writePolicy: write-through", "program: load-balancer"])(
+  "counts the writes that { %s } relays as requests to the store",
+  (system) => {
+    const services = `s: { ${system}, calls: db }\ndb: { program: single-node, nodes: 1 }`;
+    const names = ["server-requests of s", "server-requests of db endpoint write"];
+    expect(metricsOf(names, services, script(["write: [x, 1]", "write: [y, 2]"]))).toEqual([2, 2]);
+  },
+);

@@ -41,6 +41,8 @@ export interface PolicyState {
   /** The number of calls admitted by the bulkhead, and the number queued for it. */
   inFlight: number;
   waiting: number;
+  /** The gate that rejected the latest call or attempt, or undefined if that one was admitted. */
+  rejectedBy: Gate | undefined;
   /** The bulkhead's saturation counters. Its rejections are in `counts`. */
   readonly saturation: Saturation;
   /** The bulkhead queue. Entries are removed lazily, so some may be stale. */
@@ -121,6 +123,7 @@ export function createPolicyState(policy: CallPolicy, nowUs: number): PolicyStat
     throttle: adaptiveThrottling && createRollingCounts(adaptiveThrottling, nowUs),
     inFlight: 0,
     waiting: 0,
+    rejectedBy: undefined,
     saturation: { requests: 0, heldBack: 0 },
     queue: createFifo(),
   };
@@ -173,8 +176,10 @@ export function enterLayers(
       if (rateLimitAllows(layers.limit!, policy.rateLimit!, nowUs)) continue;
     } else if (throttleAllows(layers.throttle!, policy.adaptiveThrottling!, random, nowUs)) continue;
     layers.counts[gate]++;
+    layers.rejectedBy = gate;
     return REJECTIONS[gate];
   }
+  layers.rejectedBy = undefined;
   return undefined;
 }
 
@@ -319,6 +324,19 @@ const LONG_QUEUE = 10;
 export function recordArrival(saturation: Saturation, waiting: number): void {
   saturation.requests++;
   if (waiting >= LONG_QUEUE) saturation.heldBack++;
+}
+
+/**
+ * Like `recordArrival`, for a message that arrives at a broker. While the edge's policy holds messages back, they also
+ * fill the broker's own limit, so the wait is attributed to the policy.
+ */
+export function recordMessageArrival(saturation: Saturation, waiting: number, { layers }: Edge): void {
+  const gate = layers.waiting > 0 ? "bulkhead" : layers.rejectedBy;
+  recordArrival(saturation, gate === undefined ? waiting : 0);
+  if (gate === undefined || (layers.rejectedBy === undefined && waiting + layers.waiting < LONG_QUEUE))
+    return;
+  const byLayer = (saturation.heldBackByLayer ??= {});
+  byLayer[gate] = (byLayer[gate] ?? 0) + 1;
 }
 
 /**

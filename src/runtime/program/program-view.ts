@@ -368,4 +368,6 @@ export interface Saturation {
    * other requests (`LONG_QUEUE`).
    */
   heldBack: number;
+  /** The number of requests that a layer of the caller's policy held back instead, by the layer's key in the policy. */
+  heldBackByLayer?: Record<string, number>;
 }

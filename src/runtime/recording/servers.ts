@@ -46,8 +46,14 @@ export class ServerRecorder {
     if (isProbe(request) || this.#isDuplicate(node, request)) return;
     const hash = hashOf(request);
     const others = this.#open.get(hash);
-    // A request that one replica forwards to another stays open at the first.
-    if (others?.some((open) => open.node === from && isSameCall(open.request, request)) === true) return;
+    // A request that one replica forwards to another stays open at the first. A cache or load balancer also relays a
+    // write under its caller's ID, but that write is a new request to another system.
+    const isFromPeer = this.#nodes[from]!.group === this.#nodes[node]!.group;
+    if (
+      isFromPeer &&
+      others?.some((open) => open.node === from && isSameCall(open.request, request)) === true
+    )
+      return;
     const startUs = this.#kernel.queue.nowUs - (request.queuedUs ?? 0) - (request.cpuUs ?? 0);
     const open = { node, from, request, startUs };
     this.#open.set(hash, others === undefined ? [open] : [...others, open]);

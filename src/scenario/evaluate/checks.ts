@@ -47,7 +47,7 @@ export const ENDPOINT_CHECKS = {
   "no-lost-updates":
     "The final value of each key equals the sum of the amounts that `update` steps applied. Keys that other writes also change are skipped. A write with an unknown outcome may or may not count.",
   "balance-conserved":
-    "Finished transfers leave the total of the affected keys unchanged. A transfer is a request to an endpoint whose updates, including updates in downstream endpoints, add up to zero.",
+    "Each finished transfer leaves the total of the affected keys unchanged. A transfer is a request to an endpoint whose updates, including updates in downstream endpoints, add up to zero. The verdict is `unknown` while a transfer is stuck halfway.",
   "saga-atomicity":
     "In each finished saga, either every step took effect once, or every step that took effect was then compensated once. The check uses what the called systems actually executed, regardless of the responses that callers received. The verdict is `unknown` while a saga is stuck.",
 } as const;

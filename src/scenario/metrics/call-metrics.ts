@@ -29,7 +29,7 @@ export const callMetrics: readonly Metric[] = [
   define(
     "caller",
     "calls",
-    "Calls that clients and systems completed. Each call is counted once when it ends, regardless of retries and hedges. Health checks and heartbeats are not counted. Select a caller and a callee with `edge`, as in `calls edge shop->stock`.",
+    "Calls that clients and systems completed. Each call is counted once when it ends, regardless of retries and hedges. Health checks and heartbeats are not counted, and neither is a message that waits for the policy of a queue, stream, outbox or write-behind cache. Select a caller and a callee with `edge`, as in `calls edge shop->stock`.",
     countEnded,
   ),
   rate("caller", "call-rate", "calls"),

@@ -31,7 +31,7 @@ export const resourceMetrics: readonly Metric[] = [
   define(
     "resource-waiters mean",
     "meanWaiters",
-    "The mean number of steps that wait for a pool or lock, summed over the replicas and keys.",
+    "The mean number of steps that wait for a pool or lock, summed over the replicas and keys. As in `in-flight mean`, a replica that is down counts as having none.",
   ),
   define(
     "resource-waiters max",

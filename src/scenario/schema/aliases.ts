@@ -150,6 +150,10 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   consumerlag: ["consumer-lag max"],
   timetorecover: ["recovery-time"],
   mttr: ["recovery-time"],
+  // Terms for the version of the file format.
+  version: ["lightcone"],
+  apiversion: ["lightcone"],
+  schemaversion: ["lightcone"],
 };
 
 /**

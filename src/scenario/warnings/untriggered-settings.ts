@@ -104,7 +104,7 @@ export function untriggeredSettings(
 }
 
 /**
- * Finds the limits on concurrent outgoing calls, such as bulkheads, that were a bottleneck in the run. Returns pairs of
+ * Finds the limits on outgoing calls, such as bulkheads, that were a bottleneck in the run. Returns pairs of
  * the called system and the path of the caller's limit setting.
  */
 function saturatedLimits(topology: Topology, { nodes }: Cluster): (readonly [callee: System, limit: Path])[] {
@@ -123,14 +123,23 @@ function saturatedLimits(topology: Topology, { nodes }: Cluster): (readonly [cal
     if (!isUniform) return [];
     const edges = topology.edges.filter((edge) => edge.from === from);
     return edges.flatMap(({ to, concurrency, policyAt }, index) => {
-      const total = (key: keyof Saturation): number =>
-        namesOf(from).reduce((sum, name) => sum + (saturations.get(name)?.[index]?.[key] ?? 0), 0);
-      if (total("heldBack") < Math.max(MIN_HELD_BACK, MIN_HELD_BACK_FRACTION * total("requests"))) return [];
-      const limit =
+      const own = namesOf(from).flatMap((name) => saturations.get(name)?.[index] ?? []);
+      const total = (countOf: (one: Saturation) => number): number =>
+        own.reduce((sum, one) => sum + countOf(one), 0);
+      const ownLimit =
         concurrency !== undefined && isSystem(from)
           ? optionPath(from.optionsAt, concurrency.option)
           : [...policyAt, "bulkhead"];
-      return [[to, limit] as const];
+      const layers = new Set(own.flatMap(({ heldBackByLayer = {} }) => Object.keys(heldBackByLayer)));
+      const { limit, count } = Array.from(layers, (layer) => ({
+        limit: [...policyAt, layer] as Path,
+        count: total(({ heldBackByLayer }) => heldBackByLayer?.[layer] ?? 0),
+      })).reduce((most, one) => (one.count > most.count ? one : most), {
+        limit: ownLimit,
+        count: total(({ heldBack }) => heldBack),
+      });
+      const minCount = Math.max(MIN_HELD_BACK, MIN_HELD_BACK_FRACTION * total(({ requests }) => requests));
+      return count < minCount ? [] : [[to, limit] as const];
     });
   });
 }

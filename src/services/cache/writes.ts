@@ -177,7 +177,7 @@ export function onWriteBehind(state: CacheState, ctx: Context): void {
       0,
       handle,
       write,
-      span === NO_SPAN ? context : { untilUs: Infinity, ...context, span },
+      span === NO_SPAN ? context : { ...context, span },
     );
   }
   if (state.unwritten.size > 0) scheduleFlush(state, ctx);

@@ -74,7 +74,6 @@ function send(state: QueueState, messageHandle: number, consumer: number, ctx: C
     return;
   }
   message.deliveries++;
-  if (isRedelivery) state.counts.redelivered++;
   message.sentUs = delivery.sentUs;
   message.delivery = handle;
   ctx.setTimer("lease", options.visibilityTimeout, handle);

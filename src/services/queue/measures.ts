@@ -36,7 +36,7 @@ export const queueMeasures = {
   },
   redelivered: counter(
     "deliveries of messages that had been delivered before",
-    ({ counts }) => counts.redelivered,
+    ({ rpc }) => rpc.edges[0]!.redelivered,
   ),
   "failed-deliveries": counter("deliveries that ended with an error", ({ counts }) => counts.rejected),
   "timed-out-deliveries": counter("deliveries that timed out", ({ counts }) => counts.expired),

@@ -9,7 +9,7 @@ import {
   slabSize,
   type Fifo,
 } from "../../base/index.ts";
-import { recordArrival } from "../../rpc/index.ts";
+import { recordMessageArrival } from "../../rpc/index.ts";
 import type { Context, Durable } from "../../runtime/index.ts";
 import type { RequeuePosition } from "./presets.ts";
 import type { Message, QueueState } from "./state.ts";
@@ -109,10 +109,12 @@ function makeReady(state: QueueState, handle: number): void {
   const message = state.messages.items[handle]!;
   message.where = message.isDelayed ? "later" : "ready";
   if (message.isDelayed) return;
-  // Record how many messages are waiting ahead of this one, to detect whether `prefetch` is a bottleneck. Record 0 if
-  // no delivery is in flight. In that state, the queue has paused deliveries to all consumers, so a higher `prefetch`
+  // Record how many messages ahead of this one have no free slot, to detect whether `prefetch` is a bottleneck. Record 0
+  // if no delivery is in flight. In that state, the queue has paused deliveries to all consumers, so a higher `prefetch`
   // would not help.
-  recordArrival(state.saturation, slabSize(state.deliveries) > 0 ? state.ready.length : 0);
+  const inFlight = slabSize(state.deliveries);
+  const excess = state.ready.length + inFlight - state.options.prefetch * state.consumers.length;
+  recordMessageArrival(state.saturation, inFlight > 0 ? Math.max(0, excess) : 0, state.rpc.edges[0]!);
   pushOnHeap(state.ready, handle, deliveryOrder(state));
 }
 

@@ -309,7 +309,7 @@ function describe(state: QueueState, names: NodeNames): NodeDescription {
       ],
       ["unacknowledged", String(inFlight)],
       ["acknowledged", String(counts.acknowledged)],
-      ["redelivered", String(counts.redelivered)],
+      ["redelivered", String(state.rpc.edges[0]!.redelivered)],
       ...extraRows.filter(([, count]) => count > 0).map(([label, count]) => [label, String(count)] as const),
       ...consumers
         .filter(({ isSuspended }) => isSuspended)

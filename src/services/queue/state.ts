@@ -89,7 +89,7 @@ export interface QueueState extends SyncedSteps<Sender> {
    * Two counters that show whether the `prefetch` limit was a bottleneck:
    *
    * - `requests` counts all messages that became ready for delivery.
-   * - `heldBack` counts those that found at least 10 messages already waiting while a delivery was in flight. With
+   * - `heldBack` counts those that found at least 10 messages waiting for a slot while a delivery was in flight. With
    *   nothing in flight, the cause of the wait is paused consumers rather than `prefetch`.
    */
   readonly saturation: Saturation;
@@ -133,7 +133,6 @@ export interface QueueCounts {
   deduplicated: number;
   rejected: number;
   expired: number;
-  redelivered: number;
   processed: number;
   acknowledged: number;
 }
@@ -331,7 +330,6 @@ export function createQueueState(config: QueueConfig, ctx: Context, durable?: Du
       deduplicated: 0,
       rejected: 0,
       expired: 0,
-      redelivered: 0,
       processed: 0,
       acknowledged: 0,
     },

@@ -49,8 +49,6 @@ export interface ConsumerGroup {
   readonly uncommitted: Set<number>;
   /** Whether the commit timer is set. */
   isCommitScheduled: boolean;
-  delivered: number;
-  redelivered: number;
   /** Successful deliveries, including redeliveries. This is the work that consumers did. */
   processed: number;
   /**
@@ -178,8 +176,6 @@ export function createGroup(
       ),
     ),
     isCommitScheduled: false,
-    delivered: 0,
-    redelivered: 0,
     processed: 0,
     finished: 0,
     lost: 0,

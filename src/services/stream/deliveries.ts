@@ -97,10 +97,7 @@ export function send(state: StreamState, group: ConsumerGroup, handle: number, c
     process: startedUs!,
   });
   delivery.call = call.slot;
-  if (call.hasEnded) return;
-  group.delivered++;
-  if (isRedelivery) group.redelivered++;
-  setPollTimer(group, handle, ctx);
+  if (!call.hasEnded) setPollTimer(group, handle, ctx);
 }
 
 /** The initial retransmission timeout, which doubles on each retransmission (RFC 6298, §2.1 and §5.5). */

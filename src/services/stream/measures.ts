@@ -25,6 +25,8 @@ const groupCounter = (
   measured("counter", description, ({ groups }, firstOffsets) =>
     groups.reduce((sum, group) => sum + of(group, firstOffsets), 0),
   );
+const edgeCounter = (description: string, field: "delivered" | "redelivered"): Measured =>
+  measured("counter", description, ({ rpc }) => rpc.edges.reduce((sum, edge) => sum + edge[field], 0));
 
 /** The counters and gauges of a stream, aggregated over its groups. */
 export const streamMeasures = {
@@ -40,8 +42,8 @@ export const streamMeasures = {
     whilePaused: "retries",
     of: ({ repeated }) => repeated,
   },
-  delivered: groupCounter("messages sent to consumers, including redeliveries", ({ delivered }) => delivered),
-  redelivered: groupCounter("messages redelivered", ({ redelivered }) => redelivered),
+  delivered: edgeCounter("messages sent to consumers, including redeliveries", "delivered"),
+  redelivered: edgeCounter("messages redelivered", "redelivered"),
   processed: groupCounter("messages that a consumer has processed", ({ processed }) => processed),
   finished: {
     ...groupCounter("processed messages, each counted once per group", ({ finished }) => finished),

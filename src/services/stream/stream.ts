@@ -20,7 +20,7 @@ import {
   deferRequest,
   onCallTimer,
   onDisconnect,
-  recordArrival,
+  recordMessageArrival,
   respond,
   RPC_TIMERS,
   untriggeredLayers,
@@ -91,7 +91,7 @@ function append(state: StreamState, request: ClientRequest, ctx: Context): void 
   for (const group of groups) {
     const isFull = group.inFlight.get(partition)?.length === group.options.maxPollRecords;
     const waiting = logs[partition]!.messages.length - 1 - group.next[partition]!;
-    recordArrival(group.saturation, isFull ? waiting : 0);
+    recordMessageArrival(group.saturation, isFull ? waiting : 0, state.rpc.edges[group.index]!);
     deliver(state, group, partition, ctx);
   }
 }
@@ -136,7 +136,8 @@ function describeStream(state: StreamState, names: NodeNames): NodeDescription {
 }
 
 function formatProgress(state: StreamState, group: ConsumerGroup, firstOffsets: readonly number[]): string {
-  const { members, redelivered } = group;
+  const { members } = group;
+  const { redelivered } = state.rpc.edges[group.index]!;
   const lost = countLost(group, firstOffsets);
   const present = members.filter(({ isInGroup }) => isInGroup).length;
   return [

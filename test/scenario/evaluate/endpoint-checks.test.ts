@@ -273,6 +273,17 @@ describe("no-lost-updates", () => {
     ).toBe("unknown");
   });
 
+  it("finds a lost update although another write hangs", () => {
+    const services = [
+      "s: { concurrency: 9, endpoints: { up: { update: db, key: a, add: 1, steps: { serviceTime: 100ms } }, down: { update: db, key: a, add: -1, steps: { serviceTime: 500ms } } } }",
+      DB,
+    ];
+    const requests = ["s.up@0ms", "s.up@10ms", "s.down@1s"];
+    expect(check("no-lost-updates", services, requests, "faults: [{ at: 1200ms, isolate: db }]").why).toBe(
+      '"a" in "db" is 1, but the applied updates add up to 2',
+    );
+  });
+
   describe("behind a write-behind cache", () => {
     const found = (requests: readonly string[], rest = "", run?: string) => {
       const services = [
@@ -361,9 +372,40 @@ describe("balance-conserved", () => {
     expect(check("balance-conserved", services(""), ["s.transfer@0ms"]).why).toBe(
       "the total of 2 keys is 0, as expected",
     );
-    expect(check("balance-conserved", services("deliveryDelay: 1min"), ["s.transfer@0ms"]).verdict).toBe(
+    expect(check("balance-conserved", services("deliveryDelay: 1min"), ["s.transfer@4500ms"]).verdict).toBe(
       "inapplicable",
     );
+  });
+
+  it("is unknown while a transfer is stuck halfway", () => {
+    const requests = ["s.transfer@0ms", "s.transfer@2s"];
+    const crash = "faults: [{ at: 1s, crash: t }]";
+    expect(check("balance-conserved", bank("{ serviceTime: 1ms }"), requests, crash)).toMatchObject({
+      verdict: "unknown",
+      why: "the transfer that started at 2.001 s has not finished, and its updates so far add up to -10; 1 of 2 transfers is stuck halfway",
+    });
+  });
+
+  it("holds if a transfer hangs after all its updates", () => {
+    const services = [
+      "s: { endpoints: { transfer: [{ update: db, key: a, add: -10 }, { update: db, key: b, add: 10 }, t] } }",
+      "t: { serviceTime: 1ms }",
+      DB,
+    ];
+    const requests = ["s.transfer@0ms", "s.transfer@2s"];
+    expect(check("balance-conserved", services, requests, "faults: [{ at: 1s, crash: t }]").verdict).toBe(
+      "valid",
+    );
+  });
+
+  it("is violated by two failed transfers that cancel out", () => {
+    const half = (amount: number) =>
+      `[{ update: db, key: a, add: ${amount} }, { errorRate: 100% }, { update: db, key: b, add: ${-amount} }]`;
+    const services = [`s: { endpoints: { out: ${half(-5)}, back: ${half(5)} } }`, DB];
+    expect(check("balance-conserved", services, ["s.out@0ms", "s.back@1s"])).toMatchObject({
+      verdict: "invalid",
+      why: expect.stringContaining("a finished transfer add up to -5, although the total of 1 key is 0"),
+    });
   });
 });
 
@@ -393,6 +435,18 @@ describe("saga-atomicity", () => {
   it("accepts a completed saga and a compensated one", () => {
     expect(why({})).toBe("1 saga: 1 completed, 0 rolled back");
     expect(why({ pay: FAILS })).toBe("1 saga: 0 completed, 1 rolled back");
+  });
+
+  it.each([
+    ["a", "1 saga: 0 completed, 1 rolled back"],
+    ["b", 'step 1 (t.take) updated "a" in "db", but its compensation updated only other keys'],
+  ])("compares the key of a step with the key %s of its compensation", (key, expected) => {
+    const services = [
+      "s: { endpoints: { buy: { saga: order, steps: [{ call: t.take, compensate: t.give }, { errorRate: 100% }] } } }",
+      `t: { endpoints: { take: { update: db, key: a, add: -1 }, give: { update: db, key: ${key}, add: 1 } } }`,
+      DB,
+    ];
+    expect(check("saga-atomicity", services, ["s.buy@0ms"]).why).toContain(expected);
   });
 
   it("reports a step that executes after its compensation, unless the callee is idempotent", () => {

@@ -127,3 +127,10 @@ it("says that a number of retries is one less than maxAttempts", () => {
     { problem: expect.stringContaining("so add 1"), nearest: "maxAttempts" },
   ]);
 });
+
+it.each([`${SOURCE}version: 2`, SOURCE.replace("lightcone", "version")])(
+  "suggests `lightcone` for a top-level `version` (%#)",
+  (source) => {
+    expect(errorsOf(source).find(({ found }) => found === "version")?.nearest).toBe("lightcone");
+  },
+);

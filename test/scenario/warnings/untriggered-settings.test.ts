@@ -521,6 +521,28 @@ run: { until: 5s }`);
     expect(runWith(3, 15).limits).toEqual([]);
   });
 
+  it.each([
+    ["rateLimit", "rateLimit: 20/s"],
+    ["rateLimit", "rateLimit: 20/s, retry: { maxAttempts: 3 }"],
+    ["bulkhead", "bulkhead: 1"],
+    ["bulkhead", "bulkhead: { maxConcurrent: 1, queueSize: 999 }"],
+  ])("name the %s of a broker with the policy { %s }", (layer, policy) => {
+    const limitsOf = (broker: string) =>
+      runAt(`${broker}, w: { concurrency: 99, serviceTime: 50ms }`, 150).limits;
+    for (const prefetch of [5, 1000])
+      expect(
+        limitsOf(`s: { program: queue, consumer: w, prefetch: ${prefetch}, policy: { ${policy} } }`),
+      ).toEqual([`services.w.concurrency services.s.policy.${layer}`]);
+    expect(limitsOf(stream(`g: { consumer: w, policy: { ${policy} } }`))).toEqual([
+      `services.w.concurrency services.s.consumerGroups.g.policy.${layer}`,
+    ]);
+  });
+
+  it("name no limit for messages that wait for their key", () => {
+    const queue = "s: { program: queue, consumer: w, prefetch: 1000, orderByKey: true }";
+    expect(runAt(`${queue}, w: { concurrency: 999, serviceTime: 3s }`, 150).limits).toEqual([]);
+  });
+
   it("ignore the short queues of a stream at 60% utilization", () => {
     expect(runAt(`${stream("g: { consumer: w }")}, w: { replicas: 2, ${CONSUMER} }`, 110).limits).toEqual([]);
   });

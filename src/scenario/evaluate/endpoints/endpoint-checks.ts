@@ -31,7 +31,12 @@ export function endpointChecker(
       case "no-lost-updates":
         return checkLostUpdates(traces, (accounts ??= accountsOf(traces)));
       case "balance-conserved":
-        return checkBalance(traces, (accounts ??= accountsOf(traces)), new EndpointFeatures(systems));
+        return checkBalance(
+          traces,
+          (accounts ??= accountsOf(traces)),
+          new EndpointFeatures(systems),
+          untilUs,
+        );
       case "saga-atomicity":
         return checkSagas(traces, new EndpointFeatures(systems), untilUs);
     }

@@ -24,6 +24,8 @@ export interface StepExecutions {
   readonly undone: Executions;
   /** Whether the step or its compensation ran only in part, and the amounts of their updates do not cancel out. */
   readonly isPartial: boolean;
+  /** A key that the step updated and its compensation did not. It is set only if both consist of updates. */
+  readonly unrestored: string | undefined;
 }
 
 interface Effect {
@@ -72,6 +74,7 @@ export function executionsOf(
     done: count(done, undone),
     undone: count(undone, done),
     isPartial: isIncomplete && undone.effects.length > 0 && !cancelOut([...done.effects, ...undone.effects]),
+    unrestored: findUnrestored(done.effects, undone.effects),
   };
 }
 
@@ -100,6 +103,13 @@ function cancelOut(effects: readonly Effect[]): boolean {
   return Array.from(groupBy(updates, ({ account }) => account).values()).every(
     (same) => same.reduce((sum, { amount }) => sum + amount, 0) === 0,
   );
+}
+
+function findUnrestored(done: readonly Effect[], undone: readonly Effect[]): string | undefined {
+  if (undone.length === 0 || [...done, ...undone].some(({ update }) => update === undefined))
+    return undefined;
+  const restored = new Set(undone.map(({ update }) => update!.account));
+  return done.find(({ update, isCertain }) => isCertain && !restored.has(update!.account))?.update!.account;
 }
 
 function countRepetitions(effects: readonly Effect[]): number {
@@ -189,7 +199,7 @@ function unitEffect(traces: Traces, span: Span, found: Findings): Effect | undef
     span: applying[0] ?? span,
     isCertain: isApplied === true,
     isIdempotent: false,
-    update: { account: `${traces.storeBehind(String(system))} ${key}`, amount: Number(amount) },
+    update: { account: `"${key}" in "${traces.storeBehind(String(system))}"`, amount: Number(amount) },
   };
 }
 

@@ -5,8 +5,8 @@
 import { formatInstant, groupBy, groupDigits, pluralize } from "../../../base/index.ts";
 import type { Span } from "../../../runtime/index.ts";
 import type { EndpointFeatures } from "../../topology/endpoint-features.ts";
-import { minStalledWaitUs } from "../stalled-deliveries.ts";
 import { executionsOf, type StepExecutions } from "./executions.ts";
+import { describeStuck, findStuck } from "./stuck.ts";
 import { endOrderOf, isInternal, type Outcome, type Traces } from "./traces.ts";
 
 interface Instance {
@@ -51,14 +51,23 @@ export function checkSagas(traces: Traces, features: EndpointFeatures, untilUs: 
       ...instance,
       results: instance.steps.map((step) => resultOf(traces, features, step)),
     }));
-  const stuck = findStuck(traces, all, judged, untilUs);
+  const finished = judged.map(({ saga, start, steps, results }) => ({
+    saga,
+    start,
+    steps,
+    spans: [start, ...results.flatMap(({ done, undone }) => [done.last, undone.last])],
+  }));
+  const running = all
+    .filter(({ start }) => traces.isInFlight(start))
+    .map((instance) => ({ ...instance, spans: [], isFailing: instance.steps.some(hasFailingCompensation) }));
+  const stuck = findStuck(traces, [...finished, ...running], untilUs);
   const outcome = judge(traces, all.length, judged);
   if (stuck.length === 0) return outcome;
   const stuckSagas = { count: stuck.length, waitUs: untilUs - stuck[0]!.start.startUs };
   if (outcome.verdict === "invalid" || outcome.verdict === "unknown") return { ...outcome, stuckSagas };
   const failing = stuck[0]!.steps.find(hasFailingCompensation);
   const cause = failing === undefined ? "" : `, because the compensation of ${failing.name} fails`;
-  const why = `${nameOf(stuck[0]!)} has neither completed nor rolled back${cause}; ${groupDigits(stuck.length)} of ${pluralize(all.length, "saga")} ${stuck.length === 1 ? "is" : "are"} stuck`;
+  const why = `${nameOf(stuck[0]!)} has neither completed nor rolled back${cause}; ${describeStuck(stuck.length, all.length, "saga")}`;
   return { verdict: "unknown", why, stuckSagas };
 }
 
@@ -93,38 +102,13 @@ function nameOf({ saga, start }: Instance): string {
   return `the saga "${saga}" that started at ${formatInstant(start.startUs)}`;
 }
 
-/**
- * Returns the sagas that have been running for unusually long, using the same threshold as for pending messages. Unless
- * its compensation fails, a saga must also have taken longer than every finished saga.
- */
-function findStuck(
-  traces: Traces,
-  all: readonly Instance[],
-  finished: readonly Finished[],
-  untilUs: number,
-): Instance[] {
-  let longestUs = 0;
-  for (const { start, results } of finished)
-    for (const span of [start, ...results.flatMap(({ done, undone }) => [done.last, undone.last])])
-      longestUs = Math.max(longestUs, (span?.end?.timeUs ?? 0) - start.startUs);
-  const minWaitUs = minStalledWaitUs(traces.cluster);
-  return all.filter(({ start, steps }) => {
-    const ageUs = untilUs - start.startUs;
-    return (
-      ageUs > minWaitUs &&
-      traces.isInFlight(start) &&
-      (ageUs > longestUs || steps.some(hasFailingCompensation))
-    );
-  });
-}
-
 function hasFailingCompensation({ compensations }: StepAttempts): boolean {
   return compensations.findLast(({ end }) => end !== undefined)?.end!.error !== undefined;
 }
 
 /** Describes why it is unknown whether a step ended as its saga requires. Returns undefined if that is known. */
 function describeDoubt(traces: Traces, step: StepResult): string | undefined {
-  const { name, done, undone, low, high, needsNoEffect, isPartial } = step;
+  const { name, done, undone, low, high, needsNoEffect, isPartial, unrestored } = step;
   // A step that may be skipped is complete with or without its effect.
   const isHarmless = needsNoEffect && high <= 1 && done.hasSkipped;
   if (low !== high && !isHarmless) {
@@ -135,9 +119,10 @@ function describeDoubt(traces: Traces, step: StepResult): string | undefined {
       ? `a store never responded to a write for ${subject}, so its outcome is unknown`
       : `"${traces.systemOf(span)}" did only a part of ${subject}, so it is unknown whether that took effect`;
   }
-  return isPartial
-    ? `${name} or its compensation ran only in part, and their updates do not cancel out`
-    : undefined;
+  if (isPartial) return `${name} or its compensation ran only in part, and their updates do not cancel out`;
+  return unrestored === undefined
+    ? undefined
+    : `${name} updated ${unrestored}, but its compensation updated only other keys`;
 }
 
 /**
@@ -190,7 +175,7 @@ function resultOf(
   features: EndpointFeatures,
   { name, actions, compensations, isOptional }: StepAttempts,
 ): StepResult {
-  const { done, undone, isPartial } = executionsOf(traces, features, actions, compensations);
+  const { done, undone, isPartial, unrestored } = executionsOf(traces, features, actions, compensations);
   const isCertain = done.min === done.max && undone.min === undone.max;
   const isLate =
     isCertain && done.min > 0 && undone.min > 0 && endOrderOf(done.last!) > endOrderOf(undone.last!);
@@ -204,6 +189,7 @@ function resultOf(
     high: Math.max(floor, done.max - undone.min),
     isLate,
     isPartial,
+    unrestored,
     needsNoEffect:
       compensations.length === 0 && !done.hasLost && (hasSucceeded || (isOptional && actions.length === 0)),
   };

@@ -132,15 +132,14 @@ export class Traces {
 
   /**
    * Returns whether the write of an `update` step was applied, or undefined if that is unknown. Uses the store's
-   * response, even if the response never reached the service.
+   * response, even if the response never reached the service. A write that has yet to reach the store is not applied.
    */
   isApplied(write: Span): boolean | undefined {
     const atStore = this.atStore(write);
     if (atStore.some(({ end }) => end?.outcome === "ok")) return true;
-    if (write.end === undefined) return undefined;
-    if (write.end.error === undefined || write.end.error === "not-applied")
+    if (write.end !== undefined && (write.end.error === undefined || write.end.error === "not-applied"))
       return write.end.error === undefined;
-    return atStore.every(({ end }) => end?.outcome === "fail") && !this.isInFlight(write) ? false : undefined;
+    return atStore.every(({ end }) => end?.outcome === "fail") ? false : undefined;
   }
 
   /** Returns whether a write-behind cache accepted a write, and then crashed before flushing the key. */

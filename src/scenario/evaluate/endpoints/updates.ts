@@ -1,5 +1,5 @@
 /** Compares the stores' final values with the amounts that `update` steps have added. */
-import { groupBy, pluralize, valuesOf } from "../../../base/index.ts";
+import { formatInstant, groupBy, pluralize, valuesOf } from "../../../base/index.ts";
 import type { Value } from "../../../history/index.ts";
 import type { Span } from "../../../runtime/index.ts";
 import { reachedByEveryWrite } from "../../topology/call-graph.ts";
@@ -7,6 +7,7 @@ import type { EndpointFeatures } from "../../topology/endpoint-features.ts";
 import { callsOf, dataReplicasOf, membersOf, storesData } from "../../topology/stores.ts";
 import { describeDownStore } from "../../metrics/stores/down-stores.ts";
 import { contentsFromLog, describeSplitBrain } from "../store-logs.ts";
+import { describeStuck, findStuck } from "./stuck.ts";
 import { endOrderOf, isInternal, type Outcome, type Traces } from "./traces.ts";
 
 /** The write of an `update` step. */
@@ -78,9 +79,14 @@ export function checkLostUpdates(traces: Traces, all: readonly Account[]): Outco
 /**
  * Checks the total of the keys that balanced endpoints change. An endpoint is balanced if its updates add up to zero,
  * so its finished requests must not change the total. Requests in flight and other updates, such as deposits, change
- * the total by the amounts that they have applied.
+ * the total by the amounts that they have applied. The verdict is unknown while a transfer is stuck halfway.
  */
-export function checkBalance(traces: Traces, all: readonly Account[], features: EndpointFeatures): Outcome {
+export function checkBalance(
+  traces: Traces,
+  all: readonly Account[],
+  features: EndpointFeatures,
+  untilUs: number,
+): Outcome {
   const balanced = traces.within(
     (span) => span.kind === "server" && features.isBalanced(traces.systemOf(span), span.name),
   );
@@ -93,6 +99,34 @@ export function checkBalance(traces: Traces, all: readonly Account[], features: 
       verdict: "inapplicable",
       why: `${overwritten.name} is also changed by writes that are not updates`,
     };
+  const outcome = checkTotal(traces, accounts, balanced);
+  if (outcome.verdict === "invalid" || outcome.verdict === "unknown") return outcome;
+  const transfers = transfersOf(traces, accounts, balanced);
+  const stuck = findStuck(traces, transfers, untilUs).filter(({ sum }) => sum.low < 0 || sum.high > 0);
+  if (stuck.length === 0) return outcome;
+  const { start, sum } = stuck[0]!;
+  const why = `the transfer that started at ${formatInstant(start.startUs)} has not finished, and its updates so far add up to ${formatRange(sum)}; ${describeStuck(stuck.length, transfers.length, "transfer")} halfway`;
+  return { verdict: "unknown", why };
+}
+
+/** Groups the spans of balanced endpoints by client operation, so that a transfer includes its retries. */
+function transfersOf(traces: Traces, accounts: readonly Account[], balanced: ReadonlySet<number>) {
+  const writes = groupBy(
+    accounts.flatMap((account) => account.writes).filter(({ span }) => balanced.has(span.id)),
+    ({ span }) => traces.operationOf(span),
+  );
+  const byOperation = groupBy(
+    traces.spans.filter(({ id }) => balanced.has(id)),
+    (span) => traces.operationOf(span),
+  );
+  return Array.from(byOperation, ([operation, spans]) => ({
+    start: spans[0]!,
+    spans,
+    sum: sumOf(writes.get(operation) ?? []),
+  }));
+}
+
+function checkTotal(traces: Traces, accounts: readonly Account[], balanced: ReadonlySet<number>): Outcome {
   const writes = accounts.flatMap((account) => account.writes);
   const isSettled = ({ span }: Write): boolean => balanced.has(span.id) && !traces.isInFlight(span);
   const others = writes.filter((write) => !isSettled(write));
@@ -109,12 +143,18 @@ export function checkBalance(traces: Traces, all: readonly Account[], features: 
     ({ values, whyUnknown }) => whyUnknown !== undefined && (values.length === 0 || !isPossible),
   );
   if (doubtful !== undefined) return { verdict: "unknown", why: doubtful.whyUnknown! };
+  const unbalanced = findUnbalanced(traces, writes.filter(isSettled));
+  if (isPossible && unbalanced !== undefined) {
+    const { last, sum } = unbalanced;
+    const why = `the updates of a finished transfer add up to ${formatRange(sum)}, although ${total}, because other errors cancel this one out`;
+    return traces.violation(why, last.end?.event, [last]);
+  }
   if (isPossible)
     return found.low === found.high
       ? { verdict: "valid", why: `${total}, as expected${cause}` }
       : { verdict: "unknown", why: `${total}, because replicas still differ at the end` };
   const witness =
-    findUnbalanced(traces, writes.filter(isSettled)) ??
+    (unbalanced && [unbalanced.last]) ??
     accounts.map((account) => findOverwrite(account.writes)).find(({ length }) => length > 0) ??
     [];
   return traces.violation(
@@ -247,12 +287,12 @@ function findOverwrite(writes: readonly Write[]): Span[] {
   return [];
 }
 
-/** Finds the first request whose applied amounts definitely do not add up to zero, and returns its last write. */
-function findUnbalanced(traces: Traces, writes: readonly Write[]): Span[] | undefined {
+/** Finds the first request whose applied amounts definitely do not add up to zero, with its last write. */
+function findUnbalanced(traces: Traces, writes: readonly Write[]): { last: Span; sum: Range } | undefined {
   const sorted = writes.toSorted((a, b) => endOrderOf(a.span) - endOrderOf(b.span));
   for (const own of groupBy(sorted, ({ span }) => traces.operationOf(span)).values()) {
-    const { low, high } = sumOf(own);
-    if (low > 0 || high < 0) return [own.at(-1)!.span];
+    const sum = sumOf(own);
+    if (sum.low > 0 || sum.high < 0) return { last: own.at(-1)!.span, sum };
   }
   return undefined;
 }
