@@ -289,7 +289,7 @@ ledger: { program: single-node, nodes: 1 }`;
 const RATE_LIMIT = "policy: { rateLimit: { rate: 0.2/s, burst: 1 } }";
 
 it.each([
-  `program: single-node, nodes: 1, cdc: { to: db, ${RATE_LIMIT} }`,
+  `program: single-node, nodes: 1, options: { cdc: { to: db, ${RATE_LIMIT} } }`,
   `program: cache, calls: db, writePolicy: write-behind, ${RATE_LIMIT}`,
 ])("does not count a write that waits for the policy of { %s } as a call", (system) => {
   const services = `s: { ${system} }\ndb: { program: single-node, nodes: 1 }`;

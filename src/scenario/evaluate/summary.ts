@@ -181,6 +181,7 @@ export function summarizeRun(facts: RunFacts): Summary {
           title: "Backlog is still growing at the end",
           detail: joinDetails(facts.growingBacklog, facts.contention),
         },
+    concludeStuckSagas(facts),
     concludeDiscards(facts),
     concludeUndelivered(facts),
     // This list is in order of importance. If the run is otherwise healthy, a remaining backlog is the main news, so it
@@ -488,6 +489,16 @@ function concludeUnconfirmed({ discards = [], lostUpdates }: RunFacts): Conclusi
       ", ",
       "system",
     )} got no successful response and cannot redeliver, so acknowledged work may be lost`,
+  };
+}
+
+function concludeStuckSagas({ checks }: RunFacts): Conclusion | undefined {
+  const stuck = checks.find(({ stuckSagas }) => stuckSagas !== undefined)?.stuckSagas;
+  if (stuck === undefined) return undefined;
+  return {
+    status: "degraded",
+    title: `${pluralize(stuck.count, "saga")} stuck at the end`,
+    detail: `neither completed nor rolled back, the oldest after at least ${formatTime(Math.floor(stuck.waitUs / 1e6) * 1e6)}`,
   };
 }
 

@@ -254,10 +254,12 @@ describe("no-lost-updates", () => {
     expect(found.why).toBe("the stored values of 1 key match 1 applied update");
   });
 
-  it("allows either outcome of a write in flight", () => {
-    expect(check("no-lost-updates", counter("write: cas"), ["s.e@0ms"], "", "until: 3500us").why).toContain(
-      "1 update may or may not",
-    );
+  it("allows either outcome of a write in flight only after it has reached the store", () => {
+    const services = counter("write: cas").map((one) => one.replace("fsyncLatency: 0ms", "fsyncLatency: 1s"));
+    const whyAt = (until: string) =>
+      check("no-lost-updates", services, ["s.e@0ms"], "", `until: ${until}`).why;
+    expect(whyAt("3500us")).toBe("the stored values of 1 key match 0 applied updates");
+    expect(whyAt("10ms")).toContain("1 update may or may not");
   });
 
   it("skips a key that both `update` steps and plain writes change", () => {
@@ -275,7 +277,7 @@ describe("no-lost-updates", () => {
 
   it("finds a lost update although another write hangs", () => {
     const services = [
-      "s: { concurrency: 9, endpoints: { up: { update: db, key: a, add: 1, steps: { serviceTime: 100ms } }, down: { update: db, key: a, add: -1, steps: { serviceTime: 500ms } } } }",
+      "s: { concurrency: 9, policy: { retry: { maxAttempts: 1 } }, endpoints: { up: { update: db, key: a, add: 1, steps: { serviceTime: 100ms } }, down: { update: db, key: a, add: -1, steps: { serviceTime: 500ms } } } }",
       DB,
     ];
     const requests = ["s.up@0ms", "s.up@10ms", "s.down@1s"];
@@ -380,7 +382,10 @@ describe("balance-conserved", () => {
   it("is unknown while a transfer is stuck halfway", () => {
     const requests = ["s.transfer@0ms", "s.transfer@2s"];
     const crash = "faults: [{ at: 1s, crash: t }]";
-    expect(check("balance-conserved", bank("{ serviceTime: 1ms }"), requests, crash)).toMatchObject({
+    const services = bank("{ serviceTime: 1ms }").map((one) =>
+      one.replace("concurrency: 9", "policy: { retry: { maxAttempts: 1 } }"),
+    );
+    expect(check("balance-conserved", services, requests, crash)).toMatchObject({
       verdict: "unknown",
       why: "the transfer that started at 2.001 s has not finished, and its updates so far add up to -10; 1 of 2 transfers is stuck halfway",
     });
@@ -388,7 +393,7 @@ describe("balance-conserved", () => {
 
   it("holds if a transfer hangs after all its updates", () => {
     const services = [
-      "s: { endpoints: { transfer: [{ update: db, key: a, add: -10 }, { update: db, key: b, add: 10 }, t] } }",
+      "s: { policy: { retry: { maxAttempts: 1 } }, endpoints: { transfer: [{ update: db, key: a, add: -10 }, { update: db, key: b, add: 10 }, t] } }",
       "t: { serviceTime: 1ms }",
       DB,
     ];
