@@ -10,7 +10,7 @@ clients:
 network: { latency: 0 }
 run: { until: 75s }
 params:
-  workers: { path: services.api.concurrency, choices: [6, 8, 10, 64], label: workers }
+  workers: { path: services.api.concurrency, choices: [6, 8, 9, 10, 64], label: workers }
   rate: { path: clients.people.rate, choices: [100/s, 1000/s], label: request rate }
 metrics: [requests, requests-queued, utilization, latency p99]
 predict:

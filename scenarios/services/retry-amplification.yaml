@@ -14,7 +14,7 @@ run: { until: 12s }
 params:
   client: { path: clients.people.policy.retry.maxAttempts, choices: [1, 3], label: attempts of the client }
   gateway: { path: services.gateway.policy.retry.maxAttempts, choices: [1, 3], label: attempts of the gateway }
-  budget: { path: services.orders.policy.retryBudget.maxTokens, choices: [50], label: retry budget of orders }
+  budget: { path: services.orders.policy.retryBudget.maxTokens, choices: [50], label: retry tokens of orders }
 metrics: [operations, requests of gateway, requests of orders, requests of db]
 predict:
   question: "The client, the gateway and the orders service each make up to three attempts. The database fails every request. How many requests does it receive for one user request?"

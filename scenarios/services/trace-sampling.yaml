@@ -30,6 +30,6 @@ predict:
   explanation: "Each failure is missed with a probability of 99%, so all 100 are missed in 37% of runs. This run is one of them."
 claims:
   - { description: "Of about 2,500 requests, about 100 fail. About 20 traces are stored, and none of them shows a failure.", expect: "metric(operations) > 2490 and metric(operations) < 2510 and metric(server-errors of shop) > 85 and metric(server-errors of shop) < 115 and metric(requests of traces) > 15 and metric(requests of traces) < 26 and metric(server-requests of traces endpoint failure) == 0" }
-  - { description: "Tail sampling keeps every failure and stores less than 5% of all traces.", with: { failures: 100% }, expect: "metric(server-requests of traces endpoint failure) == metric(server-errors of shop) and metric(requests of traces) < 0.05 * metric(operations)" }
+  - { description: "Tail sampling keeps every failure and stores about 5% of all traces.", with: { failures: 100% }, expect: "metric(server-requests of traces endpoint failure) == metric(server-errors of shop) and metric(requests of traces) > 0.04 * metric(operations) and metric(requests of traces) < 0.06 * metric(operations)" }
   - { description: "Head sampling at 10% stores about 250 traces and still misses most failures.", with: { failures: 10%, successes: 10% }, expect: "metric(requests of traces) > 220 and metric(requests of traces) < 280 and metric(server-requests of traces endpoint failure) > 0 and metric(server-requests of traces endpoint failure) < 0.2 * metric(server-errors of shop)" }
 lesson: ./trace-sampling.md

@@ -473,8 +473,8 @@ it.each(["[bank, full, slow]", "[bank, [full, slow]]"])(
   full: { program: queue, consumer: u, maxLength: 1, overflow: drop-newest, deliveryDelay: 2s }, u: { program: single-node, nodes: 1 },
   slow: { serviceTime: 1min, concurrency: 9, calls: v }, v: { program: single-node, nodes: 1 }`,
       people(step(1000, 1), step(2000, 2)).replace(
-        "preset: failover",
-        "preset: failover, retry: { maxAttempts: 1 }",
+        "calls: s",
+        "calls: s, policy: { preset: failover, retry: { maxAttempts: 1 } }",
       ),
     );
     expect(delivered).toEqual(["invalid", "write k 2 (at 2 s) lost in u"]);

@@ -7,7 +7,7 @@ import { formatThousands } from "../../output/print.ts";
 export function formatEndpoints({ endpoints = [] }: RunResult): string[] {
   if (endpoints.every(({ endpoint, isOperation }) => endpoint === null || isOperation)) return [];
   return formatTable([
-    ["at the server", "requests", "errors", "degraded", "p50", "p99"],
+    ["at the server", "requests", "errors", "degraded", "p50 (ok)", "p99 (ok)"],
     ...endpoints.map(({ service, endpoint, requests, errors, degraded, p50Ms, p99Ms }) => [
       endpoint === null ? service : `${service}.${endpoint}`,
       ...[requests, errors, degraded].map((count) => formatThousands(count)),

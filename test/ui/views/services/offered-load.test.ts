@@ -81,9 +81,9 @@ test.each([PAUSE, "{ at: 4s, crash: s1, for: 4s }", "{ at: 4s, partition: [[s1],
   async (fault) => {
     const outage = await run(fault);
     const { load, data } = outage;
-    // From 4 s to 7 s, there are 300 first attempts, 200 second attempts and 100 third attempts.
+    // In (4 s, 7 s], there are 300 first attempts, 201 second attempts from 5 s on, and 101 third attempts from 6 s on.
     const values = valuesAt(outage, 7e6);
-    expect(values.get("offered")).toEqual(["200/s", "retries 100/s"]);
+    expect(values.get("offered")).toEqual(["201/s", "retries 101/s"]);
     expect(values.get("attempts")![1]).toBe("2.0× amplification");
     const retry = incidentTimeline(load, data, "s", 9e6).find(({ text }) => text === "retries begin");
     // The first retry follows the fault by one timeout, and appears in the next sample.
@@ -250,7 +250,7 @@ test("keeps released requests in the queue at the event that ends a pause", asyn
 });
 
 test.each([
-  ["retry: { maxAttempts: 3, initialBackoff: 0s }", "200/s sent"],
+  ["retry: { maxAttempts: 3, initialBackoff: 0s }", "201/s sent"],
   // Requests time out from 5 s on, and their retries are not due before 15 s.
   ["retry: { maxAttempts: 3, initialBackoff: 10s, jitter: 100%..100% }", undefined],
 ])("accounts for every new request and retry with %s", async (retry, expected) => {
