@@ -38,7 +38,7 @@ it.each([
   ["", "faults: [{ at: 1s, scale: s, to: 3 }]", "list spare nodes in initiallyDown"],
   ["", "faults: [{ at: 1s, autoscale: s }]", "list spare nodes in initiallyDown"],
   ["a: { autoscale: { max: 5 } }", "", "list spare nodes in initiallyDown"],
-  ["c: { program: cache, calls: s, errorRate: 1% }", "", 'set "errorRate" on a service'],
+  ["c: { program: cache, calls: s, errorRate: 1% }", "", "set errorRate on a service"],
   ["a: { calls: s, timeout: 1s }", "", "use timeout in policy"],
   ["a: { distribution: exponential(1ms) }", "", '"nearest":"serviceTime"'],
   ["c: { program: cache, calls: s, maxItems: 5 }", "", '"nearest":"capacity"'],
