@@ -350,7 +350,7 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     // Not a scenario option: this entry reports whether deadlines received from callers had any effect. The value is
     // "never expired" if none expired here or in a downstream call, and false otherwise. The report of unused settings
     // needs this to decide whether the callers' `propagateDeadline` option was used.
-    inheritedDeadline: expired === 0 && untriggeredDeadline(rpc.edges),
+    inheritedDeadline: expired === 0 && !state.hadExpiredStep && untriggeredDeadline(rpc.edges),
   };
 }
 

@@ -137,6 +137,8 @@ export interface ServiceState extends StepCounts {
   hadShortWait: boolean;
   /** Whether `loadShedding.adaptiveLifo` has let a request overtake another. */
   hadLifoOvertake: boolean;
+  /** Whether a fallback has replaced a step that failed because of the propagated deadline. */
+  hadExpiredStep: boolean;
   /** Whether any request has had a nonzero service time. */
   hadWork: boolean;
   /** Whether more requests have ever been running concurrently than the service has `cores`. */
@@ -247,6 +249,7 @@ export function createService(options: ServiceOptions, ctx: Context, durable?: D
     hadBacklog: false,
     hadShortWait: false,
     hadLifoOvertake: false,
+    hadExpiredStep: false,
     hadWork: false,
     hadSharedCore: false,
     hadWarmUpWork: false,

@@ -212,6 +212,11 @@ describe("untriggered settings", () => {
     ]);
     // Every call misses its deadline, but no request is queued, so the service never checks the deadline.
     expect(run(`s: { ${SLOW}, concurrency: 99 }`, policy)).toEqual(["clients.p.policy.propagateDeadline"]);
+    // A service skips an optional call after the deadline.
+    const optional = `endpoints: { x: [{ ${SLOW} }, { call: w, optional: true }] }`;
+    expect(run(`s: { concurrency: 99, ${optional} }, w: {}`, policy)).not.toContain(
+      "clients.p.policy.propagateDeadline",
+    );
     // A load balancer abandons its own call at the deadline.
     expect(run(services(`${SLOW}, concurrency: 99`), policy)).toEqual([]);
     expect(run(services(SLOW), policy)).toEqual([]);

@@ -483,7 +483,7 @@ function describeResult(
 export function formatStopCause(limit: string): string {
   if (limit === INTERRUPTED) return STOP_REASON_TEXT.interrupted;
   if (limit === LIVELOCK_LIMIT)
-    return `virtual time is not advancing: ${limit}. A repeating event requires a delay greater than 0`;
+    return `virtual time is not advancing: ${limit}. A repeating event requires a delay greater than 0, and so does a step with a very large \`repeat\``;
   if (limit === WALL_TIME) return "the wall time limit was reached (--time-limit)";
   return `the limit of ${limit} was reached (run.limits)`;
 }

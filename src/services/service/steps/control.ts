@@ -66,6 +66,7 @@ export const onFallback: Handler<StepOf<"fallback">> = (
   if (phase === 0) return body;
   if (phase > 1 || error === undefined || error === "announced" || task.isAborted) return error ?? DONE;
   task.isDegraded = true;
+  if (error === "deadline-exceeded") execution.state.hadExpiredStep = true;
   openSpan(execution, task, frame, "fallback", { cause: error });
   return fallback ?? DONE;
 };

@@ -82,8 +82,15 @@ export const onCache: Handler<StepOf<"cache">> = (execution, task, frame, step, 
 
 const IDEMPOTENT = { start: 0, claimed: 1, running: 2, syncing: 3 };
 
-/** The salt for deriving the idempotency key under which a failure is stored. */
+/** The salts of the derived idempotency keys that record a failure and a degraded success. */
 const FAILURE_SALT = 1;
+const DEGRADED_SALT = 2;
+
+/** The data of an idempotent step's frame. */
+interface KeyClaim extends Claim {
+  /** Whether an earlier step had already degraded the response. */
+  wasDegraded?: boolean;
+}
 
 const KEY_RESOURCE = "idempotency key";
 
@@ -107,13 +114,16 @@ export const onIdempotent: Handler<StepOf<"idempotent">> = (execution, task, fra
     }
   }
   if (frame.phase === IDEMPOTENT.running) {
+    const { isDegraded } = task;
+    task.isDegraded ||= (frame.data as KeyClaim).wasDegraded!;
     const isFinal =
       error === undefined ||
       (step.storesFailure && (error === "compensated" || task.effects === frame.count));
     if (!isFinal || task.isAborted) return finish(execution, frame, error);
     frame.error = error;
-    if (error === undefined) task.effects++;
-    return remember(execution, task, frame, error === undefined ? [key] : [deriveKey(key, FAILURE_SALT)]);
+    if (error !== undefined) return remember(execution, task, frame, [deriveKey(key, FAILURE_SALT)]);
+    task.effects++;
+    return remember(execution, task, frame, isDegraded ? [deriveKey(key, DEGRADED_SALT), key] : [key]);
   }
   const isSyncing = frame.phase === IDEMPOTENT.syncing;
   recordLatency(task, LATENCY_COMPONENT[isSyncing ? "store" : "pool-wait"], ctx.monotonicTime());
@@ -127,12 +137,15 @@ export const onIdempotent: Handler<StepOf<"idempotent">> = (execution, task, fra
   if (!isKnown(key) && !hasFailed && !hasNothingToUndo) {
     frame.phase = IDEMPOTENT.running;
     frame.count = task.effects;
+    (frame.data as KeyClaim).wasDegraded = task.isDegraded;
+    task.isDegraded = false;
     openSpan(execution, task, frame, "hold", { resource: KEY_RESOURCE, instance: undone ?? key });
     return step.body;
   }
   openSpan(execution, task, frame, "deduplicated");
   if (hasNothingToUndo && !isKnown(key)) return remember(execution, task, frame, [undone, key]);
   state.deduplicated++;
+  task.isDegraded ||= isKnown(deriveKey(key, DEGRADED_SALT));
   // The original request took effect, so a later failure of the duplicate is indeterminate.
   if (!hasFailed || state.plan.steps[step.body]!.kind === "saga") task.effects++;
   return finish(execution, frame, hasFailed ? "compensated" : undefined);

@@ -78,6 +78,25 @@ describe("an idempotent step", () => {
     expect(simulate({ s: counter(true), requests, policy }).values).toEqual([1]);
   });
 
+  it.each([
+    ["an idempotent step", "{ idempotent: true, steps: { call: fast, optional: true } }", 2],
+    ["a saga", "{ saga: order, steps: [{ call: fast, optional: true }] }", 2],
+    [
+      "only the steps before an idempotent step",
+      "{ call: fast, optional: true }, { idempotent: true, serviceTime: 1ms }",
+      1,
+    ],
+  ])("repeats in the response to a retry whether it was degraded: %s", (_what, steps, degraded) => {
+    // `fast` is down during the first attempt. Both attempts end in a response.
+    const { stateOf } = simulate({
+      s: `policy: { timeout: 15ms }, concurrency: 9, endpoints: { go: [${steps}, { serviceTime: 100ms }] }`,
+      requests: ["1 go"],
+      policy: retryAfter(60),
+      faults: "{ at: 0ms, crash: fast, for: 50ms }",
+    });
+    expect(stateOf()).toMatchObject({ served: 2, deduplicated: 1, degraded });
+  });
+
   it("runs once for a duplicated message", () => {
     const network = "latency: 0, duplicate: 100%";
     expect(simulate({ s: counter(true), requests, network })).toMatchObject({ values: [1], leaks: [] });
