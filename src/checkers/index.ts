@@ -1,5 +1,5 @@
 export { findBadKeys, checkLinearizable, type LinearizableResult } from "./linearizability/linearizable.ts";
-export type { BudgetExceeded, BudgetOptions } from "./budget.ts";
+export { Budget, type BudgetExceeded, type BudgetOptions } from "./budget.ts";
 export {
   checkLevelsWithTimeLimit,
   checkLevels,

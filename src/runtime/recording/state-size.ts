@@ -15,6 +15,12 @@ import type { Cluster } from "../cluster.ts";
 const CALLS_PER_PASS = 64;
 const MAX_NODES_PER_CALL = 4;
 
+/**
+ * The size up to which a collection in a sampled item is assumed to be typical of all items. A larger one, such as the
+ * set of a task's children, belongs to that item alone.
+ */
+const MAX_TYPICAL_BYTES = 1000;
+
 interface SizeEstimate {
   readonly bytes: Float64Array;
   sum: number;
@@ -54,9 +60,21 @@ export function stateBytes(cluster: Cluster): number {
  * Estimates the size of plain data in bytes from the length of each list and map, without visiting their elements. The
  * size assumed for a log entry is deliberately low, because the same entry object is referenced by several lists and
  * each list is counted.
+ *
+ * @param copies - The number of similar values for which `value` is the sample.
  */
-function estimateBytes(value: unknown): number {
+function estimateBytes(value: unknown, copies = 1): number {
   if (typeof value !== "object" || value === null) return 0;
+  const size = collectionBytes(value);
+  if (size !== undefined) return size <= MAX_TYPICAL_BYTES ? copies * size : size;
+  let bytes = 30 * copies;
+  for (const name of Object.keys(value))
+    bytes += 8 * copies + estimateBytes((value as Record<string, unknown>)[name], copies);
+  return bytes;
+}
+
+/** Returns undefined if `value` is not a collection. */
+function collectionBytes(value: object): number | undefined {
   if (isAppendList(value)) return 100 + retainedLength(value) * 32;
   if (isPersistentMap(value)) return 200 + value.size * 100;
   if (value instanceof Map || isDenseMap(value)) return 100 + value.size * 100;
@@ -64,10 +82,8 @@ function estimateBytes(value: unknown): number {
   if (ArrayBuffer.isView(value)) return 100 + value.byteLength;
   if (Array.isArray(value)) return 50 + value.length * 50;
   // The items of a slab, such as calls in flight, are large and similar in size, so measure only one of them.
-  if (isSlab(value)) return 100 + slabSize(value) * estimateBytes(value.items.find(Boolean));
-  let bytes = 30;
-  for (const name of Object.keys(value)) bytes += 8 + estimateBytes((value as Record<string, unknown>)[name]);
-  return bytes;
+  if (isSlab(value)) return 100 + estimateBytes(value.items.find(Boolean), slabSize(value));
+  return undefined;
 }
 
 function isSlab(value: Partial<Slab<unknown>>): value is Slab<unknown> {

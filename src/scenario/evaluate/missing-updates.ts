@@ -172,6 +172,8 @@ interface HeldUpdate extends Pick<PendingUpdate, "key"> {
   readonly system: string | undefined;
   readonly operationId: number;
   readonly isDeadLetter: true | undefined;
+  /** The node that holds the update. Undefined if a client or the network holds it. */
+  readonly holder: number | undefined;
 }
 
 /** Returns the updates that a client, the network or a component still holds. See {@link pendingUpdates}. */
@@ -180,8 +182,10 @@ export function heldUpdates(cluster: Cluster, operations: readonly Operation[]):
   const add = (
     system: string | undefined,
     { f, key, operationId, isDeadLetter }: Omit<PendingUpdate, "value">,
+    holder?: number,
   ): void => {
-    if (f !== "read" && operationId !== undefined) held.push({ system, key, operationId, isDeadLetter });
+    if (f !== "read" && operationId !== undefined)
+      held.push({ system, key, operationId, isDeadLetter, holder });
   };
   const busyLinks = new Set<string>();
   for (const { from, to, payload } of pendingMessages(cluster))
@@ -198,7 +202,7 @@ export function heldUpdates(cluster: Cluster, operations: readonly Operation[]):
         sentTo &&
         cluster.nodes[sentTo.node]!.startedUs > sentTo.atUs &&
         !busyLinks.has(`${sentTo.node} ${id}`);
-      if (!isGone) for (const system of to ?? [spec.group]) add(system, update);
+      if (!isGone) for (const system of to ?? [spec.group]) add(system, update, id);
     }
   }
   const [entrySystemOf, plainKey] = [entrySystemLookup(cluster), plainKeys(cluster)];

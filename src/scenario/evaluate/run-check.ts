@@ -73,7 +73,13 @@ export function runChecks(names: readonly string[], run: CheckedRun): CheckResul
   let known: readonly Delivery[] | undefined;
   const deliveries = (): readonly Delivery[] =>
     (known ??= deliveriesOf(run.cluster, valuesOf(run.cluster.notes), run.operations));
-  const checkEndpoints = endpointChecker(run.cluster, run.systems, run.operations, run.untilUs);
+  const checkEndpoints = endpointChecker(
+    run.cluster,
+    run.systems,
+    run.operations,
+    run.untilUs,
+    run.shouldStop,
+  );
   return names.map((name) => {
     if (name.includes("/")) return { name, ...findViolation(name, run.cluster) };
     if (!isCounted && Object.hasOwn(DELIVERY_CHECKS, name)) {

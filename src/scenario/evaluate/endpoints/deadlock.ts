@@ -25,6 +25,7 @@ export function checkDeadlock(traces: Traces): Outcome {
   let changed: Span[] = [];
   let suspicion: string | undefined;
   for (const [index, boundary] of timeline.entries()) {
+    traces.step();
     const suspect = graph.apply(boundary);
     if (suspect !== undefined) changed.push(suspect);
     // Check only at the end of an event. During an event, a resource can be released but not yet granted to a waiter.
@@ -41,7 +42,9 @@ export function checkDeadlock(traces: Traces): Outcome {
       const atUs = boundary.isStart ? boundary.span.startUs : boundary.span.end!.timeUs;
       const why = `deadlock at ${formatInstant(atUs)}: ${[...shown, names[0]].join(" → ")} (each resource is held by a request that waits for the next resource); ${ending}`;
       if (!blocked.some(isForQueueSpace)) return traces.violation(why, boundary.event, cycle);
-      suspicion ??= `possible ${why}; a full queue can also free space without waiting for these deliveries`;
+      suspicion = `possible ${why}; a full queue can also free space without waiting for these deliveries`;
+      // Only a definite deadlock can change the verdict from here on.
+      graph.followsFullQueues = false;
     }
     changed = [];
   }
@@ -83,11 +86,32 @@ function isWait(span: Span): boolean {
   return isInternal(span, "wait", "queue") && span.attributes?.["resource"] !== undefined;
 }
 
+/** A set of spans that other spans wait for. Any one of them that can make progress unblocks the waiters. */
+class Group extends Set<Span> {
+  #cursor: Iterator<Span, undefined> | undefined;
+  #current: Span | undefined;
+
+  /**
+   * Yields every member, starting with the one at which the previous search ended. That member could make progress, and
+   * those before it could not. Starting over each time would take quadratic time while the holders of a pool block one
+   * after another.
+   */
+  *search(): Generator<Span, undefined> {
+    if (this.#current !== undefined && this.has(this.#current)) yield this.#current;
+    for (let left = this.size; left > 0; left--) {
+      this.#current = this.#cursor?.next().value ?? (this.#cursor = this.values()).next().value!;
+      yield this.#current;
+    }
+  }
+}
+
 class WaitGraph {
+  /** Whether a wait for space in a queue counts as blocked. */
+  followsFullQueues = true;
   readonly #traces: Traces;
   /** The open children of each open span. */
-  readonly #children = new Map<number, Set<Span>>();
-  readonly #holders = new Map<string, Set<Span>>();
+  readonly #children = new Map<number, Group>();
+  readonly #holders = new Map<string, Group>();
   /** The highest token with which each lease has been held. */
   readonly #tokens = new Map<string, number>();
   /**
@@ -110,7 +134,7 @@ class WaitGraph {
   apply({ span, isStart }: Boundary): Span | undefined {
     const siblings = this.#children.get(span.parent);
     if (isStart) {
-      this.#children.set(span.id, new Set());
+      this.#children.set(span.id, new Group());
       siblings?.add(span);
     } else {
       this.#children.delete(span.id);
@@ -137,15 +161,21 @@ class WaitGraph {
    */
   findBlocked(start: Span): Span[] | undefined {
     const seen = new Set<Span>();
+    // Many spans wait for the same group, which needs to be searched only once.
+    const searched = new Set<Group>();
     const stack: Iterator<Span, undefined>[] = [[start].values()];
     while (stack.length > 0) {
+      this.#traces.step();
       const { value: span } = stack.at(-1)!.next();
       if (span === undefined) stack.pop();
       else if (!seen.has(span)) {
         const successors = this.#successorsOf(span);
         if (successors.length === 0) return undefined;
         seen.add(span);
-        for (const group of successors) stack.push(group.values());
+        for (const group of successors) {
+          if (!searched.has(group)) stack.push(group.search());
+          searched.add(group);
+        }
       }
     }
     return Array.from(seen);
@@ -161,12 +191,12 @@ class WaitGraph {
   }
 
   /** Returns what a span waits for, as sets that are not empty. */
-  #successorsOf(span: Span): ReadonlySet<Span>[] {
+  #successorsOf(span: Span): Group[] {
     if (!isWait(span)) {
       const children = this.#children.get(span.id);
       return children !== undefined && children.size > 0 ? [children] : [];
     }
-    if (!this.#waits.has(span)) return [];
+    if (!this.#waits.has(span) || (!this.followsFullQueues && isForQueueSpace(span))) return [];
     const { size, peers } = span.attributes!;
     const keys =
       peers === undefined
@@ -174,7 +204,7 @@ class WaitGraph {
         : String(peers)
             .split(" ")
             .map((peer) => `${span.node} to ${peer}`);
-    const holders = keys.map((key) => this.#holders.get(key) ?? new Set<Span>());
+    const holders = keys.map((key) => this.#holders.get(key) ?? new Group());
     return holders.every((group) => group.size >= Number(size)) ? holders : [];
   }
 
@@ -196,7 +226,7 @@ class WaitGraph {
 
   #setHolder(resource: string | undefined, span: Span, isHolding: boolean): void {
     if (resource === undefined) return;
-    if (isHolding) this.#holders.set(resource, (this.#holders.get(resource) ?? new Set<Span>()).add(span));
+    if (isHolding) this.#holders.set(resource, (this.#holders.get(resource) ?? new Group()).add(span));
     else this.#holders.get(resource)?.delete(span);
   }
 

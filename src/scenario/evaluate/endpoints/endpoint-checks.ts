@@ -1,4 +1,5 @@
 /** Runs the checks that are computed from spans. */
+import { Budget, describeExceeded } from "../../../checkers/index.ts";
 import type { Operation } from "../../../history/index.ts";
 import type { Cluster } from "../../../runtime/index.ts";
 import { EndpointFeatures } from "../../topology/endpoint-features.ts";
@@ -7,7 +8,7 @@ import { NO_HISTORY, type EndpointCheck } from "../checks.ts";
 import { checkDeadlock } from "./deadlock.ts";
 import { checkMutualExclusion } from "./mutual-exclusion.ts";
 import { checkSagas } from "./sagas.ts";
-import { Traces, type Outcome } from "./traces.ts";
+import { CheckStopped, Traces, type Outcome } from "./traces.ts";
 import { accountsOf, checkBalance, checkLostUpdates, type Account } from "./updates.ts";
 
 /** Returns a function that runs an endpoint check. The checks share one index of the spans, which is built on demand. */
@@ -16,13 +17,15 @@ export function endpointChecker(
   systems: readonly System[],
   operations: readonly Operation[],
   untilUs: number,
+  shouldStop = (): boolean => false,
 ): (name: EndpointCheck) => Outcome {
   let traces: Traces | undefined;
   let accounts: readonly Account[] | undefined;
-  return (name) => {
+  const budget = new Budget({ maxSteps: Infinity, shouldStop });
+  const check = (name: EndpointCheck): Outcome => {
     const { spans } = cluster.recorder;
     if (spans === undefined) return { verdict: "inapplicable", why: NO_HISTORY };
-    traces ??= new Traces(cluster, spans.all(), operations);
+    traces ??= new Traces(cluster, spans.all(), operations, budget);
     switch (name) {
       case "no-deadlock":
         return checkDeadlock(traces);
@@ -40,5 +43,16 @@ export function endpointChecker(
       case "saga-atomicity":
         return checkSagas(traces, new EndpointFeatures(systems), untilUs);
     }
+  };
+  return (name) => {
+    try {
+      if (budget.exceeded === undefined) return check(name);
+    } catch (error) {
+      if (!(error instanceof CheckStopped)) throw error;
+    }
+    return {
+      verdict: "unknown",
+      why: `the check did not finish because ${describeExceeded(budget.exceeded!)}`,
+    };
   };
 }

@@ -2,7 +2,7 @@
 import { groupBy } from "../../../base/index.ts";
 import type { Span } from "../../../runtime/index.ts";
 import type { EndpointFeatures } from "../../topology/endpoint-features.ts";
-import { endOrderOf, isInternal, type Traces } from "./traces.ts";
+import { endOrderOf, hasSucceeded, isInternal, type Traces } from "./traces.ts";
 
 /** The number of times that a step took effect. The bounds differ if the outcome of an attempt is unknown. */
 interface Executions {
@@ -179,7 +179,7 @@ function unitEffect(traces: Traces, span: Span, found: Findings): Effect | undef
   if (isInternal(span, "saga")) {
     if (end?.error === "compensated") return undefined;
     const identity = identityOf(traces, span, attributes!["instance"]);
-    return { kind: "work", identity, span, isCertain: end?.error === undefined, isIdempotent: false };
+    return { kind: "work", identity, span, isCertain: hasSucceeded(span), isIdempotent: false };
   }
   const applying = traces.atStore(span).filter((one) => one.end?.outcome === "ok");
   const writes = request === undefined ? applying : [span];
@@ -225,7 +225,7 @@ function localEffect(traces: Traces, attempt: Span, found: Findings): Effect | u
   const hasLocalWork =
     isChoreographed(attempt) ||
     (attempt.attributes!["compensable"] === 1 && traces.childrenOf(attempt).length > 0);
-  if (!hasLocalWork || attempt.end?.error !== undefined) return undefined;
+  if (!hasLocalWork || !hasSucceeded(attempt)) return undefined;
   const effect = workEffect(attempt, `local ${attempt.attributes!["idempotencyKey"]}`, found);
   return effect && { ...effect, isIdempotent: !isChoreographed(attempt) };
 }

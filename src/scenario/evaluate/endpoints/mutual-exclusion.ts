@@ -61,6 +61,7 @@ function findStaleWrite(traces: Traces): Outcome | undefined {
   /** For each call, the entry of `newest` at the time when the call was first sent. */
   const newestAtSend = new Map<string, Span | undefined>();
   for (const { span, isStart } of traces.timeline()) {
+    traces.step();
     const server =
       isStart && span.kind === "client" ? traces.childrenOf(span)[0] : isStart ? undefined : span;
     const fence = server?.request?.fence;

@@ -7,13 +7,15 @@ import type { Span } from "../../../runtime/index.ts";
 import type { EndpointFeatures } from "../../topology/endpoint-features.ts";
 import { executionsOf, type StepExecutions } from "./executions.ts";
 import { describeStuck, findStuck } from "./stuck.ts";
-import { endOrderOf, isInternal, type Outcome, type Traces } from "./traces.ts";
+import { endOrderOf, hasSucceeded, isInternal, type Outcome, type Traces } from "./traces.ts";
 
 interface Instance {
   readonly saga: string;
   /** The instance's first span. */
   readonly start: Span;
   readonly steps: readonly StepAttempts[];
+  /** False if the instance is in flight, or if it waits forever for one of its own calls. */
+  readonly isFinished: boolean;
 }
 
 interface StepAttempts {
@@ -46,7 +48,7 @@ export function checkSagas(traces: Traces, features: EndpointFeatures, untilUs: 
     (a, b) => a.start.startOrder - b.start.startOrder,
   );
   const judged = all
-    .filter(({ start }) => !traces.isInFlight(start))
+    .filter(({ isFinished }) => isFinished)
     .map((instance) => ({
       ...instance,
       results: instance.steps.map((step) => resultOf(traces, features, step)),
@@ -55,10 +57,11 @@ export function checkSagas(traces: Traces, features: EndpointFeatures, untilUs: 
     saga,
     start,
     steps,
+    isFinished: true,
     spans: [start, ...results.flatMap(({ done, undone }) => [done.last, undone.last])],
   }));
   const running = all
-    .filter(({ start }) => traces.isInFlight(start))
+    .filter(({ isFinished }) => !isFinished)
     .map((instance) => ({ ...instance, spans: [], isFailing: instance.steps.some(hasFailingCompensation) }));
   const stuck = findStuck(traces, [...finished, ...running], untilUs);
   const outcome = judge(traces, all.length, judged);
@@ -148,7 +151,16 @@ function orchestratedInstances(traces: Traces): Instance[] {
         isOptional: false,
       };
     });
-    return { saga: String(start.attributes!["saga"]), start, steps };
+    // A run that hangs does not matter if another run has taken the instance to its end.
+    const isOpen =
+      runs.some(({ end }) => end === undefined) &&
+      runs.every(({ end }) => end === undefined || end.error === "crashed");
+    return {
+      saga: String(start.attributes!["saga"]),
+      start,
+      steps,
+      isFinished: !isOpen && !traces.isInFlight(start),
+    };
   });
 }
 
@@ -166,7 +178,9 @@ function choreographedInstances(traces: Traces, features: EndpointFeatures): Ins
       compensations: bySystem.get(system)?.filter(({ name }) => name === "saga-compensation") ?? [],
       isOptional,
     }));
-    return { saga, start, steps };
+    // An attempt that hangs does not matter if the service has made a later one.
+    const isOpen = Array.from(bySystem.values()).some((attempts) => attempts.at(-1)!.end === undefined);
+    return { saga, start, steps, isFinished: !isOpen && !traces.isInFlight(start) };
   });
 }
 
@@ -180,7 +194,7 @@ function resultOf(
   const isLate =
     isCertain && done.min > 0 && undone.min > 0 && endOrderOf(done.last!) > endOrderOf(undone.last!);
   const floor = isLate && done.isIdempotent ? 1 : undone.isIdempotent ? 0 : -Infinity;
-  const hasSucceeded = actions.some(({ end }) => end?.error === undefined);
+  const hasSuccess = actions.some(hasSucceeded);
   return {
     name,
     done,
@@ -191,7 +205,7 @@ function resultOf(
     isPartial,
     unrestored,
     needsNoEffect:
-      compensations.length === 0 && !done.hasLost && (hasSucceeded || (isOptional && actions.length === 0)),
+      compensations.length === 0 && !done.hasLost && (hasSuccess || (isOptional && actions.length === 0)),
   };
 }
 

@@ -1,4 +1,4 @@
-/** Finds sagas and transfers that are still in flight at the end of a run, but are unlikely ever to finish. */
+/** Finds sagas and transfers that are unfinished at the end of a run, but are unlikely ever to finish. */
 import { groupDigits, pluralize } from "../../../base/index.ts";
 import type { Span } from "../../../runtime/index.ts";
 import { minStalledWaitUs } from "../stalled-deliveries.ts";
@@ -7,6 +7,8 @@ import type { Traces } from "./traces.ts";
 /** A saga or a transfer. */
 interface Work {
   readonly start: Span;
+  /** False if the work is in flight, or if it waits forever for one of its own calls. */
+  readonly isFinished: boolean;
   /** The spans whose ends determine how long the work took, if it has finished. */
   readonly spans: readonly (Span | undefined)[];
   /** Whether the work is known to make no progress, so that it need not be slower than finished work to be stuck. */
@@ -14,17 +16,17 @@ interface Work {
 }
 
 /**
- * Returns the work that has been in flight for unusually long, using the same threshold as for pending messages. It
+ * Returns the work that has been unfinished for unusually long, using the same threshold as for pending messages. It
  * must also have taken longer than all finished work.
  */
 export function findStuck<T extends Work>(traces: Traces, all: readonly T[], untilUs: number): T[] {
   let longestUs = 0;
-  for (const { start, spans } of all.filter((work) => !traces.isInFlight(work.start)))
+  for (const { start, spans } of all.filter(({ isFinished }) => isFinished))
     for (const span of spans) longestUs = Math.max(longestUs, (span?.end?.timeUs ?? 0) - start.startUs);
   const minWaitUs = minStalledWaitUs(traces.cluster);
-  return all.filter(({ start, isFailing }) => {
+  return all.filter(({ start, isFinished, isFailing }) => {
     const ageUs = untilUs - start.startUs;
-    return ageUs > minWaitUs && traces.isInFlight(start) && (ageUs > longestUs || isFailing === true);
+    return ageUs > minWaitUs && !isFinished && (ageUs > longestUs || isFailing === true);
   });
 }
 

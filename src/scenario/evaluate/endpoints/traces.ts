@@ -1,24 +1,23 @@
 /** Indexes the spans of a run for the endpoint checks. */
 import { addToGroup } from "../../../base/index.ts";
+import type { Budget } from "../../../checkers/index.ts";
 import type { Operation } from "../../../history/index.ts";
-import {
-  pendingMessages,
-  type ClientRequest,
-  type Cluster,
-  type Message,
-  type Span,
-} from "../../../runtime/index.ts";
+import type { Cluster, Span } from "../../../runtime/index.ts";
 import { dataReplicasOf, storesData } from "../../topology/stores.ts";
 import type { CheckResult } from "../checks.ts";
-import { heldUpdates } from "../missing-updates.ts";
+import { findOperationsInFlight } from "./in-flight.ts";
 
 export type Outcome = Omit<CheckResult, "name">;
+
+/** Unwinds a check whose budget is exhausted. */
+export class CheckStopped extends Error {}
 
 export class Traces {
   readonly cluster: Cluster;
   /** All spans in order of their start, so a parent precedes its children. */
   readonly spans: readonly Span[];
   readonly #operations: readonly Operation[];
+  readonly #budget: Budget;
   readonly #byId = new Map<number, Span>();
   readonly #children = new Map<number, Span[]>();
   readonly #byName = new Map<string, Span[]>();
@@ -29,16 +28,26 @@ export class Traces {
   #lostWrites: ReadonlySet<number> | undefined;
   #inFlight: ReadonlySet<number | undefined> | undefined;
 
-  constructor(cluster: Cluster, spans: readonly Span[], operations: readonly Operation[]) {
+  constructor(cluster: Cluster, spans: readonly Span[], operations: readonly Operation[], budget: Budget) {
     this.cluster = cluster;
     this.spans = spans;
     this.#operations = operations;
+    this.#budget = budget;
     for (const span of spans) {
+      this.step();
       this.#byId.set(span.id, span);
       addToGroup(this.#children, span.parent, span);
       if (span.kind === "internal") addToGroup(this.#byName, span.name, span);
-      this.#operationIds.set(span.id, span.request?.operationId ?? this.#operationIds.get(span.parent));
+      const own = isInternal(span, "request")
+        ? Number(span.attributes!["operation"])
+        : span.request?.operationId;
+      this.#operationIds.set(span.id, own ?? this.#operationIds.get(span.parent));
     }
+  }
+
+  /** Charges one step to the budget, and throws `CheckStopped` if it is exhausted. Lookups of spans charge their own steps. */
+  step(): void {
+    if (!this.#budget.spend(1)) throw new CheckStopped();
   }
 
   /** A copy of the cluster with its crashed nodes restarted, so that checks can see the data on their disks. */
@@ -56,6 +65,7 @@ export class Traces {
   }
 
   childrenOf({ id }: Span): readonly Span[] {
+    this.step();
     return this.#children.get(id) ?? [];
   }
 
@@ -110,23 +120,13 @@ export class Traces {
   }
 
   operationOf({ id }: Span): number | undefined {
+    this.step();
     return this.#operationIds.get(id);
   }
 
-  /**
-   * Returns whether the operation that caused a span can still have effects: it is at a client, in the network, in a
-   * queue, at a server, or in a saga that would resume after a restart. A dead letter is not in flight.
-   */
+  /** Returns whether the operation that caused a span can still have effects. */
   isInFlight(span: Span): boolean {
-    this.#inFlight ??= new Set([
-      ...this.spans.filter(({ end }) => end === undefined).map((open) => this.operationOf(open)),
-      ...pendingMessages(this.cluster)
-        .filter(({ payload }) => (payload as Message).kind === "Request")
-        .map(({ payload }) => this.#operationIds.get((payload as ClientRequest).span!)),
-      ...heldUpdates(this.restarted, this.#operations)
-        .filter(({ isDeadLetter }) => isDeadLetter !== true)
-        .map(({ operationId }) => operationId),
-    ]);
+    this.#inFlight ??= findOperationsInFlight(this.cluster, this.restarted, this.spans, this.#operationIds);
     return this.#inFlight.has(this.operationOf(span));
   }
 
@@ -183,6 +183,7 @@ export class Traces {
   timeline(): Boundary[] {
     const boundaries: Boundary[] = [];
     for (const span of this.spans) {
+      this.step();
       const { startOrder, startEvent, end } = span;
       boundaries.push({ span, isStart: true, order: startOrder, event: startEvent });
       if (end !== undefined) boundaries.push({ span, isStart: false, order: end.order, event: end.event });
@@ -201,6 +202,10 @@ export interface Boundary {
 
 export function endOrderOf({ end }: Span): number {
   return end?.order ?? Infinity;
+}
+
+export function hasSucceeded({ end }: Span): boolean {
+  return end !== undefined && end.error === undefined;
 }
 
 export function isInternal({ kind, name }: Span, ...names: string[]): boolean {

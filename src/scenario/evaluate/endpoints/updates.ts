@@ -87,9 +87,12 @@ export function checkBalance(
   features: EndpointFeatures,
   untilUs: number,
 ): Outcome {
-  const balanced = traces.within(
-    (span) => span.kind === "server" && features.isBalanced(traces.systemOf(span), span.name),
+  const requests = new Set(
+    traces.spans.filter(
+      (span) => span.kind === "server" && features.isBalanced(traces.systemOf(span), span.name),
+    ),
   );
+  const balanced = traces.within((span) => requests.has(span));
   const accounts = all.filter(({ writes }) => writes.some(({ span }) => balanced.has(span.id)));
   if (accounts.length === 0)
     return { verdict: "inapplicable", why: "no endpoint whose updates add up to zero wrote a value" };
@@ -99,14 +102,34 @@ export function checkBalance(
       verdict: "inapplicable",
       why: `${overwritten.name} is also changed by writes that are not updates`,
     };
-  const outcome = checkTotal(traces, accounts, balanced);
+  const open = findOpenTransfers(traces, requests);
+  const isFinished = (span: Span): boolean => !open.has(traces.operationOf(span)) && !traces.isInFlight(span);
+  const outcome = checkTotal(traces, accounts, ({ span }) => balanced.has(span.id) && isFinished(span));
   if (outcome.verdict === "invalid" || outcome.verdict === "unknown") return outcome;
-  const transfers = transfersOf(traces, accounts, balanced);
+  const transfers = transfersOf(traces, accounts, balanced).map((transfer) => ({
+    ...transfer,
+    isFinished: isFinished(transfer.start),
+  }));
   const stuck = findStuck(traces, transfers, untilUs).filter(({ sum }) => sum.low < 0 || sum.high > 0);
   if (stuck.length === 0) return outcome;
   const { start, sum } = stuck[0]!;
   const why = `the transfer that started at ${formatInstant(start.startUs)} has not finished, and its updates so far add up to ${formatRange(sum)}; ${describeStuck(stuck.length, transfers.length, "transfer")} halfway`;
   return { verdict: "unknown", why };
+}
+
+/**
+ * Returns the operations that have an open request to a balanced endpoint. A request that passed its transfer on to
+ * another balanced endpoint is only a caller, so it does not count.
+ */
+function findOpenTransfers(traces: Traces, requests: ReadonlySet<Span>): ReadonlySet<number | undefined> {
+  const callers = new Set<number>();
+  for (const span of traces.spans.toReversed())
+    if (requests.has(span) || callers.has(span.id)) callers.add(span.parent);
+  return new Set(
+    Array.from(requests)
+      .filter(({ id, end }) => end === undefined && !callers.has(id))
+      .map((span) => traces.operationOf(span)),
+  );
 }
 
 /** Groups the spans of balanced endpoints by client operation, so that a transfer includes its retries. */
@@ -126,9 +149,12 @@ function transfersOf(traces: Traces, accounts: readonly Account[], balanced: Rea
   }));
 }
 
-function checkTotal(traces: Traces, accounts: readonly Account[], balanced: ReadonlySet<number>): Outcome {
+function checkTotal(
+  traces: Traces,
+  accounts: readonly Account[],
+  isSettled: (write: Write) => boolean,
+): Outcome {
   const writes = accounts.flatMap((account) => account.writes);
-  const isSettled = ({ span }: Write): boolean => balanced.has(span.id) && !traces.isInFlight(span);
   const others = writes.filter((write) => !isSettled(write));
   if (others.length === writes.length)
     return { verdict: "inapplicable", why: "every request whose updates add up to zero is still in flight" };

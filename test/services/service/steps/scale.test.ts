@@ -45,6 +45,15 @@ describe("a service with thousands of endpoints", () => {
   });
 });
 
+describe("a wide fan-out", () => {
+  it("does not count the set of a task's children once for each child toward the memory limit", () => {
+    const services = `  s: { concurrency: 2000, endpoints: { e0: { serviceTime: 1ms, repeat: 2000, concurrency: 2000 } } }`;
+    const result = resultOf(open(text(services, "until: 100s, limits: { memory: 20MB }")));
+    expect(result.exceededLimit).toBeUndefined();
+    expect(result.operations).toMatchObject({ ok: 1 });
+  });
+});
+
 describe("a fan-out that explodes", () => {
   const wide = (step: string, count: number): string =>
     `{ ${step}, repeat: ${count}, concurrency: ${count} }`;

@@ -1,0 +1,61 @@
+/** Finds the client operations that can still have effects at the end of a run. */
+import { callsInFlight, type Call, type RpcClient } from "../../../rpc/index.ts";
+import {
+  pendingMessages,
+  type ClientReply,
+  type ClientRequest,
+  type Cluster,
+  type Span,
+} from "../../../runtime/index.ts";
+import { storesData } from "../../topology/stores.ts";
+import { heldUpdates } from "../missing-updates.ts";
+
+/**
+ * Returns the IDs of the operations that are in the network, in a queue, at a server that works on them, at a caller
+ * that has a timer for them, or in a saga that would resume after a restart. A dead letter is not in flight. Neither is
+ * a call without a timeout whose request or response was lost, or any caller that only waits for such a call.
+ *
+ * @param restarted - A copy of the cluster with its crashed nodes restarted.
+ * @param operationIds - The ID of the operation that caused each span, by span ID.
+ */
+export function findOperationsInFlight(
+  cluster: Cluster,
+  restarted: Cluster,
+  spans: readonly Span[],
+  operationIds: ReadonlyMap<number | undefined, number | undefined>,
+): ReadonlySet<number | undefined> {
+  const found = new Set<number | undefined>();
+  const open = spans.filter(({ end }) => end === undefined);
+  const waiting = new Set(open.map(({ parent }) => parent));
+  // A write-behind cache keeps a buffered write even while a flush hangs.
+  for (const { id, kind, name } of open)
+    if (kind !== "client" && (!waiting.has(id) || (kind === "internal" && name === "buffer")))
+      found.add(operationIds.get(id));
+  const responses = new Set<string>();
+  for (const { to, payload } of pendingMessages(cluster)) {
+    const message = payload as ClientRequest | ClientReply;
+    if (message.kind === "Request") found.add(operationIds.get(message.span));
+    else if (message.kind === "Response") responses.add(`${to} ${message.session} ${message.id}`);
+  }
+  for (const { id, state } of cluster.nodes) {
+    const rpc = (state as { readonly rpc?: RpcClient } | undefined)?.rpc;
+    for (const call of rpc === undefined ? [] : callsInFlight(rpc))
+      if (canProceedAlone(call) || responses.has(`${id} ${call.session} ${call.id}`))
+        found.add(operationIds.get(call.context?.span) ?? call.operation.operationId);
+  }
+  for (const { operationId, isDeadLetter, holder } of heldUpdates(restarted, []))
+    if (isDeadLetter !== true && (holder === undefined || !tracesAllWork(cluster, holder)))
+      found.add(operationId);
+  return found;
+}
+
+/** Returns whether a call can end or make another attempt even if no response ever arrives. */
+function canProceedAlone({ armedUs, open }: Call): boolean {
+  return armedUs < Infinity || open === undefined;
+}
+
+/** Returns whether the open spans and the calls of a node account for every update that it holds. */
+function tracesAllWork({ nodes }: Cluster, id: number): boolean {
+  const node = nodes[id]!;
+  return node.state !== undefined && node.program.forwarding?.isAsync !== true && !storesData([node]);
+}

@@ -1,0 +1,129 @@
+/** Covers callers that wait forever, and the cost and interruption of the endpoint checks. Every link takes 1 ms. */
+import { describe, expect, it } from "vitest";
+import { createRun } from "../../../src/scenario/index.ts";
+import { open, resultOf } from "../open.ts";
+
+const DB = "db: { program: single-node, nodes: 1, disk: { fsyncLatency: 0ms } }";
+
+/** Runs one request to the endpoint `e` of `entry`. By default, the client has no timeout. */
+function check(
+  name: string,
+  services: readonly string[],
+  entry: string,
+  fault: string,
+  policy = "{}",
+  until = "10s",
+) {
+  const scenario = open(`lightcone: 2
+title: T
+network: { latency: 1ms }
+services:
+  ${services.join("\n  ")}
+clients:
+  u: { calls: ${entry}, policy: ${policy}, script: [{ at: 0ms, client: u1, call: e }] }
+faults: [${fault}]
+run: { until: ${until} }`);
+  return resultOf(scenario).checks.find((one) => one.name === name)!;
+}
+
+const CRASH = "{ at: 50ms, crash: s1, for: 1s }";
+const CALLERS = [
+  ["a client", "s", []],
+  ["a service", "front", ["front: { policy: {}, endpoints: { e: s.e } }"]],
+] as const;
+
+describe.each(CALLERS)("if %s waits forever for a lost response", (_caller, entry, front) => {
+  const saga = (isIdempotent: boolean) => [
+    ...front,
+    "s: { endpoints: { e: { saga: o, steps: [{ call: b.do, compensate: b.undo }, b.ship] } } }",
+    `b: { endpoints: { do: { serviceTime: 100ms, idempotent: ${isIdempotent} }, undo: { serviceTime: 1ms }, ship: { serviceTime: 1ms } } }`,
+  ];
+
+  it("counts a saga that resumed as completed", () => {
+    expect(check("saga-atomicity", saga(true), entry, CRASH).why).toBe("1 saga: 1 completed, 0 rolled back");
+  });
+
+  it("reports a step that the resumed saga repeats", () => {
+    expect(check("saga-atomicity", saga(false), entry, CRASH).why).toContain(
+      "step 1 (b.do) took effect 2 times",
+    );
+  });
+
+  it("reports a choreographed saga that a crash ends halfway", () => {
+    const services = [
+      ...front,
+      "s: { endpoints: { e: [{ sagaStep: o, update: db }, { serviceTime: 100ms }, q.charge] } }",
+      "q: { program: queue, consumer: pay }",
+      "pay: { endpoints: { charge: { sagaStep: o, serviceTime: 1ms } } }",
+      DB,
+    ];
+    expect(check("saga-atomicity", services, entry, CRASH).why).toContain(
+      'the step of "s" took effect and was not compensated',
+    );
+  });
+
+  const bank = [
+    ...front,
+    "s: { endpoints: { e: [{ update: db, key: a, add: -10 }, { serviceTime: 100ms }, { update: db, key: b, add: 10 }] } }",
+    DB,
+  ];
+
+  it("reports a transfer that a crash ends halfway", () => {
+    expect(check("balance-conserved", bank, entry, CRASH).why).toBe(
+      "the total of 1 key is -10, but should be 0",
+    );
+  });
+
+  it("keeps the transfer in flight if the client has yet to time out", () => {
+    expect(check("balance-conserved", bank, entry, CRASH, "{ timeout: 1min }", "500ms").why).toContain(
+      "still in flight",
+    );
+  });
+});
+
+describe("a call without a timeout inside a saga", () => {
+  const services = (policy: string) => [
+    `s: { policy: ${policy}, endpoints: { e: { saga: o, steps: [{ call: b.do, compensate: b.undo }] } } }`,
+    "b: { concurrency: 2, policy: {}, endpoints: { do: c, undo: { readOnly: true, serviceTime: 1ms } } }",
+    "c: { serviceTime: 100ms }",
+  ];
+  const fault = "{ at: 50ms, crash: c1, for: 1s }";
+
+  it("leaves the saga stuck if the saga waits for it", () => {
+    expect(check("saga-atomicity", services("{}"), "s", fault).why).toContain("1 of 1 saga is stuck");
+  });
+
+  it("does not keep a saga that has ended from being judged", () => {
+    expect(check("saga-atomicity", services("{ timeout: 200ms }"), "s", fault).why).not.toMatch(
+      /stuck|running/,
+    );
+  });
+});
+
+describe("a deadlock among the 2,000 holders of a pool", () => {
+  const scenario = open(`lightcone: 2
+title: T
+network: { latency: 1ms }
+services:
+  s: { concurrency: 2000, pools: { p: 2000 }, endpoints: { e: { pool: p, steps: [{ serviceTime: 3s }, { pool: p, serviceTime: 1ms }] } } }
+clients:
+  u: { calls: s, policy: {}, rate: 2000/s, until: 2s }
+run: { until: 10s }`);
+  const run = createRun(scenario);
+  run.advance();
+  const deadlockOf = (shouldStop: () => boolean) =>
+    run.result({ shouldStop }).checks.find(({ name }) => name === "no-deadlock")!;
+
+  it("is unknown if the evaluation is stopped", () => {
+    expect(deadlockOf(() => true)).toMatchObject({
+      verdict: "unknown",
+      why: "the check did not finish because the time limit was reached",
+    });
+  });
+
+  it("is found in a linear number of steps", () => {
+    // The budget polls once in 4,096 steps. Searching all blocked holders after each change takes millions of steps.
+    let polls = 0;
+    expect(deadlockOf(() => ++polls > 100).why).toMatch(/^deadlock at .*: pool p of s1 → pool p of s1 /);
+  });
+});
