@@ -170,7 +170,22 @@ const graphs = Array.from({ length: scaledRuns(400) }, (_, index): Generated => 
   faults: [],
 }))
   .filter((data) => tryParse(data) !== undefined)
-  .map((data) => withFaults(data, 1_200));
+  .map((data, index) => withFaults(index % 2 === 0 ? data : withSingleReplicas(data), 1_200));
+
+/** Reduces each system other than a store to one node if the scenario stays valid, so that more edges can be compared. */
+function withSingleReplicas(data: Generated): Generated {
+  let result = data;
+  for (const [name, system] of Object.entries(data.services)) {
+    if (stores.some((store) => store.name === system["program"])) continue;
+    const reduced = withValueAt(
+      result,
+      ["services", name, "nodes" in system ? "nodes" : "replicas"],
+      1,
+    ) as Generated;
+    if (tryParse(reduced) !== undefined) result = reduced;
+  }
+  return result;
+}
 
 function nodeCount({ nodes, replicas }: Data): unknown {
   return nodes ?? replicas;

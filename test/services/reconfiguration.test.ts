@@ -87,7 +87,7 @@ it("applies only the relevant settings to each system when several are reconfigu
 });
 
 it.each([
-  ["timeout: 1s", '"timeout" cannot be changed while a system runs'],
+  ["algorithm: random", '"algorithm" cannot be changed while a system runs'],
   // A load balancer has no such option.
   ["cores: 2", 'unknown key "cores"'],
   ["concurrency: 2", '"concurrency" cannot be changed in s while it runs'],
