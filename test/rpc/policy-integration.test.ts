@@ -148,7 +148,7 @@ it.each<[Parameters<typeof callPolicy.parse>[0], string]>([
 });
 
 it("a call with 20,000 attempts can be checkpointed and hashed", () => {
-  const clients = script(["write: [x, 1]"], "timeout: 1ms, deadline: 1h");
+  const clients = script(["write: [x, 1]"], "policy: { preset: failover, timeout: 1ms, deadline: 1h }");
   const { cluster } = runOf(
     "s: { program: single-node, nodes: 1 }",
     clients,
