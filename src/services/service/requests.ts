@@ -254,7 +254,10 @@ function startService(execution: Execution, handle: number, job: Job, nowUs: num
   else wake(state, task);
 }
 
-/** Resumes the sagas that a crash interrupted. Their callers are gone, so they run in the background. */
+/**
+ * Resumes the sagas that a crash interrupted. Their callers are gone, so they run in the background. Each needs a slot,
+ * and gets one before any new request does.
+ */
 export function resumeSagas(execution: Execution): void {
   const { state, ctx } = execution;
   state.sagas.items.forEach((record, resumedSaga) => {
@@ -262,8 +265,10 @@ export function resumeSagas(execution: Execution): void {
     const job = { ...createJob(NO_NODE, record.request, ctx.monotonicTime()), hasLeft: true, resumedSaga };
     const task = createTask(execution, slabInsert(state.jobs, job), record.entry);
     task.key = record.key;
-    wake(state, task);
+    task.waitsFor = "first-slot";
+    enqueue(state.resuming, task.handle);
   });
+  fillFreeSlots(execution);
 }
 
 /**
@@ -390,6 +395,11 @@ function startNext(execution: Execution, nowUs: number): void {
   const { state, ctx } = execution;
   while (fifoLength(state.resuming) > 0) {
     const task = state.tasks.items[dequeue(state.resuming)!];
+    if (task?.waitsFor === "first-slot") {
+      takeSlot(state, task, nowUs);
+      wake(state, task);
+      return;
+    }
     if (task?.waitsFor !== "slot") continue;
     recordLatency(task, LATENCY_COMPONENT.queue, nowUs);
     work(execution, task);

@@ -41,7 +41,10 @@ export interface ServiceState extends StepCounts {
   readonly tasks: Slab<Task>;
   /** The handles of the tasks to run during the current event. */
   readonly ready: Fifo<number>;
-  /** With `blocking: false`, the handles of the tasks that need a slot again. Entries are removed lazily. */
+  /**
+   * The handles of the tasks that need a slot again: resumed sagas and, with `blocking: false`, tasks that have
+   * waited. Entries are removed lazily.
+   */
   readonly resuming: Fifo<number>;
   /** The pools, locks and idempotency keys in use, by name. */
   readonly semaphores: Map<string, Semaphore>;

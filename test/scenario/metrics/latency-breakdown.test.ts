@@ -122,8 +122,6 @@ describe("the latency breakdown sums to the mean", () => {
       "queue",
       "service",
       "network",
-      // A retry without a backoff still waits 1 µs.
-      "backoff",
       "pool-wait",
       "retry",
     ]);

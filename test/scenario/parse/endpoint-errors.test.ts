@@ -72,6 +72,14 @@ describe("an error in a step", () => {
       "a step has one action, but this one has `call` and `serviceTime`; make them two steps",
     ],
     ["{ call: db.read, ^batch: 2 }", "`batch` requires `repeat` in the same step"],
+    [
+      "{ ^update: db, repeat: 6, batch: 3 }",
+      "`update` changes one key, so it cannot handle a `batch` of items; remove `batch`, or update one `key` in a nested step",
+    ],
+    [
+      "{ repeat: 6, batch: 3, steps: [{ ^update: db }] }",
+      "`update` changes one key, so it cannot handle a `batch` of items; remove `batch`, or update one `key` in a nested step",
+    ],
     ["[db.read, ^{ optional: true }]", "a step needs an action"],
     [
       "{ repeat: 2000, steps: { call: db.read, ^repeat: 2000 } }",

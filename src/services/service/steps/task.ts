@@ -51,8 +51,21 @@ export interface Task extends Output {
   readonly isRoot: boolean;
   /** The top of the stack. */
   frame: Frame;
-  /** What the task waits for. `ready` means that it is in the service's queue of tasks to run. */
-  waitsFor: "ready" | "work" | "slot" | "call" | "timer" | "resource" | "children" | "disk" | undefined;
+  /**
+   * What the task waits for. `ready` means that it is in the service's queue of tasks to run. `first-slot` is the state
+   * of a resumed saga that has not started yet.
+   */
+  waitsFor:
+    | "ready"
+    | "work"
+    | "slot"
+    | "first-slot"
+    | "call"
+    | "timer"
+    | "resource"
+    | "children"
+    | "disk"
+    | undefined;
   /**
    * The number of writes that have started and have not definitely failed. If this is positive, a failure is
    * indeterminate.

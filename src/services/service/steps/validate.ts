@@ -244,6 +244,14 @@ function checkNesting({ step, at, parents, isSagaStep }: Visit): OptionProblem[]
         problemAt(at, "saga", `a saga cannot run inside ${formatList(around.map((key) => `\`${key}\``))}`),
       );
   }
+  if (step.update !== undefined && usesKeyOfBatch([...parents, step]))
+    problems.push(
+      problemAt(
+        at,
+        "update",
+        "`update` changes one key, so it cannot handle a `batch` of items; remove `batch`, or update one `key` in a nested step",
+      ),
+    );
   const runs = [...parents, step].reduce(
     (count, { repeat = 1, batch = 1 }) => count * Math.ceil(repeat / batch),
     1,
@@ -302,6 +310,12 @@ function checkNames(
       `sagaStep: ${step.sagaCompensation} in this service`,
     ),
   ];
+}
+
+/** Returns whether the last of these nested steps gets its key from a batch, which has only one key for all its items. */
+function usesKeyOfBatch(nested: readonly StepConfig[]): boolean {
+  const source = nested.findLast(({ repeat, key, keys }) => (repeat ?? key ?? keys) !== undefined);
+  return (source?.batch ?? 1) > 1;
 }
 
 /** Returns the step keys that cannot have any effect, indexed by dotted path. */

@@ -130,6 +130,15 @@ describe("an orchestrated saga", () => {
     expect([names(received("b")), leaks]).toEqual([calls, []]);
   });
 
+  it("holds a slot after it resumes, ahead of new requests", () => {
+    const { received, leaks } = simulate({
+      s: `concurrency: 1, endpoints: { go: ${saga(["slow"])}, other: fast }`,
+      requests: ["0 go", "50 other"],
+      faults: "{ at: 10ms, crash: s, for: 10ms }",
+    });
+    expect([received("fast"), leaks]).toEqual([["write 120-130"], []]);
+  });
+
   it.each([cancelAfter(15), "{ timeout: 15ms, propagateDeadline: true }"])(
     "finishes despite %s",
     (policy) => {
