@@ -115,6 +115,8 @@ export interface SystemCall {
   readonly changesOperation?: boolean;
   /** The lease that the call maintains, if its `use` is `lease`. Its settings are next to the option at `at`. */
   readonly lease?: { readonly name: string; readonly perKey: boolean };
+  /** Whether the call writes by compare-and-set. */
+  readonly usesCas?: boolean;
   /** Whether the call carries a fencing token. */
   readonly isFenced?: boolean;
   /** Whether a hit in a step's `cache` skips the call. */

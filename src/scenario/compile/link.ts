@@ -7,7 +7,7 @@ import type { Sections } from "../parse/parsed-sections.ts";
 import { valueAtPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
 import { EndpointGraph, formatSite, isAccess, isAsync } from "../topology/endpoints.ts";
-import { systemsOf, type System } from "../topology/systems.ts";
+import { systemsOf, unsupportedBy, type System } from "../topology/systems.ts";
 import { cachedReads, checkCachedWrites } from "./cached-reads.ts";
 import { workloadOf } from "./workload.ts";
 
@@ -71,7 +71,10 @@ class Linker {
     const graph = this.#graph;
     const { settings, optionsAt } = system;
     const calls = graph.callsOf(system);
-    for (const call of calls) this.#checkCall(system, call);
+    for (const call of calls) {
+      this.#checkCall(system, call);
+      if (call.usesCas === true) this.#checkCas(system, call);
+    }
     const { link } = programs[settings.program]!;
     if (link === undefined) return settings;
     pushAll(this.problems, checkCachedWrites(system, graph));
@@ -322,6 +325,22 @@ class Linker {
         `this call carries a fencing token, but "${unfenced.name}" runs the program "${unfenced.program.name}", which does not support fencing`,
         ["fencing: false", "a store that totally orders its writes, such as single-node or raft"],
       );
+  }
+
+  /** Checks that a compare-and-set is supported by its store and by every proxy in front of that store. */
+  #checkCas(caller: System, { system, at, use }: SystemCall): void {
+    const rejecting = this.#graph
+      .reachedBy(this.#graph.system(system)!, "reads")
+      .find((one) => unsupportedBy(one).operations.includes("cas"));
+    if (rejecting === undefined) return;
+    const { setting } = unsupportedBy(rejecting);
+    const isLease = use === "lease";
+    this.problems.push({
+      path: [...caller.optionsAt, ...(isLease ? at : [...at.slice(0, -1), "write"])],
+      problem: `${isLease ? "a lease" : "`write: cas`"} requires compare-and-set, but "${rejecting.name}" runs the program "${rejecting.program.name}", which does not support it${setting === undefined ? "" : ` with \`${setting}\``}`,
+      found: isLease ? system : "cas",
+      accepted: [...(isLease ? [] : ["plain"]), "a store with compare-and-set, such as single-node or raft"],
+    });
   }
 
   /**

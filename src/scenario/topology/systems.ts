@@ -182,3 +182,15 @@ export function tokenReceivers(system: System, systems: readonly System[]): read
 export function isStore({ program }: System): boolean {
   return program.store?.contents !== undefined;
 }
+
+/** Returns the operations that a system always rejects, and the setting responsible, if any. */
+export function unsupportedBy({ program, settings }: System): {
+  operations: readonly string[];
+  setting?: string;
+} {
+  return (
+    program.server?.disabledOperations?.(settings.options) ?? {
+      operations: program.server?.unsupportedOperations ?? [],
+    }
+  );
+}

@@ -6,7 +6,13 @@ import type { FaultEntry } from "../schema/fault-schema.ts";
 import { formatPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
-import { clientGroupsOf, systemsOf, type ClientGroup, type System } from "../topology/systems.ts";
+import {
+  clientGroupsOf,
+  systemsOf,
+  type ClientGroup,
+  type System,
+  unsupportedBy,
+} from "../topology/systems.ts";
 
 export type RequestKind = "reads" | "writes";
 export type Owner = System | ClientGroup;
@@ -279,16 +285,4 @@ export function eventuallyReached(entrySystem: System, f: string, systems: reado
       if (only === kind && probability !== 0) reached.add(systems.find(({ name }) => name === to)!);
   }
   return Array.from(reached);
-}
-
-/** Returns the operations that a system always rejects, and the setting responsible, if any. */
-export function unsupportedBy({ program, settings }: System): {
-  operations: readonly string[];
-  setting?: string;
-} {
-  return (
-    program.server?.disabledOperations?.(settings.options) ?? {
-      operations: program.server?.unsupportedOperations ?? [],
-    }
-  );
 }

@@ -6,19 +6,11 @@ import { cyclesOf } from "../topology/cycles.ts";
 import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
-import { sparesOf, systemsOf, type ClientGroup, type System } from "../topology/systems.ts";
+import { sparesOf, systemsOf, unsupportedBy, type ClientGroup, type System } from "../topology/systems.ts";
 import { ineffectiveFaults } from "./ineffective-faults.ts";
 import { ineffectiveSettings } from "./ineffective-settings.ts";
 import { minLatencies } from "./min-latency.ts";
-import {
-  eventuallyReached,
-  isService,
-  isSystem,
-  reachedSystems,
-  settingsOf,
-  Topology,
-  unsupportedBy,
-} from "./topology.ts";
+import { eventuallyReached, isService, isSystem, reachedSystems, settingsOf, Topology } from "./topology.ts";
 
 type MinLatency = ReturnType<typeof minLatencies>;
 

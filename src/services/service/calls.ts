@@ -88,7 +88,7 @@ export function serviceCalls(options: ServiceOptions): readonly SystemCall[] {
 }
 
 function describeCalls(options: ServiceOptions): readonly SystemCall[] {
-  const { sites, edges } = planOf(options);
+  const { sites, edges, steps } = planOf(options);
   const names = Object.keys(options.endpoints ?? {});
   const withFallback = new Set(names.filter((name) => hasFallback(options, name)));
   const byKind = groupBy(names, (name) => kindOf(options, name));
@@ -118,6 +118,7 @@ function describeCalls(options: ServiceOptions): readonly SystemCall[] {
     const kind = kindOf(options, from);
     // All reads (or all writes) are certain to call a system only if every read (or write) endpoint always calls it.
     const isCertain = certainCallers.get(groupOf(site)) === byKind.get(kind)!.length;
+    const step = steps[site.step]!;
     const isReplaced =
       use !== "call" || site.hasOwnKey || (sends === "reads" && site.isSkippable && withFallback.has(from));
     return {
@@ -125,6 +126,7 @@ function describeCalls(options: ServiceOptions): readonly SystemCall[] {
       from,
       use,
       ...(use === "lease" && { lease: leaseOf(options, site) }),
+      usesCas: step.kind === "lease" || (step.kind === "update" && step.usesCas),
       isFenced,
       isCached,
       sends,

@@ -42,6 +42,7 @@ import {
   untriggeredLayers,
 } from "../../rpc/index.ts";
 import {
+  NO_SPAN,
   CLIENT_MESSAGES,
   createProgramEntry,
   type Cancel,
@@ -82,6 +83,17 @@ const RECONFIGURABLE_OPTIONS: readonly (keyof ServiceOptions)[] = [
   "rateLimit",
 ];
 
+/** Records the new number of slots in the trace of each queued request. Deadlock detection uses these spans. */
+function traceResize({ queue, jobs, options }: ServiceState, ctx: Context): void {
+  if (!ctx.recordsSpans || !options.blocking) return;
+  const attributes = { size: options.concurrency };
+  for (const handle of waitingHandles(queue, jobs)) {
+    const { queueSpan: parent } = jobs.items[handle]!;
+    if (parent !== NO_SPAN)
+      ctx.endSpan(ctx.startSpan({ kind: "internal", name: "resize", parent, attributes }));
+  }
+}
+
 /** Applies new options. They also affect queued requests, but requests in service keep their service times. */
 function reconfigureService(state: ServiceState, to: Partial<ServiceOptions>, ctx: Context): void {
   const { capacity, inUse, jobs, options: before } = state;
@@ -101,6 +113,7 @@ function reconfigureService(state: ServiceState, to: Partial<ServiceOptions>, ct
       ctx.setTimer("wait-timeout", remainingWaitUs(job, nowUs), handle);
     }
   }
+  if (options.concurrency !== before.concurrency) traceResize(state, ctx);
   const execution = executionOf(state, ctx);
   fillFreeSlots(execution);
   settle(execution);

@@ -258,7 +258,7 @@ describe("no-lost-updates", () => {
     const services = counter("write: cas").map((one) => one.replace("fsyncLatency: 0ms", "fsyncLatency: 1s"));
     const whyAt = (until: string) =>
       check("no-lost-updates", services, ["s.e@0ms"], "", `until: ${until}`).why;
-    expect(whyAt("3500us")).toBe("the stored values of 1 key match 0 applied updates");
+    expect(whyAt("3500us")).toBe("no update was applied");
     expect(whyAt("10ms")).toContain("1 update may or may not");
   });
 
@@ -444,7 +444,7 @@ describe("saga-atomicity", () => {
 
   it.each([
     ["a", "1 saga: 0 completed, 1 rolled back"],
-    ["b", 'step 1 (t.take) updated "a" in "db", but its compensation updated only other keys'],
+    ["b", 'step 1 (t.take) changed "a" in "db", but its compensation did not change that key'],
   ])("compares the key of a step with the key %s of its compensation", (key, expected) => {
     const services = [
       "s: { endpoints: { buy: { saga: order, steps: [{ call: t.take, compensate: t.give }, { errorRate: 100% }] } } }",

@@ -8,7 +8,8 @@
  *
  * A `wait` span names its `resource` and that resource's `size`, and `instance` tells apart resources with one name. The
  * holders are the resource's `hold` spans, except in these cases:
- * - Worker slots are held by the node's server spans.
+ * - Worker slots are held by the node's server spans, and by the sagas that it resumed after a crash. A `resize` span
+ *   inside a wait for them replaces the wait's `size`.
  * - If the wait lists `peers`, the client spans to each of those nodes hold `size` units, and any unit will do.
  * - With `peers: any`, a full queue waits for any of its deliveries. It can also free space in other ways.
  */
@@ -33,7 +34,7 @@ export function checkDeadlock(traces: Traces): Outcome {
     for (const span of changed) {
       const blocked = graph.findBlocked(span);
       if (blocked === undefined) continue;
-      const ending = describeEnding(blocked);
+      const ending = describeEnding(traces, blocked, boundary);
       if (ending === undefined) continue;
       const cycle = graph.cycleFrom(span);
       const names = cycle.map((wait) => traces.resourceOf(wait));
@@ -56,21 +57,24 @@ export function checkDeadlock(traces: Traces): Outcome {
 }
 
 /**
- * Describes what ended a deadlock. Returns undefined if the first span to end succeeded, which proves that there was no
- * deadlock. This happens, for example, if the span's child ran in the background.
+ * Describes what ended a deadlock. Returns undefined if the first span to end succeeded without outside help, which
+ * proves that there was no deadlock. This happens, for example, if the span's child ran in the background.
  */
-function describeEnding(blocked: readonly Span[]): string | undefined {
+function describeEnding(traces: Traces, blocked: readonly Span[], onset: Boundary): string | undefined {
   const first = blocked.reduce((one, other) => (endOrderOf(other) < endOrderOf(one) ? other : one));
   if (first.end === undefined) return "it lasted until the end of the run";
   const { error, timeUs } = first.end;
-  if (error === undefined && !(isInternal(first, "wait") && isLease(first))) return undefined;
-  const cause =
-    error === undefined
-      ? "the expiration of a lease"
-      : error === "crashed"
-        ? "a crash"
-        : `the error "${error}"`;
-  return `${cause} broke it at ${formatInstant(timeUs)}`;
+  const brokenBy = (cause: string, atUs = timeUs): string => `${cause} broke it at ${formatInstant(atUs)}`;
+  if (error !== undefined) return brokenBy(error === "crashed" ? "a crash" : `the error "${error}"`);
+  if (!isWait(first)) return undefined;
+  if (isLease(first)) return brokenBy("the expiration of a lease");
+  const resize = traces
+    .childrenOf(first)
+    .findLast((span) => isInternal(span, "resize") && span.startOrder > onset.order);
+  if (resize !== undefined) return brokenBy("a reconfiguration of `concurrency`", resize.startUs);
+  // All connections to the awaited backends are still held, so the request went to a backend that was not among them.
+  const isForConnection = first.attributes!["peers"] !== undefined && !isForQueueSpace(first);
+  return isForConnection ? brokenBy("a backend that became available") : undefined;
 }
 
 function isLease({ attributes }: Span): boolean {
@@ -122,6 +126,10 @@ class WaitGraph {
   readonly #callers = new Set<number>();
   /** The open wait spans, excluding waits for uncontended leases. */
   readonly #waits = new Set<Span>();
+  /** The current number of worker slots for each wait during which that number changed, by span ID. */
+  readonly #sizes = new Map<number, number>();
+  /** The nodes whose number of worker slots changed while a request waited for one. */
+  readonly #resized = new Set<number>();
 
   constructor(traces: Traces) {
     this.#traces = traces;
@@ -140,8 +148,15 @@ class WaitGraph {
       this.#children.delete(span.id);
       siblings?.delete(span);
     }
-    if (span.kind === "server") this.#setHolder(this.#slots.get(span.node), span, isStart);
-    else if (span.kind === "client" && this.#callers.has(span.node))
+    if (span.kind === "server" || this.#isResumedSaga(span)) {
+      const slots = this.#slots.get(span.node);
+      this.#setHolder(slots, span, isStart);
+      // After `concurrency` is reduced, a request can leave without freeing a slot, so the remaining holders may be stuck.
+      if (!isStart && this.#resized.has(span.node)) return this.#holders.get(slots!)?.values().next().value;
+    } else if (isInternal(span, "resize")) {
+      this.#sizes.set(span.parent, Number(span.attributes!["size"]));
+      this.#resized.add(span.node);
+    } else if (span.kind === "client" && this.#callers.has(span.node))
       for (const peer of [span.peer!, "any"]) this.#setHolder(`${span.node} to ${peer}`, span, isStart);
     else if (isInternal(span, "hold")) this.#onHold(span, isStart);
     else if (isWait(span)) {
@@ -197,7 +212,8 @@ class WaitGraph {
       return children !== undefined && children.size > 0 ? [children] : [];
     }
     if (!this.#waits.has(span) || (!this.followsFullQueues && isForQueueSpace(span))) return [];
-    const { size, peers } = span.attributes!;
+    const { peers } = span.attributes!;
+    const size = this.#sizes.get(span.id) ?? Number(span.attributes!["size"]);
     const keys =
       peers === undefined
         ? [this.#keyOf(span)]
@@ -205,7 +221,14 @@ class WaitGraph {
             .split(" ")
             .map((peer) => `${span.node} to ${peer}`);
     const holders = keys.map((key) => this.#holders.get(key) ?? new Group());
-    return holders.every((group) => group.size >= Number(size)) ? holders : [];
+    return holders.every((group) => group.size >= size) ? holders : [];
+  }
+
+  /** Returns whether a span is a saga that started after its request had ended, which happens only after a crash. */
+  #isResumedSaga(span: Span): boolean {
+    if (!isInternal(span, "saga")) return false;
+    const request = this.#traces.parentOf(span);
+    return request?.end?.error === "crashed" && endOrderOf(request) < span.startOrder;
   }
 
   #keyOf(span: Span): string {

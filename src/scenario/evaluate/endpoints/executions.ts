@@ -24,7 +24,7 @@ export interface StepExecutions {
   readonly undone: Executions;
   /** Whether the step or its compensation ran only in part, and the amounts of their updates do not cancel out. */
   readonly isPartial: boolean;
-  /** A key that the step updated and its compensation did not. It is set only if both consist of updates. */
+  /** A key that the step changed and that its compensation left alone, although the compensation had some effect. */
   readonly unrestored: string | undefined;
 }
 
@@ -40,7 +40,10 @@ interface Effect {
    * - `remainder`: such work, if the steps that could have had other effects were skipped.
    */
   readonly kind: "data" | "work" | "remainder";
-  readonly update?: { readonly account: string; readonly amount: number };
+  /** The key and the store that a `data` effect changed. */
+  readonly account?: string;
+  /** The amount that an update added. */
+  readonly amount?: number;
 }
 
 /** What happened below a span. */
@@ -99,17 +102,24 @@ function count({ effects: all, hasSkipped, hasLost }: Attempts, opposite: Attemp
 
 /** Returns whether the updates of a step and of its compensation leave every key unchanged. */
 function cancelOut(effects: readonly Effect[]): boolean {
-  const updates = effects.flatMap(({ update }) => update ?? []);
+  const updates = effects.filter(({ amount }) => amount !== undefined);
   return Array.from(groupBy(updates, ({ account }) => account).values()).every(
-    (same) => same.reduce((sum, { amount }) => sum + amount, 0) === 0,
+    (same) => same.reduce((sum, { amount }) => sum + amount!, 0) === 0,
   );
 }
 
+/**
+ * Finds a key that a compensation may have failed to restore. Every update needs a counterpart. For plain writes, one
+ * shared key is enough, because a step may also write records that need no undoing.
+ */
 function findUnrestored(done: readonly Effect[], undone: readonly Effect[]): string | undefined {
-  if (undone.length === 0 || [...done, ...undone].some(({ update }) => update === undefined))
-    return undefined;
-  const restored = new Set(undone.map(({ update }) => update!.account));
-  return done.find(({ update, isCertain }) => isCertain && !restored.has(update!.account))?.update!.account;
+  // The keys that a nested saga changes are not known here.
+  if (undone.length === 0 || undone.some(({ span }) => isInternal(span, "saga"))) return undefined;
+  const restored = new Set(undone.map(({ account }) => account));
+  const changes = done.filter(({ kind, isCertain }) => kind === "data" && isCertain);
+  const left = changes.filter(({ account }) => !restored.has(account));
+  return (left.length === changes.length ? left[0] : left.find(({ amount }) => amount !== undefined))
+    ?.account;
 }
 
 function countRepetitions(effects: readonly Effect[]): number {
@@ -188,7 +198,8 @@ function unitEffect(traces: Traces, span: Span, found: Findings): Effect | undef
   if (request !== undefined) {
     if (!mayHaveEffect(span)) return undefined;
     const identity = identityOf(traces, span, request.idempotencyKey);
-    return { kind: "data", identity, span, isCertain: end?.outcome === "ok", isIdempotent: true };
+    const account = accountOf(traces, traces.systemOf(span), request.key);
+    return { kind: "data", identity, span, isCertain: end?.outcome === "ok", isIdempotent: true, account };
   }
   const isApplied = traces.isApplied(span);
   if (isApplied === false) return undefined;
@@ -199,8 +210,13 @@ function unitEffect(traces: Traces, span: Span, found: Findings): Effect | undef
     span: applying[0] ?? span,
     isCertain: isApplied === true,
     isIdempotent: false,
-    update: { account: `"${key}" in "${traces.storeBehind(String(system))}"`, amount: Number(amount) },
+    account: accountOf(traces, String(system), String(key)),
+    amount: Number(amount),
   };
+}
+
+function accountOf(traces: Traces, system: string, key: string): string {
+  return `"${key}" in "${traces.storeBehind(system)}"`;
 }
 
 /** Returns the effect of a request that succeeded without an effect in any other system, if its own work stands for one. */
@@ -226,8 +242,17 @@ function localEffect(traces: Traces, attempt: Span, found: Findings): Effect | u
     isChoreographed(attempt) ||
     (attempt.attributes!["compensable"] === 1 && traces.childrenOf(attempt).length > 0);
   if (!hasLocalWork || !hasSucceeded(attempt)) return undefined;
+  if (!found.hasWorked && callsOnlyReads(traces, attempt)) return undefined;
   const effect = workEffect(attempt, `local ${attempt.attributes!["idempotencyKey"]}`, found);
   return effect && { ...effect, isIdempotent: !isChoreographed(attempt) };
+}
+
+/** Returns whether an attempt ran `call` steps, and all of them were reads. */
+function callsOnlyReads(traces: Traces, attempt: Span): boolean {
+  const requests = traces
+    .subtreeOf(attempt, ({ kind }) => kind === "server")
+    .flatMap(({ request }) => (request?.idempotencyKey === undefined ? [] : [request]));
+  return requests.length > 0 && requests.every(({ f }) => f === "read");
 }
 
 /**

@@ -7,7 +7,7 @@
  */
 import { formatInstant, groupBy, pluralize } from "../../../base/index.ts";
 import type { Span } from "../../../runtime/index.ts";
-import { endOrderOf, type Outcome, type Traces } from "./traces.ts";
+import { endOrderOf, isInternal, type Outcome, type Traces } from "./traces.ts";
 
 export function checkMutualExclusion(traces: Traces): Outcome {
   const holds = traces.named("hold").filter(({ attributes }) => attributes!["shared"] === 1);
@@ -23,6 +23,8 @@ export function checkMutualExclusion(traces: Traces): Outcome {
   }
   const stale = findStaleWrite(traces);
   if (stale !== undefined) return stale;
+  const doubt = describeUnprotected(traces, holds, overlaps);
+  if (doubt !== undefined) return { verdict: "unknown", why: doubt };
   const why =
     overlaps.length === 0
       ? `no holders overlapped in ${pluralize(holds.length, "critical section")}`
@@ -32,6 +34,36 @@ export function checkMutualExclusion(traces: Traces): Outcome {
 
 function isFenced({ attributes }: Span): boolean {
   return attributes!["fenced"] === 1;
+}
+
+/** Describes an overlap of fenced holders that their tokens cannot have made harmless. */
+function describeUnprotected(
+  traces: Traces,
+  holds: readonly Span[],
+  overlaps: readonly (readonly [Span, Span])[],
+): string | undefined {
+  if (overlaps.length === 0) return undefined;
+  const describe = (hold: Span): string =>
+    `holders of ${traces.resourceOf(hold)} overlapped at ${formatInstant(hold.startUs)}`;
+  const isFencedWrite = ({ request }: Span): boolean => request?.fence !== undefined && request.f !== "read";
+  const writesIn = (hold: Span): boolean => traces.subtreeOf(hold).some(isFencedWrite);
+  for (const [earlier, later] of overlaps) {
+    const inner = traces
+      .subtreeOf(earlier, ({ kind }) => kind === "client")
+      .find(
+        (span) =>
+          span !== earlier &&
+          isInternal(span, "hold") &&
+          isFenced(span) &&
+          endOrderOf(span) > later.startOrder &&
+          writesIn(span),
+      );
+    if (inner !== undefined)
+      return `${describe(later)}, and the earlier holder's writes carried only the token of ${traces.resourceOf(inner)}`;
+  }
+  return holds.some(writesIn)
+    ? undefined
+    : `${describe(overlaps[0]![1])}, and no holder sent a write that a fencing token could protect`;
 }
 
 /** Returns the pairs of overlapping critical sections, in chronological order. */
@@ -52,30 +84,33 @@ function findOverlaps(traces: Traces, holds: readonly Span[]): (readonly [earlie
 }
 
 /**
- * Finds an accepted write that was first sent after the receiving system had served a higher token. Only the first send
- * matters, because a retry may return the stored result of an earlier attempt.
+ * Finds an accepted write that first arrived after the receiving system had served a higher token. Only the first
+ * arrival matters, because a retry may return the stored result of an earlier attempt.
  */
 function findStaleWrite(traces: Traces): Outcome | undefined {
   /** The request with the highest token that each system has served, by system and lock. */
   const newest = new Map<string, Span>();
-  /** For each call, the entry of `newest` at the time when the call was first sent. */
-  const newestAtSend = new Map<string, Span | undefined>();
-  for (const { span, isStart } of traces.timeline()) {
+  /** For each call, the entry of `newest` at the time when the call first arrived. */
+  const newestAtArrival = new Map<string, Span | undefined>();
+  for (const { span: server, isStart } of traces.timeline()) {
     traces.step();
-    const server =
-      isStart && span.kind === "client" ? traces.childrenOf(span)[0] : isStart ? undefined : span;
-    const fence = server?.request?.fence;
+    const fence = server.request?.fence;
     // A queue or stream only passes the token on.
-    if (server === undefined || fence === undefined || traces.isAtBroker(server)) continue;
+    if (fence === undefined || traces.isAtBroker(server)) continue;
     const request = server.request!;
     const system = traces.systemOf(server);
     const [scope, { session, id }] = [`${system} ${fence.lock}`, request.origin ?? request];
     const call = `${scope} ${session} ${id}`;
     if (isStart) {
-      if (!newestAtSend.has(call)) newestAtSend.set(call, newest.get(scope));
+      if (!newestAtArrival.has(call)) newestAtArrival.set(call, newest.get(scope));
     } else if (server.end!.outcome === "ok") {
-      const later = newestAtSend.get(call);
-      if (later !== undefined && tokenOf(later) > fence.token && request.f !== "read") {
+      const later = newestAtArrival.get(call);
+      if (
+        later !== undefined &&
+        tokenOf(later) > fence.token &&
+        request.f !== "read" &&
+        isOwnWrite(traces, server)
+      ) {
         const why = `"${system}" accepted a write with token ${fence.token} of ${fence.lock} at ${formatInstant(server.end!.timeUs)}, after it had served token ${tokenOf(later)}`;
         return traces.violation(why, server.end!.event, [server, later]);
       }
@@ -83,6 +118,19 @@ function findStaleWrite(traces: Traces): Outcome | undefined {
     }
   }
   return undefined;
+}
+
+/**
+ * Returns whether a request had an effect of its own. A deduplicated request has none. A request that passed its token
+ * on with a write is judged by the system that received that write.
+ */
+function isOwnWrite(traces: Traces, server: Span): boolean {
+  if (traces.isAtStore(server)) return true;
+  const { lock } = server.request!.fence!;
+  const passesOn = ({ request }: Span): boolean => request?.fence?.lock === lock && request.f !== "read";
+  return !traces
+    .subtreeOf(server)
+    .some((span) => span !== server && (passesOn(span) || isInternal(span, "deduplicated")));
 }
 
 function tokenOf({ request }: Span): number {

@@ -40,6 +40,8 @@ interface StepResult extends StepExecutions {
   readonly isLate: boolean;
   /** Whether the step counts as complete even without an effect, as a read does. */
   readonly needsNoEffect: boolean;
+  /** Whether an attempt to compensate the step succeeded, with or without an effect. */
+  readonly hasCompensated: boolean;
 }
 
 /** @param untilUs - The time up to which the run has been simulated. */
@@ -125,7 +127,7 @@ function describeDoubt(traces: Traces, step: StepResult): string | undefined {
   if (isPartial) return `${name} or its compensation ran only in part, and their updates do not cancel out`;
   return unrestored === undefined
     ? undefined
-    : `${name} updated ${unrestored}, but its compensation updated only other keys`;
+    : `${name} changed ${unrestored}, but its compensation did not change that key`;
 }
 
 /**
@@ -193,8 +195,10 @@ function resultOf(
   const isCertain = done.min === done.max && undone.min === undone.max;
   const isLate =
     isCertain && done.min > 0 && undone.min > 0 && endOrderOf(done.last!) > endOrderOf(undone.last!);
-  const floor = isLate && done.isIdempotent ? 1 : undone.isIdempotent ? 0 : -Infinity;
   const hasSuccess = actions.some(hasSucceeded);
+  // A plain write can restore a value that a step failed to change, but a step that only reads leaves nothing to restore.
+  const isRead = hasSuccess && done.max === 0 && !done.hasSkipped && !done.hasLost;
+  const floor = isLate && done.isIdempotent ? 1 : undone.isIdempotent && !isRead ? 0 : -Infinity;
   return {
     name,
     done,
@@ -204,6 +208,7 @@ function resultOf(
     isLate,
     isPartial,
     unrestored,
+    hasCompensated: compensations.some(hasSucceeded),
     needsNoEffect:
       compensations.length === 0 && !done.hasLost && (hasSuccess || (isOptional && actions.length === 0)),
   };
@@ -235,7 +240,9 @@ function describeViolation(steps: readonly StepResult[]): readonly [problem: str
   if (kept.isLate) return [`${kept.name} took effect after its compensation`, kept.done.last];
   const missing = steps.find((step) => !isComplete(step))!;
   const fate =
-    kept.undone.hasSkipped || kept.undone.hasLost ? "its compensation had no effect" : "was not compensated";
+    kept.hasCompensated || kept.undone.hasSkipped || kept.undone.hasLost
+      ? "its compensation had no effect"
+      : "was not compensated";
   const outcome = missing.done.min > 0 ? "was compensated" : "did not take effect";
   return [`${kept.name} took effect and ${fate}, but ${missing.name} ${outcome}`, kept.done.last];
 }

@@ -61,10 +61,13 @@ export function checkLostUpdates(traces: Traces, all: readonly Account[]): Outco
     return traces.violation(why, witness.at(-1)?.end?.event, witness);
   }
   if (wrong.length > 0) return { verdict: "unknown", why: wrong[0]!.whyUnknown! };
+  const hidden = accounts.map((account) => describeHiddenLoss(traces, account)).find(Boolean);
+  if (hidden !== undefined) return { verdict: "unknown", why: hidden };
   const writes = accounts.flatMap((account) => account.writes);
   const [applied, unknown] = [true, undefined].map(
     (outcome) => writes.filter(({ isApplied }) => isApplied === outcome).length,
   ) as [number, number];
+  if (applied + unknown === 0) return { verdict: "inapplicable", why: "no update was applied" };
   const skipped = all.length - accounts.length;
   const notes = [
     `the stored values of ${pluralize(accounts.length, "key")} match ${pluralize(applied, "applied update")}`,
@@ -73,7 +76,19 @@ export function checkLostUpdates(traces: Traces, all: readonly Account[]): Outco
       ? []
       : [`${pluralize(skipped, "key")} that other writes also change cannot be checked`]),
   ];
-  return { verdict: "valid", why: notes.join("; ") };
+  return { verdict: applied === 0 ? "unknown" : "valid", why: notes.join("; ") };
+}
+
+/**
+ * Describes a lost update that the final value of a key does not reveal, because another error cancels it out or the
+ * sum is only known as a range. A compare-and-set cannot overwrite a value that it has not seen.
+ */
+function describeHiddenLoss(traces: Traces, { name, writes }: Account): string | undefined {
+  const pair = findOverwrite(writes);
+  const isPlain = pair.some((span) => traces.atStore(span).some(({ request }) => request!.f === "write"));
+  return isPlain
+    ? `the final value of ${name} matches its updates, but the update at ${formatInstant(pair[1]!.startUs)} read the same value as an earlier one, so one may have overwritten the other`
+    : undefined;
 }
 
 /**
@@ -111,7 +126,14 @@ export function checkBalance(
     isFinished: isFinished(transfer.start),
   }));
   const stuck = findStuck(traces, transfers, untilUs).filter(({ sum }) => sum.low < 0 || sum.high > 0);
-  if (stuck.length === 0) return outcome;
+  if (stuck.length === 0) {
+    const isUntested = accounts.every(({ writes }) =>
+      writes.every(({ span, isApplied }) => isApplied !== true || !balanced.has(span.id)),
+    );
+    return outcome.verdict === "valid" && isUntested
+      ? { verdict: "inapplicable", why: "no update of a transfer is known to have been applied" }
+      : outcome;
+  }
   const { start, sum } = stuck[0]!;
   const why = `the transfer that started at ${formatInstant(start.startUs)} has not finished, and its updates so far add up to ${formatRange(sum)}; ${describeStuck(stuck.length, transfers.length, "transfer")} halfway`;
   return { verdict: "unknown", why };

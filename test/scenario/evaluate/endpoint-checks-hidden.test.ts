@@ -1,0 +1,186 @@
+/** Covers runs whose responses or final values hide what happened. Every link takes 1 ms. */
+import { describe, expect, it } from "vitest";
+import { open, resultOf } from "../open.ts";
+
+const DB = "db: { program: single-node, nodes: 1, disk: { fsyncLatency: 0ms } }";
+
+/** Runs a scenario in which one client sends each request, given as `system.endpoint@time`, once. */
+function check(name: string, services: readonly string[], requests: readonly string[], faults = "") {
+  const clients = requests.map((request, index) => {
+    const [system, endpoint, at] = request.split(/[.@]/);
+    return `u${index}: { calls: ${system}, count: [user${index}], policy: { timeout: 1min }, script: [{ at: ${at}, client: user${index}, call: ${endpoint} }] }`;
+  });
+  const scenario = open(`lightcone: 2
+title: T
+network: { latency: 1ms }
+services:
+  ${services.join("\n  ")}
+clients:
+  ${clients.join("\n  ")}
+faults: [${faults}]
+run: { until: 10s }`);
+  const { verdict, why } = resultOf(scenario).checks.find((one) => one.name === name)!;
+  return `${verdict}: ${why}`;
+}
+
+describe("no-deadlock", () => {
+  const service = (slots: number) => [
+    `s: { concurrency: ${slots}, policy: {}, endpoints: { a: s.b, b: { serviceTime: 1ms }, slow: { serviceTime: 3s } } }`,
+  ];
+  const resize = (slots: number) => `{ at: 2s, reconfigure: s, to: { concurrency: ${slots} } }`;
+
+  it("reports a deadlock that more slots resolve", () => {
+    expect(check("no-deadlock", service(1), ["s.a@0ms"], resize(2))).toMatch(
+      /^invalid: deadlock at 2 ms: .*a reconfiguration of `concurrency` broke it at 2 s$/,
+    );
+  });
+
+  it("reports a deadlock that fewer slots cause, once the last request that can finish has left", () => {
+    const requests = ["s.slow@0ms", "s.a@1s"];
+    expect(check("no-deadlock", service(2), requests, resize(1))).toMatch(
+      /^invalid: deadlock at 3.001 s: .*until the end of the run$/,
+    );
+    expect(check("no-deadlock", service(2), requests, resize(3))).toMatch(/^valid/);
+  });
+
+  it("reports a deadlock that a recovered backend resolves", () => {
+    const services = [
+      "a: { replicas: 2, concurrency: 9, policy: {}, endpoints: { front: lb.back, back: { serviceTime: 1ms } } }",
+      "lb: { program: load-balancer, calls: a, connections: 1, policy: {}, healthCheck: { interval: 100ms, timeout: 50ms } }",
+    ];
+    expect(check("no-deadlock", services, ["lb.front@2s"], "{ at: 0ms, crash: a2, for: 4s }")).toMatch(
+      /^invalid: .*a backend that became available broke it/,
+    );
+  });
+});
+
+describe("saga-atomicity", () => {
+  const rollBack = (call: string, compensate: string) =>
+    check(
+      "saga-atomicity",
+      [
+        `s: { endpoints: { e: { saga: o, steps: [{ call: ${call}, compensate: ${compensate} }, bad] } } }`,
+        `p: { endpoints: { add: { update: db, add: 5 }, take: { update: db, add: -5 }, look: db.read,
+          validate: { readOnly: true, serviceTime: 1ms }, work: { serviceTime: 1ms }, other: { call: db.write, key: y } } }`,
+        "bad: { serviceTime: 1ms, errorRate: 100% }",
+        DB,
+      ],
+      ["s.e@0ms"],
+    );
+
+  it.each(["db.read", "p.look", "p.validate"])("reports the compensation %s, which only reads", (read) => {
+    expect(rollBack("p.add", read)).toMatch(/^invalid: .*took effect and its compensation had no effect/);
+  });
+
+  it.each(["p.take", "db.write"])("reports a read that %s compensates", (write) => {
+    expect(rollBack("p.look", write)).toMatch(/^invalid: .*never took effect, but was compensated once/);
+  });
+
+  it.each([
+    ["p.add", "p.take"],
+    ["db.write", "db.write"],
+    ["p.look", "p.validate"],
+    ["p.work", "p.work"],
+  ])("accepts %s with the compensation %s", (call, compensate) => {
+    expect(rollBack(call, compensate)).toBe("valid: 1 saga: 0 completed, 1 rolled back");
+  });
+
+  it.each([
+    ["p.add", "p.work"],
+    ["p.add", "p.other"],
+    ["db.write", "p.work"],
+    ["db.write", "p.other"],
+  ])("is unknown for %s if %s leaves its key alone", (call, compensate) => {
+    expect(rollBack(call, compensate)).toMatch(
+      /^unknown: .*changed "x" in "db", but its compensation did not/,
+    );
+  });
+
+  it("reports a choreographed compensation that only reads", () => {
+    const services = [
+      "s: { endpoints: { e: [{ sagaStep: o, update: db }, q], undo: { sagaCompensation: o, call: db.read } } }",
+      "q: { program: queue, consumer: pay.charge }",
+      "pay: { endpoints: { charge: { sagaStep: o, errorRate: 100%, onFailure: failed } } }",
+      "failed: { program: queue, consumer: s.undo }",
+      DB,
+    ];
+    expect(check("saga-atomicity", services, ["s.e@0ms"])).toMatch(/^invalid: .*compensation had no effect/);
+  });
+});
+
+describe("updates", () => {
+  it.each(["quorum", "abd"])("rejects a compare-and-set or a lease in %s", (program) => {
+    const run = (service: string) => () =>
+      check("no-lost-updates", [service, `db: { program: ${program}, nodes: 3 }`], ["s.e@0ms"]);
+    expect(run("s: { endpoints: { e: { update: db, write: cas } } }")).toThrow(
+      /`write: cas` requires compare-and-set, but "db" runs/,
+    );
+    expect(
+      run("s: { locks: { l: { store: db } }, endpoints: { e: { lock: l, serviceTime: 1ms } } }"),
+    ).toThrow(/a lease requires compare-and-set, but "db" runs/);
+  });
+
+  it("does not pass if no update was applied", () => {
+    const services = [
+      "s: { policy: { timeout: 1s }, endpoints: { e: [{ update: db, key: a, add: -1, steps: { serviceTime: 1s } }, { update: db, key: b }] } }",
+      DB,
+    ];
+    const run = (name: string) => check(name, services, ["s.e@0ms"], "{ at: 500ms, crash: db1, for: 3s }");
+    expect(run("no-lost-updates")).toBe("inapplicable: no update was applied");
+    expect(run("balance-conserved")).toMatch(/^inapplicable: no update of a transfer/);
+  });
+
+  it("is unknown if lost updates cancel out", () => {
+    const services = [
+      "s: { concurrency: 9, endpoints: { add: { update: db, add: 5 }, take: { update: db, add: -5 } } }",
+      DB,
+    ];
+    const run = (...requests: string[]) => check("no-lost-updates", services, requests);
+    expect(run("s.add@0s", "s.add@0s", "s.take@1s", "s.take@1s")).toMatch(/^unknown: .*read the same value/);
+    expect(run("s.add@0s", "s.take@1s", "s.add@2s", "s.take@3s")).toMatch(/^valid/);
+  });
+});
+
+describe("mutual-exclusion with fencing", () => {
+  /** The lease of the slow request expires, and the fast request runs in the meantime. */
+  const overlap = (step: string, others: readonly string[] = [], locks = "") =>
+    check(
+      "mutual-exclusion",
+      [
+        `s: { concurrency: 9, locks: { l: { store: db, ttl: 1s, fencing: true }, ${locks} }, endpoints: {
+          slow: { lock: l, steps: [{ serviceTime: 3s }, ${step}] }, fast: { lock: l, steps: [${step}] } } }`,
+        DB,
+        ...others,
+      ],
+      ["s.slow@0s", "s.fast@2s"],
+    );
+
+  it("is unknown if an inner lease replaces the token", () => {
+    expect(overlap("{ lock: m, call: db.write }", [], "m: { store: db, fencing: true }")).toMatch(
+      /^unknown: .*carried only the token of lease m in db$/,
+    );
+  });
+
+  it("is unknown if no holder writes", () => {
+    expect(overlap("{ serviceTime: 1ms }")).toMatch(/^unknown: .*no holder sent a write/);
+  });
+
+  it("holds if a callee succeeds although the store rejected its write", () => {
+    expect(overlap("p", ["p: { endpoints: { put: { call: db.write, optional: true } } }"])).toMatch(/^valid/);
+  });
+
+  it("reports a write that was sent in time but arrived late", () => {
+    const services = [
+      ...["s", "t"].map(
+        (name) =>
+          `${name}: { policy: {}, locks: { l: { store: db, ttl: 1s, fencing: true } }, endpoints: { e: { lock: l, call: p } } }`,
+      ),
+      "p: { serviceTime: 1ms }",
+      DB,
+    ];
+    const fault = "{ at: 0ms, slow-link: { from: s1, to: p1 }, by: 3s, for: 1s }";
+    expect(check("mutual-exclusion", services, ["s.e@0s", "t.e@2s"], fault)).toMatch(
+      /^invalid: "p" accepted a write with token 1/,
+    );
+  });
+});
