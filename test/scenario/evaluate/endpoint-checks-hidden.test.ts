@@ -43,6 +43,15 @@ describe("no-deadlock", () => {
     expect(check("no-deadlock", service(2), requests, resize(3))).toMatch(/^valid/);
   });
 
+  it("follows the slot of a saga that resumed after a crash", () => {
+    const services = [
+      "s: { concurrency: 1, policy: {}, endpoints: { a: { saga: o, steps: [{ serviceTime: 100ms }, s.b] }, b: { serviceTime: 1ms } } }",
+    ];
+    expect(check("no-deadlock", services, ["s.a@0ms"], "{ at: 50ms, crash: s1, for: 1s }")).toMatch(
+      /^invalid: .*worker slots of s1 → worker slots of s1/,
+    );
+  });
+
   it("reports a deadlock that a recovered backend resolves", () => {
     const services = [
       "a: { replicas: 2, concurrency: 9, policy: {}, endpoints: { front: lb.back, back: { serviceTime: 1ms } } }",
@@ -178,7 +187,7 @@ describe("mutual-exclusion with fencing", () => {
       "p: { serviceTime: 1ms }",
       DB,
     ];
-    const fault = "{ at: 0ms, slow-link: { from: s1, to: p1 }, by: 3s, for: 1s }";
+    const fault = "{ at: 0ms, slow-link: [s1, p1], add: 3s, for: 1s }";
     expect(check("mutual-exclusion", services, ["s.e@0s", "t.e@2s"], fault)).toMatch(
       /^invalid: "p" accepted a write with token 1/,
     );

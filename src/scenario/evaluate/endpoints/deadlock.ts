@@ -227,7 +227,8 @@ class WaitGraph {
   /** Returns whether a span is a saga that started after its request had ended, which happens only after a crash. */
   #isResumedSaga(span: Span): boolean {
     if (!isInternal(span, "saga")) return false;
-    const request = this.#traces.parentOf(span);
+    let request = this.#traces.parentOf(span);
+    while (request?.kind === "internal") request = this.#traces.parentOf(request);
     return request?.end?.error === "crashed" && endOrderOf(request) < span.startOrder;
   }
 
