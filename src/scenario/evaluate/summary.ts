@@ -671,7 +671,7 @@ function withQuality(availability: Conclusion, { requests, degraded = 0, slo }: 
   if (degraded > 0) {
     // Round up, so that 0% is never shown, but show 100% only if every response was degraded.
     const percent = formatPercent(degraded / succeeded, 1, 2 * degraded < succeeded ? Math.ceil : Math.floor);
-    title += `; ${percent} of the responses were degraded`;
+    title += `; ${percent} of the successful responses were degraded`;
     if (status === "ok" && (succeeded - degraded) / completed < MIN_OK_AVAILABILITY) status = "degraded";
   }
   if (slo === undefined) return { ...availability, status, title };

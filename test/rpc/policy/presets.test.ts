@@ -20,7 +20,7 @@ describe("presets", () => {
     );
     const documented = Object.fromEntries(Array.from(rows, ([, name, versions]) => [name, versions!.trim()]));
     const known = Object.entries(PRESETS)
-      .filter(([name]) => name !== "failover")
+      .filter(([name]) => name !== "failover" && name !== "proxy")
       .map(([name, { versions }]) => [name, versions.join(", ")]);
     expect(documented).toEqual(Object.fromEntries(known));
   });

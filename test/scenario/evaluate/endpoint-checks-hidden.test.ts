@@ -193,3 +193,16 @@ describe("mutual-exclusion with fencing", () => {
     );
   });
 });
+
+describe("balance-conserved", () => {
+  it("is unknown if a transfer also increments a counter, but not after a withdrawal", () => {
+    const [debit, credit] = ["{ update: db, key: a, add: -5 }", "{ update: db, key: b, add: 5 }"];
+    const services = [
+      `s: { endpoints: { plain: [${debit}, ${credit}], counted: [${debit}, ${credit}, { update: db, key: n }], withdraw: ${debit} } }`,
+      DB,
+    ];
+    const run = (other: string) => check("balance-conserved", services, ["s.plain@0s", `s.${other}@1s`]);
+    expect(run("counted")).toMatch(/^unknown: .*cannot be checked as a transfer$/);
+    expect(run("withdraw")).toMatch(/^valid/);
+  });
+});

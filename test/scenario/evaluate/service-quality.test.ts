@@ -19,7 +19,7 @@ ${rest}`),
       "a: { endpoints: { x: { call: b, optional: true } } }, b: { serviceTime: 1ms, errorRate: 100% }";
     expect(run(services, TIMEOUT).summary).toMatchObject({
       status: "degraded",
-      title: expect.stringMatching(/requests succeeded; 100% of the responses were degraded$/),
+      title: expect.stringMatching(/requests succeeded; 100% of the successful responses were degraded$/),
     });
   });
 

@@ -121,6 +121,8 @@ export function checkBalance(
   const isFinished = (span: Span): boolean => !open.has(traces.operationOf(span)) && !traces.isInFlight(span);
   const outcome = checkTotal(traces, accounts, ({ span }) => balanced.has(span.id) && isFinished(span));
   if (outcome.verdict === "invalid" || outcome.verdict === "unknown") return outcome;
+  const unchecked = describeUncheckedTransfer(traces, all, balanced);
+  if (unchecked !== undefined) return { verdict: "unknown", why: unchecked };
   const transfers = transfersOf(traces, accounts, balanced).map((transfer) => ({
     ...transfer,
     isFinished: isFinished(transfer.start),
@@ -137,6 +139,24 @@ export function checkBalance(
   const { start, sum } = stuck[0]!;
   const why = `the transfer that started at ${formatInstant(start.startUs)} has not finished, and its updates so far add up to ${formatRange(sum)}; ${describeStuck(stuck.length, transfers.length, "transfer")} halfway`;
   return { verdict: "unknown", why };
+}
+
+/**
+ * Describes a request that both subtracts and adds outside any balanced endpoint, such as a transfer that also
+ * increments a counter. The check cannot tell which of its updates should cancel out.
+ */
+function describeUncheckedTransfer(
+  traces: Traces,
+  accounts: readonly Account[],
+  balanced: ReadonlySet<number>,
+): string | undefined {
+  const others = accounts.flatMap(({ writes }) => writes).filter(({ span }) => !balanced.has(span.id));
+  for (const writes of groupBy(others, ({ span }) => traces.operationOf(span)).values()) {
+    const debit = writes.find(({ amount }) => amount < 0);
+    if (debit !== undefined && writes.some(({ amount }) => amount > 0))
+      return `the request in which "${traces.systemOf(debit.span)}" subtracted ${-debit.amount} at ${formatInstant(debit.span.startUs)} also adds to a key, but its updates do not always add up to zero, so it cannot be checked as a transfer`;
+  }
+  return undefined;
 }
 
 /**
