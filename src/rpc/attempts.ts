@@ -379,7 +379,7 @@ export function endCall(
   enqueue(rpc.results, { call, type, value, error, response });
 }
 
-/** Returns whether a call stands for a message that the policy did not let through. The message is offered again later. */
+/** Returns whether the policy refused to send a call's deferred message. The caller tries again later. */
 function hasOnlyWaited({ attempts, context }: Call): boolean {
   return attempts === 0 && context?.isDeferred === true;
 }

@@ -80,7 +80,7 @@ export interface Edge {
   inFlight: number;
   /** The number of attempts sent, excluding each call's first attempt. Includes attempts that follow a redirect. */
   resent: number;
-  /** The number of deferred requests sent, and the number of those that an earlier call had already sent. */
+  /** The number of deferred requests sent, and how many of them were resends. */
   delivered: number;
   redelivered: number;
   /** The number of read attempts sent. */
@@ -126,7 +126,7 @@ export interface RequestContext {
   readonly span?: number | undefined;
   /** Whether the call repeats a failed call, such as a cache flush. If so, its first attempt counts as a retry. */
   readonly isResent?: boolean | undefined;
-  /** Whether the call passes on a `DeferredRequest`, which the caller keeps if the policy refuses to send it. */
+  /** Whether the call passes on a `DeferredRequest`. If the policy refuses the call, the caller keeps the request. */
   readonly isDeferred?: boolean | undefined;
   /** If set, only this incarnation of the server may execute the call. See `ClientRequest.process`. */
   readonly process?: number | undefined;

@@ -6,9 +6,8 @@ import { respond, type ServerResponse } from "./server.ts";
 export type LastRequests = Map<number, LastRequest>;
 
 /**
- * The latest call of a session and its responses, kept so that a retransmission is not executed twice. Only requests
- * that ask for deduplication are tracked, which they do by setting `ClientRequest.process`. The Kafka-like stream sets
- * that field when it delivers a message to a service.
+ * The latest call of a session and its responses, kept so that a retransmission is not executed twice. A request is
+ * tracked only if it sets `ClientRequest.process`. A stream sets that field when it delivers a message to a service.
  */
 interface LastRequest {
   readonly id: number;

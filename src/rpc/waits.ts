@@ -30,7 +30,10 @@ export function traceBulkhead(caller: Caller, call: Call, permit: Permit, error?
   permit.traced = { state, span };
 }
 
-/** Starts the span of an attempt's wait for a connection. The client spans at a node hold the connections to it. */
+/**
+ * Starts the span of an attempt's wait for a connection. The holders of a node's connections are the client spans of
+ * the attempts sent to that node.
+ */
 export function traceConnectionWait(caller: Caller, call: Call, attempt: Attempt): void {
   const { ctx, selector } = caller;
   if (!ctx.recordsSpans || edgeOf(caller, call).options.isProbe === true) return;

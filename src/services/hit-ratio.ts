@@ -1,12 +1,12 @@
 import type { ProgramMetric } from "../runtime/index.ts";
 
-/** The metric that caches share with the services whose steps have `cache`. */
+/** The `hit-ratio` metric. It applies both to caches and to services that have a step with `cache`. */
 export const hitRatio: ProgramMetric = {
   name: "hit-ratio",
   kind: "derived",
   isFraction: true,
   description:
-    "The fraction of lookups that were served from memory, 0 to 1: the reads at caches, and the steps with `cache` at services. Select one system with `of`.",
+    "The fraction of lookups that were served from memory, 0 to 1. A lookup is a read at a cache, or a step with `cache` at a service. Select one system with `of`.",
   compute(span) {
     const sum = (measures: readonly string[]): number =>
       measures.reduce((total, measure) => total + (span.increase(measure) ?? 0), 0);

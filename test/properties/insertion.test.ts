@@ -221,7 +221,7 @@ const workloads = stores.flatMap((store) =>
   ),
 );
 
-/** The options with which a store that honors session tokens returns stale data to clients that send none. */
+/** For each store that honors session tokens, options that allow stale reads if a client sends no token. */
 const STALE_READS: Readonly<Record<string, Data>> = {
   causal: {},
   "primary-backup": { reads: "any", mode: "async" },

@@ -40,3 +40,13 @@ describe.each([
     expect(cluster.fingerprint()).toBe(run.cluster.fingerprint());
   });
 });
+
+it("a queue does not pass session tokens on to its consumer", () => {
+  const run = runOf(
+    "s: { calls: [db, q] }\ndb: { program: causal }\nq: { program: queue, consumer: w }\nw: { serviceTime: 1ms }",
+    script(["write: [x, 1]", "write: [x, 2]"], "session: token"),
+  );
+  const tokensAt = (system: string) => requestsAt(system, run).map(({ tokens }) => tokens);
+  expect(tokensAt("q").at(-1)).toHaveProperty("db");
+  expect(tokensAt("w")).toEqual([undefined, undefined]);
+});

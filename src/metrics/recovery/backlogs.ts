@@ -514,8 +514,9 @@ export function findStandingBacklog(evidence: RecoveryEvidence): string | undefi
 }
 
 /**
- * Returns whether a backlog that was sometimes empty in the baseline is never empty in the second half of the
- * observation. Such a backlog can be within its normal range and still hold stuck work, as in a deadlock.
+ * Returns whether a backlog has stopped emptying: it was sometimes empty in the baseline, but is never empty in the
+ * second half of the observation. Such a backlog can be within its normal range and still hold stuck work, as in a
+ * deadlock.
  */
 export function hasResidualBacklog(evidence: RecoveryEvidence): boolean {
   const { systems, baselineStartUs, faultStartUs, faultEndUs, endUs } = evidence;

@@ -519,7 +519,8 @@ function baselineFailuresOf(stream: Stream, evidence: RecoveryEvidence): Baselin
   const random = hasRandomErrors ? errors / requests : 0;
   const highRandom = upperRate(random, requests);
   const isHealthy = before <= highRandom + MAX_BASELINE_FAILURES;
-  // Cap the margin. With few baseline requests, an uncapped margin would tolerate almost any failure rate.
+  // `highBefore` and `highRandom` include a margin for sampling error. Limit that margin to `MAX_BASELINE_FAILURES`,
+  // because with few baseline requests it would be wide enough to tolerate almost any failure rate.
   const normal = hasRandomErrors
     ? Math.min(Math.max(highBefore, highRandom), Math.max(before, random) + MAX_BASELINE_FAILURES)
     : highBefore;

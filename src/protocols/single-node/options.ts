@@ -29,7 +29,7 @@ const cdcOptions = z.strictObject({
     .string()
     .min(1)
     .describe(
-      "System that receives the changes, by its key under `services`, or one of its endpoints, such as `view.update`.",
+      "System that receives the changes. Use its key under `services`, or name one of its endpoints, such as `view.update`.",
     ),
   pollInterval: positiveDuration
     .optional()
@@ -39,7 +39,7 @@ const cdcOptions = z.strictObject({
   policy: callPolicy
     .optional()
     .describe(
-      "Call policy for each change. Has the same keys as a service's `policy`. A change whose call fails is published again. Default: the preset `failover`.",
+      "Call policy for each change. Has the same keys as a service's `policy`. If the call fails, the change is published again. Default: the preset `failover`.",
     ),
 });
 

@@ -51,7 +51,7 @@ export const policyFields = z
       "Whether each request carries its remaining deadline. By default, only a deadline inherited from the upstream request is propagated, and this policy's own `timeout` and `deadline` are not.",
     ),
     acceptLateResponses: flag.describe(
-      "Whether a success completes the call even if its attempt has already timed out. Default: false.",
+      "Whether a successful response completes the call even if it arrives after its attempt has timed out. Default: false.",
     ),
     retry: z
       .strictObject({
@@ -93,7 +93,7 @@ export const policyFields = z
         retryMethods: z
           .enum(["all", "idempotent", "safe"])
           .describe(
-            "Requests that may be retried. `safe` retries only reads. `idempotent` also retries plain writes of a key, and any request that definitely had no effect. Default: `all`.",
+            "Requests that may be retried. `safe` retries only reads. `idempotent` also retries plain writes of a key, and any request that definitely had no effect. It does not retry a write to a named endpoint after a timeout, even if the endpoint has `idempotent: true`. Default: `all`.",
           ),
         target: z
           .enum(RETRY_TARGETS)

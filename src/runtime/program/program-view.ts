@@ -368,6 +368,6 @@ export interface Saturation {
    * other requests (`LONG_QUEUE`).
    */
   heldBack: number;
-  /** The number of requests that a layer of the caller's policy held back instead, by the layer's key in the policy. */
+  /** The number of requests that were held back by the caller's policy and not by this limit, by policy key. */
   heldBackByLayer?: Record<string, number>;
 }

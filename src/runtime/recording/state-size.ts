@@ -16,8 +16,8 @@ const CALLS_PER_PASS = 64;
 const MAX_NODES_PER_CALL = 4;
 
 /**
- * The size up to which a collection in a sampled item is assumed to be typical of all items. A larger one, such as the
- * set of a task's children, belongs to that item alone.
+ * If a sampled item contains a collection of at most this size, every item is assumed to contain a similar one. A
+ * larger collection, such as the set of a task's children, is counted only once.
  */
 const MAX_TYPICAL_BYTES = 1000;
 

@@ -14,7 +14,7 @@ export const callMetrics: readonly Metric[] = [
   define(
     "server",
     "server-requests",
-    "Requests that services, load balancers, caches, queues, streams and stores responded to, or dropped because the caller canceled them. Each attempt is counted when it ends. Health checks and requests lost in a crash are not counted. A request counts at each system on its way. Select a system with `of`, and an endpoint or the operation of a store with `endpoint`.",
+    "Requests that ended at a server. Every system is a server, including load balancers, caches, queues, streams and stores. A request ends when the server responds, or drops it because the caller canceled it. Each attempt counts as one request. Health checks and requests lost in a crash are not counted. A request that passes through several systems counts once at each. Use `of` to select a system. Use `endpoint` to select one of a service's endpoints or one of a store's operations.",
     countEnded,
   ),
   rate("server", "server-request-rate", "server-requests"),
@@ -29,7 +29,7 @@ export const callMetrics: readonly Metric[] = [
   define(
     "caller",
     "calls",
-    "Calls that clients and systems completed. Each call is counted once when it ends, regardless of retries and hedges. Health checks and heartbeats are not counted, and neither is a message that waits for the policy of a queue, stream, outbox or write-behind cache. Select a caller and a callee with `edge`, as in `calls edge shop->stock`.",
+    "Calls that clients and systems completed. Each call is counted once when it ends, regardless of retries and hedges. Health checks and heartbeats are not counted. If the policy of a queue, stream, outbox or write-behind cache holds a message back, the message counts only after it is sent. Select a caller and a callee with `edge`, as in `calls edge shop->stock`.",
     countEnded,
   ),
   rate("caller", "call-rate", "calls"),

@@ -68,7 +68,7 @@ export interface MetricNames extends Readonly<Record<Scope, readonly string[]>> 
 
 /** The text that describes metric clauses (`of`, `from`, `to` and so on) in the reference documentation. */
 export const METRIC_CLAUSES =
-  "A metric limited to some clients or replicas, an endpoint, an edge, a pool or lock, a time span or one operation: latency p99 of c1 c2 from 2s to 6s, availability endpoint checkout, call-error-rate edge shop->stock, resource-utilization resource db, latency mean number 100. A time-until metric takes a threshold: time-until queue-length >= 100";
+  "A metric name, followed by clauses that restrict what it measures. Clauses select clients or replicas (of), an endpoint, an edge, a pool or lock (resource), a time span (from, to) or one operation (number). Examples: latency p99 of c1 c2 from 2s to 6s, availability endpoint checkout, call-error-rate edge shop->stock, resource-utilization resource db, latency mean number 100. A time-until metric takes a threshold: time-until queue-length >= 100";
 
 /** Maps each clause keyword to the request field that it sets. */
 const KEYS = {

@@ -202,7 +202,7 @@ export const sampledMetrics: readonly Metric[] = [
     kind: "max",
     measure: QUEUED,
     description:
-      "The greatest number of requests or messages that waited at one node of any program, including requests that waited for its CPU or for it to resume from a pause. Requests that have started are not included: those that share `cores` or wait for a bulkhead, a cache's fetch, a disk, or a pool or lock (see `resource-waiters max`). Neither are senders that a full queue holds back, or unpublished changes in an outbox.",
+      "The greatest number of requests or messages that waited at one node of any program, including requests that waited for its CPU or for it to resume from a pause. A request that has already started is not counted, even if it shares `cores` or waits for a bulkhead, a cache's fetch, a disk, a pool or a lock. For pools and locks, see `resource-waiters max`. Senders that a full queue blocks and unpublished changes in an outbox are not counted either.",
   }),
   toMetric({
     name: "time-until queue-length",

@@ -50,7 +50,7 @@ interface Group {
 export const sloMetrics: readonly Metric[] = [
   {
     ...clientMetricFields("error-budget", ""),
-    description: `The fraction of a month's error budget that the run has used up. ${PRIOR_TRAFFIC_DESCRIPTION}. ${SLO_DESCRIPTION}, and the worst group counts. A request that has been in flight for longer than \`slo.latency\` also counts as an error. None if requests that are overdue or piling up at the end could more than double it.`,
+    description: `The fraction of a month's error budget that the run has used up. ${PRIOR_TRAFFIC_DESCRIPTION}. ${SLO_DESCRIPTION}. The result is the highest value of any group. A request that has been in flight for longer than \`slo.latency\` also counts as an error. None if requests are overdue or piling up at the end of the run, and their failure could more than double the result.`,
     coverage(view) {
       const groups = groupsOf(view.cluster);
       const { requests } = countRequests(groups);
@@ -70,7 +70,7 @@ export const sloMetrics: readonly Metric[] = [
   },
   ...BURN_ALERTS.map(({ name, burnRate }): Metric => ({
     ...clientMetricFields(`time-to-detect ${name}`, "ms"),
-    description: `Time from the start of the fault or load change that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. With several faults, control runs find the trigger: the first fault for which the alert still fires, at most twice as late, without the later faults. Earlier faults may have used up part of the threshold. ${SLO_DESCRIPTION}, and the first alert counts. ${PRIOR_TRAFFIC_DESCRIPTION}. The alert is evaluated every 100 ms in which a request completes. None if it does not fire; unknown if it is already firing at the first fault, or if it fires at most twice as late in a control run without faults.`,
+    description: `Time from the start of the fault or load change that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. With several faults, control runs find the trigger: the first fault for which the alert still fires, at most twice as late, without the later faults. Earlier faults may have used up part of the threshold. ${SLO_DESCRIPTION}. The result is the earliest alert of any group. ${PRIOR_TRAFFIC_DESCRIPTION}. The alert is evaluated every 100 ms in which a request completes. None if it does not fire; unknown if it is already firing at the first fault, or if it fires at most twice as late in a control run without faults.`,
     compute(view) {
       const found = detectionOf(name, view);
       return found === undefined || "advice" in found || found.delayUs < 0 ? null : found.delayUs / 1000;

@@ -67,7 +67,10 @@ interface Pass {
   readonly renames: Rename[];
   /** The edits made to each node that has an anchor. */
   readonly anchors: Map<Node, readonly Edit[]>;
-  /** For each map, the entries to add to its `policy` because a parameter sets one of the map's version 1 keys. */
+  /**
+   * The `policy` entries that parameters need, by the YAML map that gets the policy. For example, a parameter that sets
+   * `workload.timeout` needs `preset: failover` in the policy of `workload`.
+   */
   readonly paramEntries: Map<unknown, readonly PolicyEntry[]>;
 }
 

@@ -219,7 +219,7 @@ function otherProgramHint(path: Path): string | undefined {
   return `"${key}" is an option of ${[...owners, ...nested].map((name) => `program: ${name}`).join(", ")}`;
 }
 
-/** Returns the options of a program that have a key, themselves or in each of their entries, like `consumerGroups.NAME`. */
+/** Returns the options of a program that accept a key, either directly or in entries such as `consumerGroups.NAME`. */
 function optionsWith(key: string, program: string): string[] {
   const data = { cluster: { program } };
   const at = ["cluster", "options"];

@@ -215,7 +215,7 @@ function checksPart(): string[] {
     "A growing backlog can be that of a system, of a node's CPU, disk or outgoing link, or the requests in flight of a client group.",
     "The availability always excludes requests in flight. If they are more than 5% of all requests and outnumber the failures, their count comes first.",
     "The availability is followed by the fraction of degraded responses, if there are any, and by whether each configured `slo` was met over the whole run.",
-    "A missed SLO, or fewer than 99% of requests succeeding without degradation, counts as a low availability. A finding about a backlog also names the pools and locks that hold it up.",
+    "Availability counts as low if an SLO is missed, or if fewer than 99% of requests succeed without degradation. A finding about a backlog also names the pools and locks that its requests wait for.",
     "If `--set` or an edit in the web app changes the model or `run.until` beyond a claim's `with`, the run does not test the claim's sentence.",
     "One line then counts these claims (`isForOtherSettings` in JSON), and the report lists those that do not hold. The verdict and the exit code still follow the condition.",
     "If a false claim or a missing expected violation makes the run invalid, it replaces a main result whose status is `ok`, except in the web app.",

@@ -32,8 +32,8 @@ export class EndpointFeatures {
   }
 
   /**
-   * Whether a deadlock is possible: a step holds a pool or lock, or a call returns to a service while the caller holds
-   * a worker slot there, or to a queue that blocks its producers.
+   * Whether a deadlock is possible. It is possible if a step holds a pool or lock, if a chain of calls returns to a
+   * service where it already holds a worker slot, or if a chain returns to a queue that blocks its producers.
    */
   get mayDeadlock(): boolean {
     if (this.#endpoints.some(({ info }) => info.holdsResources)) return true;

@@ -287,8 +287,8 @@ function validateModelCheck({ modelCheck }: Sections, { systems }: Nodes): Diagn
 }
 
 /**
- * Reports clients whose session tokens have no effect although they are needed: no store honors the tokens, and some
- * store that ignores them can return stale data.
+ * Reports clients that send session tokens but can still read stale data. This happens if no store honors the tokens
+ * and at least one store can return stale data.
  */
 function checkTokens({ systems, groups, replicas }: Nodes, replicaOptions: readonly unknown[]): Diagnostic[] {
   const treatsTokens = (treatment: "honored" | "ignored") => (store: System) =>

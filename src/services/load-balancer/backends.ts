@@ -20,7 +20,7 @@ export class Backends implements Caller, Selector {
   readonly state: BalancerState;
   readonly rpc: RpcClient;
   readonly ctx: Context;
-  /** The only backend that could serve the last attempt that had to wait, or `full` if any eligible one could. */
+  /** The backend that the latest waiting attempt needs, or `full` if any eligible backend could serve it. */
   #awaited: number | "full" = "full";
 
   constructor(state: BalancerState, ctx: Context) {

@@ -107,7 +107,7 @@ export const serviceMetrics: readonly ProgramMetric[] = [
     kind: "derived",
     isFraction: true,
     description:
-      "The mean fraction of slots in use, while their replicas were not down. The slots of a paused replica stay as they were. It is weighted by slot time, so a service with many slots can hide a saturated one with few. It ignores `cores`; see `cpu-utilization`. For pools and locks, see `resource-utilization`.",
+      "The mean fraction of slots in use. Time during which a replica is down is excluded. A paused replica keeps the slots that it was using. Every slot has the same weight, so a service with many slots can hide a saturated service with few. This metric ignores `cores`; see `cpu-utilization`. For pools and locks, see `resource-utilization`.",
     compute: (span) => fractionInUse(span, "slot"),
     note: describeBusierCores,
     whyUnknown: (span) =>

@@ -149,7 +149,7 @@ export const serviceOptions = z.strictObject({
   policy: callPolicy
     .optional()
     .describe(
-      "Timeouts, retries, retry budget, circuit breaker, limits and hedging for downstream calls. Calls to the same system share one bulkhead, rate limit, retry budget and circuit breaker. Default: the preset `failover`, with which an attempt times out after 500 ms and is retried for up to 2 s.",
+      "Timeouts, retries, retry budget, circuit breaker, limits and hedging for downstream calls. Calls to the same system share one bulkhead, rate limit, retry budget and circuit breaker. Default: the `failover` preset, which uses a 500 ms timeout per attempt and retries for up to 2 s.",
     ),
   policies: z
     .record(identifier, callPolicy)
@@ -165,7 +165,7 @@ export const serviceOptions = z.strictObject({
     .boolean()
     .default(true)
     .describe(
-      "Whether a request holds its slot while it waits for downstream calls, as a thread does. If false, the slot is released to the next request, and later steps get a slot before new requests do.",
+      "Whether a request holds its slot while it waits for downstream calls, as a thread does. If false, a waiting request releases its slot. When it needs a slot again, it has priority over new requests.",
     ),
   cancellable: z
     .boolean()
@@ -244,8 +244,8 @@ export function takesOneSlot(options: ServiceOptions): boolean {
 }
 
 /**
- * The step kinds that never wait for anything but work. A request keeps its slot during them even with `blocking:
- * false`.
+ * The step kinds that wait only for service time. During these steps, a request keeps its slot even in a non-blocking
+ * service.
  */
 const NEVER_WAITS: readonly Step["kind"][] = ["work", "sequence", "chance", "key", "fallback"];
 

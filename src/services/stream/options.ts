@@ -49,7 +49,7 @@ export interface StreamOptions {
 
 const fields = z.strictObject({
   consumer: target.describe(
-    "System whose nodes are the group's consumers, by its key under `services`, or one of its endpoints, such as `stock.reserve`. Its program must be `service`. Without an endpoint, a message goes to the endpoint that its publisher named.",
+    "System whose nodes are the group's consumers. Use its key under `services`, or name one of its endpoints, such as `stock.reserve`. The system's program must be `service`. Without an endpoint, a message goes to the endpoint that its publisher named.",
   ),
   policy: callPolicy
     .optional()

@@ -124,7 +124,7 @@ describe("no-deadlock", () => {
     expect(check("no-deadlock", services(2), requests).verdict).toBe("valid");
   });
 
-  it("follows a duplicate that waits for its original", () => {
+  it("finds a deadlock in which a hedged request holds a slot while it waits for the original request", () => {
     // The hedge takes the second slot at 12 ms, which the original needs at 54 ms.
     const services = (concurrency: number) => [
       "s: { policy: { hedging: { delay: 10ms, maxAttempts: 2 } }, endpoints: { e: a.front } }",
@@ -308,7 +308,7 @@ describe("no-lost-updates", () => {
       );
     });
 
-    it("skips a key whose plain write is replaced before the flush", () => {
+    it("skips a key that is written outside `update` steps, even if that write is never flushed", () => {
       expect(found(["s.put@0ms", "s.e@100ms"]).verdict).toBe("inapplicable");
     });
   });

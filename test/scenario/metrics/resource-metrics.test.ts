@@ -48,7 +48,7 @@ it.each([
   expect(resultOf(open(text)).metrics).toEqual(expected);
 });
 
-it("reports totals that survive a checkpoint, and keeps the fingerprint", () => {
+it("reports the same totals and fingerprint after a run resumes from a checkpoint", () => {
   const scenario = open(source("lock: m"));
   const first = createRun(scenario, { recordsCalls: true });
   first.advance({ untilUs: 1_500_000 });

@@ -44,7 +44,7 @@ describe("errorRate", () => {
     expect(verdictOf(services, CLIENTS, PAUSE_DEPENDENCY, 30)).toMatch(/^Recovered after 3\.[1-5] s/);
   });
 
-  it("does not hide a lasting rise of the failure rate", () => {
+  it("leads to no recovery if it rises permanently from 30% to 60%", () => {
     expect(
       verdictOf(flaky("30%"), CLIENTS, "{ at: 10s, reconfigure: s, to: { errorRate: 60% } }", 30),
     ).toMatch(/^No recovery/);

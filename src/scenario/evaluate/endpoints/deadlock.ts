@@ -6,8 +6,8 @@
  * span with none. The remaining spans are deadlocked. A cycle alone does not prove a deadlock, because a holder outside
  * the cycle may still release a pooled connection.
  *
- * A `wait` span names its `resource` and that resource's `size`, and `instance` tells apart resources with one name. The
- * holders are the resource's `hold` spans, except in these cases:
+ * A `wait` span names its `resource` and that resource's `size`, and `instance` distinguishes resources with the same
+ * name. The holders are the resource's `hold` spans, except in these cases:
  * - Worker slots are held by the node's server spans, and by the sagas that it resumed after a crash. A `resize` span
  *   inside a wait for them replaces the wait's `size`.
  * - If the wait lists `peers`, the client spans to each of those nodes hold `size` units, and any unit will do.
@@ -96,9 +96,9 @@ class Group extends Set<Span> {
   #current: Span | undefined;
 
   /**
-   * Yields every member, starting with the one at which the previous search ended. That member could make progress, and
-   * those before it could not. Starting over each time would take quadratic time while the holders of a pool block one
-   * after another.
+   * Yields every member, starting where the previous search ended. That search found the earlier members blocked.
+   * Starting from the first member each time would take quadratic time when the holders of a pool block one after
+   * another.
    */
   *search(): Generator<Span, undefined> {
     if (this.#current !== undefined && this.has(this.#current)) yield this.#current;
@@ -122,11 +122,11 @@ class WaitGraph {
    * The resource name for the worker slots of each blocking node. A node is added when a request first queues there.
    */
   readonly #slots = new Map<number, string>();
-  /** The nodes at which a request has waited for calls of that node to end. */
+  /** The nodes where a request has had to wait until one of the node's outgoing calls ended. */
   readonly #callers = new Set<number>();
   /** The open wait spans, excluding waits for uncontended leases. */
   readonly #waits = new Set<Span>();
-  /** The current number of worker slots for each wait during which that number changed, by span ID. */
+  /** Maps the ID of a wait span to its node's new number of worker slots, if the node was resized during the wait. */
   readonly #sizes = new Map<number, number>();
   /** The nodes whose number of worker slots changed while a request waited for one. */
   readonly #resized = new Set<number>();

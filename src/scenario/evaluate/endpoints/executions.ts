@@ -8,7 +8,7 @@ import { endOrderOf, hasSucceeded, isInternal, type Traces } from "./traces.ts";
 interface Executions {
   readonly min: number;
   readonly max: number;
-  /** The spans of the last effect that definitely happened, and of the first that may have. */
+  /** The span of the last definite effect, and the span of the first possible effect. */
   readonly last: Span | undefined;
   readonly doubtful: Span | undefined;
   /** Whether repeating the step changes nothing, as with a plain write to a store. */
@@ -24,7 +24,7 @@ export interface StepExecutions {
   readonly undone: Executions;
   /** Whether the step or its compensation ran only in part, and the amounts of their updates do not cancel out. */
   readonly isPartial: boolean;
-  /** A key that the step changed and that its compensation left alone, although the compensation had some effect. */
+  /** A key that the step changed but its compensation did not. Set only if the compensation had some effect. */
   readonly unrestored: string | undefined;
 }
 
@@ -48,7 +48,7 @@ interface Effect {
 
 /** What happened below a span. */
 interface Findings {
-  /** Whether a descendant had an effect, or left it to an earlier request. */
+  /** Whether a descendant had an effect, or was skipped as a duplicate of an earlier request. */
   hasEffect: boolean;
   /** Whether the span's own service completed some work. */
   hasWorked: boolean;
@@ -219,7 +219,7 @@ function accountOf(traces: Traces, system: string, key: string): string {
   return `"${key}" in "${traces.storeBehind(system)}"`;
 }
 
-/** Returns the effect of a request that succeeded without an effect in any other system, if its own work stands for one. */
+/** Handles a successful request that changed no other system. Returns an effect if its own work counts as one. */
 function requestEffect(
   traces: Traces,
   features: EndpointFeatures,

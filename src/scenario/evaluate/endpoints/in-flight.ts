@@ -11,9 +11,10 @@ import { storesData } from "../../topology/stores.ts";
 import { heldUpdates } from "../missing-updates.ts";
 
 /**
- * Returns the IDs of the operations that are in the network, in a queue, at a server that works on them, at a caller
- * that has a timer for them, or in a saga that would resume after a restart. A dead letter is not in flight. Neither is
- * a call without a timeout whose request or response was lost, or any caller that only waits for such a call.
+ * Returns the IDs of the operations in flight. An operation is in flight if it is in the network or in a queue, if a
+ * server is working on it, if a caller has a timer for it, or if its saga would resume after a restart. A dead letter
+ * is not in flight. If a call has no timeout and its request or response was lost, the call is not in flight either,
+ * and neither is a caller that waits only for that call.
  *
  * @param restarted - A copy of the cluster with its crashed nodes restarted.
  * @param operationIds - The ID of the operation that caused each span, by span ID.

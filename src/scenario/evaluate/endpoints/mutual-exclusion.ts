@@ -36,7 +36,7 @@ function isFenced({ attributes }: Span): boolean {
   return attributes!["fenced"] === 1;
 }
 
-/** Describes an overlap of fenced holders that their tokens cannot have made harmless. */
+/** Describes a case in which fenced holders overlapped and their tokens protected nothing. */
 function describeUnprotected(
   traces: Traces,
   holds: readonly Span[],
@@ -121,8 +121,8 @@ function findStaleWrite(traces: Traces): Outcome | undefined {
 }
 
 /**
- * Returns whether a request had an effect of its own. A deduplicated request has none. A request that passed its token
- * on with a write is judged by the system that received that write.
+ * Returns whether a request had an effect of its own. A deduplicated request has none. If a request forwarded its token
+ * with a write, the check examines that write instead.
  */
 function isOwnWrite(traces: Traces, server: Span): boolean {
   if (traces.isAtStore(server)) return true;

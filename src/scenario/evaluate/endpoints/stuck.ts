@@ -11,7 +11,7 @@ interface Work {
   readonly isFinished: boolean;
   /** The spans whose ends determine how long the work took, if it has finished. */
   readonly spans: readonly (Span | undefined)[];
-  /** Whether the work is known to make no progress, so that it need not be slower than finished work to be stuck. */
+  /** Whether the work is known to make no progress. If so, it can be stuck even if finished work took longer. */
   readonly isFailing?: boolean;
 }
 

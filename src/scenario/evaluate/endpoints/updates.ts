@@ -25,7 +25,10 @@ export interface Account {
   readonly writes: readonly Write[];
   /** Whether writes other than `update` steps also change the key. If so, its value is not a sum of updates. */
   readonly isOverwritten: boolean;
-  /** The final value. There is one per replica of a store without a log, or one per cache that has yet to flush the key. */
+  /**
+   * The candidates for the final value. A store without a log contributes one per replica. If caches have yet to flush
+   * the key, there is one per cache instead.
+   */
   readonly values: readonly number[];
   /** Set if the final value might not be in `values`. Holds the reason. */
   readonly whyUnknown: string | undefined;
@@ -80,8 +83,8 @@ export function checkLostUpdates(traces: Traces, all: readonly Account[]): Outco
 }
 
 /**
- * Describes a lost update that the final value of a key does not reveal, because another error cancels it out or the
- * sum is only known as a range. A compare-and-set cannot overwrite a value that it has not seen.
+ * Describes a lost update that a key's final value does not reveal. This happens if another error cancels it out, or if
+ * the sum is known only as a range. A compare-and-set cannot overwrite a value that it has not seen.
  */
 function describeHiddenLoss(traces: Traces, { name, writes }: Account): string | undefined {
   const pair = findOverwrite(writes);
@@ -115,7 +118,7 @@ export function checkBalance(
   if (overwritten !== undefined)
     return {
       verdict: "inapplicable",
-      why: `${overwritten.name} is also changed by writes that are not updates`,
+      why: `${overwritten.name} is also written outside \`update\` steps`,
     };
   const open = findOpenTransfers(traces, requests);
   const isFinished = (span: Span): boolean => !open.has(traces.operationOf(span)) && !traces.isInFlight(span);

@@ -37,8 +37,9 @@ export function localResources({ pools, locks }: ServiceOptions): (readonly [str
 }
 
 /**
- * Returns the pool or local lock with the most waiters, unless the slots are the bottleneck: more requests wait for a
- * slot, and the waiters occupy fewer than half of the slots.
+ * Returns the pool or local lock with the most waiters, unless the slots are the bottleneck. The slots are the
+ * bottleneck if more requests wait for a slot than for that resource, and the resource's waiters occupy fewer than half
+ * of the slots.
  */
 export function contendedResource(state: ServiceState) {
   const { options, queue } = state;

@@ -24,7 +24,7 @@ const cache = z.strictObject({
   refreshAhead: probability
     .optional()
     .describe(
-      "Fraction of the TTL after which a hit also refreshes the entry in the background. Default: never.",
+      "If an entry is older than this fraction of its TTL, a hit also refreshes the entry in the background. Default: never.",
     ),
 });
 
@@ -142,7 +142,7 @@ const step: z.ZodType<StepConfig> = z
     probability: probability.describe("Probability that a request runs this step. Default: 100%."),
     key: identifier.describe("Key that this step uses instead of the request's key."),
     keys: wholeNumber(1, 1_000_000).describe(
-      "Number of keys from which this step picks one at random. The keys have the same names as a workload's keys. A retried request picks the same key.",
+      "Makes this step use a random key, chosen from this many keys. The keys have the same names as a workload's keys. A retried request picks the same key.",
     ),
     optional: z
       .boolean()
@@ -169,7 +169,7 @@ const step: z.ZodType<StepConfig> = z
       ),
     lock: identifier.describe("Lock to hold during this step, by its key under `locks`."),
     pool: identifier.describe(
-      "Pool from which to hold a connection during this step, by its key under `pools`.",
+      "Name of a pool under `pools`. The step holds one of the pool's connections while it runs.",
     ),
     readOnly: z
       .boolean()

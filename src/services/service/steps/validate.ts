@@ -312,7 +312,7 @@ function checkNames(
   ];
 }
 
-/** Returns whether the last of these nested steps gets its key from a batch, which has only one key for all its items. */
+/** Returns whether the innermost of these steps gets its key from a batch. A batch has one key for all its items. */
 function usesKeyOfBatch(nested: readonly StepConfig[]): boolean {
   const source = nested.findLast(({ repeat, key, keys }) => (repeat ?? key ?? keys) !== undefined);
   return (source?.batch ?? 1) > 1;

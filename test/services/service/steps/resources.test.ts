@@ -142,6 +142,18 @@ describe("a lease", () => {
     expect(run(false)).toMatchObject({ responses: ["ok 50", "ok 70", "ok 100"], values: [1] });
     expect(run(true)).toMatchObject({ responses: ["fail 50 fenced", "ok 70", "ok 100"], values: [1] });
   });
+
+  it("fences the write of an expired holder that has released an inner lease", () => {
+    const { responses } = simulate({
+      s: `concurrency: 9,
+        locks: { outer: { store: db, ttl: 15ms, fencing: true }, inner: { store: db, fencing: true } },
+        endpoints: {
+          stale: { lock: outer, steps: [{ lock: inner, serviceTime: 1ms }, { serviceTime: 49ms }, db.write] },
+          next: { lock: outer, call: db.write } }`,
+      requests: ["0 stale", "20 next"],
+    });
+    expect(responses).toEqual(["ok 20", "fail 50 fenced"]);
+  });
 });
 
 describe("a step with a failed branch", () => {

@@ -130,7 +130,7 @@ describe("an orchestrated saga", () => {
     expect([names(received("b")), leaks]).toEqual([calls, []]);
   });
 
-  it("holds a slot after it resumes, ahead of new requests", () => {
+  it("takes a slot when it resumes after a crash, so that a new request must wait", () => {
     const { received, leaks } = simulate({
       s: `concurrency: 1, endpoints: { go: ${saga(["slow"])}, other: fast }`,
       requests: ["0 go", "50 other"],
