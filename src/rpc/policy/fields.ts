@@ -260,7 +260,7 @@ export const policyFields = z
       })
       .partial()
       .describe(
-        "Request hedging, which sends additional copies of a slow request and uses the first response.",
+        "Request hedging, which sends additional copies of a slow request and uses the first response. It applies to writes too, regardless of `retry.retryMethods`.",
       ),
     order: z
       .array(z.enum(LAYERS))

@@ -125,7 +125,7 @@ export class EndpointGraph {
     };
   }
 
-  /** Returns whether a site reads or writes, or undefined if it touches no data or only forwards the request's operation. */
+  /** Returns whether a site reads or writes, or undefined if that is unknown or depends on the request's operation. */
   accessOf(root: Site): Access {
     // The search is iterative, because a chain of calls can be longer than the call stack allows.
     const stack: { site: Site; hops: readonly Hop[]; next: number }[] = [];
@@ -182,13 +182,15 @@ export class EndpointGraph {
     if (isAsync(system)) return "write";
     const info = endpoint === undefined ? undefined : this.endpointsOf(system)?.get(endpoint);
     if (info?.readOnly !== undefined) return info.readOnly ? "read" : "write";
-    const accesses = hops.map(({ call: { use, endpoint: written }, to }): Access => {
-      if (use === "update" || use === "lease") return use === "update" ? "write" : undefined;
+    const dataHops = hops.filter(({ call }) => call.use !== "lease");
+    const accesses = dataHops.map(({ call: { use, endpoint: written }, to }): Access => {
+      if (use === "update") return "write";
       return isAccess(written) && !this.hasEndpoint(to.system, written)
         ? written
         : this.#access.get(formatSite(to));
     });
     if (info?.writes === true || accesses.includes("write")) return "write";
-    return accesses.includes("read") ? "read" : undefined;
+    // A callee that is not known to only read may have a side effect, such as a payment.
+    return accesses.length > 0 && accesses.every((access) => access === "read") ? "read" : undefined;
   }
 }

@@ -35,7 +35,7 @@ ${rest}`),
 describe("a history of requests to endpoints", () => {
   it.each([
     "get: db.read, put: db.write",
-    "get: [{ call: mail, optional: true }, db.read], put: [{ call: other.read, key: z }, db.write, { call: mail, keys: 9 }]",
+    "get: [{ call: mail.read, optional: true }, db.read], put: [{ call: other.read, key: z }, db.write, { call: mail, keys: 9 }]",
   ])("is checked if the endpoints only read and write the request's key: %s", (endpoints) => {
     const { checks, metrics } = run(endpoints);
     expect(checks.map(({ verdict }) => verdict)).toEqual(["valid", "valid", "valid"]);

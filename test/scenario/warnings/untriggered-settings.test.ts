@@ -203,6 +203,12 @@ describe("untriggered settings", () => {
     expect(run(services("10ms"), policy)).toEqual([]);
   });
 
+  it("omit a load balancer's timeout if it ends a wait for a connection", () => {
+    const balancer = "s: { program: load-balancer, calls: w, connections: 1, policy: { timeout: 60ms } }";
+    expect(run(`${balancer}, w: { ${SLOW} }`)).not.toContain("services.s.policy.timeout");
+    expect(run(`${balancer}, w: { ${FAST} }`)).toContain("services.s.policy.timeout");
+  });
+
   it("include `propagateDeadline` and the limits that it propagates only if no service acts on a deadline", () => {
     const services = (work: string): string => `s: { program: load-balancer, calls: w }, w: { ${work} }`;
     const policy = "{ deadline: 30ms, propagateDeadline: true }";

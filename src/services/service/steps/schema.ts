@@ -174,7 +174,7 @@ const step: z.ZodType<StepConfig> = z
     readOnly: z
       .boolean()
       .describe(
-        "Whether the endpoint is free of side effects. Failures of a read-only endpoint are definite, and `retryMethods: safe` retries them. Default: true if the endpoint reads data and does not write.",
+        "Whether the endpoint is free of side effects. Failures of a read-only endpoint are definite, and `retryMethods: safe` retries them. Default: true if the endpoint makes calls and all of them are reads.",
       ),
   })
   .partial()

@@ -98,6 +98,18 @@ describe("a failure", () => {
     expect(simulate({ s: go(steps) })).toMatchObject({ responses: [`${type} 5 internal`], leaks: [] });
   });
 
+  it.each([
+    ["[db.read, slow]", "info"],
+    ["[db.read, slow.read]", "fail"],
+    ["{ readOnly: true, steps: [db.read, slow] }", "fail"],
+  ])(
+    "of a request to %s is `%s` after a timeout, because a read does not make other calls safe",
+    (go, type) => {
+      const { responses } = simulate({ s: `endpoints: { go: ${go} }`, policy: "{ timeout: 50ms }" });
+      expect(responses).toEqual([`${type} 50 timeout`]);
+    },
+  );
+
   it("is indeterminate after a timeout unless the callee is `readOnly`", () => {
     const responses = [true, false].flatMap(
       (readOnly) =>
@@ -110,7 +122,7 @@ describe("a failure", () => {
   });
 
   it("cancels the other branches only if the service is `cancellable`", () => {
-    const steps = "{ parallel: [broken, [slow, slow]] }";
+    const steps = "{ parallel: [broken, [slow.read, slow.read]] }";
     const policy = "policy: { propagateCancellation: true }";
     expect(simulate({ s: go(steps, policy) }).received("slow")).toEqual(["read 0-100", "read 100-200"]);
     expect(simulate({ s: go(steps, `${policy}, cancellable: true`) }).received("slow")).toEqual([
@@ -237,7 +249,7 @@ describe("an endpoint under faults", () => {
   });
 
   it("keeps a node from scaling to zero while a branch still runs", () => {
-    const steps = "{ parallel: [broken, [slow, { serviceTime: 1ms }]] }";
+    const steps = "{ parallel: [broken, [slow.read, { serviceTime: 1ms }]] }";
     const { responses } = simulate({
       s: go(steps, "coldStart: 20ms"),
       requests: ["0 go", "50 go", "500 go"],

@@ -40,7 +40,7 @@ describe("a cached step", () => {
   it("does not store the value of another branch", () => {
     const { values } = simulate({
       s: `endpoints: { add: { update: db },
-        get: { parallel: [[{ serviceTime: 1ms }, db.read], { call: fast, cache: { ttl: 1s } }] } }`,
+        get: { parallel: [[{ serviceTime: 1ms }, db.read], { call: fast.read, cache: { ttl: 1s } }] } }`,
       requests: ["0 add", "10 get", "30 add", "40 get"],
     });
     expect(values).toEqual([1, 2]);
