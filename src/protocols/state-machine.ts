@@ -1,6 +1,7 @@
 import { PersistentMap } from "../base/index.ts";
 import {
   FENCED_READ,
+  operationName,
   toCanonicalJson,
   type ClientRequest,
   type ClientResponse,
@@ -79,6 +80,11 @@ function isSame(a: Value, b: Value): boolean {
   return (
     a === b || (typeof a === "object" && typeof b === "object" && toCanonicalJson(a) === toCanonicalJson(b))
   );
+}
+
+/** Returns the operation and the summary of a request, such as `write x 7`. */
+export function describeCommand(request: ClientRequest): string {
+  return `${operationName(request.f)} ${describeRequest(request)}`;
 }
 
 /** Returns a short summary of a request, such as `x 7`, `x 3 to 4` or `x ?`. */

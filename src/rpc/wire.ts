@@ -1,6 +1,7 @@
 /** Builds the messages that a client sends. */
 import {
   NO_SPAN,
+  operationName,
   type CallOutcome,
   type Cancel,
   type ClientRequest,
@@ -59,7 +60,7 @@ export function sendRequest(
   } else if (ctx.recordsSpans && edge.options.isProbe !== true)
     request.span = attempt.span = ctx.startSpan({
       kind: "client",
-      name: endpoint ?? f,
+      name: endpoint ?? operationName(f),
       parent: parentSpanOf(call, attempt),
       peer: attempt.node,
       attributes: { attempt: attempt.number },

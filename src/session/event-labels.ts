@@ -1,6 +1,7 @@
 import { formatDisconnect, formatFaultLabel, isAppendList, isRecord } from "../base/index.ts";
 import {
   EventKind,
+  operationName,
   type ClientRequest,
   type Cluster,
   type FaultPayload,
@@ -114,7 +115,8 @@ function detail(cluster: Names, trace: Trace, index: number): string {
 export function formatMessagePayload(cluster: Names, sender: number, payload: unknown): string {
   if (payload === undefined || payload === null) return "";
   const program = cluster.nodes[sender]?.program;
-  const message = payload as Message;
+  const sent = payload as Message;
+  const message = sent.kind === "Request" ? { ...sent, f: operationName((sent as ClientRequest).f) } : sent;
   if (program?.display.describeMessage !== undefined)
     return program.display.describeMessage(
       message,
@@ -145,7 +147,13 @@ function formatFields(fields: readonly (readonly [name: string, value: unknown])
 /** Formats any plain data briefly. */
 function formatPlainData(value: unknown): string {
   if (isAppendList(value)) return value.length === 1 ? "1 entry" : `${value.length} entries`;
-  return shorten(typeof value === "string" ? value : (JSON.stringify(value) ?? String(value)));
+  return shorten(
+    typeof value === "string" ? value : (JSON.stringify(value, renameOperation) ?? String(value)),
+  );
+}
+
+function renameOperation(field: string, value: unknown): unknown {
+  return field === "f" && typeof value === "string" ? operationName(value) : value;
 }
 
 function shorten(text: string): string {

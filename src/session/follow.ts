@@ -1,4 +1,10 @@
-import { EventKind, isDrop, type ClientRequest, type ClientResponse } from "../runtime/index.ts";
+import {
+  EventKind,
+  isDrop,
+  operationName,
+  type ClientRequest,
+  type ClientResponse,
+} from "../runtime/index.ts";
 import type { Trace } from "../kernel/index.ts";
 import type { FollowResult, FollowQuery, HopInfo } from "./api.ts";
 import { formatShortValue } from "./short-text.ts";
@@ -64,7 +70,7 @@ function hopOf(trace: Trace, at: number, { session, id, f, value }: NonNullable<
     to: trace.node(at),
     session: session!,
     id: id!,
-    request: [f, formatShortValue(value)].filter(Boolean).join(" "),
+    request: [f && operationName(f), formatShortValue(value)].filter(Boolean).join(" "),
     isLost: trace.kind(at) !== EventKind.deliver,
   };
 }

@@ -22,7 +22,7 @@ import { invariants } from "./invariants.ts";
 import { MESSAGES, type AnyMessage } from "./messages.ts";
 import { abdOptions, INITIAL_VERSION, type AbdOptions, type AbdState, type Version } from "./state.ts";
 import { KEY_CELL, onQuery, onUpdate, sendUpdateReply, SESSION_CELL } from "./replica.ts";
-import { describeRequest } from "../state-machine.ts";
+import { describeCommand } from "../state-machine.ts";
 
 /** Maximum number of keys, and of calls, to list. */
 const MAX_ROWS = 8;
@@ -37,7 +37,7 @@ function describe({ copies, calls }: AbdState, names: NodeNames): NodeDescriptio
       ...inFlight.map(
         ({ request, phase, responded }) =>
           [
-            `${request.f} ${describeRequest(request)}`,
+            describeCommand(request),
             `${phase} phase, responses from ${responded.map(names).join(", ") || "no node yet"}`,
           ] as const,
       ),
@@ -62,7 +62,7 @@ function describeMessage(message: AnyMessage, names: NodeNames): string {
     case "UpdateReply":
       return "ack";
     case "Request":
-      return `${message.f} ${describeRequest(message)}`;
+      return describeCommand(message);
     case "Response":
       return message.outcome;
   }

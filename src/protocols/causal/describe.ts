@@ -1,6 +1,6 @@
 import { toCanonicalJson, type NodeDescription, type NodeId, type NodeNames } from "../../runtime/index.ts";
 import { valueAt } from "../../base/index.ts";
-import { describeRequest } from "../state-machine.ts";
+import { describeCommand } from "../state-machine.ts";
 import type { VectorClock } from "../timestamps.ts";
 import { awaitedBy, describeWrite, firstMissing, type Missing } from "./visibility.ts";
 import type { CausalMessage, Write } from "./messages.ts";
@@ -53,7 +53,7 @@ function heldRow(state: CausalState, write: Write, origins: OriginNames): Row {
 
 function waitingRows(state: CausalState, names: NodeNames, origins: OriginNames): Row[] {
   return state.waiting.map(({ client, request }) => [
-    `${names(client)} ${request.f} ${describeRequest(request)}`,
+    `${names(client)} ${describeCommand(request)}`,
     formatWait(firstMissing(state, seenBy(request))!, origins),
   ]);
 }
@@ -86,7 +86,7 @@ export function describeMessage(
     case "Digest":
       return `has ${formatCounts(message.received, origins)}`;
     case "Request":
-      return `${message.f} ${describeRequest(message)}`;
+      return describeCommand(message);
     case "Response":
       return message.outcome === "redirect" && message.leader !== undefined
         ? `redirect to ${names(message.leader)}`

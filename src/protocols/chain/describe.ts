@@ -1,7 +1,7 @@
 import { pluralize } from "../../base/index.ts";
 import type { NodeDescription, NodeNames } from "../../runtime/index.ts";
 import { describeClientMessage, keyRows, logCells, logRow } from "../replicated-log/describe.ts";
-import { describeRequest } from "../state-machine.ts";
+import { describeCommand } from "../state-machine.ts";
 import { NO_NODE, roleIn, successorOf, type Configuration } from "./configuration.ts";
 import type { StoredMember } from "./membership.ts";
 import type { AnyMessage, Update } from "./messages.ts";
@@ -65,7 +65,7 @@ export function describeMessage(message: AnyMessage, names: NodeNames): string {
         ? `has ${message.index}, tail ${message.acknowledged}`
         : `resend from ${message.index}`;
     case "Forward":
-      return `${message.request.f} ${describeRequest(message.request)} for ${names(message.client)}`;
+      return `${describeCommand(message.request)} for ${names(message.client)}`;
     case "Request":
     case "Response":
       return describeClientMessage(message, names);

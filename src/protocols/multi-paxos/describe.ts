@@ -1,6 +1,6 @@
 import { valueAt, pluralize } from "../../base/index.ts";
 import type { LogCell, NodeDescription, NodeNames, Role } from "../../runtime/index.ts";
-import { describeRequest } from "../state-machine.ts";
+import { describeCommand, describeRequest } from "../state-machine.ts";
 import type { AnyMessage, Ballot, Command } from "./messages.ts";
 import type { PaxosOptions } from "./options.ts";
 import type { PaxosState } from "./state.ts";
@@ -80,7 +80,7 @@ export function describeMessage(message: AnyMessage, names: NodeNames): string {
     case "Heartbeat":
       return `${formatBallot(message.ballot, names)}, chosen up to ${message.learned}`;
     case "Request":
-      return `${message.f} ${describeRequest(message)}`;
+      return describeCommand(message);
     case "Response":
       return message.outcome === "redirect" && message.leader !== undefined
         ? `redirect to ${names(message.leader)}`

@@ -43,7 +43,7 @@ import { ANTI_ENTROPY_TIMER, armHandoff, OPERATION_TIMER, UPKEEP_TIMER } from ".
 import { onWriteReply, onWriteTimeout, startWrite } from "./writes.ts";
 import { isDeleted, newestOf, subsumes, type Copy } from "./copies.ts";
 import { PersistentMap, pluralize } from "../../base/index.ts";
-import { describeRequest } from "../state-machine.ts";
+import { describeCommand } from "../state-machine.ts";
 
 /**
  * Each node's data, by key, as of the previous check. The `monotonic-versions` invariant compares the current data with
@@ -287,7 +287,7 @@ function describeMessage(message: AnyMessage, names: NodeNames): string {
     case "Leaves":
       return `ranges: ${message.leaves.length}, keys: ${message.entries.length}`;
     case "Request":
-      return `${message.f} ${describeRequest(message)}`;
+      return describeCommand(message);
     case "Response":
       return message.outcome === "redirect" && message.leader !== undefined
         ? `redirect to ${names(message.leader)}`

@@ -40,7 +40,7 @@ import type { RaftState } from "./state.ts";
 import { onSyncCompleted } from "./storage.ts";
 import { TIMERS } from "./timers.ts";
 import { onTimeoutNow, onTransferTimeout, startTransfer } from "./transfer.ts";
-import { describeRequest } from "../state-machine.ts";
+import { describeCommand } from "../state-machine.ts";
 
 /** The admin command that transfers leadership (thesis §3.10). */
 const TRANSFER_LEADERSHIP = "transfer-leadership";
@@ -205,7 +205,7 @@ function describeMessage(message: AnyMessage, names: NodeNames): string {
     case "TimeoutNow":
       return `term ${message.term}`;
     case "Request":
-      return `${message.f} ${describeRequest(message)}`;
+      return describeCommand(message);
     case "Response":
       return message.outcome === "redirect" && message.leader !== undefined
         ? `redirect to ${names(message.leader)}`

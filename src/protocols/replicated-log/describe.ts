@@ -6,7 +6,7 @@ import {
   type LogCell,
   type NodeNames,
 } from "../../runtime/index.ts";
-import { describeRequest, type KeyValue } from "../state-machine.ts";
+import { describeCommand, describeRequest, type KeyValue } from "../state-machine.ts";
 import { entryAt, lastIndex, type DurableLog } from "./log.ts";
 
 type Row = readonly [label: string, value: string];
@@ -40,7 +40,7 @@ export function keyRows(store: KeyValue): Row[] {
 
 /** Returns a short summary of a client request or response. */
 export function describeClientMessage(message: ClientRequest | ClientReply, names: NodeNames): string {
-  if (message.kind === "Request") return `${message.f} ${describeRequest(message)}`;
+  if (message.kind === "Request") return describeCommand(message);
   return message.outcome === "redirect" && message.leader !== undefined
     ? `redirect to ${names(message.leader)}`
     : message.outcome;

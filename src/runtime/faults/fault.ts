@@ -131,6 +131,11 @@ export function isReadOnly({ f, value }: Operation): boolean {
 /** The operation that reads a key under a fencing token. */
 export const FENCED_READ = "fenced-read";
 
+/** Returns the name under which an operation is reported. A fenced read is reported as a read. */
+export function operationName(f: string): string {
+  return f === FENCED_READ ? "read" : f;
+}
+
 export interface Fence {
   readonly lock: string;
   readonly token: number;

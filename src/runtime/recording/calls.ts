@@ -10,6 +10,7 @@ import {
   recordValue,
   type Histogram,
 } from "../../base/index.ts";
+import { operationName } from "../faults/fault.ts";
 import type { NodeSpec } from "../node/node.ts";
 import type { ClientRequest, NodeId } from "../program/program.ts";
 import { ResourceRecorder, type CallWindow, type ResourcesCheckpoint } from "./resources.ts";
@@ -133,10 +134,10 @@ export class CallRecorder {
 
 /** Returns a function that names the endpoint of a request at a node. A store's endpoints are its operations. */
 function endpointResolver({ program, options }: NodeSpec): (request: ClientRequest) => string {
-  if (program.store !== undefined) return ({ f }) => f;
+  if (program.store !== undefined) return ({ f }) => operationName(f);
   const names = Array.from(program.server?.endpoints?.(options)?.keys() ?? []);
   if (names.length === 0) return () => "";
-  return ({ endpoint, f }) => endpoint ?? (names.length === 1 ? names[0]! : f);
+  return ({ endpoint, f }) => endpoint ?? (names.length === 1 ? names[0]! : operationName(f));
 }
 
 export function sumCallCounts(parts: readonly CallCounts[]): CallCounts {

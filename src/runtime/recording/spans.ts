@@ -1,6 +1,7 @@
 /** Records OpenTelemetry-style spans for distributed traces. Recording never affects a run. */
 import { createAppendList, forkList, pushTo, valuesOf, type AppendList } from "../../base/index.ts";
 import type { Kernel } from "../../kernel/index.ts";
+import { operationName } from "../faults/fault.ts";
 import type { ClientReply, ClientRequest, NodeId } from "../program/program.ts";
 
 /** A placeholder span ID. Used as the parent of a root span, and for all spans if recording is disabled. */
@@ -126,7 +127,7 @@ export class SpanRecorder {
     const { span: parent, endpoint, f } = request;
     if (parent === undefined) return;
     const id = serverSpanOf(request);
-    const name = endpoint ?? f;
+    const name = endpoint ?? operationName(f);
     this.#open.set(id, {
       kind: "server",
       name,

@@ -63,6 +63,8 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   crdt: ["multi-leader"],
   threads: ["concurrency"],
   workers: ["concurrency"],
+  parallelism: ["concurrency"],
+  times: ["repeat"],
   queuesize: ["maxLength", "queue-length max"],
   maxqueue: ["queueSize", "maxLength", "queue-length max"],
   maxqueuesize: ["queueSize", "maxLength", "queue-length max"],

@@ -127,3 +127,54 @@ run: { until: 10s }`);
     expect(deadlockOf(() => ++polls > 100).why).toMatch(/^deadlock at .*: pool p of s1 → pool p of s1 /);
   });
 });
+
+describe.each([
+  ["queue", "q: { program: queue, consumer: s }"],
+  ["stream", "q: { program: stream, partitions: 1, consumerGroups: { g: { consumer: s } } }"],
+])("a saga that has ended while a %s redelivers its message", (kind, broker) => {
+  const sagaWith = (undo: string, options = "", compensation = "b.undo") =>
+    check(
+      "saga-atomicity",
+      [
+        broker,
+        `s: { ${options} endpoints: { e: { saga: o, onCompensationFailure: stop, steps: [{ call: b.do, compensate: ${compensation} }, c] } } }`,
+        `b: { endpoints: { do: { serviceTime: 10ms }, undo: { ${undo} } } }`,
+        "c: { serviceTime: 5ms, errorRate: 100% }",
+        "refunds: { program: queue, consumer: b }",
+      ],
+      "q",
+      "",
+      "{}",
+      "2s",
+    );
+  const FAILS = "serviceTime: 10ms, errorRate: 100%";
+
+  it("counts as rolled back", () => {
+    const result = sagaWith("serviceTime: 10ms");
+    expect(result).toMatchObject({ verdict: "valid", why: "1 saga: 0 completed, 1 rolled back" });
+    expect(result.stuckSagas).toBeUndefined();
+  });
+
+  it("is a violation if a step was not compensated", () => {
+    const { verdict, why } = sagaWith(FAILS);
+    expect(verdict).toBe("invalid");
+    expect(why).toContain("step 1 (b.do) took effect and was not compensated");
+  });
+
+  it("is unknown if the saga could run again after its key expires", () => {
+    const { verdict, why } = sagaWith(FAILS, "idempotencyTtl: 3s,");
+    expect(verdict).toBe("unknown");
+    expect(why).toMatch(/could run the saga again after `idempotencyTtl` expires$/);
+  });
+
+  it("is unknown only while some replica has not run the saga", () => {
+    // The queue tries both replicas, but the stream's partition stays with one of them.
+    const { verdict, why } = sagaWith(FAILS, "replicas: 2,");
+    expect(verdict).toBe(kind === "queue" ? "invalid" : "unknown");
+    expect(why).toMatch(kind === "queue" ? /is not atomic$/ : /could run the saga again on another replica$/);
+  });
+
+  it("is not judged while its own compensation is in a queue", () => {
+    expect(sagaWith(FAILS, "", "refunds.undo").why).toMatch(/1 of 1 saga is stuck$/);
+  });
+});

@@ -189,3 +189,19 @@ run: { until: 1500ms }`;
   const expected = { "server-errors of lb": 1, "server-errors of s": 1, "server-requests": 2 };
   expect(metricsOf(source, Object.keys(expected))).toEqual(expected);
 });
+
+it("counts the read of a fenced update as a read", () => {
+  const scenario = open(`lightcone: 2
+title: Fencing
+services:
+  s:
+    locks: { l: { store: etcd, ttl: 2s, fencing: true } }
+    endpoints: { e: { lock: l, update: db } }
+  etcd: { program: single-node, nodes: 1 }
+  db: { program: single-node, nodes: 1 }
+clients:
+  u: { calls: s, script: [{ at: 0ms, client: u1, call: e }] }
+run: { until: 1s }
+metrics: [server-requests of db endpoint read]`);
+  expect(resultOf(scenario).metrics).toEqual({ "server-requests of db endpoint read": 1 });
+});

@@ -32,6 +32,8 @@ it.each([
   ["db: { program: primary-backup, options: { acks: all } }", "", "use mode: sync"],
   ["", "faults: [{ at: 1s, load: u, rate: 5/s }]", '"nearest":"to"'],
   ["", "faults: [{ at: 1s, reconfigure: s, set: { concurrency: 2 } }]", '"nearest":"to"'],
+  ["a: { endpoints: { e: { call: s, repeat: 4, parallelism: 2 } } }", "", '"nearest":"concurrency"'],
+  ["a: { endpoints: { e: { call: s, times: 4 } } }", "", '"nearest":"repeat"'],
   ["k: { program: kafka }", "", '"nearest":"stream"'],
   ["c: { program: memcached, calls: s }", "", '"nearest":"cache"'],
   ["db: { latency: 5ms }", "", '"nearest":"serviceTime"'],

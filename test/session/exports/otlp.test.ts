@@ -67,6 +67,25 @@ function treeOf(spans: Spans, parent?: string, indent = ""): string[] {
 }
 
 describe("the OTLP/JSON export of services", () => {
+  it.each(["single-node", "raft", "chain"])("names a fenced read of %s as a read", (program) => {
+    const input = createExportInput(
+      "1",
+      `lightcone: 2
+title: Fencing
+services:
+  s: { locks: { l: { store: etcd, ttl: 2s, fencing: true } }, endpoints: { e: { lock: l, update: db } } }
+  etcd: { program: single-node, nodes: 1 }
+  db: { program: ${program} }
+clients:
+  u: { calls: s, script: [{ at: 700ms, client: u1, call: e }] }
+run: { until: 1s }`,
+    );
+    const reads = spansOf(input).filter(({ name }) => name === "db/read");
+    expect(new Set(reads.map(({ kind }) => KINDS[kind]))).toEqual(new Set(["client", "server"]));
+    for (const format of ["otlp", "perfetto"] as const)
+      expect(exportText(format, input)).not.toContain("fenced-read");
+  });
+
   it("has a client and a server span for each attempt", () => {
     const spans = servicesSpans(
       `s: { program: service, endpoints: { buy: [{ serviceTime: 2ms }, { call: pay, policy: { retry: { maxAttempts: 2, initialBackoff: 5ms, jitter: 100% } } }] } },

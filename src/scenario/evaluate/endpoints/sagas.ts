@@ -16,6 +16,8 @@ interface Instance {
   readonly steps: readonly StepAttempts[];
   /** False if the instance is in flight, or if it waits forever for one of its own calls. */
   readonly isFinished: boolean;
+  /** The runs of an orchestrated saga. A choreographed saga has none. */
+  readonly runs: readonly Span[];
 }
 
 interface StepAttempts {
@@ -44,6 +46,9 @@ interface StepResult extends StepExecutions {
   readonly hasCompensated: boolean;
 }
 
+/** An idempotency key that lasts this long, as it does by default, is assumed to outlast all redeliveries. */
+const LASTING_TTL_US = 24 * 3_600 * 1e6;
+
 /** @param untilUs - The time up to which the run has been simulated. */
 export function checkSagas(traces: Traces, features: EndpointFeatures, untilUs: number): Outcome {
   const all = [...orchestratedInstances(traces), ...choreographedInstances(traces, features)].sort(
@@ -55,16 +60,22 @@ export function checkSagas(traces: Traces, features: EndpointFeatures, untilUs: 
       ...instance,
       results: instance.steps.map((step) => resultOf(traces, features, step)),
     }));
-  const finished = judged.map(({ saga, start, steps, results }) => ({
+  const finished = judged.map(({ saga, start, steps, runs, results }) => ({
     saga,
     start,
     steps,
+    runs,
     isFinished: true,
     spans: [start, ...results.flatMap(({ done, undone }) => [done.last, undone.last])],
   }));
   const running = all
     .filter(({ isFinished }) => !isFinished)
-    .map((instance) => ({ ...instance, spans: [], isFailing: instance.steps.some(hasFailingCompensation) }));
+    .map((instance) => ({
+      ...instance,
+      start: latestStartOf(instance),
+      spans: [],
+      isFailing: instance.steps.some(hasFailingCompensation),
+    }));
   const stuck = findStuck(traces, [...finished, ...running], untilUs);
   const outcome = judge(traces, all.length, judged);
   if (stuck.length === 0) return outcome;
@@ -83,11 +94,17 @@ function judge(traces: Traces, started: number, judged: readonly Finished[]): Ou
       why: started === 0 ? "no saga started" : "every saga is still running",
     };
   const broken = judged.filter(({ results }) => !results.every(isComplete) && !results.every(isUndone));
-  if (broken.length > 0) {
-    const first = broken[0]!;
+  const settled = broken.filter((instance) => describeRerun(traces, instance) === undefined);
+  if (settled.length > 0) {
+    const first = settled[0]!;
     const [problem, span] = describeViolation(first.results);
     const why = `in ${nameOf(first)}, ${problem}; ${groupDigits(broken.length)} of ${pluralize(judged.length, "finished saga")} ${broken.length === 1 ? "is" : "are"} not atomic`;
     return traces.violation(why, span?.end?.event, [first.start]);
+  }
+  if (broken.length > 0) {
+    const first = broken[0]!;
+    const why = `in ${nameOf(first)}, ${describeViolation(first.results)[0]}; its request is still in flight, and a retry or redelivery could run the saga again ${describeRerun(traces, first)}`;
+    return { verdict: "unknown", why };
   }
   for (const instance of judged) {
     const doubt = instance.results.map((step) => describeDoubt(traces, step)).find(Boolean);
@@ -101,6 +118,36 @@ function judge(traces: Traces, started: number, judged: readonly Finished[]): Ou
     ...(started > judged.length ? [`${groupDigits(started - judged.length)} still running`] : []),
   ];
   return { verdict: "valid", why: `${pluralize(started, "saga")}: ${counts.join(", ")}` };
+}
+
+/** Describes how a finished saga could run again, which might repair it. Returns undefined if it cannot run again. */
+function describeRerun(traces: Traces, { start, runs }: Instance): string | undefined {
+  if (runs.length === 0 || !traces.isInFlight(start)) return undefined;
+  const { nodes, nowUs } = traces.cluster;
+  const { spec, context } = nodes[start.node]!;
+  const ended = runs.filter(hasEnded);
+  if (context.replicas.some((id) => ended.every(({ node }) => node !== id))) return "on another replica";
+  if (!ended.some((run) => hasStoredOutcome(traces, run))) return "because its outcome was not stored";
+  const { idempotencyTtl } = spec.options as { readonly idempotencyTtl: number };
+  return idempotencyTtl < Math.max(LASTING_TTL_US, nowUs) ? "after `idempotencyTtl` expires" : undefined;
+}
+
+/** Returns false if a run's request was canceled, or if its node crashed before it synced the idempotency key. */
+function hasStoredOutcome(traces: Traces, run: Span): boolean {
+  let span = traces.parentOf(run);
+  if (span?.kind === "internal" && span.end?.error === "crashed") return false;
+  while (span?.kind === "internal") span = traces.parentOf(span);
+  return span?.end?.error !== "canceled";
+}
+
+/** Returns whether a run took its saga to the end, whether it completed or rolled back. */
+function hasEnded({ end }: Span): boolean {
+  return end !== undefined && end.error !== "crashed";
+}
+
+/** Returns the span with which a saga last started from its first step. */
+function latestStartOf({ start, runs }: Instance): Span {
+  return runs[runs.slice(0, -1).findLastIndex(hasEnded) + 1] ?? start;
 }
 
 function nameOf({ saga, start }: Instance): string {
@@ -153,16 +200,11 @@ function orchestratedInstances(traces: Traces): Instance[] {
         isOptional: false,
       };
     });
-    // A run that hangs does not matter if another run has taken the instance to its end.
-    const isOpen =
-      runs.some(({ end }) => end === undefined) &&
-      runs.every(({ end }) => end === undefined || end.error === "crashed");
-    return {
-      saga: String(start.attributes!["saga"]),
-      start,
-      steps,
-      isFinished: !isOpen && !traces.isInFlight(start),
-    };
+    // Once a run has ended, neither a run that hangs nor a redelivery of the request keeps the instance open.
+    const isFinished = runs.some(hasEnded)
+      ? !runs.some((run) => traces.hasWorkInFlight(run))
+      : runs.every(({ end }) => end !== undefined) && !traces.isInFlight(start);
+    return { saga: String(start.attributes!["saga"]), start, steps, runs, isFinished };
   });
 }
 
@@ -182,7 +224,7 @@ function choreographedInstances(traces: Traces, features: EndpointFeatures): Ins
     }));
     // An attempt that hangs does not matter if the service has made a later one.
     const isOpen = Array.from(bySystem.values()).some((attempts) => attempts.at(-1)!.end === undefined);
-    return { saga, start, steps, isFinished: !isOpen && !traces.isInFlight(start) };
+    return { saga, start, steps, runs: [], isFinished: !isOpen && !traces.isInFlight(start) };
   });
 }
 

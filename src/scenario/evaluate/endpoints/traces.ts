@@ -5,7 +5,7 @@ import type { Operation } from "../../../history/index.ts";
 import type { Cluster, Span } from "../../../runtime/index.ts";
 import { dataReplicasOf, storesData } from "../../topology/stores.ts";
 import type { CheckResult } from "../checks.ts";
-import { findOperationsInFlight } from "./in-flight.ts";
+import { findOperationsInFlight, type PendingWork } from "./in-flight.ts";
 
 export type Outcome = Omit<CheckResult, "name">;
 
@@ -26,7 +26,7 @@ export class Traces {
   readonly #stores = new Map<string, string>();
   #restarted: Cluster | undefined;
   #lostWrites: ReadonlySet<number> | undefined;
-  #inFlight: ReadonlySet<number | undefined> | undefined;
+  #inFlight: ReadonlyMap<number | undefined, PendingWork> | undefined;
 
   constructor(cluster: Cluster, spans: readonly Span[], operations: readonly Operation[], budget: Budget) {
     this.cluster = cluster;
@@ -126,8 +126,23 @@ export class Traces {
 
   /** Returns whether the operation that caused a span can still have effects. */
   isInFlight(span: Span): boolean {
+    return this.#pendingWorkOf(span) !== undefined;
+  }
+
+  /** Returns whether work that a span itself caused can still have effects. Ignores the rest of its operation. */
+  hasWorkInFlight(span: Span): boolean {
+    const work = this.#pendingWorkOf(span);
+    return (
+      work !== undefined &&
+      this.subtreeOf(span).some(
+        ({ id, node }) => work.spans.has(id) || work.systems.has(this.cluster.nodes[node]!.spec.group),
+      )
+    );
+  }
+
+  #pendingWorkOf(span: Span): PendingWork | undefined {
     this.#inFlight ??= findOperationsInFlight(this.cluster, this.restarted, this.spans, this.#operationIds);
-    return this.#inFlight.has(this.operationOf(span));
+    return this.#inFlight.get(this.operationOf(span));
   }
 
   /**
