@@ -48,7 +48,13 @@ export {
   stepAt,
   type Sample,
 } from "./recording/samples.ts";
-export { sumCallCounts, UNNAMED, type CallCounts, type CallOutcome } from "./recording/calls.ts";
+export {
+  soleEndpointOf,
+  sumCallCounts,
+  UNNAMED,
+  type CallCounts,
+  type CallOutcome,
+} from "./recording/calls.ts";
 export type { CallWindow } from "./recording/resources.ts";
 export { NO_SPAN, serverSpanOf, type Span, type SpanAttributes } from "./recording/spans.ts";
 export { isRandom, resolveNodes } from "./faults/select-nodes.ts";

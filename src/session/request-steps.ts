@@ -1,6 +1,6 @@
 /** Describes the trace of one request for the web app. This module is loaded on demand. */
 import { groupBy } from "../base/index.ts";
-import { UNNAMED, type Cluster, type Span } from "../runtime/index.ts";
+import { soleEndpointOf, UNNAMED, type Cluster, type Span } from "../runtime/index.ts";
 import type { RequestSteps, StepInfo, StepsQuery } from "./api.ts";
 import type { Timeline } from "./timeline.ts";
 
@@ -49,7 +49,7 @@ function describeCall({ name, peer, attributes }: Span, { nodes }: Cluster): str
   // Show the endpoint name only if the callee uses it. A system without endpoints serves all requests in the same way.
   const isNamed = program.store !== undefined || program.server?.endpoints?.(spec.options) !== undefined;
   const attempt = Number(attributes!["attempt"]);
-  return `call ${spec.group ?? UNNAMED.replica}${isNamed ? `.${name}` : ""}${attempt > 1 ? `, attempt ${attempt}` : ""}`;
+  return `call ${spec.group ?? UNNAMED.replica}${isNamed ? `.${soleEndpointOf(spec) ?? name}` : ""}${attempt > 1 ? `, attempt ${attempt}` : ""}`;
 }
 
 function describe({ name, attributes = {} }: Span): readonly [kind: StepInfo["kind"], text: string] {

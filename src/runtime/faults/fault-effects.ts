@@ -383,9 +383,12 @@ function acceptedSettings(
   );
 }
 
-function hasSettings({ spec, changed }: Node, settings: Readonly<Record<string, unknown>>): boolean {
+function hasSettings({ program, spec, changed }: Node, settings: Readonly<Record<string, unknown>>): boolean {
   const current: Record<string, unknown> = { ...(spec.options as object), ...changed };
-  return Object.keys(settings).every((key) => JSON.stringify(current[key]) === JSON.stringify(settings[key]));
+  return Object.keys(settings).every(
+    (key) =>
+      JSON.stringify(current[key] ?? program.config?.defaults?.[key]) === JSON.stringify(settings[key]),
+  );
 }
 
 /**

@@ -104,6 +104,8 @@ export interface AdminCapability<S> {
 export interface ConfigCapability<S, O> {
   /** The names of the settings that can be changed while the program runs (see `Program.config.onReconfigure`). */
   readonly reconfigurable?: readonly string[];
+  /** The values that reconfigurable settings have if the options leave them undefined. */
+  readonly defaults?: Readonly<Record<string, unknown>>;
   /**
    * Applies new settings from a `reconfigure` fault. Only settings listed in `reconfigurable` are passed, and they have
    * been validated like options.
@@ -307,6 +309,12 @@ export interface EndpointInfo {
   readonly isIdempotent: boolean;
   /** Whether a step holds a pool's connection or a lock. */
   readonly holdsResources: boolean;
+  /** The steps that cache or lock by key. `at` and `keySource` have the same meaning as in `SystemCall`. */
+  readonly keyUses: readonly {
+    readonly kind: "cache" | "lock";
+    readonly at: readonly (string | number)[];
+    readonly keySource: "batch" | "own" | undefined;
+  }[];
   /** Whether the endpoint orchestrates a saga or takes part in one. */
   readonly hasSaga: boolean;
   /** The endpoint's steps in choreographed sagas. `isOptional` is true if a request can skip the step. */

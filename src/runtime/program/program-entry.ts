@@ -115,6 +115,11 @@ export interface SystemCall {
   readonly changesOperation?: boolean;
   /** The lease that the call maintains, if its `use` is `lease`. Its settings are next to the option at `at`. */
   readonly lease?: { readonly name: string; readonly perKey: boolean };
+  /**
+   * Set if the call does not use the incoming request's key: `batch` if its key stands for a batch of items, and `own`
+   * otherwise.
+   */
+  readonly keySource?: "batch" | "own" | undefined;
   /** Whether the call writes by compare-and-set. */
   readonly usesCas?: boolean;
   /** Whether the call carries a fencing token. */

@@ -132,12 +132,19 @@ export class CallRecorder {
   }
 }
 
+/** Returns the name of a node's endpoint if it has exactly one. That endpoint serves requests that do not name it. */
+export function soleEndpointOf({ program, options }: NodeSpec): string | undefined {
+  const endpoints = program.server?.endpoints?.(options);
+  return endpoints?.size === 1 ? endpoints.keys().next().value : undefined;
+}
+
 /** Returns a function that names the endpoint of a request at a node. A store's endpoints are its operations. */
-function endpointResolver({ program, options }: NodeSpec): (request: ClientRequest) => string {
+function endpointResolver(spec: NodeSpec): (request: ClientRequest) => string {
+  const { program, options } = spec;
   if (program.store !== undefined) return ({ f }) => operationName(f);
-  const names = Array.from(program.server?.endpoints?.(options)?.keys() ?? []);
-  if (names.length === 0) return () => "";
-  return ({ endpoint, f }) => endpoint ?? (names.length === 1 ? names[0]! : operationName(f));
+  if (program.server?.endpoints?.(options) === undefined) return () => "";
+  const sole = soleEndpointOf(spec);
+  return ({ endpoint, f }) => endpoint ?? sole ?? operationName(f);
 }
 
 export function sumCallCounts(parts: readonly CallCounts[]): CallCounts {

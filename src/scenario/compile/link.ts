@@ -6,6 +6,7 @@ import { MAX_REPORTED_ERRORS, unknownAt, type Diagnostic } from "../parse/diagno
 import type { Sections } from "../parse/parsed-sections.ts";
 import { valueAtPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
+import { batchKeyUses } from "../topology/batches.ts";
 import { EndpointGraph, formatSite, isAccess, isAsync } from "../topology/endpoints.ts";
 import { systemsOf, unsupportedBy, type System } from "../topology/systems.ts";
 import { cachedReads, checkCachedWrites } from "./cached-reads.ts";
@@ -47,7 +48,12 @@ export function linkSections(
   };
   return {
     values,
-    problems: [...linker.problems, ...linker.checkRecursion(systems), ...linker.checkLeases(systems)],
+    problems: [
+      ...linker.problems,
+      ...linker.checkRecursion(systems),
+      ...linker.checkLeases(systems),
+      ...linker.checkBatches(systems),
+    ],
   };
 }
 
@@ -148,6 +154,18 @@ class Linker {
         };
       },
     );
+  }
+
+  /** Reports each `update` that a batched call reaches. It would change one key for the whole batch. */
+  checkBatches(systems: readonly System[]): Diagnostic[] {
+    return batchKeyUses(systems, this.#graph)
+      .filter(({ kind }) => kind === "update")
+      .map(({ path, sender }) => ({
+        path,
+        atKey: true,
+        problem: `\`update\` changes one key, so it cannot handle a \`batch\` of items from "${sender}"; remove \`batch\`, or update one \`key\``,
+        found: "update",
+      }));
   }
 
   linkClients<T extends object>(group: T, path: Path): T {

@@ -2,7 +2,9 @@ import { formatDuration, parseExactDuration, pluralize } from "../../base/index.
 import { clientPolicies } from "../../workloads/index.ts";
 import type { CallPolicy } from "../../rpc/index.ts";
 import type { Distribution } from "../../runtime/index.ts";
+import { batchKeyUses } from "../topology/batches.ts";
 import { cyclesOf } from "../topology/cycles.ts";
+import { EndpointGraph } from "../topology/endpoints.ts";
 import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
@@ -53,6 +55,7 @@ export function warningsOf(
       ...repeatedCas(system, topology),
       ...listedSpares(system, topology),
     ]),
+    ...batchWarnings(topology),
     ...metricWarningsOf(scenario),
     ...ineffectiveSettings(topology, addsFaults),
     ...ineffectiveFaults(topology),
@@ -60,6 +63,17 @@ export function warningsOf(
     ...(isEndless ? [] : missedCycles(scenario)),
   ];
   return Array.from(new Set(warnings));
+}
+
+/** Warns about caches and per-key locks that treat a batch as one item. */
+function batchWarnings({ systems }: Topology): string[] {
+  return batchKeyUses(systems, new EndpointGraph(systems)).map(({ kind, system, path, sender }) => {
+    const effect =
+      kind === "lock"
+        ? "locks only that key, and does not exclude requests for the other items"
+        : "treats the batch as one item, so its hits and invalidations can be wrong";
+    return `\`${formatPath(path)}\`: a \`batch\` from "${sender}" has one key for all its items. This ${kind} of "${system.name ?? "cluster"}" ${effect}.`;
+  });
 }
 
 /** Warns about durations that rounding to whole microseconds changes by more than 1%. */

@@ -17,10 +17,10 @@ import type { StepConfig, Steps } from "./steps/schema.ts";
 import { DEFAULT_ENDPOINT, type CallSite, type StepOf } from "./steps/step.ts";
 import { visitSteps } from "./steps/validate.ts";
 
-export function serviceEndpoints({
-  endpoints,
-}: ServiceOptions): ReadonlyMap<string, EndpointInfo> | undefined {
+export function serviceEndpoints(options: ServiceOptions): ReadonlyMap<string, EndpointInfo> | undefined {
+  const { endpoints } = options;
   if (endpoints === undefined) return undefined;
+  const keyUses = groupBy(planOf(options).keyUses, ({ from }) => from);
   return new Map(
     Object.entries(endpoints).map(([name, steps]) => {
       const [[first] = [], ...others] = listSteps(steps, []);
@@ -35,6 +35,7 @@ export function serviceEndpoints({
         // With `repeat` or `fallback`, a request can have an effect without storing the request's idempotency key.
         isIdempotent: whole?.idempotent === true && (whole.repeat ?? whole.fallback) === undefined,
         holdsResources: visits.some(({ step }) => (step.pool ?? step.lock) !== undefined),
+        keyUses: keyUses.get(name) ?? [],
         hasSaga,
         sagaSteps: visits.flatMap(({ step, parents }) =>
           step.sagaStep === undefined
@@ -101,7 +102,7 @@ function describeCalls(options: ServiceOptions): readonly SystemCall[] {
     ]),
   );
   return sites.map((site): SystemCall => {
-    const { at, from, target, use, probability, only, isFenced, isCached } = site;
+    const { at, from, target, use, probability, only, keySource, isFenced, isCached } = site;
     const { to: system, policy, policyAt } = edges[site.edge]!;
     const call = {
       at,
@@ -120,13 +121,16 @@ function describeCalls(options: ServiceOptions): readonly SystemCall[] {
     const isCertain = certainCallers.get(groupOf(site)) === byKind.get(kind)!.length;
     const step = steps[site.step]!;
     const isReplaced =
-      use !== "call" || site.hasOwnKey || (sends === "reads" && site.isSkippable && withFallback.has(from));
+      use !== "call" ||
+      keySource !== undefined ||
+      (sends === "reads" && site.isSkippable && withFallback.has(from));
     return {
       ...call,
       from,
       use,
       ...(use === "lease" && { lease: leaseOf(options, site) }),
       usesCas: step.kind === "lease" || (step.kind === "update" && step.usesCas),
+      keySource,
       isFenced,
       isCached,
       sends,

@@ -224,6 +224,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   },
   config: {
     reconfigurable: RECONFIGURABLE_OPTIONS,
+    defaults: { errorRate: 0 },
     onReconfigure: reconfigureService,
     sharedOptions: ["endpoints"],
     untriggeredOptions,

@@ -3,7 +3,7 @@
  */
 import { assert, valuesOf } from "../../base/index.ts";
 import { toCanonicalJson, toOperations, type Operation } from "../../history/index.ts";
-import { Cluster, UNNAMED, type Node, type Span } from "../../runtime/index.ts";
+import { Cluster, soleEndpointOf, UNNAMED, type Node, type Span } from "../../runtime/index.ts";
 import type { ExportInput } from "./export-input.ts";
 
 /** OTLP `SpanKind` values. */
@@ -39,6 +39,7 @@ export function spansByNode(exportInput: ExportInput): readonly (readonly OtlpSp
   const history = valuesOf(cluster.history);
   const operations = toOperations(history);
   const byNode = cluster.nodes.map((): OtlpSpan[] => []);
+  const soleEndpoints = cluster.nodes.map(({ spec }) => soleEndpointOf(spec));
   const roots = new Map<number, number>();
   const updates = new Map<number, { -readonly [field in keyof OtlpSpan]: OtlpSpan[field] }>();
   for (const span of cluster.recorder.spans!.all()) {
@@ -65,7 +66,9 @@ export function spansByNode(exportInput: ExportInput): readonly (readonly OtlpSp
     const root = parent === undefined ? id : roots.get(parent)!;
     roots.set(id, root);
     const { name, kind, attributes } =
-      operation === undefined ? describe(span, cluster) : describeRequest(operation, invocation!.endpoint);
+      operation === undefined
+        ? describe(span, cluster, soleEndpoints)
+        : describeRequest(operation, invocation!.endpoint);
     const all = end === undefined ? { ...attributes, "lightcone.unfinished": true } : attributes;
     byNode[node]!.push({ root, id, parent, name, kind, startUs, endUs, attributes: all, error });
   }
@@ -102,7 +105,11 @@ function describeRequest({ f, key, process, input, output, type }: Operation, en
   };
 }
 
-function describe(span: Span, { nodes }: Cluster): Description {
+function describe(
+  span: Span,
+  { nodes }: Cluster,
+  soleEndpoints: readonly (string | undefined)[],
+): Description {
   // OpenTelemetry's attribute names are in snake case.
   const own = Object.fromEntries(
     Object.entries(span.attributes ?? {}).map(([key, value]) => [
@@ -114,8 +121,9 @@ function describe(span: Span, { nodes }: Cluster): Description {
   const peer = nodes[span.peer!]!;
   const attributes = { ...own, "network.peer.address": peer.name };
   if (peer.program.forwarding?.isAsync === true) return describeMessage(span, serviceOf(peer), attributes);
-  const server = serviceOf(span.kind === "client" ? peer : nodes[span.node]!);
-  const method = `${server}/${span.name}`;
+  const callee = span.kind === "client" ? span.peer! : span.node;
+  const server = serviceOf(nodes[callee]!);
+  const method = `${server}/${soleEndpoints[callee] ?? span.name}`;
   return {
     name: method,
     kind: SPAN_KIND[span.kind],

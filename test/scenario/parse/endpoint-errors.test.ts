@@ -36,6 +36,31 @@ clients:
 run: { until: 1s }`;
 }
 
+describe("an `update` behind a batched call", () => {
+  const go = "{ call: p, repeat: 6, batch: 3 }";
+
+  it.each([
+    "{ endpoints: { e: bank.credit } }",
+    "{ calls: bank }",
+    "{ program: load-balancer, calls: bank }",
+    "{ program: queue, consumer: bank.credit }",
+  ])("is an error behind %s", (p) => {
+    expect(errorOf({ go, others: `p: ${p}\n  bank: { endpoints: { credit: { ^update: db } } }` })).toBe(
+      '`update` changes one key, so it cannot handle a `batch` of items from "shop.go"; remove `batch`, or update one `key`',
+    );
+  });
+
+  it.each([
+    "{ update: db, key: total }",
+    "{ call: stock.reserve, key: total }",
+    "{ call: db.read, key: total, fallback: { update: db } }",
+    "stock.release",
+  ])("is not reached by %s", (step) => {
+    const parsed = parseScenario(textOf({ go, others: `p: { endpoints: { e: ${step} } }` }), "test.yaml");
+    expect(parsed.ok ? [] : parsed.error).toEqual([]);
+  });
+});
+
 describe("an error in a step", () => {
   it.each([
     ["^stock.reserv", 'unknown endpoint "reserv" of "stock" → reserve'],

@@ -1,5 +1,10 @@
 import { expect, it } from "vitest";
-import { createRun, untriggeredSettings, warningsOf } from "../../../src/scenario/index.ts";
+import {
+  createRun,
+  findSkippedFaults,
+  untriggeredSettings,
+  warningsOf,
+} from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 
 function scenarioOf(s: string, clients = "rate: 10/s", others = "b: { serviceTime: 1ms }") {
@@ -135,3 +140,49 @@ it.each([
     settings.map((setting) => `services.s.${setting}`),
   );
 });
+
+const CACHES_BATCH =
+  'This cache of "b" treats the batch as one item, so its hits and invalidations can be wrong.';
+
+it.each([
+  ["{ program: cache, calls: db }", "services.b", CACHES_BATCH],
+  ["{ endpoints: { read: { call: db.read, cache: 1s } } }", "services.b.endpoints.read.cache", CACHES_BATCH],
+  [
+    "{ locks: { l: { perKey: true } }, endpoints: { read: { call: db.read, lock: l } } }",
+    "services.b.endpoints.read.lock",
+    'This lock of "b" locks only that key, and does not exclude requests for the other items.',
+  ],
+])("warns about a batched call to %s", (b, path, effect) => {
+  const warnings = (batch: number): string[] =>
+    warningsOf(
+      scenarioOf(
+        `endpoints: { go: { call: b.read, repeat: 4, batch: ${batch} } }`,
+        "rate: 10/s",
+        `b: ${b}\n  db: { program: single-node, nodes: 1 }`,
+      ),
+    ).filter((warning) => warning.includes("`batch`"));
+  expect(warnings(4)).toEqual([
+    `\`${path}\`: a \`batch\` from "s.go" has one key for all its items. ${effect}`,
+  ]);
+  expect(warnings(1)).toEqual([]);
+});
+
+it.each([
+  ["", ["the settings already have these values"]],
+  ["errorRate: 10%,", []],
+])(
+  "reports a reconfiguration to an error rate of 0 only if the service has no rate of its own (%s)",
+  (own, reasons) => {
+    const scenario = open(`lightcone: 2
+title: T
+services:
+  s: { ${own} endpoints: { go: { serviceTime: 1ms, errorRate: 50% } } }
+clients:
+  c: { calls: s, rate: 10/s }
+faults: [{ at: 1s, reconfigure: s, to: { errorRate: 0% } }]
+run: { until: 2s }`);
+    const run = createRun(scenario);
+    run.advance();
+    expect(findSkippedFaults(scenario, "1", run.cluster)).toMatchObject(reasons.map((why) => ({ why })));
+  },
+);

@@ -67,6 +67,17 @@ function treeOf(spans: Spans, parent?: string, indent = ""): string[] {
 }
 
 describe("the OTLP/JSON export of services", () => {
+  it("names a service's only endpoint if a step or a queue omits it", () => {
+    const spans = servicesSpans(
+      `s: { endpoints: { go: [z, q] } }, z: { endpoints: { charge: { serviceTime: 2ms } } },
+  q: { program: queue, consumer: y }, y: { endpoints: { ship: { serviceTime: 2ms } } }`,
+      "{ at: 1ms, client: c, call: go }",
+    ).filter(({ attributes }) => "rpc.method" in attributes);
+    const methods = ["q/write", "s/go", "s/go", "y/ship", "z/charge", "z/charge"];
+    expect(spans.map(({ name }) => name).sort()).toEqual(methods);
+    expect(spans.map(({ attributes }) => attributes["rpc.method"])).toEqual(spans.map(({ name }) => name));
+  });
+
   it.each(["single-node", "raft", "chain"])("names a fenced read of %s as a read", (program) => {
     const input = createExportInput(
       "1",

@@ -30,7 +30,7 @@ export function listSteps(steps: Steps, at: OptionPath): (readonly [step: StepCo
 /** The properties that a step inherits from its enclosing steps. */
 interface Scope extends Pick<
   CallSite,
-  "from" | "probability" | "only" | "isSkippable" | "hasOwnKey" | "isFenced" | "isCached"
+  "from" | "probability" | "only" | "isSkippable" | "keySource" | "isFenced" | "isCached"
 > {
   readonly isConcurrent: boolean;
   readonly waitsForAll: boolean;
@@ -41,6 +41,7 @@ class Compiler {
   readonly #steps: Step[] = [];
   readonly #edges = new Map<unknown, Plan["edges"][number] & { readonly index: number }>();
   readonly #sites: CallSite[] = [];
+  readonly #keyUses: Plan["keyUses"][number][] = [];
   readonly #writers = new Set<number>();
   #hasParallelWork = false;
 
@@ -69,6 +70,7 @@ class Compiler {
       endpoints: new Map(roots),
       edges: Array.from(this.#edges.values()),
       sites: this.#sites,
+      keyUses: this.#keyUses,
       writers: this.#writers,
       hasParallelWork: this.#hasParallelWork,
     };
@@ -134,6 +136,7 @@ class Compiler {
       keys,
     } = config;
     const scope = this.#scopeInside(config, outer);
+    this.#recordKeyUses(config, at, scope);
     let body = this.#action(config, at, this.#scopeOfAction(config, scope));
     if (config.pool !== undefined)
       body = this.#add({ kind: "hold", resource: "pool", name: config.pool, body });
@@ -175,13 +178,19 @@ class Compiler {
       : this.#add({ kind: "chance", probability, only: undefined, body });
   }
 
+  #recordKeyUses({ cache, lock }: StepConfig, at: OptionPath, { from, keySource }: Scope): void {
+    if (cache?.per === "key") this.#keyUses.push({ kind: "cache", at: [...at, "cache"], from, keySource });
+    if (lock !== undefined && this.#options.locks[lock]?.perKey === true)
+      this.#keyUses.push({ kind: "lock", at: [...at, "lock"], from, keySource });
+  }
+
   #scopeInside(config: StepConfig, outer: Scope): Scope {
-    const { probability, optional, fallback, cache, sagaStep, key, keys, repeat, concurrency = 1 } = config;
+    const { probability, optional, fallback, cache, sagaStep, concurrency = 1 } = config;
     return {
       ...outer,
       probability: probability === undefined ? outer.probability : probability * (outer.probability ?? 1),
       isSkippable: outer.isSkippable || optional === true || (fallback ?? cache ?? sagaStep) !== undefined,
-      hasOwnKey: outer.hasOwnKey || (key ?? keys ?? repeat) !== undefined,
+      keySource: keySourceOf(config) ?? outer.keySource,
       isConcurrent: outer.isConcurrent || concurrency > 1 || cache?.refreshAhead !== undefined,
       isCached: outer.isCached || cache !== undefined,
     };
@@ -244,7 +253,7 @@ class Compiler {
       endpoint,
       f,
       relays,
-      returnsValue: !scope.hasOwnKey,
+      returnsValue: scope.keySource === undefined,
       salt: this.#callSalt(at),
       undoes,
     });
@@ -349,13 +358,18 @@ class Compiler {
   }
 }
 
+function keySourceOf({ key, keys, repeat, batch = 1 }: StepConfig): Scope["keySource"] {
+  if ((key ?? keys ?? repeat) === undefined) return undefined;
+  return batch > 1 ? "batch" : "own";
+}
+
 function scopeOf(from: string): Scope {
   return {
     from,
     probability: undefined,
     only: undefined,
     isSkippable: false,
-    hasOwnKey: false,
+    keySource: undefined,
     isFenced: false,
     isCached: false,
     isConcurrent: false,

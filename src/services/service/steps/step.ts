@@ -1,6 +1,6 @@
 /** The compiled form of a service's endpoints. Plain data. A step refers to another by its index in `Plan.steps`. */
 import type { CallPolicy } from "../../../rpc/index.ts";
-import type { Distribution, OptionPath } from "../../../runtime/index.ts";
+import type { Distribution, EndpointInfo, OptionPath, SystemCall } from "../../../runtime/index.ts";
 import type { LockConfig, StepConfig } from "./schema.ts";
 
 export interface Plan {
@@ -15,6 +15,8 @@ export interface Plan {
   }[];
   /** The steps that make calls, in the order in which they are written. */
   readonly sites: readonly CallSite[];
+  /** The steps that cache or lock by key, and the endpoints that they belong to. */
+  readonly keyUses: readonly (EndpointInfo["keyUses"][number] & { readonly from: string })[];
   /** The steps that can have a side effect, either directly or through a nested step. */
   readonly writers: ReadonlySet<number>;
   /** Whether one request can spend service time in several branches at once. */
@@ -42,8 +44,7 @@ export interface CallSite {
    * Whether a request can succeed even if this call fails or is skipped. Does not account for `probability` or `only`.
    */
   readonly isSkippable: boolean;
-  /** Whether the call uses a different key than the request. */
-  readonly hasOwnKey: boolean;
+  readonly keySource: SystemCall["keySource"];
   readonly isFenced: boolean;
   /** Whether a hit in a step's `cache` skips the call. */
   readonly isCached: boolean;
