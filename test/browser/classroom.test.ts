@@ -69,7 +69,7 @@ browserTest("a prediction is not graded or stored after a parameter change", asy
 
 for (const [kind, address, value] of [
   ["a teacher's scenario", () => scenarioUrl("backlog.yaml", BACKLOG), "150/s"],
-  ["a gallery lesson", () => Promise.resolve("#/run/overload/retry-storm?at=1s"), "false"],
+  ["a gallery lesson", () => Promise.resolve("#/run/overload/retry-storm?at=1s"), "1"],
 ] as const)
   browserTest(
     `a class link asks but does not grade the question of ${kind} after a change`,

@@ -17,7 +17,8 @@ export function scenarioJsonSchema(): JsonSchema {
 
 /**
  * Serializes the editor schema. The call policy is large and every client kind has one, so it is written once under
- * `$defs`. Readers must resolve the references.
+ * `$defs`. Readers must resolve the references. The output is not indented, because only programs read it and
+ * indentation would add about 300 kB to the download.
  */
 export function serializeScenarioSchema(): string {
   const schema = scenarioJsonSchema();
@@ -27,7 +28,7 @@ export function serializeScenarioSchema(): string {
     isPolicy(value) ? { $ref: "#/$defs/callPolicy", description: value.description } : value,
   );
   const { $defs, ...rest } = JSON.parse(shared) as JsonSchema;
-  return `${JSON.stringify({ $defs: { callPolicy, ...$defs }, ...rest }, null, "\t")}\n`;
+  return `${JSON.stringify({ $defs: { callPolicy, ...$defs }, ...rest })}\n`;
 }
 
 function isPolicy(value: unknown): value is JsonSchema {
