@@ -1,3 +1,4 @@
+import { ERROR_DESCRIPTIONS } from "./error-descriptions.ts";
 import { describeChecks } from "./describe-checks.ts";
 import { claimFunctions } from "../claims/functions.ts";
 import { ENGINE } from "../engine.ts";
@@ -118,11 +119,11 @@ const SECTION_CROSS_REFERENCES: Readonly<Record<string, string>> = {
 };
 
 function errorsPart(): string[] {
-  const rows = Object.entries(ERRORS).map(([name, { description, definite, retryable }]) => {
+  const rows = Object.entries(ERRORS).map(([name, { definite, retryable }]) => {
     const failure = failureOf(name as ErrorCode, undefined);
     const classes = FAILURES.filter((one) => retryable && matchesFailure([one], failure));
     const flags = [definite, retryable].map((flag) => (flag ? "yes" : "no"));
-    return [code(name), description, ...flags, classes.map(code).join(", ")];
+    return [code(name), ERROR_DESCRIPTIONS[name as ErrorCode], ...flags, classes.map(code).join(", ")];
   });
   return [
     "## Errors",
