@@ -104,8 +104,8 @@ describe("a failure", () => {
     ["{ readOnly: true, steps: [db.read, slow] }", "fail"],
   ])(
     "of a request to %s is `%s` after a timeout, because a read does not make other calls safe",
-    (go, type) => {
-      const { responses } = simulate({ s: `endpoints: { go: ${go} }`, policy: "{ timeout: 50ms }" });
+    (steps, type) => {
+      const { responses } = simulate({ s: go(steps), policy: "{ timeout: 50ms }" });
       expect(responses).toEqual([`${type} 50 timeout`]);
     },
   );
