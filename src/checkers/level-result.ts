@@ -64,7 +64,7 @@ export interface LevelOptions extends BudgetOptions {
 
 /** Formats an exceeded limit as a clause that completes a sentence. */
 export function describeExceeded({ kind, limit }: BudgetExceeded): string {
-  if (kind === "stopped") return "the time limit was reached";
+  if (kind === "stopped") return "the evaluation was interrupted or reached its time limit";
   return `more than ${limit} ${kind === "memory" ? "bytes of memory" : "steps"} would have been needed`;
 }
 

@@ -105,7 +105,7 @@ export function consumerEdges(consumers: readonly ConsumerOptions[], ctx: Contex
   ];
 }
 
-/** How long a broker waits after its policy has refused to send a message, in microseconds. */
+/** How long a broker or a write-behind cache waits after its policy has refused to send a message, in microseconds. */
 export const REFUSAL_PAUSE_US = 10_000;
 
 interface DeliveryOptions {

@@ -295,3 +295,30 @@ it.each([
   const services = `s: { ${system} }\ndb: { program: single-node, nodes: 1 }`;
   expect(metricsOf(["calls edge s->db", "call-errors edge s->db"], services, THREE_WRITES)).toEqual([3, 0]);
 });
+
+describe("a write-behind cache with a bulkhead", () => {
+  const flushes = (cache: string, serviceTime: string, keys: number) =>
+    requestsAt(
+      "w",
+      runOf(
+        `s: { program: cache, calls: w, writePolicy: write-behind, ${cache} }\nw: { concurrency: 9, serviceTime: ${serviceTime} }`,
+        `p: { calls: s, rate: 100/s, keys: ${keys}, mix: { write: 1 }, until: 5s }`,
+        "",
+        "10s",
+      ),
+    );
+
+  it("flushes as many writes as without one, if the store keeps up", () => {
+    const [limited, unlimited] = [", policy: { bulkhead: 1 }", ""].map(
+      (policy) => flushes(`flushInterval: 1s${policy}`, "1ms", 1_000_000).length,
+    );
+    expect(unlimited).toBeGreaterThan(400);
+    expect(limited).toBe(unlimited);
+  });
+
+  it("flushes the dirty keys in turn", () => {
+    const keys = flushes("flushInterval: 100ms, policy: { bulkhead: 1 }", "200ms", 5).map(({ key }) => key);
+    expect(keys.length).toBeGreaterThan(25);
+    for (let first = 0; first <= 20; first++) expect(new Set(keys.slice(first, first + 5)).size).toBe(5);
+  });
+});

@@ -33,6 +33,7 @@ export class RecordingContext implements Context {
   readonly recordsHistory = true;
   readonly recordsSpans = false;
   readonly recordsCalls = false;
+  readonly seedHash = 0;
   readonly nodeCount: number;
   readonly disk: Disk;
   /** The value that `random` returns, in [0, 1). */

@@ -1,6 +1,6 @@
 import { UNNAMED, type CallOutcome } from "../recording/calls.ts";
 import { NO_SPAN, type SpanStart } from "../recording/spans.ts";
-import { BugError, foldList } from "../../base/index.ts";
+import { BugError, foldList, hashText } from "../../base/index.ts";
 import { sampleUs, type Distribution } from "../../kernel/index.ts";
 import { readClock, readWorkClock } from "../node/clock.ts";
 import type { Cluster } from "../cluster.ts";
@@ -41,6 +41,7 @@ export class NodeContext implements Context {
   readonly recordsSpans: boolean;
   readonly recordsCalls: boolean;
   readonly nodeCount: number;
+  readonly seedHash: number;
   readonly replicas: readonly NodeId[];
   readonly index: number;
   readonly disk: Disk;
@@ -61,6 +62,7 @@ export class NodeContext implements Context {
     this.recordsSpans = cluster.recorder.spans !== undefined;
     this.recordsCalls = cluster.recorder.calls !== undefined;
     this.nodeCount = cluster.spec.nodes.length;
+    this.seedHash = hashText(cluster.kernel.seed);
     this.disk = new NodeDisk(cluster, node);
   }
 

@@ -72,8 +72,8 @@ export interface LinkedTarget {
    * operation.
    */
   readonly f?: "read" | "write" | undefined;
-  /** The name of the node that deduplicates all calls to the target, if there is exactly one. */
-  readonly deduplicatedBy?: string | undefined;
+  /** The node that deduplicates all calls to the target, if there is exactly one, and the endpoint that they reach. */
+  readonly deduplicatedBy?: { readonly node: string; readonly endpoint: string } | undefined;
 }
 
 /** Splits a target such as `stock.reserve` or `stock`. */
@@ -138,6 +138,8 @@ export interface SystemCall {
   readonly probability?: number | undefined;
   /** True if the program retries this downstream call even when the scenario configures no `policy` for it. */
   readonly retriesByDefault?: true;
+  /** Whether the program cancels the call if a call or step that runs in parallel fails. */
+  readonly isCanceledBySibling?: boolean;
   /** Whether a failed call is retried without limit. */
   readonly retriesForever?: boolean;
   /** The relative weight of each of the callee's nodes, by name, if they differ. Default for a node: 1. */

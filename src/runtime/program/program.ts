@@ -211,6 +211,8 @@ export interface Context {
   cancelTimer(name: string, key?: number): boolean;
   /** Returns a uniform random number in [0, 1) from this node's stream. */
   random(): number;
+  /** A 32-bit hash of the run's seed, for pseudorandom choices on which all nodes must agree. */
+  readonly seedHash: number;
   /** Samples a delay in whole microseconds from this node's stream. */
   sampleUs(distribution: Distribution): number;
   /**

@@ -1,4 +1,4 @@
-import { formatList, recordOf, valuesOf } from "../../base/index.ts";
+import { formatInstant, formatList, recordOf, valuesOf } from "../../base/index.ts";
 import type { Cluster } from "../../runtime/index.ts";
 import { toOperations, type EntryType } from "../../history/index.ts";
 import {
@@ -202,6 +202,11 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
       complete.includes(name)
         ? checkResults.find((check) => check.name === name)!
         : withScope(runChecks([name], { ...run, stores: storesFor(name) })[0]!, storesFor(name), stores),
+    )
+    .map((check) =>
+      !done && options.pausedAtUs === undefined && check.verdict === "valid"
+        ? { ...check, why: `up to ${formatInstant(untilUs)}, when the run stopped: ${check.why}` }
+        : check,
     )
     .map((check) => {
       // A scenario can declare that a check is expected to fail. If the check has not failed, waive that expectation in

@@ -144,7 +144,7 @@ const MIN_DEGRADED_AVAILABILITY = 0.5;
  * rather than the system. They replace only an `ok` headline, which would contradict the verdict `invalid`.
  */
 export function summarizeRun(facts: RunFacts): Summary {
-  const checks = concludeChecks(facts.checks);
+  const checks = qualifyUnfinished(concludeChecks(facts.checks), facts);
   const availability = concludeRequests(facts);
   const requests = availability && withQuality(availability, facts);
   const recovery = facts.recovery && qualifyRecovery(concludeRecovery(facts.recovery, availability), facts);
@@ -237,6 +237,17 @@ export function summarizeRun(facts: RunFacts): Summary {
   if (main.status === "ok" && unmet !== undefined && facts.isInteractive !== true)
     return { ...unmet, others: [main, ...others.filter((one) => one !== unmet)] };
   return { ...main, others };
+}
+
+function isUnfinished({ stoppedEarly, isSimulated }: RunFacts): boolean {
+  return stoppedEarly !== undefined && isSimulated !== true;
+}
+
+/** Limits a passed check to the part of the run that was simulated. A later event could still violate it. */
+function qualifyUnfinished(checks: Conclusion | undefined, facts: RunFacts): Conclusion | undefined {
+  return checks?.status === "ok" && isUnfinished(facts)
+    ? { ...checks, status: "unknown", title: `${checks.title} until the run stopped` }
+    : checks;
 }
 
 const IDLE: Conclusion = { status: "unknown", title: "No request was sent", detail: "" };
@@ -620,7 +631,7 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
   ].join("; ");
   if (succeeded === 0)
     return {
-      status: "failed",
+      status: failed === 0 && isUnfinished(facts) ? "unknown" : "failed",
       title: failed === 0 ? "No request completed" : "No request succeeded",
       detail,
     };

@@ -115,13 +115,17 @@ export class EndpointGraph {
   resolve(system: System, endpoint: string | undefined): LinkedTarget {
     if (isAccess(endpoint) && !this.hasEndpoint(system, endpoint)) return { f: endpoint };
     const [service, ...others] = this.servicesBehind(system);
-    const info = service && this.endpointsOf(service)!.get(this.siteAt(service, endpoint).endpoint!);
+    const reached = service && this.siteAt(service, endpoint).endpoint!;
+    const info = service && this.endpointsOf(service)!.get(reached!);
     const isOneNode =
       others.length === 0 && service?.replicas.length === 1 && !this.reachedBy(system).some(isAsync);
     return {
       endpoint,
       f: this.accessOf(this.siteAt(system, endpoint)),
-      deduplicatedBy: isOneNode && info?.isIdempotent === true ? service.replicas[0] : undefined,
+      deduplicatedBy:
+        isOneNode && info?.isIdempotent === true
+          ? { node: service.replicas[0]!, endpoint: reached! }
+          : undefined,
     };
   }
 

@@ -17,7 +17,7 @@ interface Request {
 interface Route extends Site {
   /** Whether every successful request of this kind reaches this site. */
   readonly isCertain: boolean;
-  /** The description of the first call on the way that changed the operation, if any. */
+  /** Describes the first call that replaced the client's operation with another. Undefined if all calls relayed it. */
   readonly change: string | undefined;
 }
 

@@ -791,7 +791,11 @@ function contextFindings(
   const inheritsDeadline = inherits("deadline");
   const ignored = whyIgnored(to, "cancellation", topology);
   const mayAbandon =
-    hasTimeout(policy) || inheritsDeadline || inherits("cancellation") || policy.hedging !== undefined;
+    hasTimeout(policy) ||
+    inheritsDeadline ||
+    inherits("cancellation") ||
+    policy.hedging !== undefined ||
+    topology.edges.some((one) => one.from === from && one.to === to && one.isCanceledBySibling === true);
   return {
     ...(hasRetries(policy) &&
       !reachesRateLimit(to, topology) &&

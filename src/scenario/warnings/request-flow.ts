@@ -66,7 +66,7 @@ function kindsSent({ only, sends }: Edge, kind: RequestKind): readonly RequestKi
  * forwards from its own incoming requests.
  */
 function contextOn(
-  { from, policy }: Edge,
+  { from, policy, isCanceledBySibling = false }: Edge,
   inherited: readonly ContextField[],
   topology: Topology,
 ): readonly ContextField[] {
@@ -74,7 +74,8 @@ function contextOn(
   if (policy === undefined) return inherited;
   const { propagateDeadline, propagateCancellation, hedging } = policy;
   const hasDeadline = hasTimeout(policy) || (propagateDeadline !== false && inherited.includes("deadline"));
-  const mayAbandon = hasDeadline || hedging !== undefined || inherited.includes("cancellation");
+  const mayAbandon =
+    hasDeadline || hedging !== undefined || isCanceledBySibling || inherited.includes("cancellation");
   const sent = (field: ContextField, setting: boolean | undefined, exists: boolean): ContextField[] =>
     (setting === undefined ? inherited.includes(field) : setting && exists) ? [field] : [];
   return [

@@ -30,6 +30,7 @@ export interface Edge {
   readonly concurrency?: SystemCall["concurrency"];
   /** Whether `from` retries its failed calls to `to` when `policy` is undefined. */
   readonly retriesByDefault?: boolean | undefined;
+  readonly isCanceledBySibling?: boolean | undefined;
 }
 
 /** The settings common to most workload kinds. Durations are in microseconds. */
@@ -104,16 +105,28 @@ export class Topology {
       ...this.systems.flatMap((from) =>
         this.optionsOf(from)
           .flatMap((options) => programs[from.settings.program]!.calls(options))
-          .map(({ system, only, sends, policy, policyAt = [], concurrency, retriesByDefault }) => ({
-            from,
-            to: this.systemNamed(system),
-            only,
-            sends,
-            concurrency,
-            retriesByDefault,
-            policy: policy as CallPolicy | undefined,
-            policyAt: [...from.optionsAt, ...policyAt],
-          })),
+          .map(
+            ({
+              system,
+              only,
+              sends,
+              policy,
+              policyAt = [],
+              concurrency,
+              retriesByDefault,
+              isCanceledBySibling,
+            }) => ({
+              from,
+              to: this.systemNamed(system),
+              only,
+              sends,
+              concurrency,
+              retriesByDefault,
+              isCanceledBySibling,
+              policy: policy as CallPolicy | undefined,
+              policyAt: [...from.optionsAt, ...policyAt],
+            }),
+          ),
       ),
     ];
     this.channels = [

@@ -44,7 +44,7 @@ import {
   type CacheOptions,
 } from "./options.ts";
 import { onFetched, onRead } from "./reads.ts";
-import { onWrite, onWriteBehind, onWritten, onFlushResult } from "./writes.ts";
+import { onFlushResult, onWrite, onWriteBehind, onWritten, sendFlushes } from "./writes.ts";
 
 /**
  * A cache in front of a store, a service or another cache.
@@ -55,7 +55,7 @@ import { onWrite, onWriteBehind, onWritten, onFlushResult } from "./writes.ts";
 export const cache: Program<CacheState, ClientRequest | ClientReply | Cancel, CacheOptions> = {
   name: "cache",
   messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" } },
-  timers: ["work", "write-behind", ...RPC_TIMERS],
+  timers: ["work", "write-behind", "hold", ...RPC_TIMERS],
   init(options, ctx) {
     const state = createCache(options, ctx);
     warmUp(state, options, ctx);
@@ -70,6 +70,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply | Cancel, Ca
   },
   onTimer(state, name, ctx, key) {
     if (name === "write-behind") onWriteBehind(state, ctx);
+    else if (name === "hold") sendFlushes(state, ctx);
     else if (name === "work") onWorkDone(state, key, ctx);
     else onCallTimer({ rpc: state.rpc, ctx }, name, key);
     takeResults(state, ctx);

@@ -56,9 +56,11 @@ export interface CacheState {
   readonly writesInFlight: Map<string, WritesInFlight>;
   /** Acknowledged writes that have not been flushed to the store. */
   readonly unwritten: PersistentMap<string, DirtyEntry>;
+  /** The keys that are due for a flush but that the policy has held back, in the order in which they will be sent. */
+  readonly flushQueue: Set<string>;
   /**
    * The keys for which write-behind is falling behind, oldest first. A key is added when its flush to the store fails
-   * or is still in flight at the next flush interval, and removed when a flush succeeds. The value is the time at which
+   * or has not finished by the next flush interval, and removed when a flush succeeds. The value is the time at which
    * the key was added, in microseconds.
    */
   readonly overdue: Map<string, number>;
@@ -187,6 +189,7 @@ export function createCache(
     fetches: new Map(),
     writesInFlight: new Map(),
     unwritten: new PersistentMap(),
+    flushQueue: new Set(),
     overdue: new Map(),
     refreshedUs: undefined,
     hits: 0,

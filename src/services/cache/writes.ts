@@ -1,3 +1,4 @@
+import { REFUSAL_PAUSE_US } from "../broker.ts";
 import { slabInsert } from "../../base/index.ts";
 import {
   addCallLatency,
@@ -162,25 +163,34 @@ function writeBehind(state: CacheState, pending: PendingRequest, ctx: Context): 
 
 /** Flushes the latest value of each dirty key to the store, with at most one write in flight per key. */
 export function onWriteBehind(state: CacheState, ctx: Context): void {
-  for (const [key, { write, version, span, flushingVersion, lastFlushVersion }] of Array.from(
-    state.unwritten,
-  )) {
-    if (flushingVersion !== undefined) {
-      markOverdue(state, key, ctx);
-      continue;
-    }
-    state.unwritten.set(key, { write, version, span, flushingVersion: version });
+  const { unwritten, flushQueue } = state;
+  for (const [key, { flushingVersion }] of unwritten)
+    if (flushingVersion !== undefined || flushQueue.has(key)) markOverdue(state, key, ctx);
+    else flushQueue.add(key);
+  sendFlushes(state, ctx);
+  if (unwritten.size > 0) scheduleFlush(state, ctx);
+}
+
+/** Sends the queued flushes in order. Stops at the first one that the policy refuses, for example at a full bulkhead. */
+export function sendFlushes(state: CacheState, ctx: Context): void {
+  for (const key of state.flushQueue) {
+    const entry = state.unwritten.get(key)!;
+    const { write, version, span, flushingVersion, lastFlushVersion } = entry;
+    // The policy has just refused this key, and the result has not been handled yet.
+    if (flushingVersion !== undefined) return;
+    state.unwritten.set(key, { ...entry, flushingVersion: version });
     const handle = slabInsert<Task>(state.tasks, { kind: "write-behind", key, version });
     const context = deferredContext(write, lastFlushVersion === version);
-    callDownstream(
+    const call = callDownstream(
       { rpc: state.rpc, ctx },
       0,
       handle,
       write,
       span === NO_SPAN ? context : { ...context, span },
     );
+    if (call.hasEnded && call.attempts === 0) return;
+    state.flushQueue.delete(key);
   }
-  if (state.unwritten.size > 0) scheduleFlush(state, ctx);
 }
 
 function scheduleFlush({ options: { flushInterval = 100_000 } }: CacheState, ctx: Context): void {
@@ -192,17 +202,24 @@ export function onFlushResult(
   state: CacheState,
   key: string,
   sent: number,
-  { type }: CallResult,
+  { type, call }: CallResult,
   ctx: Context,
 ): void {
-  const { write, version, span } = state.unwritten.get(key)!;
+  const { flushingVersion: _, ...entry } = state.unwritten.get(key)!;
+  if (call.attempts === 0) {
+    state.unwritten.set(key, entry);
+    state.flushQueue.add(key);
+    ctx.setTimer("hold", REFUSAL_PAUSE_US);
+    return;
+  }
   if (type === "fail") state.rejectedFlushes++;
   if (type === "ok") state.overdue.delete(key);
   else markOverdue(state, key, ctx);
-  if (type === "ok" && version === sent) {
+  if (type === "ok" && entry.version === sent) {
     state.unwritten.delete(key);
-    ctx.endSpan(span);
-  } else state.unwritten.set(key, { write, version, span, lastFlushVersion: sent });
+    ctx.endSpan(entry.span);
+  } else state.unwritten.set(key, { ...entry, lastFlushVersion: sent });
+  sendFlushes(state, ctx);
 }
 
 function markOverdue({ overdue }: CacheState, key: string, ctx: Context): void {

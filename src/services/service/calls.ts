@@ -111,6 +111,7 @@ function describeCalls(options: ServiceOptions): readonly SystemCall[] {
       probability,
       only,
       retriesByDefault: true as const,
+      isCanceledBySibling: site.hasSiblings && options.cancellable,
       policy,
       policyAt,
     };

@@ -370,8 +370,10 @@ function finish(state: ServiceState, job: Job, task: Task, error: StepError | un
 /** Combines the outcomes of a request's steps. After any possible side effect, a failure is indeterminate. */
 function responseTo({ hasMismatch, tokens }: Job, task: Task, error: StepError | undefined): ServerResponse {
   const { effects, valueStep, value } = task;
-  if (error !== undefined && error !== "announced")
-    return { outcome: effects > 0 ? "info" : "fail", error, tokens };
+  if (error !== undefined && error !== "announced") {
+    const retryAfterUs = error === "throttled" ? task.retryAfterUs : undefined;
+    return { outcome: effects > 0 ? "info" : "fail", error, tokens, retryAfterUs };
+  }
   // If one system applied a compare-and-set and another system rejected it, the result is `partial`.
   if (hasMismatch)
     return valueStep < 0 ? { outcome: "fail", tokens } : { outcome: "info", error: "partial", tokens };

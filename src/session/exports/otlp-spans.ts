@@ -49,8 +49,8 @@ export function spansByNode(exportInput: ExportInput): readonly (readonly OtlpSp
     const operation = isRequest ? operations[Number(span.attributes!["operation"])] : undefined;
     const invocation = operation && history[operation.invokeEntry]!;
     let parent = roots.has(span.parent) ? span.parent : undefined;
-    // A client's read-modify-write consists of several operations, so add a common root span. The root can use `id +
-    // 1`, because that ID is never assigned after an internal span.
+    // A client's read-modify-write consists of several operations, so add a common root span. Every span reserves
+    // the next ID for its server span. An internal span has none, so the root takes that ID.
     if (invocation?.update !== undefined) {
       if (!updates.has(invocation.update.id)) {
         const own = { root: id + 1, id: id + 1, startUs, endUs, attributes: {} };

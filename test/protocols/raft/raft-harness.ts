@@ -123,6 +123,7 @@ export class RaftHarness {
     const disk = this.#disk;
     return {
       self: 0,
+      seedHash: 0,
       nodeCount: replicas.length,
       index: 0,
       replicas,

@@ -117,7 +117,7 @@ run: { until: 10s }`);
   it("is unknown if the evaluation is stopped", () => {
     expect(deadlockOf(() => true)).toMatchObject({
       verdict: "unknown",
-      why: "the check did not finish because the time limit was reached",
+      why: "the check did not finish because the evaluation was interrupted or reached its time limit",
     });
   });
 
@@ -177,4 +177,23 @@ describe.each([
   it("is not judged while its own compensation is in a queue", () => {
     expect(sagaWith(FAILS, "", "refunds.undo").why).toMatch(/1 of 1 saga is stuck$/);
   });
+});
+
+it("limits a passed check to the simulated time if a limit stops the run", () => {
+  const { summary, checks } = resultOf(
+    open(`lightcone: 2
+title: T
+services: { s: { locks: { m: {} }, endpoints: { e: { lock: m, serviceTime: 1s } } } }
+clients: { u: { calls: s, rate: 1000/s } }
+checks: [no-deadlock]
+run: { until: 10s, limits: { events: 50 } }`),
+  );
+  expect([summary, ...summary.others].map(({ status, title }) => `${status}: ${title}`)).toEqual(
+    expect.arrayContaining([
+      "unknown: Stopped early",
+      "unknown: No deadlock until the run stopped",
+      "unknown: No request completed",
+    ]),
+  );
+  expect(checks[0]!.why).toMatch(/^up to .*, when the run stopped: /);
 });

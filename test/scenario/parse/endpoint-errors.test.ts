@@ -91,6 +91,14 @@ describe("an error in a step", () => {
       "{ steps: { saga: o, steps: db.write, fallback: { call: db.write, ^compensate: stock.release } } }",
       "a compensation must belong to one of the `steps` of a `saga`",
     ],
+    [
+      "{ saga: o, steps: db.write, ^idempotent: false }",
+      "a saga always runs once per idempotency key, so `idempotent` cannot be false",
+    ],
+    [
+      "{ update: db, key: x, ^repeat: 2 }",
+      "`repeat` cannot be combined with `key`; to use one key for all runs, write { repeat: …, steps: { key: …, … } }; to derive a key per item from it, write { key: …, steps: { repeat: …, … } }",
+    ],
     ["{ repeat: 2, steps: { ^saga: o, steps: db.write } }", "a saga cannot run inside `repeat`"],
     [
       "{ call: db.read, ^serviceTime: 1ms }",

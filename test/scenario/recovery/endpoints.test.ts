@@ -67,7 +67,7 @@ describe("degraded responses", () => {
     );
   });
 
-  it("count as normal if their fraction matches the baseline", () => {
+  it("do not delay recovery if they were as frequent before the fault", () => {
     expect(verdictOf(withOptionalCall(TIMEOUT, "40%"), CLIENTS, PAUSE, 30)).toMatch(
       /^Recovered (immediately|after \d+ ms)/,
     );

@@ -60,6 +60,14 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     scenarioText("s: {}", TIMEOUT),
     "clients.p.policy.propagateCancellation=true",
   ],
+  [
+    "services.b.cancellable=true",
+    scenarioText(
+      `s: { concurrency: 99, policy: { propagateCancellation: true }, endpoints: { e: [{ parallel: [b, { serviceTime: 5ms, errorRate: 100% }], optional: true }, b] } }, ${BACKEND}`,
+      "policy: {}, mix: { e: 1 }",
+    ),
+    "services.s.cancellable=true",
+  ],
   ["services.b.cancellable=true", scenarioText(`s: { concurrency: 99, calls: b }, ${BACKEND}`, CANCELS)],
   [
     "services.s.cores=4",

@@ -203,7 +203,7 @@ describe("untriggered settings", () => {
     expect(run(services("10ms"), policy)).toEqual([]);
   });
 
-  it("omit a load balancer's timeout if it ends a wait for a connection", () => {
+  it("do not include a load balancer's timeout that expires while a request waits for a connection", () => {
     const balancer = "s: { program: load-balancer, calls: w, connections: 1, policy: { timeout: 60ms } }";
     expect(run(`${balancer}, w: { ${SLOW} }`)).not.toContain("services.s.policy.timeout");
     expect(run(`${balancer}, w: { ${FAST} }`)).toContain("services.s.policy.timeout");

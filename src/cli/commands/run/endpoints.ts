@@ -3,17 +3,24 @@ import { formatMetric } from "../../../session/index.ts";
 import { formatTable } from "../../output/format-table.ts";
 import { formatThousands } from "../../output/print.ts";
 
-/** Formats a table of request statistics per endpoint. Returns no lines if no service has named endpoints. */
+const MAX_ENDPOINT_ROWS = 50;
+
+/** Formats a table of request statistics for the busiest endpoints. Returns no lines if no service has named endpoints. */
 export function formatEndpoints({ endpoints = [] }: RunResult): string[] {
   if (endpoints.every(({ endpoint, isOperation }) => endpoint === null || isOperation)) return [];
-  return formatTable([
+  const busiest = new Set(endpoints.toSorted((a, b) => b.requests - a.requests).slice(0, MAX_ENDPOINT_ROWS));
+  const omitted = endpoints.length - busiest.size;
+  const table = formatTable([
     ["at the server", "requests", "errors", "degraded", "p50 (ok)", "p99 (ok)"],
-    ...endpoints.map(({ service, endpoint, requests, errors, degraded, p50Ms, p99Ms }) => [
-      endpoint === null ? service : `${service}.${endpoint}`,
-      ...[requests, errors, degraded].map((count) => formatThousands(count)),
-      ...[p50Ms, p99Ms].map((ms) => (ms === null ? "–" : formatMetric("server-latency p50", ms))),
-    ]),
+    ...endpoints
+      .filter((one) => busiest.has(one))
+      .map(({ service, endpoint, requests, errors, degraded, p50Ms, p99Ms }) => [
+        endpoint === null ? service : `${service}.${endpoint}`,
+        ...[requests, errors, degraded].map((count) => formatThousands(count)),
+        ...[p50Ms, p99Ms].map((ms) => (ms === null ? "–" : formatMetric("server-latency p50", ms))),
+      ]),
   ]);
+  return omitted === 0 ? table : [...table, `and ${formatThousands(omitted)} more; --json lists all`];
 }
 
 /** Formats a table of the use of each pool and local lock. */

@@ -129,7 +129,7 @@ export class Traces {
     return this.#pendingWorkOf(span) !== undefined;
   }
 
-  /** Returns whether work that a span itself caused can still have effects. Ignores the rest of its operation. */
+  /** Returns whether a span or one of its descendants can still have effects. */
   hasWorkInFlight(span: Span): boolean {
     const work = this.#pendingWorkOf(span);
     return (

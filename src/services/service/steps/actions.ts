@@ -10,6 +10,7 @@ import {
   jobOf,
   openSpan,
   provideValue,
+  scopedKey,
   startCall,
   stepKey,
   WAIT,
@@ -86,7 +87,7 @@ export const onCall: Handler<StepOf<"call">> = (execution, task, frame, step, er
 function operationOf(job: Job, task: Task, step: StepOf<"call">): Operation {
   const { request } = job;
   if (step.relays && step.endpoint === undefined && step.f === undefined) return request;
-  const f = step.f ?? request.f;
+  const { f = request.f, undoes } = step;
   return {
     f,
     key: task.key,
@@ -95,7 +96,7 @@ function operationOf(job: Job, task: Task, step: StepOf<"call">): Operation {
     operationId: request.operationId,
     endpoint: step.endpoint,
     idempotencyKey: stepKey(job, task, step.salt),
-    compensates: step.undoes === undefined ? undefined : stepKey(job, task, step.undoes),
+    compensates: undoes && scopedKey(stepKey(job, task, undoes.callSalt), undoes.endpointSalt),
     batchSize: task.batchSize,
     fence: task.fence,
   };

@@ -30,7 +30,7 @@ export function listSteps(steps: Steps, at: OptionPath): (readonly [step: StepCo
 /** The properties that a step inherits from its enclosing steps. */
 interface Scope extends Pick<
   CallSite,
-  "from" | "probability" | "only" | "isSkippable" | "keySource" | "isFenced" | "isCached"
+  "from" | "probability" | "only" | "isSkippable" | "keySource" | "isFenced" | "isCached" | "hasSiblings"
 > {
   readonly isConcurrent: boolean;
   readonly waitsForAll: boolean;
@@ -107,7 +107,7 @@ class Compiler {
 
   #shortForm(group: readonly DownstreamCall[]): number {
     const branches = group.map(({ to, policy, probability, only, at }) => {
-      const scope = { ...scopeOf(DEFAULT_ENDPOINT), probability, only };
+      const scope = { ...scopeOf(DEFAULT_ENDPOINT), probability, only, hasSiblings: group.length > 1 };
       const body = this.#call(to, policy, ["calls", ...at], scope, "call");
       const isConditional = probability !== undefined || only !== undefined;
       return isConditional ? this.#add({ kind: "chance", probability: probability ?? 1, only, body }) : body;
@@ -146,7 +146,8 @@ class Compiler {
       body = this.#add({ kind: "span", name: "saga-compensation", saga: sagaCompensation, body });
     if (config.idempotent === true || config.saga !== undefined) {
       const storesFailure = (config.saga ?? sagaStep) !== undefined;
-      body = this.#add({ kind: "idempotent", salt: isWholeEndpoint ? 0 : saltOf(at), storesFailure, body });
+      const salt = isWholeEndpoint ? endpointSalt(scope.from) : saltOf(at);
+      body = this.#add({ kind: "idempotent", salt, isWholeEndpoint, storesFailure, body });
     }
     const alternative = (key: "onFailure" | "fallback", around: Scope): number | undefined =>
       config[key] === undefined
@@ -192,6 +193,7 @@ class Compiler {
       isSkippable: outer.isSkippable || optional === true || (fallback ?? cache ?? sagaStep) !== undefined,
       keySource: keySourceOf(config) ?? outer.keySource,
       isConcurrent: outer.isConcurrent || concurrency > 1 || cache?.refreshAhead !== undefined,
+      hasSiblings: outer.hasSiblings || concurrency > 1,
       isCached: outer.isCached || cache !== undefined,
     };
   }
@@ -226,7 +228,7 @@ class Compiler {
     if (saga !== undefined) return this.#saga(config, at, scope);
     if (steps !== undefined) return this.#sequence(steps, [...at, "steps"], scope);
     if (parallel !== undefined) {
-      const inner = { ...scope, isConcurrent: true };
+      const inner = { ...scope, isConcurrent: true, hasSiblings: true };
       const branches = parallel.map((branch, index) =>
         this.#sequence(branch, [...at, "parallel", index], inner),
       );
@@ -242,7 +244,7 @@ class Compiler {
     at: OptionPath,
     scope: Scope,
     use: CallSite["use"],
-    undoes?: number,
+    undoes?: StepOf<"call">["undoes"],
   ): number {
     const { endpoint, f } = resolveTarget(this.#options, target, scope.from);
     const edge = this.#site(target, policy, at, scope, use);
@@ -345,11 +347,12 @@ class Compiler {
     if (compensate === undefined) return undefined;
     const scope = { ...this.#scopeInside(step, outer), isSkippable: true };
     const [forward, backward] = [call, compensate].map(
-      (target) => this.#options.linked?.targets[target ?? ""],
+      (target) => this.#options.linked?.targets[target ?? ""]?.deduplicatedBy,
     );
-    const sharesKeys =
-      forward?.deduplicatedBy !== undefined && forward.deduplicatedBy === backward?.deduplicatedBy;
-    const undoes = sharesKeys ? this.#callSalt([...at, "call"]) : undefined;
+    const undoes =
+      forward !== undefined && forward.node === backward?.node
+        ? { callSalt: this.#callSalt([...at, "call"]), endpointSalt: endpointSalt(forward.endpoint) }
+        : undefined;
     return this.#withKey(
       step,
       at,
@@ -372,13 +375,19 @@ function scopeOf(from: string): Scope {
     keySource: undefined,
     isFenced: false,
     isCached: false,
+    hasSiblings: false,
     isConcurrent: false,
     waitsForAll: false,
   };
 }
 
 function saltOf(at: OptionPath): number {
-  return hashText(at.join(".")) || 1;
+  return hashText(at.join("."));
+}
+
+/** Returns the salt of an `idempotent` step that is a whole endpoint. Callers can compute it from the endpoint's name. */
+function endpointSalt(endpoint: string): number {
+  return saltOf(["endpoints", endpoint]);
 }
 
 /**

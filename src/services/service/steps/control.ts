@@ -45,13 +45,17 @@ export const onChance: Handler<StepOf<"chance">> = (
   return (hasMismatch || ctx.random() < probability) && applies ? body : DONE;
 };
 
-export const onKey: Handler<StepOf<"key">> = ({ state }, task, frame, { key, salt, body }, error) => {
+export const onKey: Handler<StepOf<"key">> = ({ state, ctx }, task, frame, { key, salt, body }, error) => {
   if (frame.phase++ > 0) {
     task.key = frame.data as string;
     return error ?? DONE;
   }
   frame.data = task.key;
-  task.key = typeof key === "string" ? key : keyName(-stepKey(jobOf(state, task), task, salt) % key, key);
+  // A hash instead of a random draw, so that a retry uses the same key on any replica.
+  task.key =
+    typeof key === "string"
+      ? key
+      : keyName(-stepKey(jobOf(state, task), task, salt ^ ctx.seedHash) % key, key);
   return body;
 };
 
@@ -187,6 +191,7 @@ export function onChildEnded(execution: Execution, child: Task, error: StepError
   const { frame } = parent;
   if (error !== undefined && frame.error === undefined) {
     frame.error = error;
+    parent.retryAfterUs = child.retryAfterUs;
     if (state.options.cancellable)
       for (const handle of siblings) abort(execution, state.tasks.items[handle]!);
   }

@@ -31,7 +31,10 @@ import {
 
 const DEFAULT_TTL_US = 10_000_000;
 const DEFAULT_RETRY_INTERVAL_US = 100_000;
-/** A record that has been neither released nor renewed for this long may belong to a holder that has crashed. */
+/**
+ * `leaseCooldowns` assumes that a holder may have crashed if its record is this old. A shorter lease expires too soon to
+ * delay recovery.
+ */
 const MIN_ABANDONED_US = 1_000_000;
 
 interface Lease {

@@ -104,7 +104,7 @@ export const onIdempotent: Handler<StepOf<"idempotent">> = (execution, task, fra
   const { state, ctx } = execution;
   const job = jobOf(state, task);
   const key = stepKey(job, task, step.salt);
-  const undone = step.salt === 0 ? job.request.compensates : undefined;
+  const undone = step.isWholeEndpoint ? job.request.compensates : undefined;
   if (frame.phase === IDEMPOTENT.start) {
     frame.phase = IDEMPOTENT.claimed;
     frame.data = acquire(state, task, `key ${undone ?? key}`, 1);

@@ -47,6 +47,7 @@ function onCallEnded(execution: Execution, task: Task, result: CallResult): void
   } else recordLatency(task, LATENCY_COMPONENT.retry, nowUs);
   if (call.newTokens !== undefined) job.tokens = { ...job.tokens, ...call.newTokens };
   if (response?.isDegraded === true) task.isDegraded = true;
+  if (error === "throttled") task.retryAfterUs = response?.retryAfterUs;
   task.result = result;
   advance(execution, task, error);
 }

@@ -48,6 +48,8 @@ export interface CallSite {
   readonly isFenced: boolean;
   /** Whether a hit in a step's `cache` skips the call. */
   readonly isCached: boolean;
+  /** Whether the call is in a parallel branch or a concurrent `repeat`. */
+  readonly hasSiblings: boolean;
 }
 
 export type Step =
@@ -102,7 +104,10 @@ interface RepeatStep extends Forking {
   readonly body: number;
 }
 
-/** `isCommon` marks `COMMON_STEP`, which takes its values from the service's options because they can be reconfigured. */
+/**
+ * Local work. If `isCommon` is set, this is the step that starts every endpoint. It reads its service time and error rate
+ * from the service's current options, because a fault can reconfigure them.
+ */
 type WorkStep = { readonly kind: "work"; readonly isCommon: boolean } & Pick<
   StepConfig,
   "serviceTime" | "serviceTimePerItem" | "errorRate"
@@ -122,10 +127,10 @@ interface CallStep {
   /** A number that gives this call a different idempotency key than the request's other calls. */
   readonly salt: number;
   /**
-   * For a compensation, the salt of the call that it undoes. Set only if the same node deduplicates both calls, so that
-   * an early compensation can suppress the late call.
+   * For a compensation, the salts of the call that it undoes and of that call's endpoint. Set only if the same node
+   * deduplicates both calls, so that an early compensation can suppress the late call.
    */
-  readonly undoes: number | undefined;
+  readonly undoes: { readonly callSalt: number; readonly endpointSalt: number } | undefined;
 }
 
 interface UpdateStep {
@@ -141,8 +146,9 @@ type CacheStep = { readonly kind: "cache"; readonly body: number } & NonNullable
 
 interface IdempotentStep {
   readonly kind: "idempotent";
-  /** The salt for the step's idempotency key. 0 if the step is a whole endpoint, which uses the request's own key. */
+  /** Separates the keys that this step stores from those of the service's other steps. */
   readonly salt: number;
+  readonly isWholeEndpoint: boolean;
   /** Whether failures are stored too. If so, a duplicate of a failed request fails without running again. */
   readonly storesFailure: boolean;
   readonly body: number;

@@ -71,6 +71,8 @@ export interface Task extends Output {
    * indeterminate.
    */
   effects: number;
+  /** The Retry-After of the last throttled call, in microseconds. The response includes it if the request fails as `throttled`. */
+  retryAfterUs: number | undefined;
   /** The slot of the call in flight. */
   call: number;
   /** The input for the top frame when the task resumes. */
@@ -190,6 +192,7 @@ export function createTask({ state, ctx }: Execution, job: number, step: number,
     value: null,
     valueStep: -1,
     isDegraded: false,
+    retryAfterUs: undefined,
     call: 0,
     error: undefined,
     result: undefined,
@@ -353,8 +356,12 @@ export function recordLatency(task: Task, component: number, nowUs: number): voi
  * between steps and between the runs of a repeated step.
  */
 export function stepKey({ request }: Job, { iteration }: Task, salt: number): number {
-  const key = idempotencyKeyOf(request);
-  return salt === 0 && iteration === 0 ? key : deriveKey(deriveKey(key, salt), iteration);
+  return scopedKey(idempotencyKeyOf(request), salt, iteration);
+}
+
+/** Returns the key that a step derives from a request's idempotency key. `iteration` is 0 outside of `repeat`. */
+export function scopedKey(key: number, salt: number, iteration = 0): number {
+  return deriveKey(deriveKey(key, salt), iteration);
 }
 
 /**

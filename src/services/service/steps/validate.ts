@@ -41,6 +41,11 @@ const REQUIRES: Partial<Readonly<Record<Key, readonly Key[]>>> = {
 
 const EXCLUSIVE: readonly (readonly [Key, Key, advice?: string])[] = [
   ["key", "keys"],
+  [
+    "key",
+    "repeat",
+    "to use one key for all runs, write { repeat: …, steps: { key: …, … } }; to derive a key per item from it, write { key: …, steps: { repeat: …, … } }",
+  ],
   ["optional", "fallback"],
   ["sagaStep", "sagaCompensation"],
   ["compensate", "probability"],
@@ -236,9 +241,17 @@ function checkNesting({ step, at, parents, isSagaStep }: Visit): OptionProblem[]
   if (step.saga !== undefined) {
     const around = NOT_AROUND_SAGA.filter(
       (key) =>
-        parents.some((one) => one[key] !== undefined) ||
+        parents.some((one) => (one[key] ?? false) !== false) ||
         (key !== "saga" && key !== "idempotent" && step[key] !== undefined),
     );
+    if (step.idempotent === false)
+      problems.push(
+        problemAt(
+          at,
+          "idempotent",
+          "a saga always runs once per idempotency key, so `idempotent` cannot be false",
+        ),
+      );
     if (around.length > 0)
       problems.push(
         problemAt(at, "saga", `a saga cannot run inside ${formatList(around.map((key) => `\`${key}\``))}`),

@@ -213,7 +213,9 @@ function LatencyBreakdownBar({ load, group, row }: Props): ReactNode {
   return (
     <>
       <h3>
-        <span>{components === clientComponents ? "Latency breakdown" : "Breakdown of time in system"}</span>
+        <span>
+          {components === clientComponents ? "End-to-end latency of clients" : "Breakdown of time in system"}
+        </span>
         <span>{formatTime(totalUs)}</span>
       </h3>
       <StackedBar

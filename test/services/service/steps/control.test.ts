@@ -1,3 +1,6 @@
+import { collectResponses, script } from "../../harness.ts";
+import { open } from "../../../scenario/open.ts";
+import { createRun } from "../../../../src/scenario/index.ts";
 import { describe, expect, it } from "vitest";
 import { cancelAfter, simulate } from "./harness.ts";
 
@@ -83,6 +86,23 @@ describe("an endpoint", () => {
 });
 
 describe("a failure", () => {
+  it.each(["calls: d", "endpoints: { go: d }", "endpoints: { go: { parallel: [d, { serviceTime: 0ms }] } }"])(
+    "passes on the Retry-After of a throttled call from { %s }",
+    (options) => {
+      const responses = collectResponses(
+        `s: { serviceTime: 0ms, policy: {}, ${options} }\nd: { serviceTime: 0ms, rateLimit: 1/5s }`,
+        script(
+          ["write: [x, 1]", "write: [y, 1]"],
+          "policy: { retry: { maxAttempts: 2, initialBackoff: 1ms } }",
+        ),
+      );
+      expect(responses).toEqual([
+        ["x", 1000],
+        ["y", 6000],
+      ]);
+    },
+  );
+
   it.each([
     ["after a read", "[db.read, broken, db.write]", "fail"],
     ["after a write", "[db.write, broken]", "info"],
@@ -159,6 +179,25 @@ describe("keys", () => {
     expect(read("[{ update: db, key: total }, { update: db }]", "total")).toEqual([2]);
     expect(read("[{ update: db, key: total }, { update: db }]", "x")).toEqual([2]);
     expect(read("{ steps: { update: db, keys: 1 }, key: other }", "x")).toEqual([2]);
+  });
+
+  it("are chosen differently with each seed", () => {
+    const scenario = open(`lightcone: 2
+title: Keys
+services: { s: { endpoints: { get: { keys: 50, cache: 1h, call: db.read } } }, db: { program: single-node } }
+clients: { u: { calls: s, count: 1, rate: 10/s, arrivals: constant } }
+run: { until: 5s }
+metrics: [hit-ratio of s]`);
+    const ratios = Array.from({ length: 40 }, (_, seed) => {
+      const run = createRun(scenario, { seed: String(seed) });
+      run.advance();
+      return run.result().metrics["hit-ratio of s"]!;
+    });
+    // 50 draws from 50 keys miss 50 × (1 − 0.98^50) times on average. The standard error of the mean is 0.007.
+    expect(ratios.reduce((sum, ratio) => sum + ratio) / 40).toSatisfy(
+      (mean: number) => Math.abs(mean - 0.364) < 3 * 0.007,
+    );
+    expect(new Set(ratios).size).toBeGreaterThan(5);
   });
 
   it("differ between the items of a repeated step", () => {

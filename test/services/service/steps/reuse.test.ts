@@ -67,6 +67,15 @@ describe("a cached step", () => {
 });
 
 describe("an idempotent step", () => {
+  it("does not deduplicate a request that another endpoint has already received", () => {
+    const { received } = simulate({
+      s: "endpoints: { go: fan }",
+      others: `fan: { serviceTime: 0ms, calls: [w.bill, w.mail] }
+        w: { endpoints: { bill: { idempotent: true, call: fast }, mail: { idempotent: true, call: slow } } }`,
+    });
+    expect([received("fast").length, received("slow").length]).toEqual([1, 1]);
+  });
+
   const counter = (idempotent: boolean, options = ""): string =>
     `concurrency: 9, ${options} endpoints: { get: db.read,
       go: [{ update: db, idempotent: ${idempotent} }, { serviceTime: 30ms }] }`;
