@@ -79,7 +79,7 @@ run: { until: 2s }
     "wrong.yaml",
   );
   expect(parsed.ok ? [] : parsed.error.map(({ line, problem }) => [line, problem])).toEqual([
-    [8, '"policy" cannot be changed in s while it runs'],
+    [8, '"policy" cannot be changed in "s" while it runs'],
     [9, "store has no settings that can be changed while it runs"],
     [10, "people has no policy to reconfigure"],
     [11, 'unknown key "rom"'],

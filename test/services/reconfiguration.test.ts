@@ -90,7 +90,7 @@ it.each([
   ["algorithm: random", '"algorithm" cannot be changed while a system runs'],
   // A load balancer has no such option.
   ["cores: 2", 'unknown key "cores"'],
-  ["concurrency: 2", '"concurrency" cannot be changed in s while it runs'],
+  ["concurrency: 2", '"concurrency" cannot be changed in "s" while it runs'],
 ])("rejects a reconfiguration of a load balancer to { %s } with the specific reason", (to, problem) => {
   const parsed = parseScenario(
     `lightcone: 2

@@ -317,8 +317,12 @@ export interface EndpointInfo {
   }[];
   /** Whether the endpoint orchestrates a saga or takes part in one. */
   readonly hasSaga: boolean;
-  /** The endpoint's steps in choreographed sagas. `isOptional` is true if a request can skip the step. */
-  readonly sagaSteps: readonly { readonly saga: string; readonly isOptional: boolean }[];
+  /** The endpoint's steps in choreographed sagas. `path` identifies the step within its service, and `isOptional` is true if a request can skip the step. */
+  readonly sagaSteps: readonly {
+    readonly saga: string;
+    readonly path: string;
+    readonly isOptional: boolean;
+  }[];
   /**
    * Returns the totals that one request adds and subtracts if no step fails. `ofTarget` returns the same totals for a
    * system or endpoint that this endpoint calls.

@@ -1,4 +1,5 @@
 /** The properties of a scenario's endpoints that determine which endpoint checks run and what they expect. */
+import { addToGroup } from "../../base/index.ts";
 import { splitTarget, type Amounts, type EndpointInfo } from "../../runtime/index.ts";
 import { EndpointGraph, formatSite, isAsync, type Site } from "./endpoints.ts";
 import { isStore, systemsBehind, type System } from "./systems.ts";
@@ -9,13 +10,21 @@ const VARYING_AMOUNTS: Amounts = { added: NaN, subtracted: NaN };
 /** The maximum call depth for summing update amounts. Deeper recursion could overflow the stack. */
 const MAX_DEPTH = 200;
 
+/** A step that is marked with `sagaStep`. */
+export interface SagaStepSite extends Site {
+  /** Identifies the step within its service. */
+  readonly path: string;
+  readonly isOptional: boolean;
+}
+
 export class EndpointFeatures {
   readonly #systems: readonly System[];
   readonly #graph: EndpointGraph;
   readonly #endpoints: readonly (Site & { readonly info: EndpointInfo })[];
   readonly #amounts = new Map<string, Amounts>();
-  /** Whether each service can skip its step, by saga and service. */
-  readonly #participants = new Map<string, Map<string, boolean>>();
+  /** The steps of each choreographed saga, by saga and service. */
+  readonly #participants = new Map<string, Map<string, SagaStepSite[]>>();
+  readonly #downstream = new Map<string, ReadonlySet<string>>();
 
   constructor(systems: readonly System[]) {
     const graph = (this.#graph = new EndpointGraph(systems));
@@ -23,11 +32,15 @@ export class EndpointFeatures {
     this.#endpoints = systems.flatMap((system) =>
       Array.from(graph.endpointsOf(system) ?? [], ([endpoint, info]) => ({ system, endpoint, info })),
     );
-    for (const { system, info } of this.#endpoints)
-      for (const { saga, isOptional } of info.sagaSteps) {
-        const known = this.#participants.get(saga) ?? new Map<string, boolean>();
-        const name = system.name ?? "cluster";
-        this.#participants.set(saga, known.set(name, isOptional && known.get(name) !== false));
+    for (const { system, endpoint, info } of this.#endpoints)
+      for (const { saga, path, isOptional } of info.sagaSteps) {
+        if (!this.#participants.has(saga)) this.#participants.set(saga, new Map());
+        addToGroup(this.#participants.get(saga)!, system.name ?? "cluster", {
+          system,
+          endpoint,
+          path,
+          isOptional,
+        });
       }
   }
 
@@ -83,9 +96,25 @@ export class EndpointFeatures {
     );
   }
 
-  /** Returns a map from each service in a choreographed saga to whether that service can skip its step. */
-  participantsOf(saga: string): ReadonlyMap<string, boolean> {
+  /** Returns the steps of a choreographed saga, by service. */
+  participantsOf(saga: string): ReadonlyMap<string, readonly SagaStepSite[]> {
     return this.#participants.get(saga) ?? new Map();
+  }
+
+  /** Returns whether a request to `from` can lead to a request to `to`, also through queues and streams. */
+  leadsTo(from: Site, to: Site): boolean {
+    const graph = this.#graph;
+    if (!this.#downstream.has(formatSite(from))) {
+      const reached = new Map([[formatSite(from), from]]);
+      for (const { system, endpoint } of reached.values())
+        for (const call of graph.callsFrom(system, endpoint)) {
+          const relayed = graph.endpointsOf(system) === undefined ? endpoint : undefined;
+          const next = graph.siteAt(graph.system(call.system)!, call.endpoint ?? relayed);
+          reached.set(formatSite(next), next);
+        }
+      this.#downstream.set(formatSite(from), new Set(reached.keys()));
+    }
+    return this.#downstream.get(formatSite(from))!.has(formatSite(to));
   }
 
   #isBalanced(site: Site): boolean {

@@ -303,7 +303,7 @@ function checkReconfigure(
       .map((key) => ({
         path: [...path, "to", key],
         atKey: true,
-        problem: `"${key}" cannot be changed in ${selector} while it runs`,
+        problem: `"${key}" cannot be changed in "${selector}" while it runs`,
         found: key,
         accepted: [...new Set(known)],
       }));

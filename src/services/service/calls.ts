@@ -25,7 +25,7 @@ export function serviceEndpoints(options: ServiceOptions): ReadonlyMap<string, E
     Object.entries(endpoints).map(([name, steps]) => {
       const [[first] = [], ...others] = listSteps(steps, []);
       const whole = others.length === 0 ? first : undefined;
-      const visits = visitSteps(steps, []);
+      const visits = visitSteps(steps, ["endpoints", name]);
       const hasSaga = visits.some(
         ({ step }) => (step.saga ?? step.sagaStep ?? step.sagaCompensation) !== undefined,
       );
@@ -37,10 +37,14 @@ export function serviceEndpoints(options: ServiceOptions): ReadonlyMap<string, E
         holdsResources: visits.some(({ step }) => (step.pool ?? step.lock) !== undefined),
         keyUses: keyUses.get(name) ?? [],
         hasSaga,
-        sagaSteps: visits.flatMap(({ step, parents }) =>
+        sagaSteps: visits.flatMap(({ step, at, parents }) =>
           step.sagaStep === undefined
             ? []
-            : { saga: step.sagaStep, isOptional: [step, ...parents].some(isSkippedAtTimes) },
+            : {
+                saga: step.sagaStep,
+                path: at.join("."),
+                isOptional: [step, ...parents].some(isSkippedAtTimes),
+              },
         ),
         amountsOf: (ofTarget) => amountsOf(steps, ofTarget),
       };

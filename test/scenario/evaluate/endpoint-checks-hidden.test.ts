@@ -105,6 +105,55 @@ describe("saga-atomicity", () => {
     );
   });
 
+  describe("if one request starts several choreographed sagas", () => {
+    const sagas = (top: string, first: string, errorRate: string, onFailure = ", onFailure: failed") =>
+      check(
+        "saga-atomicity",
+        [
+          `top: { endpoints: { go: ${top} } }`,
+          `a: { endpoints: { go: ${first}, undo: { sagaCompensation: s, update: db, add: -1 } } }`,
+          "q: { program: queue, consumer: b.go, maxDeliveries: 1 }",
+          `b: { endpoints: { go: { sagaStep: s, errorRate: ${errorRate}${onFailure} } } }`,
+          "failed: { program: queue, consumer: a.undo }",
+          DB,
+        ],
+        ["top.go@0ms"],
+      );
+    const [MANY, START] = ["{ repeat: 20, call: a.go }", "[{ sagaStep: s, update: db }, q]"];
+
+    it("counts and checks each of them", () => {
+      expect(sagas(MANY, START, "0%")).toBe("valid: 20 sagas: 20 completed, 0 rolled back");
+      expect(sagas(MANY, START, "50%")).toMatch(
+        /^valid: 20 sagas: [1-9]\d? completed, [1-9]\d? rolled back$/,
+      );
+      expect(sagas(MANY, START, "50%", "")).toMatch(/^invalid: .* of 20 finished sagas are not atomic$/);
+    });
+
+    it("is unknown if a later step runs once per item", () => {
+      expect(sagas("a.go", "[{ sagaStep: s, update: db }, { repeat: 3, call: q }]", "0%")).toMatch(
+        /^unknown: .*"b" ran its step for several different requests/,
+      );
+    });
+  });
+
+  it.each([
+    ["q2", "0%", "valid: 1 saga: 1 completed"],
+    ["q2", "100%", 'but the step of "a.confirm" did not take effect'],
+    ["{ call: q2, probability: 0.0001% }", "0%", 'the step of "a.confirm" never ran'],
+  ])(
+    "checks a service's second choreographed step, reached by %s, with an error rate of %s",
+    (next, errorRate, text) => {
+      const services = [
+        `a: { endpoints: { go: [{ sagaStep: s, update: db }, q], other: { sagaStep: s, update: db }, confirm: { sagaStep: s, errorRate: ${errorRate} } } }`,
+        "q: { program: queue, consumer: b.go }",
+        `b: { endpoints: { go: [{ sagaStep: s, update: db, key: paid }, ${next}] } }`,
+        "q2: { program: queue, consumer: a.confirm }",
+        DB,
+      ];
+      expect(check("saga-atomicity", services, ["a.go@0ms"])).toContain(text);
+    },
+  );
+
   it("reports a choreographed compensation that only reads", () => {
     const services = [
       "s: { endpoints: { e: [{ sagaStep: o, update: db }, q], undo: { sagaCompensation: o, call: db.read } } }",

@@ -11,7 +11,7 @@ export function formatEndpoints({ endpoints = [] }: RunResult): string[] {
   const busiest = new Set(endpoints.toSorted((a, b) => b.requests - a.requests).slice(0, MAX_ENDPOINT_ROWS));
   const omitted = endpoints.length - busiest.size;
   const table = formatTable([
-    ["at the server", "requests", "errors", "degraded", "p50 (ok)", "p99 (ok)"],
+    ["at the server", "finished", "errors", "degraded", "p50 (ok)", "p99 (ok)"],
     ...endpoints
       .filter((one) => busiest.has(one))
       .map(({ service, endpoint, requests, errors, degraded, p50Ms, p99Ms }) => [
@@ -20,7 +20,9 @@ export function formatEndpoints({ endpoints = [] }: RunResult): string[] {
         ...[p50Ms, p99Ms].map((ms) => (ms === null ? "–" : formatMetric("server-latency p50", ms))),
       ]),
   ]);
-  return omitted === 0 ? table : [...table, `and ${formatThousands(omitted)} more; --json lists all`];
+  return omitted === 0
+    ? table
+    : [...table, `and ${formatThousands(omitted)} with fewer requests; --json lists all`];
 }
 
 /** Formats a table of the use of each pool and local lock. */

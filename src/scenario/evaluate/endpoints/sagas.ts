@@ -2,6 +2,7 @@
  * Checks the guarantee of a saga (Garcia-Molina & Salem 1987): either every step takes effect once, or every step that
  * takes effect is then compensated once.
  */
+import { formatSite } from "../../topology/endpoints.ts";
 import { formatInstant, groupBy, groupDigits, pluralize } from "../../../base/index.ts";
 import type { Span } from "../../../runtime/index.ts";
 import type { EndpointFeatures } from "../../topology/endpoint-features.ts";
@@ -18,6 +19,8 @@ interface Instance {
   readonly isFinished: boolean;
   /** The runs of an orchestrated saga. A choreographed saga has none. */
   readonly runs: readonly Span[];
+  /** The reason why the spans cannot be matched to the saga's steps, if there is one. */
+  readonly ambiguity?: string | undefined;
 }
 
 interface StepAttempts {
@@ -26,6 +29,11 @@ interface StepAttempts {
   readonly compensations: readonly Span[];
   /** Whether the saga can complete without running this step. */
   readonly isOptional: boolean;
+  /**
+   * Set for one of several steps of a service in a choreographed saga. Such a step matters only for completion, because
+   * the service's compensation undoes all of its steps together.
+   */
+  readonly isPart?: boolean;
 }
 
 interface Finished extends Instance {
@@ -44,6 +52,9 @@ interface StepResult extends StepExecutions {
   readonly needsNoEffect: boolean;
   /** Whether an attempt to compensate the step succeeded, with or without an effect. */
   readonly hasCompensated: boolean;
+  readonly isPart: boolean;
+  /** Whether the step is one of several in its service, and was never attempted. It may be an alternative to the others. */
+  readonly isMissing: boolean;
 }
 
 /** An idempotency key that lasts this long, as it does by default, is assumed to outlast all redeliveries. */
@@ -93,7 +104,10 @@ function judge(traces: Traces, started: number, judged: readonly Finished[]): Ou
       verdict: "inapplicable",
       why: started === 0 ? "no saga started" : "every saga is still running",
     };
-  const broken = judged.filter(({ results }) => !results.every(isComplete) && !results.every(isUndone));
+  const broken = judged.filter(
+    ({ results, ambiguity }) =>
+      ambiguity === undefined && !results.every(isComplete) && !results.every(isUndone),
+  );
   const settled = broken.filter((instance) => describeRerun(traces, instance) === undefined);
   if (settled.length > 0) {
     const first = settled[0]!;
@@ -107,7 +121,12 @@ function judge(traces: Traces, started: number, judged: readonly Finished[]): Ou
     return { verdict: "unknown", why };
   }
   for (const instance of judged) {
-    const doubt = instance.results.map((step) => describeDoubt(traces, step)).find(Boolean);
+    const { ambiguity, results } = instance;
+    const skipped = results.every(isUndone) ? undefined : results.find(({ isMissing }) => isMissing);
+    const doubt =
+      ambiguity ??
+      (skipped && `${skipped.name} never ran, and it is unknown whether the saga needs it`) ??
+      results.map((step) => describeDoubt(traces, step)).find(Boolean);
     if (doubt !== undefined) return { verdict: "unknown", why: `in ${nameOf(instance)}, ${doubt}` };
   }
   const completed = judged.filter(({ results }) => results.every(isComplete));
@@ -208,30 +227,87 @@ function orchestratedInstances(traces: Traces): Instance[] {
   });
 }
 
-/** Groups the steps that each client operation caused. Every participating service is one step. */
+/** Groups the steps of choreographed sagas by instance. */
 function choreographedInstances(traces: Traces, features: EndpointFeatures): Instance[] {
   const spans = [...traces.named("saga-step"), ...traces.named("saga-compensation")];
   const keyOf = ({ attributes }: Span): string => `${attributes!["saga"]} ${attributes!["instance"]}`;
-  return Array.from(groupBy(spans, keyOf).values(), (own) => {
-    const start = own[0]!;
-    const saga = String(start.attributes!["saga"]);
-    const bySystem = groupBy(own, (span) => traces.systemOf(span));
-    const steps = Array.from(features.participantsOf(saga), ([system, isOptional]): StepAttempts => ({
-      name: `the step of "${system}"`,
-      actions: bySystem.get(system)?.filter(({ name }) => name === "saga-step") ?? [],
-      compensations: bySystem.get(system)?.filter(({ name }) => name === "saga-compensation") ?? [],
-      isOptional,
-    }));
-    // An attempt that hangs does not matter if the service has made a later one.
-    const isOpen = Array.from(bySystem.values()).some((attempts) => attempts.at(-1)!.end === undefined);
-    return { saga, start, steps, runs: [], isFinished: !isOpen && !traces.isInFlight(start) };
-  });
+  return Array.from(groupBy(spans, keyOf).values())
+    .flatMap((ofOperation) => splitByStart(traces, ofOperation))
+    .map((own) => {
+      const start = own[0]!;
+      const saga = String(start.attributes!["saga"]);
+      const bySystem = groupBy(own, (span) => traces.systemOf(span));
+      const participants = features.participantsOf(saga);
+      const first = participants.get(traces.systemOf(start))?.find(({ path }) => path === pathOf(start));
+      const steps = Array.from(participants).flatMap(([system, sites]): StepAttempts[] => {
+        const named = (name: string) => bySystem.get(system)?.filter((span) => span.name === name) ?? [];
+        const actions = named("saga-step");
+        const whole = {
+          name: `the step of "${system}"`,
+          actions,
+          compensations: named("saga-compensation"),
+          isOptional: sites.every(({ isOptional }) => isOptional),
+        };
+        const parts = (sites.length === 1 ? [] : sites).flatMap((site) => {
+          const attempts = actions.filter((span) => pathOf(span) === site.path);
+          const isExpected = !site.isOptional && first !== undefined && features.leadsTo(first, site);
+          if (attempts.length === 0 && !isExpected) return [];
+          const name = `the step of "${formatSite(site)}"`;
+          return { name, actions: attempts, compensations: [], isOptional: true, isPart: true };
+        });
+        return [whole, ...parts];
+      });
+      // An attempt that hangs does not matter if the service has made a later one.
+      const isOpen = Array.from(bySystem.values()).some((attempts) => attempts.at(-1)!.end === undefined);
+      const repeated = findRepeatedStep(traces, own);
+      const ambiguity =
+        repeated &&
+        `"${traces.systemOf(repeated)}" ran its step for several different requests, which the check cannot match to the other steps`;
+      return { saga, start, steps, runs: [], isFinished: !isOpen && !traces.isInFlight(start), ambiguity };
+    });
+}
+
+function pathOf({ attributes }: Span): string {
+  return String(attributes!["path"]);
+}
+
+/** Returns a span of a step that ran under more than one idempotency key, and so not only for retries of one request. */
+function findRepeatedStep(traces: Traces, spans: readonly Span[]): Span | undefined {
+  const actions = spans.filter(({ name }) => name === "saga-step");
+  return Array.from(groupBy(actions, (span) => `${traces.systemOf(span)} ${pathOf(span)}`).values()).find(
+    (same) => new Set(same.map(({ attributes }) => attributes!["idempotencyKey"])).size > 1,
+  )?.[0];
+}
+
+/**
+ * Divides the saga spans of one client operation into instances. An operation starts several instances if it sends
+ * several different requests to the endpoint that runs the saga's first step.
+ */
+function splitByStart(traces: Traces, spans: readonly Span[]): (readonly Span[])[] {
+  if (findRepeatedStep(traces, spans) === undefined) return [spans];
+  const requestsAround = (span: Span): Span[] => {
+    const requests: Span[] = [];
+    for (let outer = traces.parentOf(span); outer !== undefined; outer = traces.parentOf(outer)) {
+      traces.step();
+      if (outer.kind === "server") requests.push(outer);
+    }
+    return requests;
+  };
+  const participating = new Set(spans.map((span) => requestsAround(span)[0]));
+  const starts = new Map(
+    spans.map((span) => [span, requestsAround(span).findLast((one) => participating.has(one))]),
+  );
+  const endpoints = new Set(
+    Array.from(starts.values(), (start) => start && `${traces.systemOf(start)} ${start.name}`),
+  );
+  if (endpoints.size > 1) return [spans];
+  return Array.from(groupBy(spans, (span) => starts.get(span)?.request?.idempotencyKey).values());
 }
 
 function resultOf(
   traces: Traces,
   features: EndpointFeatures,
-  { name, actions, compensations, isOptional }: StepAttempts,
+  { name, actions, compensations, isOptional, isPart = false }: StepAttempts,
 ): StepResult {
   const { done, undone, isPartial, unrestored } = executionsOf(traces, features, actions, compensations);
   const isCertain = done.min === done.max && undone.min === undone.max;
@@ -250,6 +326,8 @@ function resultOf(
     isLate,
     isPartial,
     unrestored,
+    isPart,
+    isMissing: isPart && actions.length === 0,
     hasCompensated: compensations.some(hasSucceeded),
     needsNoEffect:
       compensations.length === 0 && !done.hasLost && (hasSuccess || (isOptional && actions.length === 0)),
@@ -260,8 +338,8 @@ function isComplete({ low, high, needsNoEffect }: StepResult): boolean {
   return low <= 1 && high >= (needsNoEffect ? 0 : 1);
 }
 
-function isUndone({ low, high, isLate }: StepResult): boolean {
-  return low <= 0 && high >= 0 && !isLate;
+function isUndone({ low, high, isLate, isPart }: StepResult): boolean {
+  return isPart || (low <= 0 && high >= 0 && !isLate);
 }
 
 /** Describes why an instance is neither complete nor rolled back, and returns the span of the offending effect. */

@@ -141,9 +141,16 @@ class Compiler {
     if (config.pool !== undefined)
       body = this.#add({ kind: "hold", resource: "pool", name: config.pool, body });
     if (config.lock !== undefined) body = this.#lock(config.lock, body, scope);
-    if (sagaStep !== undefined) body = this.#add({ kind: "span", name: "saga-step", saga: sagaStep, body });
+    if (sagaStep !== undefined)
+      body = this.#add({ kind: "span", name: "saga-step", saga: sagaStep, path: at.join("."), body });
     if (sagaCompensation !== undefined)
-      body = this.#add({ kind: "span", name: "saga-compensation", saga: sagaCompensation, body });
+      body = this.#add({
+        kind: "span",
+        name: "saga-compensation",
+        saga: sagaCompensation,
+        path: at.join("."),
+        body,
+      });
     if (config.idempotent === true || config.saga !== undefined) {
       const storesFailure = (config.saga ?? sagaStep) !== undefined;
       const salt = isWholeEndpoint ? endpointSalt(scope.from) : saltOf(at);

@@ -169,16 +169,22 @@ function act(execution: Execution, task: Task, frame: Frame, step: StepOf<"saga"
 }
 
 /**
- * Records a span for a step or compensation of a choreographed saga. The client's operation identifies the saga
- * instance.
+ * Records a span for a step or compensation of a choreographed saga.
  */
-export const onSagaSpan: Handler<StepOf<"span">> = (execution, task, frame, { name, saga, body }, error) => {
+export const onSagaSpan: Handler<StepOf<"span">> = (
+  execution,
+  task,
+  frame,
+  { name, saga, path, body },
+  error,
+) => {
   const { state } = execution;
   const job = jobOf(state, task);
   if (frame.phase++ === 0) {
     frame.count = task.effects;
     openSpan(execution, task, frame, name, {
       saga,
+      path,
       instance: job.request.operationId ?? -1,
       idempotencyKey: stepKey(job, task, frame.step),
     });

@@ -78,7 +78,13 @@ export type Step =
   | LeaseStep
   | { readonly kind: "renew"; readonly lease: number }
   | SagaStep
-  | { readonly kind: "span"; readonly name: string; readonly saga: string; readonly body: number }
+  | {
+      readonly kind: "span";
+      readonly name: string;
+      readonly saga: string;
+      readonly path: string;
+      readonly body: number;
+    }
   | { readonly kind: "announce"; readonly body: number; readonly onFailure: number | undefined };
 
 export type StepOf<Kind extends Step["kind"]> = Extract<Step, { readonly kind: Kind }>;

@@ -28,7 +28,7 @@ export function IncidentList({ load, service, row, timeUs: nowUs }: Props): Reac
     ({ timeUs }) => report && !isVerdictWithheld && outcomeAt(report, timeUs, untilUs),
   );
   if (data === undefined) return null;
-  const incidentEvents = incidentTimeline(load, data, service, nowUs, report?.skippedFaultIds);
+  const incidentEvents = incidentTimeline(load, data, service, nowUs, report);
   if (incidentEvents.length === 0) return null;
   const clients = clientsOf(load, service);
   const times = formatMedianLatencies(load, data, service, row, report);

@@ -21,25 +21,27 @@ export interface IncidentEvent {
 }
 
 /**
- * Returns the events of a service's latest incident up to `untilUs`, in time order: faults, leader changes, alerts, and
- * the onset of saturation, retries, and rejections. Before the first fault, only alerts are returned.
- *
- * @param skippedIds - Faults that had no effect, which are omitted.
+ * Returns the events of a service's latest incident up to `untilUs`, in time order: faults, leader changes, alerts, a
+ * deadlock, and the onset of saturation, retries, and rejections. Before the first fault, only alerts and a deadlock are
+ * returned. Faults that had no effect are omitted.
  */
 export function incidentTimeline(
   load: RunLoad,
   data: RunData,
   service: string,
   untilUs: number,
-  skippedIds?: readonly number[],
+  report?: Pick<RunReport, "skippedFaultIds" | "checks">,
 ): readonly IncidentEvent[] {
   const row = load.rowAt(untilUs);
-  const faults = latestIncidentFaults(load, data, service, untilUs, skippedIds);
+  const faults = latestIncidentFaults(load, data, service, untilUs, report?.skippedFaultIds);
+  const deadlocks = deadlockEvents(data, report?.checks ?? [], untilUs);
   const [first] = faults;
-  if (first === undefined) return alertEvents(load, 0, untilUs);
+  if (first === undefined)
+    return [...deadlocks, ...alertEvents(load, 0, untilUs)].sort((a, b) => a.timeUs - b.timeUs);
   const from = load.rowAt(first.startUs);
   const events = [
     ...faults.flatMap((fault) => faultEvents(fault, untilUs)),
+    ...deadlocks,
     ...leaderEvents(data, first.startUs, untilUs),
     ...overloadEvents(load, service, from, row),
     ...alertEvents(load, first.startUs, untilUs),
@@ -53,6 +55,17 @@ function faultEvents(fault: FaultSpan, untilUs: number): readonly IncidentEvent[
   const start: IncidentEvent = { kind: "fault", timeUs: startUs, text: label };
   const isOver = !isInstant(fault) && endUs <= untilUs;
   return isOver ? [start, { kind: "fault", timeUs: endUs, text: `${label}: ended` }] : [start];
+}
+
+function deadlockEvents(
+  { columns }: RunData,
+  checks: RunReport["checks"],
+  untilUs: number,
+): readonly IncidentEvent[] {
+  const { verdict, event, why = "" } = checks.find(({ name }) => name === "no-deadlock") ?? {};
+  if (verdict !== "invalid" || event === undefined || event >= columns.length) return [];
+  const timeUs = columns.timeUs[event]!;
+  return timeUs <= untilUs ? [{ kind: "load", timeUs, text: why }] : [];
 }
 
 function leaderEvents({ keyEvents }: RunData, fromUs: number, untilUs: number): readonly IncidentEvent[] {

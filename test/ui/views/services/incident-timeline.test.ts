@@ -32,5 +32,7 @@ test("lists the sustained symptoms after the last fault in time order", () => {
   expect(story(3)).toEqual([]);
   expect(story(59)).toEqual(["0.5 slow-link n1", "2 concurrency limit of 4 reached", "3.1 retries begin"]);
   // A fault without an effect has no incident timeline.
-  expect(incidentTimeline(load, data, "shop", load.timeAt(59), [0])).toEqual([]);
+  expect(incidentTimeline(load, data, "shop", load.timeAt(59), { skippedFaultIds: [0], checks: [] })).toEqual(
+    [],
+  );
 });

@@ -71,7 +71,7 @@ export function CallTables({ group: { name } }: Props): ReactNode {
       <summary>Endpoints and calls so far</summary>
       <StaleNote />
       {served.length + calls.length === 0 && <p className="quiet">No call has ended yet.</p>}
-      <TotalsTable label={`Endpoints of ${name}`} counted="requests" rows={served} />
+      <TotalsTable label={`Endpoints of ${name}`} counted="finished" rows={served} />
       <TotalsTable label={`Calls to and from ${name}`} counted="calls" rows={calls} />
     </details>
   );
