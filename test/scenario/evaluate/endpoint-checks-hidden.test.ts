@@ -227,6 +227,33 @@ describe("mutual-exclusion with fencing", () => {
     expect(overlap("p", ["p: { endpoints: { put: { call: db.write, optional: true } } }"])).toMatch(/^valid/);
   });
 
+  describe("after the lock's store has lost its record", () => {
+    const outcome = (target: string, requests: readonly string[], crashAt: string) =>
+      check(
+        "mutual-exclusion",
+        [
+          `s: { concurrency: 9, locks: { l: { store: k, ttl: 20s, fencing: true } }, endpoints: { e: { lock: l, steps: [${target}, { serviceTime: 2s }, ${target}] } } }`,
+          "k: { program: redis, nodes: 1 }",
+          "p: { serviceTime: 1ms }",
+          DB,
+        ],
+        requests,
+        `{ at: ${crashAt}, crash: k, for: 100ms }`,
+      );
+
+    it("reports two holders with the same token", () => {
+      expect(outcome("db.write", ["s.e@1s", "s.e@2s"], "1100ms")).toMatch(
+        /^invalid: "db" accepted a write with token 1 .* a later holder with token 1/,
+      );
+    });
+
+    it("accepts a lower token if the earlier holders have finished", () => {
+      expect(outcome("p", ["s.e@0s", "s.e@3s", "s.e@7s"], "6s")).toBe(
+        "valid: no holders overlapped in 3 critical sections",
+      );
+    });
+  });
+
   it("reports a write that was sent in time but arrived late", () => {
     const services = [
       ...["s", "t"].map(

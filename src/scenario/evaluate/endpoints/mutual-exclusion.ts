@@ -84,11 +84,11 @@ function findOverlaps(traces: Traces, holds: readonly Span[]): (readonly [earlie
 }
 
 /**
- * Finds an accepted write that first arrived after the receiving system had served a higher token. Only the first
+ * Finds an accepted write that first arrived after the receiving system had served a later holder. Only the first
  * arrival matters, because a retry may return the stored result of an earlier attempt.
  */
 function findStaleWrite(traces: Traces): Outcome | undefined {
-  /** The request with the highest token that each system has served, by system and lock. */
+  /** The request of the latest holder that each system has served, by system and lock. */
   const newest = new Map<string, Span>();
   /** For each call, the entry of `newest` at the time when the call first arrived. */
   const newestAtArrival = new Map<string, Span | undefined>();
@@ -107,17 +107,42 @@ function findStaleWrite(traces: Traces): Outcome | undefined {
       const later = newestAtArrival.get(call);
       if (
         later !== undefined &&
-        tokenOf(later) > fence.token &&
+        isFromLaterHolder(traces, later, server) &&
         request.f !== "read" &&
         isOwnWrite(traces, server)
       ) {
-        const why = `"${system}" accepted a write with token ${fence.token} of ${fence.lock} at ${formatInstant(server.end!.timeUs)}, after it had served token ${tokenOf(later)}`;
+        const served =
+          tokenOf(later) > fence.token
+            ? `token ${tokenOf(later)}`
+            : `a later holder with token ${tokenOf(later)}; the lock's store issued tokens that did not increase`;
+        const why = `"${system}" accepted a write with token ${fence.token} of ${fence.lock} at ${formatInstant(server.end!.timeUs)}, after it had served ${served}`;
         return traces.violation(why, server.end!.event, [server, later]);
       }
-      if (!newest.has(scope) || fence.token > tokenOf(newest.get(scope)!)) newest.set(scope, server);
+      if (!newest.has(scope) || isFromLaterHolder(traces, server, newest.get(scope)!))
+        newest.set(scope, server);
     }
   }
   return undefined;
+}
+
+/**
+ * Orders two fenced requests by their holders. Tokens alone do not suffice, because a store that loses the lock's record
+ * issues old tokens again. They decide only between holders that overlapped.
+ */
+function isFromLaterHolder(traces: Traces, request: Span, other: Span): boolean {
+  const [hold, otherHold] = [holdOf(traces, request), holdOf(traces, other)];
+  if (hold === undefined || otherHold === undefined) return tokenOf(request) > tokenOf(other);
+  const overlap = hold.startOrder < endOrderOf(otherHold) && otherHold.startOrder < endOrderOf(hold);
+  return overlap && tokenOf(request) !== tokenOf(other)
+    ? tokenOf(request) > tokenOf(other)
+    : hold.startOrder > otherHold.startOrder;
+}
+
+/** Returns the critical section whose token a request carries, which is the innermost fenced one. */
+function holdOf(traces: Traces, request: Span): Span | undefined {
+  let span = traces.parentOf(request);
+  while (span !== undefined && !(isInternal(span, "hold") && isFenced(span))) span = traces.parentOf(span);
+  return span;
 }
 
 /**
