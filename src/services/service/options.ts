@@ -69,7 +69,7 @@ export interface ServiceOptions {
   readonly blocking: boolean;
   /** Whether the service drops requests that their caller cancels. */
   readonly cancellable: boolean;
-  /** The number of CPU cores that running requests share. Default: one per slot. */
+  /** The number of CPU cores that running requests share. Default: unlimited. */
   readonly cores?: number | undefined;
   readonly contention?: { readonly halfSpeedAt: number; readonly exponent: number } | undefined;
   readonly pauses?: { readonly interval: Distribution; readonly duration: Distribution } | undefined;
@@ -176,7 +176,7 @@ export const serviceOptions = z.strictObject({
   cores: wholeNumber(1, 100_000)
     .optional()
     .describe(
-      "Number of CPU cores that running requests share, equally or by `tenantWeights`. Default: one per slot.",
+      "Number of CPU cores that running requests share, equally or by `tenantWeights`. Default: unlimited, so that running requests and their parallel branches never slow each other down.",
     ),
   contention: z
     .strictObject({

@@ -3,7 +3,7 @@ import { usesDisk } from "./steps/step.ts";
 import { leaseCooldowns } from "./steps/lease.ts";
 import { contendedResource, describeResources, localResources } from "./steps/resource-use.ts";
 import { onConnected } from "./steps/resources.ts";
-import { wake, type Execution } from "./steps/task.ts";
+import { onStepTimer, wake, type Execution } from "./steps/task.ts";
 import { settle } from "./steps/run.ts";
 import {
   linkService,
@@ -190,7 +190,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     else if (name === "wait-timeout") onQueueTimeout(state, key, ctx);
     else if (name === "progress") onProgress(execution);
     else if (name === "pause") onPause(state, ctx);
-    else if (name === "step") wake(state, state.tasks.items[key]!);
+    else if (name === "step") onStepTimer(execution, state.tasks.items[key]!);
     else if (name === "connect") onConnected(execution, key);
     else onCallTimer(execution, name, key);
     settle(execution);

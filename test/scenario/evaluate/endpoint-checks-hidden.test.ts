@@ -234,8 +234,7 @@ describe("mutual-exclusion with fencing", () => {
         [
           `s: { concurrency: 9, locks: { l: { store: k, ttl: 20s, fencing: true } }, endpoints: { e: { lock: l, steps: [${target}, { serviceTime: 2s }, ${target}] } } }`,
           "k: { program: redis, nodes: 1 }",
-          "p: { serviceTime: 1ms }",
-          DB,
+          target === "p" ? "p: { serviceTime: 1ms }" : DB,
         ],
         requests,
         `{ at: ${crashAt}, crash: k, for: 100ms }`,

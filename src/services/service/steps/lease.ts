@@ -83,11 +83,17 @@ export const onLease: Handler<StepOf<"lease">> = (execution, task, frame, step, 
       ? swapOwn(execution, task, step, lease, `${lease.token}@0`)
       : (frame.error ?? DONE);
   if (frame.phase === LEASE.sleep) recordLatency(task, LATENCY_COMPONENT["pool-wait"], nowUs);
+  if (frame.phase === LEASE.read && lease.giveUpUs < Infinity) {
+    const hasExpired = !execution.ctx.cancelTimer("step", task.handle);
+    if (hasExpired && !task.isAborted) return timeOut(execution, step);
+  }
   if (error !== undefined) return error;
   if (frame.phase === LEASE.claim && task.result!.type === "ok") return hold(execution, task, frame, step);
   if (isPastDeadline(execution, task)) return "deadline-exceeded";
   if (frame.phase === LEASE.start || (frame.phase === LEASE.sleep && nowUs < lease.giveUpUs)) {
     frame.phase = LEASE.read;
+    // Only the read is abandoned at the timeout. An abandoned claim could succeed, and block the lease until it expires.
+    if (lease.giveUpUs < Infinity) execution.ctx.setTimer("step", lease.giveUpUs - nowUs, task.handle);
     return startCall(execution, task, edge, { f: "read", key: lease.key, value: null });
   }
   if (frame.phase === LEASE.read) {
@@ -108,16 +114,19 @@ export const onLease: Handler<StepOf<"lease">> = (execution, task, frame, step, 
   return waitToRetry(execution, task, frame, step);
 };
 
-function waitToRetry(execution: Execution, task: Task, frame: Frame, { name, lock }: StepOf<"lease">): Next {
+function timeOut({ state }: Execution, { name }: StepOf<"lease">): Next {
+  state.acquireTimeouts.add(`locks.${name}`);
+  state.acquireTimeoutCount++;
+  return "lock-timeout";
+}
+
+function waitToRetry(execution: Execution, task: Task, frame: Frame, step: StepOf<"lease">): Next {
+  const { name, lock } = step;
   const { state, ctx } = execution;
   const remainingUs = (frame.data as Lease).giveUpUs - ctx.monotonicTime();
   if (frame.count++ === 0) state.resourceWaits++;
   state.contended.add(`locks.${name}`);
-  if (remainingUs <= 0) {
-    state.acquireTimeouts.add(`locks.${name}`);
-    state.acquireTimeoutCount++;
-    return "lock-timeout";
-  }
+  if (remainingUs <= 0) return timeOut(execution, step);
   frame.phase = LEASE.sleep;
   return sleep(
     execution,

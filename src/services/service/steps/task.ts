@@ -247,6 +247,12 @@ export function sleep(execution: Execution, task: Task, durationUs: number): typ
   return waitFor(execution, task, "timer");
 }
 
+/** Ends a task's wait. If the task waits for a call, the call is canceled, and the task resumes with that error. */
+export function onStepTimer(execution: Execution, task: Task): void {
+  if (task.waitsFor === "call") cancelCall(execution, task.call, task.handle);
+  else wake(execution.state, task);
+}
+
 /** Waits until everything that the node has written is durable. */
 export function syncDisk(execution: Execution, task: Task): typeof WAIT {
   execution.ctx.disk.sync(task.handle);

@@ -122,6 +122,15 @@ describe("a lease", () => {
     expect(received("s")[1]).toContain("lock-timeout");
   });
 
+  it("times out while its store does not respond", () => {
+    const { responses, leaks } = simulate({
+      s: leased("acquireTimeout: 50ms", "serviceTime: 10ms"),
+      requests: ["1 go", "5000 go"],
+      faults: "{ at: 0ms, pause: db, for: 4s }",
+    });
+    expect([responses, leaks]).toEqual([["fail 51 lock-timeout", "ok 5010"], []]);
+  });
+
   it("is renewed after the request's deadline", () => {
     const { received } = simulate({
       s: leased("ttl: 40ms, renewInterval: 20ms, acquireTimeout: 10ms", "serviceTime: 200ms"),
