@@ -56,6 +56,7 @@ export function warningsOf(
       ...listedSpares(system, topology),
     ]),
     ...batchWarnings(topology),
+    ...coldKeyWarnings(topology),
     ...metricWarningsOf(scenario),
     ...ineffectiveSettings(topology, addsFaults),
     ...ineffectiveFaults(topology),
@@ -74,6 +75,24 @@ function batchWarnings({ systems }: Topology): string[] {
         : "treats the batch as one item, so its hits and invalidations can be wrong";
     return `\`${formatPath(path)}\`: a \`batch\` from "${sender}" has one key for all its items. This ${kind} of "${system.name ?? "cluster"}" ${effect}.`;
   });
+}
+
+/** Warns about warm caches that are read with keys that steps choose, because `warm` loads only the clients' keys. */
+function coldKeyWarnings({ systems }: Topology): string[] {
+  const isWarm = ({ program, settings }: System): boolean =>
+    (program.forwarding?.initialEntries?.(settings.options) ?? 0) > 0;
+  if (!systems.some(isWarm)) return [];
+  const graph = new EndpointGraph(systems);
+  return systems.flatMap((caller) =>
+    graph
+      .callsOf(caller)
+      .filter(({ keySource, sends }) => keySource !== undefined && sends !== "writes")
+      .flatMap((call) => graph.reachedBy(graph.system(call.system)!, "reads").filter(isWarm))
+      .map(
+        (cache) =>
+          `\`${formatPath([...cache.optionsAt, "warm"])}\` loads only the keys of clients. The keys that the steps of "${caller.name}" choose start cold.`,
+      ),
+  );
 }
 
 /** Warns about durations that rounding to whole microseconds changes by more than 1%. */

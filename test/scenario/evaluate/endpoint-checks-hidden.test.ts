@@ -105,6 +105,43 @@ describe("saga-atomicity", () => {
     );
   });
 
+  describe("if the last step runs only in part", () => {
+    const CARRIER = "carrier: { serviceTime: 1ms, errorRate: 100% }";
+    const orchestrated = (last: string) =>
+      `s: { endpoints: { e: { saga: o, durable: false, steps: [{ update: db }, ${last}] } } }`;
+    const SHIP = "ship: { endpoints: { book: [db.write, carrier] } }";
+
+    it.each([
+      ["fails", [orchestrated("ship.book"), SHIP, CARRIER], "", /^invalid: .*\(ship.book\) failed partway/],
+      [
+        "fails in a choreographed saga",
+        [
+          "s: { endpoints: { e: [{ sagaStep: o, update: db }, q] } }",
+          "q: { program: queue, consumer: ship.book, maxDeliveries: 1 }",
+          "ship: { endpoints: { book: { sagaStep: o, steps: [db.write, carrier] } } }",
+          CARRIER,
+        ],
+        "",
+        /^invalid: .*the step of "ship" failed partway/,
+      ],
+      [
+        "is cut off by a crash",
+        [orchestrated("{ steps: [db.write, { serviceTime: 200ms }, db.write] }")],
+        "{ at: 100ms, crash: s1, for: 1s }",
+        /^unknown: .*step 2 took effect, but it is unknown whether it ran to its end/,
+      ],
+      [
+        "leaves its work to a consumer that fails",
+        [orchestrated("q"), "q: { program: queue, consumer: ship.book, maxDeliveries: 1 }", SHIP, CARRIER],
+        "",
+        /^unknown: .*it is unknown whether it ran to its end/,
+      ],
+    ])("does not count the saga as completed if the step %s", (_, services, fault, expected) => {
+      const front = "f: { policy: { timeout: 1s }, endpoints: { e: s.e } }";
+      expect(check("saga-atomicity", [front, ...services, DB], ["f.e@0ms"], fault)).toMatch(expected);
+    });
+  });
+
   describe("if one request starts several choreographed sagas", () => {
     const sagas = (top: string, first: string, errorRate: string, onFailure = ", onFailure: failed") =>
       check(

@@ -186,3 +186,18 @@ run: { until: 2s }`);
     expect(findSkippedFaults(scenario, "1", run.cluster)).toMatchObject(reasons.map((why) => ({ why })));
   },
 );
+
+it("warns if steps read a warm cache with keys of their own", () => {
+  const warnings = (step: string) =>
+    warningsOf(
+      scenarioOf(
+        `endpoints: { go: ${step} }`,
+        "rate: 10/s",
+        "b: { program: cache, calls: db, warm: true }\n  db: { program: single-node, nodes: 1 }",
+      ),
+    ).filter((warning) => warning.includes("warm"));
+  expect(warnings("{ call: b.read, keys: 1000 }")).toEqual([
+    expect.stringContaining('the steps of "s" choose start cold'),
+  ]);
+  expect(warnings("b.read")).toEqual([]);
+});

@@ -55,6 +55,8 @@ interface StepResult extends StepExecutions {
   readonly isPart: boolean;
   /** Whether the step is one of several in its service, and was never attempted. It may be an alternative to the others. */
   readonly isMissing: boolean;
+  /** Whether a step that took effect also ran to its end. */
+  readonly progress: "whole" | "partial" | "unknown";
 }
 
 /** An idempotency key that lasts this long, as it does by default, is assumed to outlast all redeliveries. */
@@ -122,11 +124,14 @@ function judge(traces: Traces, started: number, judged: readonly Finished[]): Ou
   }
   for (const instance of judged) {
     const { ambiguity, results } = instance;
-    const skipped = results.every(isUndone) ? undefined : results.find(({ isMissing }) => isMissing);
+    const completing = results.every(isUndone) ? [] : results;
+    const skipped = completing.find(({ isMissing }) => isMissing);
+    const cutOff = completing.find(({ progress }) => progress === "unknown");
     const doubt =
       ambiguity ??
       (skipped && `${skipped.name} never ran, and it is unknown whether the saga needs it`) ??
-      results.map((step) => describeDoubt(traces, step)).find(Boolean);
+      results.map((step) => describeDoubt(traces, step)).find(Boolean) ??
+      (cutOff && `${cutOff.name} took effect, but it is unknown whether it ran to its end`);
     if (doubt !== undefined) return { verdict: "unknown", why: `in ${nameOf(instance)}, ${doubt}` };
   }
   const completed = judged.filter(({ results }) => results.every(isComplete));
@@ -328,14 +333,48 @@ function resultOf(
     unrestored,
     isPart,
     isMissing: isPart && actions.length === 0,
+    progress: done.max === 0 ? "whole" : progressOf(traces, actions, done.hasSkipped),
     hasCompensated: compensations.some(hasSucceeded),
     needsNoEffect:
       compensations.length === 0 && !done.hasLost && (hasSuccess || (isOptional && actions.length === 0)),
   };
 }
 
-function isComplete({ low, high, needsNoEffect }: StepResult): boolean {
-  return low <= 1 && high >= (needsNoEffect ? 0 : 1);
+/** Determines whether any attempt ran a step to its end, even if the saga never received the response. */
+function progressOf(traces: Traces, attempts: readonly Span[], hasSkipped: boolean): StepResult["progress"] {
+  const below = attempts.flatMap((attempt) =>
+    traces.subtreeOf(attempt, (span) => isInternal(span, "saga-step")),
+  );
+  const neverSucceeded = (spans: readonly Span[]): Span[] =>
+    Array.from(
+      groupBy(
+        spans,
+        (span) => `${traces.systemOf(span)} ${span.name} ${span.request?.idempotencyKey}`,
+      ).values(),
+    ).flatMap((same) => (same.some(hasSucceeded) ? [] : same));
+  const requests = below.filter(({ kind }) => kind === "server");
+  const isOrchestrated = isInternal(attempts[0]!, "saga-action");
+  if (attempts.some(hasSucceeded)) {
+    const deliveries = requests.filter((span) => traces.isAtBroker(traces.parentOf(span)!));
+    return isOrchestrated && neverSucceeded(deliveries).length > 0 ? "unknown" : "whole";
+  }
+  const isOneCall = isOrchestrated && !String(attempts[0]!.attributes!["step"]).startsWith("step ");
+  const isServed = (attempt: Span): boolean =>
+    traces
+      .subtreeOf(attempt, ({ kind }) => kind === "server")
+      .some(
+        (span) =>
+          (span.kind === "server" && hasSucceeded(span)) ||
+          (isInternal(span, "write") && traces.isApplied(span) === true),
+      );
+  if (isOneCall && attempts.some(isServed)) return "whole";
+  const failures = neverSucceeded([...requests, ...below.filter((span) => isInternal(span, "work"))]);
+  const hasFailed = failures.some(({ end }) => end?.outcome === "fail" || end?.error === "internal");
+  return hasFailed && !hasSkipped ? "partial" : "unknown";
+}
+
+function isComplete({ low, high, needsNoEffect, progress }: StepResult): boolean {
+  return low <= 1 && high >= (needsNoEffect ? 0 : 1) && progress !== "partial";
 }
 
 function isUndone({ low, high, isLate, isPart }: StepResult): boolean {
@@ -363,6 +402,9 @@ function describeViolation(steps: readonly StepResult[]): readonly [problem: str
     kept.hasCompensated || kept.undone.hasSkipped || kept.undone.hasLost
       ? "its compensation had no effect"
       : "was not compensated";
-  const outcome = missing.done.min > 0 ? "was compensated" : "did not take effect";
+  if (kept === missing)
+    return [`${kept.name} failed after it took effect in part, and ${fate}`, kept.done.last];
+  const undoneOutcome = missing.done.min > 0 ? "was compensated" : "did not take effect";
+  const outcome = missing.progress === "partial" && !isUndone(missing) ? "failed partway" : undoneOutcome;
   return [`${kept.name} took effect and ${fate}, but ${missing.name} ${outcome}`, kept.done.last];
 }
