@@ -105,6 +105,16 @@ describe("saga-atomicity", () => {
     );
   });
 
+  it("checks two sagas of one endpoint separately, although they have the same name", () => {
+    const services = [
+      "s: { endpoints: { e: [{ saga: o, steps: [db.write, db.write] }, { saga: o, steps: [{ update: db }, { errorRate: 100% }] }] } }",
+      DB,
+    ];
+    expect(check("saga-atomicity", services, ["s.e@0ms"])).toMatch(
+      /^invalid: .*1 of 2 finished sagas is not atomic$/,
+    );
+  });
+
   describe("if the last step runs only in part", () => {
     const CARRIER = "carrier: { serviceTime: 1ms, errorRate: 100% }";
     const orchestrated = (last: string) =>

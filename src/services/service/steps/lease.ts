@@ -87,12 +87,16 @@ export const onLease: Handler<StepOf<"lease">> = (execution, task, frame, step, 
     const hasExpired = !execution.ctx.cancelTimer("step", task.handle);
     if (hasExpired && !task.isAborted) return timeOut(execution, step);
   }
+  if (frame.phase === LEASE.claim && error !== undefined && task.result!.type === "info") {
+    // The store may have applied the claim, which would block the lease until it expires.
+    closeSpan(execution, task, frame, error);
+    return sendRelease(execution, task, frame, step, error);
+  }
   if (error !== undefined) return error;
   if (frame.phase === LEASE.claim && task.result!.type === "ok") return hold(execution, task, frame, step);
   if (isPastDeadline(execution, task)) return "deadline-exceeded";
   if (frame.phase === LEASE.start || (frame.phase === LEASE.sleep && nowUs < lease.giveUpUs)) {
     frame.phase = LEASE.read;
-    // Only the read is abandoned at the timeout. An abandoned claim could succeed, and block the lease until it expires.
     if (lease.giveUpUs < Infinity) execution.ctx.setTimer("step", lease.giveUpUs - nowUs, task.handle);
     return startCall(execution, task, edge, { f: "read", key: lease.key, value: null });
   }
@@ -184,6 +188,18 @@ function releaseLease(
   closeSpan(execution, task, frame, error);
   task.fence = lease.outerFence;
   if (lease.renewer !== undefined) abort(execution, execution.state.tasks.items[lease.renewer]!);
+  return sendRelease(execution, task, frame, step, error);
+}
+
+/** Frees the lock's record if it is still this task's. The step then ends with `error`. */
+function sendRelease(
+  execution: Execution,
+  task: Task,
+  frame: Frame,
+  step: StepOf<"lease">,
+  error: Frame["error"],
+): Next {
+  const lease = frame.data as Lease;
   frame.phase = LEASE.release;
   frame.error = error;
   return swapOwn(execution, task, step, lease, `${lease.token}@0`);

@@ -117,7 +117,7 @@ function begin(execution: Execution, task: Task, frame: Frame, step: StepOf<"sag
   const spans = { ...frame };
   frame.data = { handle, wasShielded: task.isShielded, spans, effects: 0 } satisfies Progress;
   task.isShielded = true;
-  const attributes = { saga: step.name, instance: stepKey(job, task, 0), steps: step.steps.length };
+  const attributes = { saga: step.name, instance: stepKey(job, task, frame.step), steps: step.steps.length };
   openSpan(execution, task, spans, "saga", attributes);
   if (job.resumedSaga === undefined) return moveTo(execution, task, frame, step, 0, false);
   // The crash may have interrupted this action after it took effect.

@@ -122,6 +122,21 @@ describe("a lease", () => {
     expect(received("s")[1]).toContain("lock-timeout");
   });
 
+  it.each(["propagateDeadline", "propagateCancellation"])(
+    "is released if %s ends a claim in flight",
+    (setting) => {
+      const { stateOf, received, leaks } = simulate({
+        s: `cancellable: true, ${leased("ttl: 10s", "serviceTime: 10ms")}`,
+        requests: ["0 go", "100 go"],
+        network: "latency: 1ms",
+        policy: `{ timeout: 2500us, ${setting}: true }`,
+      });
+      // Each request finds the lease free, claims it and releases it.
+      expect(received("db").filter((line) => line.startsWith("cas"))).toHaveLength(4);
+      expect([stateOf().resourceWaits, leaks]).toEqual([0, []]);
+    },
+  );
+
   it("times out while its store does not respond", () => {
     const { responses, leaks } = simulate({
       s: leased("acquireTimeout: 50ms", "serviceTime: 10ms"),
