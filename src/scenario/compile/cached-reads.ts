@@ -38,15 +38,19 @@ export function cachedReads(
 }
 
 /**
- * Reports a write-through or write-behind cache in front of a service with named endpoints. Such a cache answers reads
+ * Reports a write-through or write-behind cache in front of a service with named endpoints or updates. Such a cache answers reads
  * with the value that was last written, but an endpoint's response can differ from that value.
  */
 export function checkCachedWrites(cache: System, graph: EndpointGraph): Diagnostic[] {
   const setting = cache.program.forwarding?.cachesWrites?.(cache.settings.options);
-  const [site] = setting === undefined ? [] : namedSites(cache, graph);
-  if (site === undefined) return [];
+  const isStoreLike = (service: System): boolean =>
+    Array.from(graph.endpointsOf(service)!.keys()).every(isAccess) &&
+    graph.callsOf(service).every(({ use }) => use !== "update");
+  const service =
+    setting === undefined ? undefined : graph.servicesBehind(cache).find((one) => !isStoreLike(one));
+  if (service === undefined) return [];
   const [option, found] = setting!.split(": ") as [string, string];
-  const problem = `\`${setting}\` cannot be used in front of "${site.system.name}": a cache cannot derive the responses of its endpoints from a written value`;
+  const problem = `\`${setting}\` cannot be used in front of "${service.name}": a cache cannot derive the responses of its endpoints from a written value`;
   return [{ path: [...cache.optionsAt, option], problem, found, accepted: ["invalidate", "write-around"] }];
 }
 

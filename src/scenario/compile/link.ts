@@ -80,6 +80,7 @@ class Linker {
     for (const call of calls) {
       this.#checkCall(system, call);
       if (call.usesCas === true) this.#checkCas(system, call);
+      if (call.use === "lease") this.#checkLeaseStore(system, call);
     }
     const { link } = programs[settings.program]!;
     if (link === undefined) return settings;
@@ -104,6 +105,20 @@ class Linker {
       }),
     };
     return { ...settings, options: link(settings.options, linked, this.#keysAt(optionsAt)) };
+  }
+
+  /** Reports a lease in a store with an outbox, which would publish every claim and release as a change. */
+  #checkLeaseStore(system: System, call: SystemCall): void {
+    const graph = this.#graph;
+    const publisher = graph
+      .reachedBy(graph.system(call.system)!)
+      .find((one) => isStore(one) && graph.callsOf(one).length > 0);
+    if (publisher !== undefined)
+      this.problems.push({
+        path: [...system.optionsAt, ...call.at],
+        problem: `"${publisher.name}" publishes its changes, and would publish the lease's records too; keep the lease in another store`,
+        found: call.system,
+      });
   }
 
   /** Reports a cycle of synchronous calls, in which no request would ever get a response. */

@@ -124,7 +124,7 @@ export class EndpointFeatures {
 
   #amountsOf(site: Site, depth: number): Amounts {
     const key = formatSite(site);
-    if (isStore(site.system)) return NO_AMOUNTS;
+    if (isStore(site.system) && site.endpoint === "read") return NO_AMOUNTS;
     if (this.#amounts.has(key) || depth > MAX_DEPTH) return this.#amounts.get(key) ?? VARYING_AMOUNTS;
     // Store a placeholder first, so that a cycle through a queue ends the recursion.
     this.#amounts.set(key, VARYING_AMOUNTS);

@@ -62,7 +62,8 @@ function amountsOf(steps: Steps, ofTarget: (target: string) => Amounts): Amounts
   for (const [step] of listSteps(steps, [])) {
     const { call, update, add = 1, parallel = [], repeat = 1, batch = 1 } = step;
     const parts = [step.steps ?? [], ...parallel].map((inner) => amountsOf(inner, ofTarget));
-    if (call !== undefined) parts.push(ofTarget(call));
+    // The write of an update can cause further updates, through the store's outbox.
+    if ((call ?? update) !== undefined) parts.push(ofTarget((call ?? update)!));
     if (update !== undefined) parts.push({ added: Math.max(add, 0), subtracted: Math.max(-add, 0) });
     const net = parts.reduce((sum, { added, subtracted }) => sum + added - subtracted, 0);
     const runs = isSkippedAtTimes(step) && net !== 0 ? NaN : Math.ceil(repeat / batch);

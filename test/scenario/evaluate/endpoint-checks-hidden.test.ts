@@ -317,6 +317,26 @@ describe("mutual-exclusion with fencing", () => {
 });
 
 describe("balance-conserved", () => {
+  it("follows a transfer through an outbox", () => {
+    const services = [
+      "a: { endpoints: { e: { update: db, add: -5 } } }",
+      "db: { program: single-node, nodes: 1, disk: { fsyncLatency: 0ms }, options: { cdc: z.f } }",
+      "z: { endpoints: { f: { update: other, add: 5 } } }",
+      DB.replace("db", "other"),
+    ];
+    expect(check("balance-conserved", services, ["a.e@0ms"])).toBe(
+      "valid: the total of 2 keys is 0, as expected",
+    );
+    expect(
+      check(
+        "balance-conserved",
+        services,
+        ["a.e@0ms"],
+        "{ at: 0ms, cut: { from: z1, to: db1 }, for: 100ms }",
+      ),
+    ).toMatch(/^invalid: the total of 2 keys is 5, but should be 0/);
+  });
+
   it("is unknown if a transfer also increments a counter, but not after a withdrawal", () => {
     const [debit, credit] = ["{ update: db, key: a, add: -5 }", "{ update: db, key: b, add: 5 }"];
     const services = [

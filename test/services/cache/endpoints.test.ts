@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { collectResponses, metricsOf, outcomesOf, script } from "../harness.ts";
+import { collectResponses, metricsOf, outcomesOf, runOf, script } from "../harness.ts";
 import { problemsOf } from "../validation-errors.ts";
 
 const shop = (cache = ""): string => `s: { program: cache, calls: shop, ${cache} }
@@ -83,4 +83,17 @@ db: { program: single-node }`;
     const faults = `faults: [{ at: 1500ms, ${fault} }]`;
     expect(latenciesOf(shop("warm: true"), ["call: price", "call: price"], faults)).toEqual([0, 10]);
   });
+});
+
+it.each([
+  [
+    "s: { program: cache, calls: b, writePolicy: write-behind }\nb: { endpoints: { inc: { update: db } } }\ndb: { program: single-node, nodes: 1 }",
+    'cannot be used in front of "b"',
+  ],
+  [
+    "s: { locks: { l: { store: db } }, endpoints: { e: { lock: l, call: db.write } } }\ndb: { program: single-node, nodes: 1, options: { cdc: b } }\nb: {}",
+    "would publish the lease's records too",
+  ],
+])("rejects a component that would change the writes of an endpoint (%#)", (services, problem) => {
+  expect(() => runOf(services, "p: { calls: s, rate: 1/s }")).toThrow(problem);
 });
