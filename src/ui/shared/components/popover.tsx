@@ -1,49 +1,37 @@
-import { Popover as Radix } from "radix-ui";
-import { useRef, useState, type ReactNode } from "react";
+import { useEffect, useRef, useState, type ReactNode } from "react";
+import { onDemandWithoutSuspense } from "./on-demand.tsx";
+import type { PanelProps } from "./popover-panel.tsx";
 
-interface Props {
+const loadPanel = (): Promise<typeof import("./popover-panel.tsx")> => import("./popover-panel.tsx");
+const Panel = onDemandWithoutSuspense(async () => (await loadPanel()).PopoverPanel);
+
+interface Props extends PanelProps {
   /** The content of the button. */
   readonly trigger: ReactNode;
   /** The accessible name of the button, if it differs from its content. */
   readonly triggerLabel?: string;
   readonly triggerClass?: string;
-  /** The accessible name of the panel. */
-  readonly label: string;
-  readonly className?: string;
-  readonly align?: "start" | "end";
-  /** Whether a click inside closes the popover, as in a menu. */
-  readonly closesOnClick?: boolean;
-  readonly children: ReactNode;
 }
 
-/** A button that opens a Radix popover in the app's style. The children are mounted only while it is open. */
-export function Popover(props: Props): ReactNode {
-  const { trigger, triggerLabel, triggerClass, label, className = "", align = "start" } = props;
+/** A button that opens a popover in the app's style. The children are mounted only while it is open. */
+export function Popover({ trigger, triggerLabel, triggerClass, ...panel }: Props): ReactNode {
   const [isOpen, setOpen] = useState(false);
   const button = useRef<HTMLButtonElement>(null);
-  const close = (): void => {
-    // Focus the button now. If the click opens a dialog, that dialog then returns the focus to the button when it
-    // closes.
-    button.current?.focus();
-    setOpen(false);
-  };
+  useEffect(() => void loadPanel().catch(() => {}), []);
   return (
-    <Radix.Root open={isOpen} onOpenChange={setOpen}>
-      <Radix.Trigger ref={button} className={triggerClass} aria-label={triggerLabel}>
+    <>
+      <button
+        ref={button}
+        type="button"
+        className={triggerClass}
+        aria-label={triggerLabel}
+        aria-haspopup="dialog"
+        aria-expanded={isOpen}
+        onClick={() => setOpen(!isOpen)}
+      >
         {trigger}
-      </Radix.Trigger>
-      <Radix.Portal>
-        <Radix.Content
-          className={`popover ${className}`}
-          aria-label={label}
-          align={align}
-          sideOffset={6}
-          collisionPadding={8}
-          onClick={props.closesOnClick === true ? close : undefined}
-        >
-          {props.children}
-        </Radix.Content>
-      </Radix.Portal>
-    </Radix.Root>
+      </button>
+      {isOpen && <Panel {...panel} button={button} onClose={() => setOpen(false)} />}
+    </>
   );
 }
