@@ -120,6 +120,8 @@ export interface SystemCall {
    * otherwise.
    */
   readonly keySource?: "batch" | "own" | undefined;
+  /** Whether the caller tolerates a failure of the call, through `optional` or `fallback`. */
+  readonly isOptional?: boolean;
   /** Whether the call writes by compare-and-set. */
   readonly usesCas?: boolean;
   /** Whether the call carries a fencing token. */

@@ -21,7 +21,7 @@ export const DELIVERY_CHECKS: Readonly<
 > = {
   "at-least-once": {
     description:
-      "Every update that was acknowledged, or took effect anywhere, has taken effect in every log behind the system that clients call, or is still in flight, queued or on the disk of a crashed node. Stores behind a call with `only: reads` or `probability` are left out.",
+      "Every update that was acknowledged, or took effect anywhere, has taken effect in every log behind the system that clients call, or is still in flight, queued or on the disk of a crashed node. Stores behind a call with `only: reads` or `probability` are left out, as are those that only some endpoints write to. Unknown if a write to a store is `optional` or has a `fallback`.",
     anomaly: "lost",
     violationText: "lost in",
   },

@@ -1,4 +1,5 @@
-import { valueAt, valuesOf } from "../../base/index.ts";
+import { optionallyWrittenStores } from "../topology/call-graph.ts";
+import { formatList, valueAt, valuesOf } from "../../base/index.ts";
 import {
   checkEmptyHistory,
   checkLevels,
@@ -85,17 +86,32 @@ export function runChecks(names: readonly string[], run: CheckedRun): CheckResul
     if (!isCounted && Object.hasOwn(DELIVERY_CHECKS, name)) {
       const mismatch = historyMismatchOf(run.cluster);
       if (mismatch !== undefined) return { name, verdict: "inapplicable", why: mismatch };
-      return { name, ...checkDelivery(name, deliveries(), whyUninspected(run.cluster)) };
+      const outcome = checkDelivery(name, deliveries(), whyUninspected(run.cluster));
+      return { name, ...(name === "at-least-once" ? withOptionalWrites(outcome, run.cluster) : outcome) };
     }
     if (isCounted && name !== CONVERGENCE) return { name, verdict: "inapplicable", why: NO_HISTORY };
     if (isEndpointCheck(name)) return { name, ...checkEndpoints(name) };
-    if (name === CONVERGENCE) return { name, ...worstOf(checkReplicaSets(run), name, run) };
+    if (name === CONVERGENCE)
+      return { name, ...withOptionalWrites(worstOf(checkReplicaSets(run), name, run), run.cluster) };
     const found = run.stores.flatMap((store, index): Finding[] => {
       const one = levels[index]![name];
       return one === undefined ? [] : [[store, one]];
     });
     return { name, ...worstOf(found, name, run) };
   });
+}
+
+/**
+ * Turns a passed check into `unknown` if it left out a store whose writes are optional. A failed optional write loses an
+ * update that was meant for that store.
+ */
+function withOptionalWrites(outcome: CheckOutcome, cluster: Cluster): CheckOutcome {
+  if (outcome.verdict !== "valid") return outcome;
+  const quoted = (stores: readonly string[]): string => formatList(stores.map((store) => `"${store}"`));
+  const optional = optionallyWrittenStores(cluster);
+  if (optional.length === 0) return outcome;
+  const why = `a request succeeds even if its write to ${quoted(optional)} fails, and the check does not follow such writes`;
+  return { verdict: "unknown", why };
 }
 
 function checkReplicaSets({ cluster, counted, stores, operations, untilUs }: CheckedRun): Finding[] {

@@ -3,7 +3,14 @@ import { groupBy } from "../../base/index.ts";
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
 import { callsBetween, clientGroupsOf, systemsOf, type ClientGroup, type System } from "./systems.ts";
 import { isAlwaysCalled, type Node, type NodeId, type SystemCall } from "../../runtime/index.ts";
-import { calledSystems, downstreamSystems, membersOf, storesData, type Nodes } from "./stores.ts";
+import {
+  calledSystems,
+  downstreamSystems,
+  entrySystemsOf,
+  membersOf,
+  storesData,
+  type Nodes,
+} from "./stores.ts";
 
 /**
  * The name of a system or client group. Undefined for the unnamed ones that a scenario's `cluster` and `workload`
@@ -106,4 +113,17 @@ export function reachedByEveryWrite(group: string | undefined, { nodes }: Nodes)
   return new Set(
     [membersOf(group, nodes), ...downstreamSystems(group, nodes, () => false, isMandatory)].flat(),
   );
+}
+
+/** Returns the names of the stores that writes reach only through a call whose failure is tolerated. */
+export function optionallyWrittenStores(cluster: Nodes): string[] {
+  const isFollowed = (call: SystemCall): boolean =>
+    call.only !== "reads" && call.use !== "lease" && (isAlwaysCalled(call) || call.isOptional === true);
+  const names = entrySystemsOf(cluster).flatMap((entrySystem) => {
+    const reached = reachedByEveryWrite(entrySystem, cluster);
+    return downstreamSystems(entrySystem, cluster.nodes, () => false, isFollowed)
+      .filter((members) => storesData(members) && !reached.has(members[0]!))
+      .map(([first]) => first!.spec.group!);
+  });
+  return Array.from(new Set(names));
 }

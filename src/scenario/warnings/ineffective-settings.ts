@@ -1,3 +1,4 @@
+import { EndpointGraph } from "../topology/endpoints.ts";
 import { pluralize, formatDuration, isDeepEqual, isRecord } from "../../base/index.ts";
 import { hasTimeout, retryBackoffUs, type CallPolicy } from "../../rpc/index.ts";
 import { NEVER_APPLIES, type ContextField, type Ineffective, type Usage } from "../../runtime/index.ts";
@@ -425,7 +426,18 @@ function deduplicationWarnings(system: System, flows: readonly Flow[], topology:
   const hasCas = flows
     .filter(({ kind }) => kind === "writes")
     .some(({ group }) => Array.from(topology.operationsOf(group)).some((f) => f === "cas" || f === "update"));
-  return option !== undefined && hasCas
+  if (option === undefined) return [];
+  const graph = new EndpointGraph(topology.systems);
+  const updater = topology.systems.find((caller) =>
+    graph
+      .callsOf(caller)
+      .some((call) => call.use === "update" && graph.reachedBy(graph.system(call.system)!).includes(system)),
+  );
+  if (updater !== undefined)
+    return [
+      `"${name}" cannot deduplicate the \`update\` steps of "${updater.name}" with \`${option}\`, because a retried request reads the value again. Make those steps \`idempotent\`.`,
+    ];
+  return hasCas
     ? [
         `"${name}" does not deduplicate compare-and-sets: \`${option}\` does not store the result of the first attempt.`,
       ]

@@ -139,6 +139,7 @@ function describeCalls(options: ServiceOptions): readonly SystemCall[] {
       keySource,
       isFenced,
       isCached,
+      isOptional: site.isOptional,
       sends,
       only: sends === "reads" ? sends : kind,
       isConditional: !isCertain || !isAlwaysMade(site) || (sends === "reads" && kind !== "reads"),

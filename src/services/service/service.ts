@@ -294,7 +294,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
       "A service's requests, locks and cached results are lost when it crashes. Its idempotency keys and durable sagas are stored on disk and survive a crash.",
       "Without `cores`, the parallel branches of one request do not slow each other down.",
       "Accepting a request and sending its response take no time.",
-      "A service keeps processing a request that its caller has abandoned. It executes a duplicate request again, unless a stream sent it.",
+      "A service keeps processing a request that its caller has abandoned. It executes a duplicate request again, unless a stream sent it or the step is `idempotent`.",
     ],
   },
 };

@@ -115,6 +115,18 @@ describe("saga-atomicity", () => {
     );
   });
 
+  it.each([
+    ["-1", /^valid: 1 saga: 0 completed, 1 rolled back$/],
+    ["1", /^unknown: .*do not cancel out for "[^"]+" in "db"$/],
+  ])("compares the amounts of a step that adds 1 and a compensation that adds %s", (add, expected) => {
+    const services = [
+      "s: { endpoints: { e: { saga: o, steps: [{ call: p.do, compensate: p.undo }, { errorRate: 100% }] } } }",
+      `p: { endpoints: { do: { update: db }, undo: { update: db, add: ${add} } } }`,
+      DB,
+    ];
+    expect(check("saga-atomicity", services, ["s.e@0ms"])).toMatch(expected);
+  });
+
   describe("if the last step runs only in part", () => {
     const CARRIER = "carrier: { serviceTime: 1ms, errorRate: 100% }";
     const orchestrated = (last: string) =>
@@ -347,4 +359,22 @@ describe("balance-conserved", () => {
     expect(run("counted")).toMatch(/^unknown: .*cannot be checked as a transfer$/);
     expect(run("withdraw")).toMatch(/^valid/);
   });
+});
+
+it.each(["at-least-once", "convergence"])("does not pass %s after a best-effort write has failed", (name) => {
+  const { checks } = resultOf(
+    open(`lightcone: 2
+title: T
+services:
+  s: { policy: { timeout: 100ms }, endpoints: { e: [db.write, { call: copy.write, optional: true }] } }
+  ${DB}
+  ${DB.replace("db", "copy")}
+clients: { u: { calls: s, count: [c], script: [{ at: 1s, client: c, call: e }] } }
+faults: [{ at: 500ms, crash: copy, for: 3s }]
+checks: [${name}]
+run: { until: 10s }`),
+  );
+  expect(checks).toMatchObject([
+    { verdict: "unknown", why: expect.stringContaining('its write to "copy" fails') },
+  ]);
 });

@@ -201,3 +201,10 @@ it("warns if steps read a warm cache with keys of their own", () => {
   ]);
   expect(warnings("b.read")).toEqual([]);
 });
+
+it("warns that a store's `idempotency` does not cover `update` steps", () => {
+  const store = "db: { program: single-node, nodes: 1, options: { idempotency: 1h } }";
+  expect(warningsOf(scenarioOf("endpoints: { go: { update: db } }", "rate: 10/s", store))).toContainEqual(
+    expect.stringContaining('"db" cannot deduplicate the `update` steps of "s"'),
+  );
+});

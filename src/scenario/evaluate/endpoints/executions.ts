@@ -24,6 +24,8 @@ export interface StepExecutions {
   readonly undone: Executions;
   /** Whether the step or its compensation ran only in part, and the amounts of their updates do not cancel out. */
   readonly isPartial: boolean;
+  /** A key that both the step and its compensation updated, by amounts that do not cancel out. */
+  readonly unbalanced: string | undefined;
   /** A key that the step changed but its compensation did not. Set only if the compensation had some effect. */
   readonly unrestored: string | undefined;
 }
@@ -77,6 +79,7 @@ export function executionsOf(
     done: count(done, undone),
     undone: count(undone, done),
     isPartial: isIncomplete && undone.effects.length > 0 && !cancelOut([...done.effects, ...undone.effects]),
+    unbalanced: findUnbalanced(done.effects, undone.effects),
     unrestored: findUnrestored(done.effects, undone.effects),
   };
 }
@@ -98,6 +101,14 @@ function count({ effects: all, hasSkipped, hasLost }: Attempts, opposite: Attemp
     hasSkipped,
     hasLost,
   };
+}
+
+function findUnbalanced(done: readonly Effect[], undone: readonly Effect[]): string | undefined {
+  const [added, removed] = [done, undone].map((effects) => groupBy(effects, ({ account }) => account));
+  return Array.from(added!).find(([account, own]) => {
+    const both = [...own, ...(removed!.get(account) ?? [])];
+    return both.length > own.length && both.every(({ amount }) => amount !== undefined) && !cancelOut(both);
+  })?.[0];
 }
 
 /** Returns whether the updates of a step and of its compensation leave every key unchanged. */

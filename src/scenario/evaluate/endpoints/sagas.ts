@@ -184,7 +184,7 @@ function hasFailingCompensation({ compensations }: StepAttempts): boolean {
 
 /** Describes why it is unknown whether a step ended as its saga requires. Returns undefined if that is known. */
 function describeDoubt(traces: Traces, step: StepResult): string | undefined {
-  const { name, done, undone, low, high, needsNoEffect, isPartial, unrestored } = step;
+  const { name, done, undone, low, high, needsNoEffect, isPartial, unbalanced, unrestored } = step;
   // A step that may be skipped is complete with or without its effect.
   const isHarmless = needsNoEffect && high <= 1 && done.hasSkipped;
   if (low !== high && !isHarmless) {
@@ -196,6 +196,8 @@ function describeDoubt(traces: Traces, step: StepResult): string | undefined {
       : `"${traces.systemOf(span)}" did only a part of ${subject}, so it is unknown whether that took effect`;
   }
   if (isPartial) return `${name} or its compensation ran only in part, and their updates do not cancel out`;
+  if (unbalanced !== undefined)
+    return `the updates of ${name} and its compensation do not cancel out for ${unbalanced}`;
   return unrestored === undefined
     ? undefined
     : `${name} changed ${unrestored}, but its compensation did not change that key`;
@@ -314,7 +316,12 @@ function resultOf(
   features: EndpointFeatures,
   { name, actions, compensations, isOptional, isPart = false }: StepAttempts,
 ): StepResult {
-  const { done, undone, isPartial, unrestored } = executionsOf(traces, features, actions, compensations);
+  const { done, undone, isPartial, unbalanced, unrestored } = executionsOf(
+    traces,
+    features,
+    actions,
+    compensations,
+  );
   const isCertain = done.min === done.max && undone.min === undone.max;
   const isLate =
     isCertain && done.min > 0 && undone.min > 0 && endOrderOf(done.last!) > endOrderOf(undone.last!);
@@ -330,6 +337,7 @@ function resultOf(
     high: Math.max(floor, done.max - undone.min),
     isLate,
     isPartial,
+    unbalanced,
     unrestored,
     isPart,
     isMissing: isPart && actions.length === 0,

@@ -20,7 +20,7 @@ export const deliveryMetrics: readonly Metric[] = [
     ...anomalyMetric(
       "updates-undelivered",
       "lost",
-      "Updates that were acknowledged, or took effect elsewhere, but are missing from the log of the store's latest leader, and compare-and-sets that fail in it but succeed in another store. Updates that are in flight, queued or on the disk of a crashed node are not lost, unless a new leader has replaced that node. Stores behind a call with `only: reads` or `probability` are left out.",
+      "Updates that were acknowledged, or took effect elsewhere, but are missing from the log of the store's latest leader, and compare-and-sets that fail in it but succeed in another store. Updates that are in flight, queued or on the disk of a crashed node are not lost, unless a new leader has replaced that node. Stores behind a call with `only: reads`, `probability`, `optional` or `fallback` are left out, as are those that only some endpoints write to.",
     ),
     note: (view) => [describeBypassedStores(view), describePending(view)].filter(Boolean).join("; "),
     whyNone: (view) => describeBypassedStores(view) || undefined,
@@ -76,7 +76,7 @@ function whyIncomplete({ cluster, replicas }: RunView): string | undefined {
 
 /**
  * Names the stores that `updates-undelivered` leaves out because not every write is meant to reach them. That is the
- * case if a call on the way to the store has a `probability` or an `only` setting.
+ * case if a call on the way to the store is conditional or optional.
  */
 function describeBypassedStores({ cluster, replicas }: RunView): string {
   const names = entrySystemsOf(cluster).flatMap((entrySystem) => {
@@ -87,5 +87,5 @@ function describeBypassedStores({ cluster, replicas }: RunView): string {
   });
   return names.length === 0
     ? ""
-    : `not counting writes that can bypass ${formatList(Array.from(new Set(names)))} because of "probability" or "only"`;
+    : `not counting writes that can bypass ${formatList(Array.from(new Set(names)))} by design`;
 }

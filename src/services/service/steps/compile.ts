@@ -30,7 +30,15 @@ export function listSteps(steps: Steps, at: OptionPath): (readonly [step: StepCo
 /** The properties that a step inherits from its enclosing steps. */
 interface Scope extends Pick<
   CallSite,
-  "from" | "probability" | "only" | "isSkippable" | "keySource" | "isFenced" | "isCached" | "hasSiblings"
+  | "from"
+  | "probability"
+  | "only"
+  | "isSkippable"
+  | "isOptional"
+  | "keySource"
+  | "isFenced"
+  | "isCached"
+  | "hasSiblings"
 > {
   readonly isConcurrent: boolean;
   readonly waitsForAll: boolean;
@@ -198,6 +206,7 @@ class Compiler {
       ...outer,
       probability: probability === undefined ? outer.probability : probability * (outer.probability ?? 1),
       isSkippable: outer.isSkippable || optional === true || (fallback ?? cache ?? sagaStep) !== undefined,
+      isOptional: outer.isOptional || optional === true || fallback !== undefined,
       keySource: keySourceOf(config) ?? outer.keySource,
       isConcurrent: outer.isConcurrent || concurrency > 1 || cache?.refreshAhead !== undefined,
       hasSiblings: outer.hasSiblings || concurrency > 1,
@@ -379,6 +388,7 @@ function scopeOf(from: string): Scope {
     probability: undefined,
     only: undefined,
     isSkippable: false,
+    isOptional: false,
     keySource: undefined,
     isFenced: false,
     isCached: false,

@@ -44,6 +44,7 @@ export interface CallSite {
    * Whether a request can succeed even if this call fails or is skipped. Does not account for `probability` or `only`.
    */
   readonly isSkippable: boolean;
+  readonly isOptional: boolean;
   readonly keySource: SystemCall["keySource"];
   readonly isFenced: boolean;
   /** Whether a hit in a step's `cache` skips the call. */
