@@ -24,6 +24,25 @@ run: { until: 10s }`);
 }
 
 describe("no-deadlock", () => {
+  it("reports a cycle of locks whose holders also have unrelated branches running", () => {
+    const nested = (outer: string, inner: string) =>
+      `{ lock: ${outer}, parallel: [[{ serviceTime: 50ms }, { lock: ${inner}, serviceTime: 1ms }], { serviceTime: 2s }] }`;
+    const services = [
+      `s: { concurrency: 5, locks: { a: { acquireTimeout: 1s }, b: { acquireTimeout: 1s } }, endpoints: { ab: ${nested("a", "b")}, ba: ${nested("b", "a")} } }`,
+    ];
+    expect(check("no-deadlock", services, ["s.ab@0ms", "s.ba@0ms"])).toMatch(
+      /^invalid: deadlock at 51 ms: .*the error "lock-timeout" broke it at 1.051 s$/,
+    );
+    expect(check("no-deadlock", services, ["s.ab@0ms", "s.ab@0ms"])).toMatch(/^valid/);
+  });
+
+  it("is unknown for a cycle of worker slots beside a running branch", () => {
+    const services = [
+      "s: { policy: { timeout: 500ms }, endpoints: { e: { parallel: [s.back, { serviceTime: 1s }] }, back: { serviceTime: 1ms } } }",
+    ];
+    expect(check("no-deadlock", services, ["s.e@0ms"])).toMatch(/^unknown: possible deadlock at 2 ms/);
+  });
+
   const service = (slots: number) => [
     `s: { concurrency: ${slots}, policy: {}, endpoints: { a: s.b, b: { serviceTime: 1ms }, slow: { serviceTime: 3s } } }`,
   ];

@@ -6,6 +6,9 @@
  * span with none. The remaining spans are deadlocked. A cycle alone does not prove a deadlock, because a holder outside
  * the cycle may still release a pooled connection.
  *
+ * A span with parallel branches needs all of them to end. If some of its children wait for a resource, it therefore has
+ * edges only to those children.
+ *
  * A `wait` span names its `resource` and that resource's `size`, and `instance` distinguishes resources with the same
  * name. The holders are the resource's `hold` spans, except in these cases:
  * - Worker slots are held by the node's server spans, and by the sagas that it resumed after a crash. A `resize` span
@@ -42,10 +45,14 @@ export function checkDeadlock(traces: Traces): Outcome {
         names.length > MAX_NAMED_RESOURCES ? [...names.slice(0, MAX_NAMED_RESOURCES), "…"] : names;
       const atUs = boundary.isStart ? boundary.span.startUs : boundary.span.end!.timeUs;
       const why = `deadlock at ${formatInstant(atUs)}: ${[...shown, names[0]].join(" → ")} (each resource is held by a request that waits for the next resource); ${ending}`;
-      if (!blocked.some(isForQueueSpace)) return traces.violation(why, boundary.event, cycle);
-      suspicion = `possible ${why}; a full queue can also free space without waiting for these deliveries`;
+      const doubt = blocked.some(isForQueueSpace)
+        ? "a full queue can also free space without waiting for these deliveries"
+        : blocked.some((one) => one.kind === "server" && graph.hasActiveBranch(one)) &&
+          "a request in the cycle had another branch running, and may not have needed the blocked one";
+      if (doubt === false) return traces.violation(why, boundary.event, cycle);
+      suspicion = `possible ${why}; ${doubt}`;
       // Only a definite deadlock can change the verdict from here on.
-      graph.followsFullQueues = false;
+      graph.followsDoubtfulWaits = false;
     }
     changed = [];
   }
@@ -110,11 +117,16 @@ class Group extends Set<Span> {
 }
 
 class WaitGraph {
-  /** Whether a wait for space in a queue counts as blocked. */
-  followsFullQueues = true;
+  /**
+   * Whether to count as blocked a wait for space in a queue, and a request with one blocked branch outside any lock or
+   * pool. Such a branch may be running in the background.
+   */
+  followsDoubtfulWaits = true;
   readonly #traces: Traces;
   /** The open children of each open span. */
   readonly #children = new Map<number, Group>();
+  /** The open children of each open span that are waits for a resource, or that contain one. */
+  readonly #waitingChildren = new Map<number, Group>();
   readonly #holders = new Map<string, Group>();
   /** The highest token with which each lease has been held. */
   readonly #tokens = new Map<string, number>();
@@ -166,6 +178,7 @@ class WaitGraph {
       if (!isStart) this.#waits.delete(span);
       else if (!isLease(span) || this.#isContended(span)) this.#waits.add(span);
     }
+    if (!isStart || this.#waits.has(span)) this.#setWaiting(span, isStart);
     if (isStart) return this.#waits.has(span) ? span : undefined;
     return this.#waits.size > 0 && (siblings?.size ?? 0) > 0 ? this.#traces.parentOf(span) : undefined;
   }
@@ -205,13 +218,34 @@ class WaitGraph {
     return spans.slice(spans.indexOf(span)).filter(isWait);
   }
 
+  /** Returns whether a span has a child that does not wait for any resource, in addition to one that does. */
+  hasActiveBranch({ id }: Span): boolean {
+    const waiting = this.#waitingChildren.get(id)?.size ?? 0;
+    return waiting > 0 && waiting < this.#children.get(id)!.size;
+  }
+
+  /** Records in a span's open ancestors that it has started or stopped waiting. */
+  #setWaiting(span: Span, isWaiting: boolean): void {
+    if (!isWaiting) this.#waitingChildren.delete(span.id);
+    for (let child = span; this.#children.has(child.parent); child = this.#traces.parentOf(child)!) {
+      this.#traces.step();
+      const siblings = this.#waitingChildren.get(child.parent) ?? new Group();
+      const hadAny = siblings.size > 0;
+      if (isWaiting) this.#waitingChildren.set(child.parent, siblings.add(child));
+      else siblings.delete(child);
+      if (hadAny === siblings.size > 0) return;
+    }
+  }
+
   /** Returns what a span waits for, as sets that are not empty. */
   #successorsOf(span: Span): Group[] {
     if (!isWait(span)) {
+      const needsAll = span.kind === "internal" || (span.kind === "server" && this.followsDoubtfulWaits);
+      if (needsAll && this.hasActiveBranch(span)) return [this.#waitingChildren.get(span.id)!];
       const children = this.#children.get(span.id);
       return children !== undefined && children.size > 0 ? [children] : [];
     }
-    if (!this.#waits.has(span) || (!this.followsFullQueues && isForQueueSpace(span))) return [];
+    if (!this.#waits.has(span) || (!this.followsDoubtfulWaits && isForQueueSpace(span))) return [];
     const { peers } = span.attributes!;
     const size = this.#sizes.get(span.id) ?? Number(span.attributes!["size"]);
     const keys =
