@@ -146,6 +146,17 @@ describe("saga-atomicity", () => {
     expect(check("saga-atomicity", services, ["s.e@0ms"])).toMatch(expected);
   });
 
+  it("is unknown if a compensation reaches only one of the systems that its step changed", () => {
+    const services = [
+      "s: { endpoints: { e: { saga: o, steps: [{ steps: [stock.reserve, pay], compensate: stock.release }, { errorRate: 100% }] } } }",
+      "stock: { endpoints: { reserve: { serviceTime: 1ms }, release: { serviceTime: 1ms } } }",
+      "pay: { serviceTime: 1ms }",
+    ];
+    expect(check("saga-atomicity", services, ["s.e@0ms"])).toMatch(
+      /^unknown: .*step 1 took effect in "pay", but its compensation did not$/,
+    );
+  });
+
   describe("if the last step runs only in part", () => {
     const CARRIER = "carrier: { serviceTime: 1ms, errorRate: 100% }";
     const orchestrated = (last: string) =>

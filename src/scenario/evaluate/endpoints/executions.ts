@@ -26,6 +26,8 @@ export interface StepExecutions {
   readonly isPartial: boolean;
   /** A key that both the step and its compensation updated, by amounts that do not cancel out. */
   readonly unbalanced: string | undefined;
+  /** A system that the step changed and its compensation did not, although it reached another system of the step. */
+  readonly omittedSystem: string | undefined;
   /** A key that the step changed but its compensation did not. Set only if the compensation had some effect. */
   readonly unrestored: string | undefined;
 }
@@ -80,6 +82,7 @@ export function executionsOf(
     undone: count(undone, done),
     isPartial: isIncomplete && undone.effects.length > 0 && !cancelOut([...done.effects, ...undone.effects]),
     unbalanced: findUnbalanced(done.effects, undone.effects),
+    omittedSystem: findOmittedSystem(traces, done.effects, undone.effects),
     unrestored: findUnrestored(done.effects, undone.effects),
   };
 }
@@ -101,6 +104,20 @@ function count({ effects: all, hasSkipped, hasLost }: Attempts, opposite: Attemp
     hasSkipped,
     hasLost,
   };
+}
+
+function findOmittedSystem(
+  traces: Traces,
+  done: readonly Effect[],
+  undone: readonly Effect[],
+): string | undefined {
+  const [changed, restored] = [done, undone].map((effects) =>
+    Array.from(
+      new Set(effects.filter(({ isCertain }) => isCertain).map(({ span }) => traces.systemOf(span))),
+    ),
+  ) as [string[], string[]];
+  const isSubset = restored.length > 0 && restored.every((system) => changed.includes(system));
+  return isSubset ? changed.find((system) => !restored.includes(system)) : undefined;
 }
 
 function findUnbalanced(done: readonly Effect[], undone: readonly Effect[]): string | undefined {

@@ -184,7 +184,8 @@ function hasFailingCompensation({ compensations }: StepAttempts): boolean {
 
 /** Describes why it is unknown whether a step ended as its saga requires. Returns undefined if that is known. */
 function describeDoubt(traces: Traces, step: StepResult): string | undefined {
-  const { name, done, undone, low, high, needsNoEffect, isPartial, unbalanced, unrestored } = step;
+  const { name, done, undone, low, high, needsNoEffect, isPartial, unbalanced, omittedSystem, unrestored } =
+    step;
   // A step that may be skipped is complete with or without its effect.
   const isHarmless = needsNoEffect && high <= 1 && done.hasSkipped;
   if (low !== high && !isHarmless) {
@@ -198,9 +199,9 @@ function describeDoubt(traces: Traces, step: StepResult): string | undefined {
   if (isPartial) return `${name} or its compensation ran only in part, and their updates do not cancel out`;
   if (unbalanced !== undefined)
     return `the updates of ${name} and its compensation do not cancel out for ${unbalanced}`;
-  return unrestored === undefined
-    ? undefined
-    : `${name} changed ${unrestored}, but its compensation did not change that key`;
+  if (unrestored !== undefined)
+    return `${name} changed ${unrestored}, but its compensation did not change that key`;
+  return omittedSystem && `${name} took effect in "${omittedSystem}", but its compensation did not`;
 }
 
 /**
@@ -316,12 +317,8 @@ function resultOf(
   features: EndpointFeatures,
   { name, actions, compensations, isOptional, isPart = false }: StepAttempts,
 ): StepResult {
-  const { done, undone, isPartial, unbalanced, unrestored } = executionsOf(
-    traces,
-    features,
-    actions,
-    compensations,
-  );
+  const executions = executionsOf(traces, features, actions, compensations);
+  const { done, undone } = executions;
   const isCertain = done.min === done.max && undone.min === undone.max;
   const isLate =
     isCertain && done.min > 0 && undone.min > 0 && endOrderOf(done.last!) > endOrderOf(undone.last!);
@@ -330,15 +327,11 @@ function resultOf(
   const isRead = hasSuccess && done.max === 0 && !done.hasSkipped && !done.hasLost;
   const floor = isLate && done.isIdempotent ? 1 : undone.isIdempotent && !isRead ? 0 : -Infinity;
   return {
+    ...executions,
     name,
-    done,
-    undone,
     low: Math.max(floor, done.min - undone.max),
     high: Math.max(floor, done.max - undone.min),
     isLate,
-    isPartial,
-    unbalanced,
-    unrestored,
     isPart,
     isMissing: isPart && actions.length === 0,
     progress: done.max === 0 ? "whole" : progressOf(traces, actions, done.hasSkipped),

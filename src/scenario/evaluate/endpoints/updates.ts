@@ -112,8 +112,11 @@ export function checkBalance(
   );
   const balanced = traces.within((span) => requests.has(span));
   const accounts = all.filter(({ writes }) => writes.some(({ span }) => balanced.has(span.id)));
+  const unchecked = describeUncheckedTransfer(traces, all, balanced);
   if (accounts.length === 0)
-    return { verdict: "inapplicable", why: "no endpoint whose updates add up to zero wrote a value" };
+    return unchecked === undefined
+      ? { verdict: "inapplicable", why: "no endpoint whose updates add up to zero wrote a value" }
+      : { verdict: "unknown", why: unchecked };
   const overwritten = accounts.find(({ isOverwritten }) => isOverwritten);
   if (overwritten !== undefined)
     return {
@@ -124,7 +127,6 @@ export function checkBalance(
   const isFinished = (span: Span): boolean => !open.has(traces.operationOf(span)) && !traces.isInFlight(span);
   const outcome = checkTotal(traces, accounts, ({ span }) => balanced.has(span.id) && isFinished(span));
   if (outcome.verdict === "invalid" || outcome.verdict === "unknown") return outcome;
-  const unchecked = describeUncheckedTransfer(traces, all, balanced);
   if (unchecked !== undefined) return { verdict: "unknown", why: unchecked };
   const transfers = transfersOf(traces, accounts, balanced).map((transfer) => ({
     ...transfer,
