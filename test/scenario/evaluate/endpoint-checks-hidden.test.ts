@@ -157,6 +157,32 @@ describe("saga-atomicity", () => {
     );
   });
 
+  it.each([
+    ["fails partway", "[db.write, { errorRate: 100% }, db.write]"],
+    ["skips a failed write", "[db.write, { optional: true, steps: [{ errorRate: 100% }, db.write] }]"],
+  ])("is unknown if a compensation %s", (_, undo) => {
+    const services = [
+      "s: { endpoints: { e: { saga: o, onCompensationFailure: stop, steps: [{ call: p.do, compensate: p.undo }, { errorRate: 100% }] } } }",
+      `p: { endpoints: { do: [db.write, db.write], undo: ${undo} } }`,
+      DB,
+    ];
+    expect(check("saga-atomicity", services, ["s.e@0ms"])).toMatch(/^unknown: .*did only a part of its work/);
+  });
+
+  it("is unknown if one of a step's messages expires", () => {
+    const services = [
+      "s: { endpoints: { e: { saga: o, steps: [{ steps: [q, r] }] } } }",
+      "q: { program: queue, consumer: a }",
+      "r: { program: queue, consumer: b, ttl: 1s, visibilityTimeout: 500ms }",
+      "a: { serviceTime: 1ms }",
+      "b: { serviceTime: 1ms }",
+    ];
+    expect(check("saga-atomicity", services, ["s.e@1ms"])).toMatch(/^valid/);
+    expect(check("saga-atomicity", services, ["s.e@1ms"], "{ at: 0ms, crash: b, for: 3s }")).toMatch(
+      /^unknown: .*whether it ran to its end$/,
+    );
+  });
+
   describe("if the last step runs only in part", () => {
     const CARRIER = "carrier: { serviceTime: 1ms, errorRate: 100% }";
     const orchestrated = (last: string) =>

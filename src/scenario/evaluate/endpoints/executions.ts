@@ -24,6 +24,8 @@ export interface StepExecutions {
   readonly undone: Executions;
   /** Whether the step or its compensation ran only in part, and the amounts of their updates do not cancel out. */
   readonly isPartial: boolean;
+  /** Whether the step made only updates, and those of its compensation cancel them out. */
+  readonly isRestored: boolean;
   /** A key that both the step and its compensation updated, by amounts that do not cancel out. */
   readonly unbalanced: string | undefined;
   /** A system that the step changed and its compensation did not, although it reached another system of the step. */
@@ -81,6 +83,9 @@ export function executionsOf(
     done: count(done, undone),
     undone: count(undone, done),
     isPartial: isIncomplete && undone.effects.length > 0 && !cancelOut([...done.effects, ...undone.effects]),
+    isRestored:
+      done.effects.every(({ amount }) => amount !== undefined) &&
+      cancelOut([...done.effects, ...undone.effects]),
     unbalanced: findUnbalanced(done.effects, undone.effects),
     omittedSystem: findOmittedSystem(traces, done.effects, undone.effects),
     unrestored: findUnrestored(done.effects, undone.effects),

@@ -40,6 +40,8 @@ interface Finished extends Instance {
   readonly results: readonly StepResult[];
 }
 
+type Progress = "whole" | "partial" | "unknown";
+
 interface StepResult extends StepExecutions {
   readonly name: string;
   /** A lower bound on the number of executions minus the number of compensations. */
@@ -56,7 +58,9 @@ interface StepResult extends StepExecutions {
   /** Whether the step is one of several in its service, and was never attempted. It may be an alternative to the others. */
   readonly isMissing: boolean;
   /** Whether a step that took effect also ran to its end. */
-  readonly progress: "whole" | "partial" | "unknown";
+  readonly progress: Progress;
+  /** The same for the step's compensation. */
+  readonly undoProgress: Progress;
 }
 
 /** An idempotency key that lasts this long, as it does by default, is assumed to outlast all redeliveries. */
@@ -201,7 +205,11 @@ function describeDoubt(traces: Traces, step: StepResult): string | undefined {
     return `the updates of ${name} and its compensation do not cancel out for ${unbalanced}`;
   if (unrestored !== undefined)
     return `${name} changed ${unrestored}, but its compensation did not change that key`;
-  return omittedSystem && `${name} took effect in "${omittedSystem}", but its compensation did not`;
+  if (omittedSystem !== undefined)
+    return `${name} took effect in "${omittedSystem}", but its compensation did not`;
+  return step.undoProgress === "whole" || step.isRestored
+    ? undefined
+    : `the compensation of ${name} did only a part of its work, so the step may not be fully undone`;
 }
 
 /**
@@ -334,15 +342,21 @@ function resultOf(
     isLate,
     isPart,
     isMissing: isPart && actions.length === 0,
-    progress: done.max === 0 ? "whole" : progressOf(traces, actions, done.hasSkipped),
+    progress: progressOf(traces, actions, done),
+    undoProgress: undone.max > 0 && undone.hasSkipped ? "unknown" : progressOf(traces, compensations, undone),
     hasCompensated: compensations.some(hasSucceeded),
     needsNoEffect:
       compensations.length === 0 && !done.hasLost && (hasSuccess || (isOptional && actions.length === 0)),
   };
 }
 
-/** Determines whether any attempt ran a step to its end, even if the saga never received the response. */
-function progressOf(traces: Traces, attempts: readonly Span[], hasSkipped: boolean): StepResult["progress"] {
+/** Determines whether any attempt ran a step or a compensation to its end, even if the saga never received the response. */
+function progressOf(
+  traces: Traces,
+  attempts: readonly Span[],
+  { max, hasSkipped, hasLost }: StepResult["done"],
+): Progress {
+  if (max === 0) return "whole";
   const below = attempts.flatMap((attempt) =>
     traces.subtreeOf(attempt, (span) => isInternal(span, "saga-step")),
   );
@@ -354,12 +368,10 @@ function progressOf(traces: Traces, attempts: readonly Span[], hasSkipped: boole
       ).values(),
     ).flatMap((same) => (same.some(hasSucceeded) ? [] : same));
   const requests = below.filter(({ kind }) => kind === "server");
-  const isOrchestrated = isInternal(attempts[0]!, "saga-action");
-  if (attempts.some(hasSucceeded)) {
-    const deliveries = requests.filter((span) => traces.isAtBroker(traces.parentOf(span)!));
-    return isOrchestrated && neverSucceeded(deliveries).length > 0 ? "unknown" : "whole";
-  }
-  const isOneCall = isOrchestrated && !String(attempts[0]!.attributes!["step"]).startsWith("step ");
+  const isOrchestrated = isInternal(attempts[0]!, "saga-action", "saga-undo");
+  const isOneCall =
+    isInternal(attempts[0]!, "saga-undo") ||
+    (isOrchestrated && !String(attempts[0]!.attributes!["step"]).startsWith("step "));
   const isServed = (attempt: Span): boolean =>
     traces
       .subtreeOf(attempt, ({ kind }) => kind === "server")
@@ -368,7 +380,10 @@ function progressOf(traces: Traces, attempts: readonly Span[], hasSkipped: boole
           (span.kind === "server" && hasSucceeded(span)) ||
           (isInternal(span, "write") && traces.isApplied(span) === true),
       );
-  if (isOneCall && attempts.some(isServed)) return "whole";
+  if (attempts.some(hasSucceeded) || (isOneCall && attempts.some(isServed))) {
+    const deliveries = requests.filter((span) => traces.isAtBroker(traces.parentOf(span)!));
+    return hasLost || (isOrchestrated && neverSucceeded(deliveries).length > 0) ? "unknown" : "whole";
+  }
   const failures = neverSucceeded([...requests, ...below.filter((span) => isInternal(span, "work"))]);
   const hasFailed = failures.some(({ end }) => end?.outcome === "fail" || end?.error === "internal");
   return hasFailed && !hasSkipped ? "partial" : "unknown";
