@@ -165,7 +165,8 @@ run: { until: 2s }`),
   expect(metrics["updates-undelivered"]).toBe(0);
   expect(whyUnknown?.["updates-undelivered of sampled"]).toContain('can bypass "sampled"');
   expect(metricNotes).toEqual({
-    "updates-undelivered": 'not counting writes that can bypass "sampled" by design',
+    "updates-undelivered":
+      'not counting writes that can bypass "sampled" through a conditional or optional call',
   });
 });
 

@@ -1,4 +1,7 @@
 /** Rate, errors and duration (the RED method, Wilkie 2015) for each endpoint of a system and each edge of the call graph. */
+import { requestsOf } from "./requests.ts";
+import { groupDigits, pluralize } from "../../base/index.ts";
+import { MAX_NORMAL_IN_FLIGHT } from "../../metrics/index.ts";
 import { sumCallCounts, type CallCounts } from "../../runtime/index.ts";
 import { countEnded, latencyMs } from "./call-totals.ts";
 import type { CallSide, Metric, RunView } from "./metric.ts";
@@ -70,7 +73,17 @@ function define(
       const counts = countsOf(side, view);
       return counts === undefined ? null : valueOf(counts, view);
     },
+    note: describeUnfinished,
   };
+}
+
+/** Warns that these metrics omit unfinished work, if a large part of the clients' requests is unfinished. */
+function describeUnfinished(view: RunView): string {
+  const requests = requestsOf(view);
+  const inFlight = requests.filter(({ endUs }) => endUs === undefined).length;
+  return inFlight > MAX_NORMAL_IN_FLIGHT * requests.length
+    ? `counts only finished work; ${groupDigits(inFlight)} of ${pluralize(requests.length, "client request")} still in flight`
+    : "";
 }
 
 function rate(side: Side, name: string, counted: string): Metric {

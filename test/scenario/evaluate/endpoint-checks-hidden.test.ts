@@ -209,6 +209,12 @@ describe("saga-atomicity", () => {
         /^unknown: .*step 2 took effect, but it is unknown whether it ran to its end/,
       ],
       [
+        "is repeated and cut off by a crash",
+        [orchestrated("{ call: ship, repeat: 5 }"), "ship: { serviceTime: 40ms }"],
+        "{ at: 100ms, crash: s1, for: 1s }",
+        /^unknown: .*it is unknown whether it ran to its end/,
+      ],
+      [
         "leaves its work to a consumer that fails",
         [orchestrated("q"), "q: { program: queue, consumer: ship.book, maxDeliveries: 1 }", SHIP, CARRIER],
         "",

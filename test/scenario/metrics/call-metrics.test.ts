@@ -205,3 +205,19 @@ run: { until: 1s }
 metrics: [server-requests of db endpoint read]`);
   expect(resultOf(scenario).metrics).toEqual({ "server-requests of db endpoint read": 1 });
 });
+
+it("notes that the metrics of servers and edges omit requests that hang", () => {
+  const { metrics, metricNotes } = resultOf(
+    open(`lightcone: 2
+title: T
+services: { s: { concurrency: 100, policy: {}, calls: b }, b: { serviceTime: 1ms } }
+clients: { u: { calls: s, count: 1, rate: 10/s, arrivals: constant, policy: {} } }
+faults: [{ at: 1s, crash: b }]
+metrics: [call-error-rate edge s->b]
+run: { until: 5s }`),
+  );
+  expect(metrics["call-error-rate edge s->b"]).toBe(0);
+  expect(metricNotes!["call-error-rate edge s->b"]).toMatch(
+    /^counts only finished work; 4\d of 5\d client requests still in flight$/,
+  );
+});

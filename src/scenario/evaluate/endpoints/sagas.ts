@@ -360,33 +360,41 @@ function progressOf(
   const below = attempts.flatMap((attempt) =>
     traces.subtreeOf(attempt, (span) => isInternal(span, "saga-step")),
   );
-  const neverSucceeded = (spans: readonly Span[]): Span[] =>
-    Array.from(
-      groupBy(
-        spans,
-        (span) => `${traces.systemOf(span)} ${span.name} ${span.request?.idempotencyKey}`,
-      ).values(),
-    ).flatMap((same) => (same.some(hasSucceeded) ? [] : same));
   const requests = below.filter(({ kind }) => kind === "server");
-  const isOrchestrated = isInternal(attempts[0]!, "saga-action", "saga-undo");
-  const isOneCall =
-    isInternal(attempts[0]!, "saga-undo") ||
-    (isOrchestrated && !String(attempts[0]!.attributes!["step"]).startsWith("step "));
-  const isServed = (attempt: Span): boolean =>
-    traces
-      .subtreeOf(attempt, ({ kind }) => kind === "server")
-      .some(
-        (span) =>
-          (span.kind === "server" && hasSucceeded(span)) ||
-          (isInternal(span, "write") && traces.isApplied(span) === true),
-      );
-  if (attempts.some(hasSucceeded) || (isOneCall && attempts.some(isServed))) {
-    const deliveries = requests.filter((span) => traces.isAtBroker(traces.parentOf(span)!));
-    return hasLost || (isOrchestrated && neverSucceeded(deliveries).length > 0) ? "unknown" : "whole";
+  if (attempts.some((attempt) => hasSucceeded(attempt) || wasServed(traces, attempt))) {
+    // In an orchestrated saga, a step includes the work of the consumers of its messages.
+    const deliveries = isInternal(attempts[0]!, "saga-action", "saga-undo")
+      ? requests.filter((span) => traces.isAtBroker(traces.parentOf(span)!))
+      : [];
+    return hasLost || neverSucceeded(traces, deliveries).length > 0 ? "unknown" : "whole";
   }
-  const failures = neverSucceeded([...requests, ...below.filter((span) => isInternal(span, "work"))]);
+  // A timeout or a crash leaves the progress open. Only a definite failure that no step tolerated proves that work remains.
+  const failures = neverSucceeded(traces, [...requests, ...below.filter((span) => isInternal(span, "work"))]);
   const hasFailed = failures.some(({ end }) => end?.outcome === "fail" || end?.error === "internal");
   return hasFailed && !hasSkipped ? "partial" : "unknown";
+}
+
+/** Returns whether an attempt consists of one call or update, and the callee completed it. */
+function wasServed(traces: Traces, attempt: Span): boolean {
+  return (
+    attempt.attributes!["isOneCall"] === 1 &&
+    traces
+      .subtreeOf(attempt, ({ kind }) => kind === "server")
+      .some((span) =>
+        span.kind === "server"
+          ? hasSucceeded(span)
+          : isInternal(span, "write") && traces.isApplied(span) === true,
+      )
+  );
+}
+
+/** Returns the spans that failed and for which no retry succeeded either. */
+function neverSucceeded(traces: Traces, spans: readonly Span[]): Span[] {
+  const identityOf = (span: Span): string =>
+    `${traces.systemOf(span)} ${span.name} ${span.request?.idempotencyKey}`;
+  return Array.from(groupBy(spans, identityOf).values()).flatMap((same) =>
+    same.some(hasSucceeded) ? [] : same,
+  );
 }
 
 function isComplete({ low, high, needsNoEffect, progress }: StepResult): boolean {

@@ -87,5 +87,5 @@ function describeBypassedStores({ cluster, replicas }: RunView): string {
   });
   return names.length === 0
     ? ""
-    : `not counting writes that can bypass ${formatList(Array.from(new Set(names)))} by design`;
+    : `not counting writes that can bypass ${formatList(Array.from(new Set(names)))} through a conditional or optional call`;
 }

@@ -345,6 +345,9 @@ class Compiler {
         action: this.#step(step, path, scope),
         compensation: this.#compensation(step, path, scope),
         label: step.call ?? step.update ?? `step ${index + 1}`,
+        isOneCall:
+          (step.call ?? step.update) !== undefined &&
+          (step.repeat ?? step.fallback ?? step.lock ?? step.steps) === undefined,
       }),
     );
     return this.#add({

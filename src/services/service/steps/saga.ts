@@ -159,11 +159,16 @@ function act(execution: Execution, task: Task, frame: Frame, step: StepOf<"saga"
   const { state } = execution;
   const progress = frame.data as Progress;
   const { position, isCompensating } = state.sagas.items[progress.handle]!;
-  const { action, compensation, label } = step.steps[position]!;
+  const { action, compensation, label, isOneCall } = step.steps[position]!;
   if (isCompensating && frame.phase !== SAGA.slept) state.compensations++;
   frame.phase = SAGA.acted;
   progress.effects = task.effects;
-  const attributes = { position, step: label, compensable: compensation === undefined ? 0 : 1 };
+  const attributes = {
+    position,
+    step: label,
+    compensable: compensation === undefined ? 0 : 1,
+    isOneCall: Number(isCompensating || isOneCall),
+  };
   openSpan(execution, task, frame, isCompensating ? "saga-undo" : "saga-action", attributes);
   return isCompensating ? compensation! : action;
 }

@@ -44,6 +44,7 @@ export interface CallSite {
    * Whether a request can succeed even if this call fails or is skipped. Does not account for `probability` or `only`.
    */
   readonly isSkippable: boolean;
+  /** Whether the call is inside a step with `optional` or `fallback`, which is one reason to be skippable. */
   readonly isOptional: boolean;
   readonly keySource: SystemCall["keySource"];
   readonly isFenced: boolean;
@@ -177,6 +178,8 @@ interface SagaStep {
     readonly action: number;
     readonly compensation: number | undefined;
     readonly label: string;
+    /** Whether the action sends a single request, so that it is complete once that request has been served. */
+    readonly isOneCall: boolean;
   }[];
   readonly isDurable: boolean;
   readonly compensateFailedStep: NonNullable<StepConfig["compensateFailedStep"]>;

@@ -28,7 +28,7 @@ export function PopoverPanel(props: Props): ReactNode {
   };
   return (
     <Popover.Root open onOpenChange={close}>
-      <Popover.Anchor virtualRef={button as RefObject<HTMLButtonElement>} />
+      <Popover.Anchor virtualRef={button} />
       <Popover.Portal>
         <Popover.Content
           className={`popover ${className}`}

@@ -20,6 +20,14 @@ describe("a pool or local lock", () => {
     expect(simulate({ s, requests: THREE })).toMatchObject({ responses, leaks: [] });
   });
 
+  it("opens no second connection while the first is opening for a waiter that has left", () => {
+    const s =
+      "concurrency: 9, pools: { p: { size: 2, connectTime: 10ms, acquireTimeout: 3ms } }, endpoints: { go: { call: fast, pool: p } }";
+    const { responses, stateOf } = simulate({ s, requests: ["0 go", "8 go"] });
+    expect(responses).toEqual(["fail 3 pool-timeout", "ok 20"]);
+    expect(stateOf().semaphores.get("pool p")!.open).toBe(1);
+  });
+
   it("exists once per key with `perKey`", () => {
     const s = "concurrency: 9, locks: { m: { perKey: true } }, endpoints: { go: { call: fast, lock: m } }";
     const requests = ["0 go a", "1 go b", "2 go a"];

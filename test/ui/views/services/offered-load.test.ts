@@ -84,7 +84,7 @@ test.each([PAUSE, "{ at: 4s, crash: s1, for: 4s }", "{ at: 4s, partition: [[s1],
     // In (4 s, 7 s], there are 300 first attempts, 201 second attempts from 5 s on, and 101 third attempts from 6 s on.
     const values = valuesAt(outage, 7e6);
     expect(values.get("offered")).toEqual(["201/s", "retries 101/s"]);
-    expect(values.get("attempts")![1]).toBe("2.0× amplification");
+    expect(values.get("attempts")![1]).toBe("2.0× first attempts");
     const retry = incidentTimeline(load, data, "s", 9e6).find(({ text }) => text === "retries begin");
     // The first retry follows the fault by one timeout, and appears in the next sample.
     expect([5e6, 5.1e6]).toContain(retry?.timeUs);

@@ -182,7 +182,7 @@ export function loadRowsOf(
       // - The ratio of all attempts to first attempts. It reacts immediately.
       format: (bin) => [
         attempts[bin] === undefined ? "none completed" : `${attempts[bin].toFixed(1)} per request`,
-        first[bin]! > 0 ? `${(offered[bin]! / first[bin]!).toFixed(1)}× amplification` : "",
+        first[bin]! > 0 ? `${(offered[bin]! / first[bin]!).toFixed(1)}× first attempts` : "",
       ],
     },
     {
