@@ -37,6 +37,7 @@ claims:
   - { description: "With nine workers, every request succeeds.", with: { workers: 9 }, expect: "check(no-deadlock) == valid and metric(availability) == 1" }
   - { description: "A pool of 20 connections also deadlocks.", with: { size: 20 }, expect: "violated(no-deadlock)" }
   - { description: "With a pool of 51 connections, every request succeeds.", with: { size: 51 }, expect: "check(no-deadlock) == valid and metric(availability) == 1" }
-  - { description: "With an acquire timeout, requests fail instead of hanging, but the service does not recover.", with: { services.orders.pools.connections.acquireTimeout: 1s }, expect: "metric(acquire-timeouts) > 0 and metric(operations-ok from 10s) == 0" }
+  - { description: "With an acquire timeout of 1 s, requests fail instead of hanging, but the service does not recover.", with: { services.orders.pools.connections.acquireTimeout: 1s }, expect: "metric(acquire-timeouts) > 0 and metric(operations-ok from 10s) == 0" }
+  - { description: "With an acquire timeout of 250 ms, the service recovers.", with: { services.orders.pools.connections.acquireTimeout: 250ms }, expect: "metric(acquire-timeouts) > 0 and metric(availability from 10s) == 1" }
 lesson: ./pool-deadlock.md
 next: services/lock-without-fencing

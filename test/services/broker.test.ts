@@ -224,7 +224,7 @@ it.each([
   expect(spans.filter(({ parent }) => !spans.some(({ id }) => id === parent))).toHaveLength(1);
 });
 
-it("stores two publishes of one request despite a deduplication window", () => {
+it("does not deduplicate two different publish steps of one request", () => {
   const services = `s: { endpoints: { order: [q, q] } }
 q: { program: queue, consumer: w, deduplicationWindow: 1min }
 w: {}`;

@@ -11,7 +11,7 @@ export function formatEndpoints({ endpoints = [] }: RunResult): string[] {
   const busiest = new Set(endpoints.toSorted((a, b) => b.requests - a.requests).slice(0, MAX_ENDPOINT_ROWS));
   const omitted = endpoints.length - busiest.size;
   const table = formatTable([
-    ["at the server", "finished", "errors", "degraded", "p50 (ok)", "p99 (ok)"],
+    ["at the server", "finished", "errors", "degraded", "≈p50 (ok)", "≈p99 (ok)"],
     ...endpoints
       .filter((one) => busiest.has(one))
       .map(({ service, endpoint, requests, errors, degraded, p50Ms, p99Ms }) => [

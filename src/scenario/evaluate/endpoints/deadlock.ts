@@ -59,7 +59,7 @@ export function checkDeadlock(traces: Traces): Outcome {
   if (suspicion !== undefined) return { verdict: "unknown", why: suspicion };
   return {
     verdict: "valid",
-    why: "no requests ever waited for each other in a cycle that could not be resolved",
+    why: "no set of requests ever waited only for each other",
   };
 }
 

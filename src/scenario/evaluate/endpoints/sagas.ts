@@ -235,7 +235,7 @@ function orchestratedInstances(traces: Traces): Instance[] {
         isOptional: false,
       };
     });
-    // Once a run has ended, neither a run that hangs nor a redelivery of the request keeps the instance open.
+    // Once one execution of the saga has ended, neither another that hangs nor a redelivery of the request keeps the instance open.
     const isFinished = runs.some(hasEnded)
       ? !runs.some((run) => traces.hasWorkInFlight(run))
       : runs.every(({ end }) => end !== undefined) && !traces.isInFlight(start);

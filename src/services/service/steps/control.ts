@@ -51,7 +51,7 @@ export const onKey: Handler<StepOf<"key">> = ({ state, ctx }, task, frame, { key
     return error ?? DONE;
   }
   frame.data = task.key;
-  // A hash instead of a random draw, so that a retry uses the same key on any replica.
+  // A hash instead of a random draw, so that a retry uses the same key on any replica. The hash is negative.
   task.key =
     typeof key === "string"
       ? key

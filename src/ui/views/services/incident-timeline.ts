@@ -40,10 +40,11 @@ export function incidentTimeline(
     return [...deadlocks, ...alertEvents(load, 0, untilUs)].sort((a, b) => a.timeUs - b.timeUs);
   const from = load.rowAt(first.startUs);
   const events = [
+    // A symptom began before the sample that shows it, so it precedes other events with the same time.
+    ...overloadEvents(load, service, from, row),
     ...faults.flatMap((fault) => faultEvents(fault, untilUs)),
     ...deadlocks,
     ...leaderEvents(data, first.startUs, untilUs),
-    ...overloadEvents(load, service, from, row),
     ...alertEvents(load, first.startUs, untilUs),
   ];
   return events.sort((a, b) => a.timeUs - b.timeUs);
