@@ -6,6 +6,7 @@ import { useDeniedCopy } from "./shared/browser/copy-text.ts";
 import { Hatches } from "./shared/components/hatches.tsx";
 import { findScenario, firstScenario } from "./shared/catalog/scenarios.ts";
 import { RunPage } from "./pages/run/run-page.tsx";
+import { DropFile } from "./views/file-import/open-file.tsx";
 import { Notices } from "./shared/notice/notices.tsx";
 import { useRouteError } from "./shared/navigation/route-error-store.ts";
 import { parseRoute, type Route } from "./shared/navigation/route.ts";
@@ -41,6 +42,7 @@ export function App(): ReactNode {
     <>
       <Notices />
       <Suspense fallback={null}>{isEmbedded ? <EmbedPage /> : <Page />}</Suspense>
+      {!isEmbedded && <DropFile />}
       <Announcer />
       {isCopyDenied && (
         <Suspense fallback={null}>

@@ -2,7 +2,7 @@ import { CheckIcon, XIcon } from "lucide-react";
 import { useEffect, useState, type ReactNode } from "react";
 import { renderSVG } from "uqr";
 import { pluralize } from "../../../base/index.ts";
-import { PageHead } from "../../shared/components/page-head.tsx";
+import { SiteHeader } from "../../views/site/site-header.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { isFile, linkTo } from "../../shared/navigation/url.ts";
 import { encodeAnswers } from "./submission-code.ts";
@@ -23,7 +23,7 @@ export function AnswersPage(): ReactNode {
   const { given } = answers;
   return (
     <>
-      <PageHead title="Your answers" />
+      <SiteHeader />
       <main className="answers-page">
         {given.length === 0 ? (
           <p className="read">

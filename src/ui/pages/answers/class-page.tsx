@@ -1,7 +1,7 @@
 import { CheckIcon } from "lucide-react";
 import { useEffect, useState, type FormEvent, type ReactNode } from "react";
 import { pluralize } from "../../../base/index.ts";
-import { PageHead } from "../../shared/components/page-head.tsx";
+import { SiteHeader } from "../../views/site/site-header.tsx";
 import { questionKey } from "../../run/state/answers-store.ts";
 import {
   clearSubmissions,
@@ -28,7 +28,7 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
   const shown = groups.includes(group) && groups.length > 1 ? all.filter((one) => one.group === group) : all;
   return (
     <>
-      <PageHead title="Class answers" />
+      <SiteHeader place="teach" />
       <main className="answers-page">
         <PasteForm onImport={setImported} />
         {all.length === 0 && (

@@ -1,7 +1,7 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { ScenarioOptions } from "../../views/scenario-list/scenario-options.tsx";
 import { shownScenarios } from "../../shared/catalog/scenarios.ts";
-import { PageHead } from "../../shared/components/page-head.tsx";
+import { SiteHeader } from "../../views/site/site-header.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { isFile } from "../../shared/navigation/url.ts";
@@ -37,7 +37,7 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
   const link = useLink(course);
   return (
     <>
-      <PageHead title="Course" />
+      <SiteHeader place="teach" />
       <main className="course-page">
         {problem !== "" && <p role="alert">This course cannot be read: {problem}.</p>}
         {validated.ok && (

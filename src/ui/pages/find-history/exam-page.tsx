@@ -1,6 +1,6 @@
 import { useEffect, useState, type ReactNode } from "react";
 import type { HistoryQuery } from "../../../experiments/index.ts";
-import { PageHead } from "../../shared/components/page-head.tsx";
+import { SiteHeader } from "../../views/site/site-header.tsx";
 import { WitnessDrawing } from "../../views/consistency-map/witness/witness-drawing.tsx";
 import { EXAM_PAIRS, examSheet } from "./exam-pairs.ts";
 import { callerOf, formatExamQuestion, HistoryExplanation, toPageWitness } from "./history-explanation.tsx";
@@ -17,7 +17,7 @@ export function ExamPage(): ReactNode {
   const [sheet, setSheet] = useState(0);
   return (
     <>
-      <PageHead title="Exam questions" />
+      <SiteHeader place="teach" />
       <main className="handout">
         <p className="handout-tools">
           <label>

@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { levelsOf, type Family } from "../../../checkers/index.ts";
 import type { HistorySearchResult } from "../../../experiments/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
-import { PageHead } from "../../shared/components/page-head.tsx";
+import { SiteHeader } from "../../views/site/site-header.tsx";
 import { WitnessDrawing } from "../../views/consistency-map/witness/witness-drawing.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import {
@@ -53,7 +53,7 @@ export function FindPage(urlParams: FindUrlParams): ReactNode {
   };
   return (
     <>
-      <PageHead currentHash="#/find" />
+      <SiteHeader place="analyze" />
       <main className="find-page">
         <h1>{isQuestion ? "A question" : "Compare consistency models"}</h1>
         {!isQuestion && (

@@ -11,7 +11,7 @@ import {
   type FuzzTarget,
 } from "../../../experiments/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
-import { PageHead } from "../../shared/components/page-head.tsx";
+import { SiteHeader } from "../../views/site/site-header.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { goTo } from "../../shared/navigation/url.ts";
 import { parseFuzzUrl } from "../../views/experiments/experiment-urls.ts";
@@ -33,7 +33,7 @@ export function FuzzPage({ of, query }: { readonly of: string; readonly query: s
   if (phase === "failed")
     return (
       <>
-        <PageHead title="Fuzzing" />
+        <SiteHeader place="analyze" />
         <main className="threshold-error">
           <p className="threshold-result">There is nothing to fuzz.</p>
           <p role="alert">{error}</p>
@@ -42,7 +42,7 @@ export function FuzzPage({ of, query }: { readonly of: string; readonly query: s
     );
   return (
     <>
-      <PageHead title="Fuzzing" />
+      <SiteHeader place="analyze" />
       <div className="threshold-page">
         <aside className="threshold-facts" aria-label="Fuzzing details">
           <SearchDetails search={search} seed={String(search.round)} />

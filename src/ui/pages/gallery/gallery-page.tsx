@@ -2,7 +2,7 @@ import { CheckIcon, PlayIcon } from "lucide-react";
 import { Suspense, useEffect, useLayoutEffect, useState, type ReactNode } from "react";
 import { formatTime, parseDuration, pluralize } from "../../../base/index.ts";
 import { ThemeToggles } from "../../shared/components/theme-toggles.tsx";
-import { DropFile, OpenFile } from "../../views/file-import/open-file.tsx";
+import { OpenFile } from "../../views/file-import/open-file.tsx";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { Logo } from "../../shared/components/logo.tsx";
 import { ExerciseList } from "../../views/exercises/exercise-list.tsx";
@@ -101,7 +101,6 @@ export function GalleryPage(): ReactNode {
           </p>
         )}
       </main>
-      <DropFile />
     </>
   );
 }

@@ -4,7 +4,7 @@ import { entryOf, type GalleryEntry } from "../../views/scenario-list/entries.ts
 import { acquirePreviewEngine, summaryOf } from "../../views/scenario-list/preview-engine.ts";
 import { Preview } from "../../views/scenario-list/preview.tsx";
 import { findScenario, readLesson } from "../../shared/catalog/scenarios.ts";
-import { PageHead } from "../../shared/components/page-head.tsx";
+import { SiteHeader } from "../../views/site/site-header.tsx";
 import { Markdown } from "../../views/lesson/markdown.tsx";
 import { ResultMark } from "../../shared/components/verdict-mark.tsx";
 import { findCourse } from "../../views/courses/courses.ts";
@@ -32,7 +32,7 @@ export function HandoutPage({ of }: Props): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
     <>
-      <PageHead title="Handout" />
+      <SiteHeader place="teach" />
       <main className="handout">
         <p className="handout-tools">
           <label>

@@ -1,6 +1,6 @@
 import { useEffect, useState, type ReactNode } from "react";
-import { DropFile, OpenFile } from "../../views/file-import/open-file.tsx";
-import { PageHead } from "../../shared/components/page-head.tsx";
+import { OpenFile } from "../../views/file-import/open-file.tsx";
+import { SiteHeader } from "../../views/site/site-header.tsx";
 import { readHistoryLink, type LinkedHistory } from "./history-link.ts";
 import { CheckResultPage } from "./check-result-page.tsx";
 import { openedHistory, openHistory } from "../../views/file-import/opened-history.ts";
@@ -33,8 +33,7 @@ export function HistoryPage({ packed }: { readonly packed: string }): ReactNode 
   const isOpening = packed !== "" && opened === undefined;
   return (
     <>
-      <DropFile />
-      <PageHead currentHash="#/history" />
+      <SiteHeader place="analyze" />
       <main className="history-page">
         {typeof opened === "object" ? (
           <CheckResultPage opened={opened} />

@@ -1,7 +1,7 @@
 import { useState, type ReactNode } from "react";
 import { classifyCap, MATRIX_FAULTS, MATRIX_STORES, type MatrixCell } from "../../../experiments/index.ts";
 import { formatPercent, validateSeed } from "../../../base/index.ts";
-import { PageHead } from "../../shared/components/page-head.tsx";
+import { SiteHeader } from "../../views/site/site-header.tsx";
 import { CELL_COUNT, cellId, useMatrix, type Matrix } from "./use-matrix.ts";
 import { DEFAULT_SAVED_VIEW } from "../../run/link/link-state.ts";
 import { linkHash } from "../../run/link/write-link.ts";
@@ -20,7 +20,7 @@ export function MatrixPage({ seed = "1" }: { readonly seed?: string }): ReactNod
   const matrix = useMatrix(seed);
   return (
     <>
-      <PageHead currentHash="#/matrix" />
+      <SiteHeader place="analyze" />
       <main className="matrix-page">
         <h1>The strongest consistency of each store under each fault</h1>
         <p className="read">

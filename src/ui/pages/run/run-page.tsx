@@ -2,7 +2,7 @@ import { Suspense, useEffect, type ReactNode } from "react";
 import { InputErrors } from "./input-errors-on-demand.tsx";
 import { BuildPanel } from "../../views/build/on-demand.ts";
 import { RunHeader, useIsDiagramOpen } from "./run-header.tsx";
-import { DropFile } from "../../views/file-import/open-file.tsx";
+import { useSearchCommands, type PageCommands } from "../../views/search/search-store.ts";
 import { CompareChooser, prefetchDiagram, Topologies } from "../../views/compare/on-demand.tsx";
 import { FaultMenu, loadMenus, PartitionDialog } from "../../views/inject/on-demand.ts";
 import { useFaultMenu } from "../../views/inject/fault-menu-store.ts";
@@ -92,7 +92,6 @@ export function RunPage({ route, visit }: Props): ReactNode {
         </Suspense>
         <LazyDialogs />
         <CompareChooser />
-        <DropFile />
       </div>
     );
   return (
@@ -128,7 +127,6 @@ export function RunPage({ route, visit }: Props): ReactNode {
       <Narration />
       <LazyDialogs />
       <CompareChooser />
-      <DropFile />
     </div>
   );
 }
@@ -148,11 +146,10 @@ const Narration = onDemandWithoutSuspense(async () => (await import("./narration
 const EngineStopped = onDemand(async () => (await import("./engine-stopped.tsx")).EngineStopped);
 const MapPage = onDemand(async () => (await import("../../views/consistency-map/map-page.tsx")).MapPage);
 const Help = onDemand(async () => (await import("./help.tsx")).Help);
-const loadPalette = (): Promise<typeof import("./palette/palette.tsx")> => import("./palette/palette.tsx");
-const Palette = onDemand(async () => (await loadPalette()).Palette);
+const loadCommands = async (): Promise<PageCommands> => (await import("./commands/commands.ts")).runCommands;
 
 /**
- * Prefetches the menus and the command palette while the UI is idle. Otherwise, keys typed while a menu is still
+ * Prefetches the menus and the search commands while the UI is idle. Otherwise, keys typed while a menu is still
  * loading would be lost. Also prepares the engine for the first edit.
  */
 function prefetchModules(): void {
@@ -160,7 +157,7 @@ function prefetchModules(): void {
   void loadViews().catch(() => {});
   prefetchDiagram();
   loadMenus();
-  void loadPalette().catch(() => {});
+  void loadCommands().catch(() => {});
 }
 const ShareDialog = onDemand(async () => (await import("../../views/share/share-dialog.tsx")).ShareDialog);
 
@@ -169,8 +166,7 @@ function LazyDialogs(): ReactNode {
   const hasMenu = useFaultMenu((state) => state.target !== undefined || state.form !== undefined);
   const isPartitionDialogOpen = usePartitioning((state) => state.mode === "list");
   const isHelpOpen = useView((state) => state.isHelpOpen);
-  // The palette is disabled in class mode because it can reach views that the teacher has hidden.
-  const isPaletteOpen = useView((state) => state.isPaletteOpen && state.hide === undefined);
+  useSearchCommands(loadCommands);
   const isShareOpen = useShare((state) => state.isOpen);
   useEffect(() => {
     const timer = setTimeout(prefetchModules, 3_000);
@@ -181,7 +177,6 @@ function LazyDialogs(): ReactNode {
       {hasMenu && <FaultMenu />}
       {isPartitionDialogOpen && <PartitionDialog />}
       {isHelpOpen && <Help />}
-      {isPaletteOpen && <Palette />}
       {isShareOpen && <ShareDialog />}
     </Suspense>
   );

@@ -8,7 +8,7 @@ import {
   type ReactNode,
   type SetStateAction,
 } from "react";
-import { PageHead } from "../../shared/components/page-head.tsx";
+import { SiteHeader } from "../../views/site/site-header.tsx";
 import { goTo, historyEntryState, linkTo, replaceUrl } from "../../shared/navigation/url.ts";
 import { OptimizeView } from "./optimize/optimize-view.tsx";
 import { SensitivityView } from "./sensitivity/sensitivity-view.tsx";
@@ -38,7 +38,7 @@ export function SweepPage({ of, query }: { readonly of: string; readonly query: 
   const document = useSweepScenario(urlParams);
   return (
     <>
-      <PageHead title="Parameter sweep" />
+      <SiteHeader place="analyze" />
       {typeof document === "string" ? (
         <main className="sweep-error">
           <p className="sweep-result">There is nothing to sweep.</p>

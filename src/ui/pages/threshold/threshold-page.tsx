@@ -8,7 +8,7 @@ import {
 } from "../../../experiments/index.ts";
 import { pluralize } from "../../../base/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
-import { PageHead } from "../../shared/components/page-head.tsx";
+import { SiteHeader } from "../../views/site/site-header.tsx";
 import { goTo } from "../../shared/navigation/url.ts";
 import {
   parseThresholdUrl,
@@ -37,7 +37,7 @@ export function ThresholdPage({ of, query }: { readonly of: string; readonly que
   const cannotSearch = plan === undefined && error !== undefined;
   return (
     <>
-      <PageHead title="Recovery threshold" />
+      <SiteHeader place="analyze" />
       <div className="threshold-page">
         {!cannotSearch && (
           <aside className="threshold-facts" aria-label="What was run">

@@ -42,7 +42,6 @@ export interface ViewState {
   /** The code that identifies a teacher's class of students. It is attached to the answers that a student submits. */
   readonly group?: string | undefined;
   readonly isHelpOpen: boolean;
-  readonly isPaletteOpen: boolean;
   readonly singleKeys: boolean;
   /** The kinds of key events that stepping visits and, if `stopsAtKeyEvents` is set, that pause playback. */
   readonly keyEventKinds: readonly KeyEventKind[];
@@ -59,7 +58,6 @@ export const useView = create<ViewState>(() => ({
   isFollowing: true,
   models: undefined,
   isHelpOpen: false,
-  isPaletteOpen: false,
   singleKeys: true,
   keyEventKinds: KEY_EVENT_KINDS,
   stopsAtKeyEvents: false,

@@ -53,11 +53,6 @@ export function useKeys(isPhone: boolean): void {
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => {
       if (event.defaultPrevented) return;
-      if (isPaletteKey(event)) {
-        event.preventDefault();
-        setView({ isPaletteOpen: true });
-        return;
-      }
       // The consistency map has no playback and defines its own shortcuts.
       if (useView.getState().models !== undefined) return;
       if (undoOrRedo(event) || event.ctrlKey || event.metaKey || event.altKey) return;
@@ -83,11 +78,6 @@ export function handlePageKeys(event: ReactKeyboardEvent): void {
   if (hasModifier || (event.key !== "PageUp" && event.key !== "PageDown")) return;
   event.preventDefault();
   globalShortcuts[event.key]?.(event.nativeEvent);
-}
-
-/** Returns whether the event is Ctrl+K or ⌘K. The modifier makes it safe to handle in text fields too. */
-function isPaletteKey(event: KeyboardEvent): boolean {
-  return (event.ctrlKey || event.metaKey) && !event.altKey && !event.shiftKey && event.key === "k";
 }
 
 /** Handles the undo and redo shortcuts and returns whether it did. Text fields keep their native undo. */

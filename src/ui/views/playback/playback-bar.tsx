@@ -26,6 +26,7 @@ import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { Popover } from "../../shared/components/popover.tsx";
 import { formatSpeed, sliderToSpeed, speedToSlider } from "../../shared/format/speed.ts";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
+import { setSearchOpen } from "../search/search-store.ts";
 import "./playback-bar.css";
 
 /** The playback bar: play, step, and speed controls, and the timeline. */
@@ -62,12 +63,7 @@ export function PlaybackBar(): ReactNode {
         <ProjectedKeys />
         <div className="playback-labels">
           <EventCounter />
-          <button
-            type="button"
-            className="textual"
-            title="Ctrl+K"
-            onClick={() => setView({ isPaletteOpen: true })}
-          >
+          <button type="button" className="textual" title="Ctrl+K" onClick={() => setSearchOpen(true)}>
             Find
           </button>
           <button type="button" className="textual" onClick={() => setView({ isHelpOpen: true })}>

@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
-import { searchPaletteItems, type PaletteItem } from "../../../../../src/ui/pages/run/palette/item.ts";
+import { rankItems } from "../../../../src/ui/views/search/rank.ts";
+import type { SearchItem } from "../../../../src/ui/views/search/search-store.ts";
 
-const item = (title: string, kind = "command"): PaletteItem => ({ id: title, kind, title, run: () => {} });
+const item = (title: string, kind = "command"): SearchItem => ({ id: title, kind, title, run: () => {} });
 
 const find = (search: string, titles: readonly string[]): string[] =>
-  searchPaletteItems(
+  rankItems(
     search,
     titles.map((title) => item(title)),
   ).map(({ title }) => title);
@@ -34,6 +35,6 @@ test("keeps the order of items with equal scores", () => {
 
 test("matches the item kind, and lists all items in order for an empty query", () => {
   const items = [item("n1", "node"), item("Play")];
-  expect(searchPaletteItems("node", items).map(({ title }) => title)).toEqual(["n1"]);
-  expect(searchPaletteItems(" ", items)).toEqual(items);
+  expect(rankItems("node", items).map(({ title }) => title)).toEqual(["n1"]);
+  expect(rankItems(" ", items)).toEqual(items);
 });

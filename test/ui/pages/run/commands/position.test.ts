@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseTypedPosition } from "../../../../../src/ui/pages/run/palette/run-items.ts";
+import { parseTypedPosition } from "../../../../../src/ui/pages/run/commands/run-items.ts";
 
 test.for([
   ["2.1s", { timeUs: 2_100_000 }],

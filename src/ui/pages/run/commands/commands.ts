@@ -1,7 +1,7 @@
 import { setBranchList } from "../../../views/branches/branch-list-store.ts";
 import { setCompareChooser } from "../../../views/compare/compare-store.ts";
 import { fit, follow, zoomBy } from "../../../views/diagram/view.ts";
-import { redo, undo } from "../../../run/engine/run-controller.ts";
+import { compareWith, redo, showBranch, undo } from "../../../run/engine/run-controller.ts";
 import { beginPartition } from "../../../views/inject/partition-store.ts";
 import { openFuzzer, openSweep } from "../../../views/experiments/open-experiment.ts";
 import { openMap } from "../../../views/consistency-map/open-map.ts";
@@ -19,7 +19,10 @@ import {
   stepKeyEventAndAnnounce,
   toggleReversePlayback,
 } from "../../../views/playback/play-actions.ts";
-import type { PaletteItem } from "./item.ts";
+import type { PageCommands, SearchItem } from "../../../views/search/search-store.ts";
+import { formatSeconds } from "../../../shared/format/time.ts";
+import { VIEWS } from "../views.ts";
+import { faultItems, positionItems, runItems } from "./run-items.ts";
 import type { RunInfo } from "../../../../session/index.ts";
 import { anotherSeed, runWithSeed } from "../../../views/editor/run-with-seed.ts";
 import { chooseFiles } from "../../../views/file-import/opened-file.ts";
@@ -33,8 +36,21 @@ import { isFile } from "../../../shared/navigation/url.ts";
 import { saveScenario } from "../../../views/share/save-scenario.ts";
 import { toAbsoluteUrl } from "../../../views/share/use-shared.ts";
 
+/** Everything in the open run that the search can find. */
+export const runCommands: PageCommands = {
+  list: (isPhone) => [
+    ...commandItems(isPhone),
+    ...shareItems(),
+    ...branchItems(),
+    ...runItems(),
+    ...faultItems(),
+    ...viewItems(isPhone),
+  ],
+  parse: positionItems,
+};
+
 /** Returns the app's commands with their keyboard shortcuts. */
-export function commandItems(isPhone: boolean): PaletteItem[] {
+export function commandItems(isPhone: boolean): SearchItem[] {
   const { info } = runNow();
   const lines: readonly (readonly [title: string, run: () => void, keys?: string])[] = [
     ["Play", playOrFocusQuestion, "Space"],
@@ -89,7 +105,7 @@ function showVerdicts(isPhone: boolean): void {
 }
 
 /** Returns items that open files, copy links and commands, download the run, and change the seed. */
-export function shareItems(): PaletteItem[] {
+export function shareItems(): SearchItem[] {
   const { info, fingerprint } = runNow();
   const lines: readonly (readonly [title: string, detail: string, run: () => void])[] = [
     ["Open a file", "scenario, run or trace", chooseFiles],
@@ -140,4 +156,36 @@ async function downloadRun(info: RunInfo): Promise<void> {
   const state = await captureLinkState();
   if (state === undefined) setShareOpen(true);
   else saveText(runFileName(info), serializeRunFile(state));
+}
+
+/**
+ * Returns items that switch to each other branch at the current time, or compare it with the current branch.
+ */
+function branchItems(): SearchItem[] {
+  if (isHidden("branches")) return [];
+  const { info } = runNow();
+  const others = info?.branches.filter(({ id }) => id !== info.branch) ?? [];
+  return others.flatMap(({ id, name, divergeUs, parent }) => {
+    const from = parent === undefined || divergeUs === Infinity ? "" : `from ${formatSeconds(divergeUs)}`;
+    const show = (): void => void showBranch(id).then(() => announce(`Branch ${name}, at the same time`));
+    return [
+      { id: `branch show ${id}`, kind: "branch", title: `Show ${name}`, detail: from, run: show },
+      {
+        id: `branch compare ${id}`,
+        kind: "branch",
+        title: `Compare with ${name}`,
+        detail: from,
+        run: () => compareWith(id),
+      },
+    ];
+  });
+}
+
+function viewItems(isPhone: boolean): SearchItem[] {
+  return VIEWS.filter((view) => view.narrowOnly !== true || isPhone).map(({ id, title }) => ({
+    id: `view ${id}`,
+    kind: "view",
+    title,
+    run: () => setView({ tab: id }),
+  }));
 }

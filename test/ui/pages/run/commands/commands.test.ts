@@ -1,7 +1,7 @@
 import { beforeAll, expect, test, vi } from "vitest";
-import { commandItems, shareItems } from "../../../../../src/ui/pages/run/palette/commands.ts";
-import { faultItems } from "../../../../../src/ui/pages/run/palette/run-items.ts";
-import { searchPaletteItems } from "../../../../../src/ui/pages/run/palette/item.ts";
+import { commandItems, shareItems } from "../../../../../src/ui/pages/run/commands/commands.ts";
+import { faultItems } from "../../../../../src/ui/pages/run/commands/run-items.ts";
+import { rankItems } from "../../../../../src/ui/views/search/rank.ts";
 import { EventKind } from "../../../../../src/runtime/index.ts";
 import { RunData } from "../../../../../src/session/analysis/run-data.ts";
 import { usePlayhead } from "../../../../../src/ui/run/state/playhead-store.ts";
@@ -59,5 +59,5 @@ test.each([
   ["share", "Share and save this run"],
 ])("%s finds: %s", (search, title) => {
   const all = [...commandItems(false), ...shareItems(), ...faultItems()];
-  expect(searchPaletteItems(search, all)[0]?.title).toBe(title);
+  expect(rankItems(search, all)[0]?.title).toBe(title);
 });

@@ -18,7 +18,7 @@ import { goToEvent, pause, seek } from "../../../run/state/player.ts";
 import { playheadNow } from "../../../run/state/playhead-store.ts";
 import { runNow } from "../../../run/state/run-store.ts";
 import { select } from "../../../run/state/selection-store.ts";
-import type { PaletteItem } from "./item.ts";
+import type { SearchItem } from "../../../views/search/search-store.ts";
 import { parseDuration } from "../../../../base/index.ts";
 import {
   choicesFor,
@@ -33,7 +33,7 @@ import { groupsOf, isSystem } from "../../../run/data/groups.ts";
 import { OUTCOME_LABELS } from "../../../views/common/outcome-labels.ts";
 
 /**
- * Limits on how many events of each kind the command palette lists, so that its search can run on every keystroke. The
+ * Limits on how many events of each kind the search lists, so that it can run on every keystroke. The
  * latest events that playback has reached are kept.
  *
  * - `MAX_NOTABLE_ITEMS` applies to leader changes, role changes, annotations, faults, and violations.
@@ -43,7 +43,7 @@ const MAX_NOTABLE_ITEMS = 2_000;
 const MAX_ORDINARY_ITEMS = 500;
 
 /** Returns an item that seeks to the typed position, if it lies within the run. */
-export function positionItems(search: string): PaletteItem[] {
+export function positionItems(search: string): SearchItem[] {
   const position = parseTypedPosition(search);
   const { info, data } = runNow();
   if (position === undefined || info === undefined || data === undefined) return [];
@@ -64,7 +64,7 @@ export function positionItems(search: string): PaletteItem[] {
 }
 
 /** Returns items for the nodes, links, bookmarks, key events, and operations in the part of the run played so far. */
-export function runItems(): PaletteItem[] {
+export function runItems(): SearchItem[] {
   const { info, data } = runNow();
   if (info === undefined || data === undefined) return [];
   const { event, seenEvent } = playheadNow();
@@ -100,7 +100,7 @@ export function runItems(): PaletteItem[] {
 /** Maximum number of nodes for which links are listed. In a larger cluster, the user selects a link from its node. */
 const MAX_NODES_FOR_LINKS = 12;
 
-function linkItems(nodes: RunInfo["nodes"]): PaletteItem[] {
+function linkItems(nodes: RunInfo["nodes"]): SearchItem[] {
   if (nodes.length > MAX_NODES_FOR_LINKS) return [];
   return nodes.flatMap(({ name }, from) =>
     nodes
@@ -119,7 +119,7 @@ function newest(keyEvents: KeyEventIndex, kind: KeyEventKind, seenEvent: number)
   return Array.from({ length: end - first }, (_, index) => keyEvents.at(kind, first + index)!);
 }
 
-function operationItems(all: readonly Operation[], seenEvent: number): PaletteItem[] {
+function operationItems(all: readonly Operation[], seenEvent: number): SearchItem[] {
   const end = Operations.countUntil(all, seenEvent);
   return all
     .slice(Math.max(0, end - MAX_ORDINARY_ITEMS), end)
@@ -138,7 +138,7 @@ function operationItems(all: readonly Operation[], seenEvent: number): PaletteIt
     });
 }
 
-function createItem(kind: string, title: string, detail: string, run: () => void, at?: number): PaletteItem {
+function createItem(kind: string, title: string, detail: string, run: () => void, at?: number): SearchItem {
   return { id: `${kind} ${at ?? title}`, kind, title, detail, run };
 }
 
@@ -157,7 +157,7 @@ export function parseTypedPosition(text: string): TypedPosition | undefined {
 }
 
 /** Returns every fault that can be injected at the playhead, as listed in the node, link, and message menus. */
-export function faultItems(): PaletteItem[] {
+export function faultItems(): SearchItem[] {
   const { info } = runNow();
   if (info === undefined) return [];
   const names = info.nodes.map(({ name }) => name);

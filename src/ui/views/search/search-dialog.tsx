@@ -1,0 +1,133 @@
+import { Dialog } from "radix-ui";
+import { useEffect, useId, useMemo, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
+import { useIsPhone } from "../../shared/browser/use-media.ts";
+import { rankItems } from "./rank.ts";
+import { setSearchOpen, useSearch, type PageCommands, type SearchItem } from "./search-store.ts";
+import "../../shared/components/dialog.css";
+import "./search-dialog.css";
+
+/** Searches the whole site and the commands of the open run. */
+export function SearchDialog(): ReactNode {
+  const [opener] = useState(() => document.activeElement);
+  const restoreFocus = (event: Event): void => {
+    event.preventDefault();
+    if (opener instanceof HTMLElement || opener instanceof SVGElement) opener.focus();
+  };
+  return (
+    <Dialog.Root open onOpenChange={() => setSearchOpen(false)}>
+      <Dialog.Portal>
+        <Dialog.Overlay className="dialog-ground" />
+        <Dialog.Content
+          className="search-dialog"
+          aria-describedby={undefined}
+          onCloseAutoFocus={restoreFocus}
+        >
+          <Dialog.Title className="visually-hidden">Search</Dialog.Title>
+          <Search />
+        </Dialog.Content>
+      </Dialog.Portal>
+    </Dialog.Root>
+  );
+}
+
+/** A combobox. Focus stays in the input, the arrow keys move the selection, and Enter runs the selected item. */
+function Search(): ReactNode {
+  const isPhone = useIsPhone();
+  const [search, setSearch] = useState("");
+  const [chosen, setChosen] = useState(0);
+  const listId = useId();
+  const commands = usePageCommands();
+  const all = useMemo(() => commands?.list(isPhone) ?? [], [commands, isPhone]);
+  const items = useMemo(
+    () => [...(commands?.parse(search) ?? []), ...rankItems(search, all)],
+    [commands, search, all],
+  );
+  const at = Math.min(chosen, items.length - 1);
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const delta = { ArrowDown: 1, ArrowUp: -1, PageDown: 8, PageUp: -8 }[event.key];
+    if (delta !== undefined) {
+      event.preventDefault();
+      setChosen(Math.min(Math.max(0, at + delta), Math.max(0, items.length - 1)));
+    }
+    const item = event.key === "Enter" ? items[at] : undefined;
+    if (item === undefined) return;
+    event.preventDefault();
+    runItem(item);
+  };
+  return (
+    <>
+      <input
+        className="search-input"
+        type="text"
+        role="combobox"
+        aria-label="Find a command, node, key event, operation, scenario or time"
+        aria-expanded="true"
+        aria-controls={listId}
+        aria-autocomplete="list"
+        {...(items.length > 0 ? { "aria-activedescendant": `${listId}-${at}` } : {})}
+        placeholder="Commands, nodes, key events, operations; 2.1s or #12431"
+        autoComplete="off"
+        spellCheck={false}
+        value={search}
+        onChange={(event) => {
+          setSearch(event.currentTarget.value);
+          setChosen(0);
+        }}
+        onKeyDown={onKeyDown}
+      />
+      <ResultList items={items} activeIndex={at} listId={listId} />
+      {items.length === 0 && <p className="search-none">Nothing found in this run or on this page.</p>}
+    </>
+  );
+}
+
+function usePageCommands(): PageCommands | undefined {
+  const loadCommands = useSearch((state) => state.loadCommands);
+  const [commands, setCommands] = useState<PageCommands>();
+  // If the commands cannot be loaded, the rest of the search still works.
+  useEffect(() => void loadCommands?.().then(setCommands, () => {}), [loadCommands]);
+  return commands;
+}
+
+interface ResultListProps {
+  readonly items: readonly SearchItem[];
+  readonly activeIndex: number;
+  readonly listId: string;
+}
+
+function ResultList({ items, activeIndex, listId }: ResultListProps): ReactNode {
+  const list = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    list.current?.children[activeIndex]?.scrollIntoView({ block: "nearest" });
+  }, [activeIndex]);
+  return (
+    // The preceding input keeps focus and handles keyboard selection.
+    // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
+    <div ref={list} id={listId} className="search-list" role="listbox" aria-label="Found">
+      {items.map((item, index) => (
+        // oxlint-disable-next-line jsx-a11y/click-events-have-key-events
+        <div
+          key={item.id}
+          id={`${listId}-${index}`}
+          // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
+          role="option"
+          tabIndex={-1}
+          aria-selected={index === activeIndex}
+          onClick={() => runItem(item)}
+        >
+          <span className="search-title">{item.title}</span>
+          {item.detail !== undefined && item.detail !== "" && (
+            <span className="search-detail">{item.detail}</span>
+          )}
+          <span className="search-kind">{item.kind}</span>
+        </div>
+      ))}
+    </div>
+  );
+}
+
+/** Closes the dialog before running the command, which may open a dialog or move the focus. */
+function runItem(item: SearchItem): void {
+  setSearchOpen(false);
+  requestAnimationFrame(item.run);
+}

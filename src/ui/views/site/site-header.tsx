@@ -1,0 +1,167 @@
+import { FolderOpenIcon, MenuIcon, MoonIcon, PresentationIcon, SearchIcon, SunIcon } from "lucide-react";
+import { useEffect, type ReactNode } from "react";
+import { setView, useView } from "../../run/state/view-store.ts";
+import { useIsPhone } from "../../shared/browser/use-media.ts";
+import { Logo } from "../../shared/components/logo.tsx";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { Popover } from "../../shared/components/popover.tsx";
+import { toggleDark, toggleProjector, useTheme } from "../../shared/theme/theme-store.ts";
+import { chooseFiles } from "../file-import/opened-file.ts";
+import { setSearchOpen, useSearch } from "../search/search-store.ts";
+import "./site-header.css";
+
+const PLACES = { learn: "Learn", build: "Build", analyze: "Analyze", teach: "Teach" } as const;
+
+const PREFETCH_DELAY_MS = 3_000;
+
+const loadSearch = (): Promise<typeof import("../search/search-dialog.tsx")> =>
+  import("../search/search-dialog.tsx");
+const SearchDialog = onDemandWithoutSuspense(async () => (await loadSearch()).SearchDialog);
+
+const ClassModeToolbar = onDemandWithoutSuspense(
+  async () => (await import("../share/class-mode-toolbar.tsx")).ClassModeToolbar,
+);
+
+interface Props {
+  /** The section of the site that the page belongs to. */
+  readonly place?: keyof typeof PLACES | undefined;
+  /** The page's own menu entries, such as the tabs and buttons that do not fit on a phone. */
+  readonly children?: ReactNode;
+}
+
+/**
+ * The header of every page. In class mode, it has no navigation and no search, because both lead to views that the
+ * teacher has hidden.
+ */
+export function SiteHeader({ place, children }: Props): ReactNode {
+  const isPhone = useIsPhone();
+  const hasRun = useSearch((state) => state.loadCommands !== undefined);
+  const isClassMode = useView((state) => state.hide !== undefined) && hasRun;
+  const brand = (
+    <>
+      <Logo />
+      Lightcone
+    </>
+  );
+  const places = !isClassMode && (
+    <nav aria-label="Main">
+      {Object.entries(PLACES).map(([name, label]) => (
+        <a key={name} href={`#/${name}`} aria-current={name === place ? "page" : undefined}>
+          {label}
+        </a>
+      ))}
+    </nav>
+  );
+  return (
+    <header className="site-header">
+      {isClassMode ? (
+        <span className="site-brand">{brand}</span>
+      ) : (
+        <a className="site-brand" href="#/">
+          {brand}
+        </a>
+      )}
+      {!isPhone && places}
+      <span className="site-tools">
+        {isClassMode ? !isPhone && <ClassModeToolbar /> : <Search />}
+        <Popover
+          trigger={
+            <>
+              <MenuIcon />
+              Menu
+            </>
+          }
+          label="Menu"
+          className="site-menu"
+          align="end"
+          closesOnClick
+        >
+          {children !== undefined && children !== false && <div>{children}</div>}
+          {isPhone && (isClassMode ? <ClassModeToolbar /> : places)}
+          <MenuEntries hasRun={hasRun} isClassMode={isClassMode} />
+        </Popover>
+      </span>
+    </header>
+  );
+}
+
+function Search(): ReactNode {
+  const isOpen = useSearch((state) => state.isOpen);
+  useEffect(() => {
+    const onKeyDown = (event: KeyboardEvent): void => {
+      // The modifier makes it safe to handle the shortcut in text fields too.
+      if (!(event.ctrlKey || event.metaKey) || event.altKey || event.shiftKey || event.key !== "k") return;
+      event.preventDefault();
+      setSearchOpen(true);
+    };
+    addEventListener("keydown", onKeyDown);
+    // Keys typed while the dialog is still loading would be lost.
+    const timer = setTimeout(() => void loadSearch().catch(() => {}), PREFETCH_DELAY_MS);
+    return () => {
+      removeEventListener("keydown", onKeyDown);
+      clearTimeout(timer);
+      setSearchOpen(false);
+    };
+  }, []);
+  return (
+    <>
+      <button
+        type="button"
+        className="site-search"
+        aria-label="Search"
+        aria-haspopup="dialog"
+        aria-keyshortcuts="Control+K Meta+K"
+        onClick={() => setSearchOpen(true)}
+      >
+        <SearchIcon />
+        <span>Search</span>
+        <kbd aria-hidden="true">Ctrl K</kbd>
+      </button>
+      {isOpen && <SearchDialog />}
+    </>
+  );
+}
+
+interface MenuProps {
+  readonly hasRun: boolean;
+  readonly isClassMode: boolean;
+}
+
+function MenuEntries({ hasRun, isClassMode }: MenuProps): ReactNode {
+  const isDark = useTheme((state) => state.isDark);
+  const isProjector = useTheme((state) => state.isProjector);
+  return (
+    <>
+      {!isClassMode && (
+        <div>
+          <a href="#/work">My work</a>
+          <button type="button" onClick={chooseFiles}>
+            Open file
+            <FolderOpenIcon />
+          </button>
+        </div>
+      )}
+      <fieldset>
+        <legend className="label">Display</legend>
+        <button type="button" onClick={toggleDark}>
+          {isDark ? "Light theme" : "Dark theme"}
+          {isDark ? <SunIcon /> : <MoonIcon />}
+        </button>
+        <button type="button" aria-pressed={isProjector} onClick={toggleProjector}>
+          Projector mode
+          <PresentationIcon />
+        </button>
+      </fieldset>
+      <fieldset>
+        <legend className="label">Help</legend>
+        {!isClassMode && <a href="#/docs">Documentation</a>}
+        {!isClassMode && <a href="#/glossary">Glossary</a>}
+        {hasRun && (
+          <button type="button" onClick={() => setView({ isHelpOpen: true })}>
+            Shortcuts and assumptions
+          </button>
+        )}
+      </fieldset>
+    </>
+  );
+}
