@@ -111,7 +111,7 @@ function nameOf(file: string): string {
   return file.slice(file.indexOf("/") + 1, -".yaml".length);
 }
 
-function readYaml(file: string): Fields {
+export function readYaml(file: string): Fields {
   return asFields(parseCached(readFileSync(file, "utf8")));
 }
 

@@ -42,13 +42,22 @@ it("reports a nonstandard phrase with its location and replacement", () => {
   ]);
 });
 
-it.each(["src", "test", "workers", "scenarios", "courses", "docs", "examples", "bench", "scripts", "."])(
-  "%s uses standard terms",
-  (folder) => {
-    const files = readdirSync(folder, { recursive: folder !== ".", encoding: "utf8" })
-      .map((file) => `${folder}/${file.replaceAll("\\", "/")}`)
-      .filter((file) => /\.(?:tsx?|js|css|md|yaml|html|tsv)$/.test(file) && !EXEMPT.test(file));
-    expect(files).not.toEqual([]);
-    expect(files.flatMap((file) => findPhrases(file, readFileSync(file, "utf8")))).toEqual([]);
-  },
-);
+it.each([
+  "src",
+  "test",
+  "workers",
+  "scenarios",
+  "concepts",
+  "courses",
+  "docs",
+  "examples",
+  "bench",
+  "scripts",
+  ".",
+])("%s uses standard terms", (folder) => {
+  const files = readdirSync(folder, { recursive: folder !== ".", encoding: "utf8" })
+    .map((file) => `${folder}/${file.replaceAll("\\", "/")}`)
+    .filter((file) => /\.(?:tsx?|js|css|md|yaml|html|tsv)$/.test(file) && !EXEMPT.test(file));
+  expect(files).not.toEqual([]);
+  expect(files.flatMap((file) => findPhrases(file, readFileSync(file, "utf8")))).toEqual([]);
+});
