@@ -82,3 +82,13 @@ export {
   type Operation,
   type Outcome,
 } from "./trace/operations.ts";
+export type {
+  FaultMark,
+  History,
+  HistoryBar,
+  Limit,
+  Series,
+  SeriesValues,
+  TimeSeries,
+  Tone,
+} from "./figures/figure-data.ts";

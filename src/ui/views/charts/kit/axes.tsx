@@ -1,0 +1,218 @@
+import { scaleLinear, scaleLog, type ScaleContinuousNumeric } from "d3";
+import { useEffect, useId, useRef, type ReactNode } from "react";
+import type { FaultMark } from "../../../../session/index.ts";
+import { shortName } from "../../../shared/components/fit-text.ts";
+import { textWidth, thin } from "./labels.ts";
+
+export type Scale = ScaleContinuousNumeric<number, number>;
+
+/** The edges of the plot within the drawing, in pixels. */
+export interface Plot {
+  readonly left: number;
+  readonly right: number;
+  readonly top: number;
+  readonly bottom: number;
+  readonly textSize: number;
+}
+
+export interface Tick {
+  readonly at: number;
+  readonly label: string;
+  readonly isSelected?: boolean;
+}
+
+/** Returns a y scale that ends at a tick, and its ticks. It includes zero unless it is logarithmic. */
+export function valueScale(
+  [low, high]: readonly [number, number],
+  { top, bottom, textSize }: Pick<Plot, "top" | "bottom" | "textSize">,
+  { isLogarithmic = false, isInteger = false } = {},
+): { y: Scale; ticks: number[] } {
+  const count = Math.max(2, Math.min(5, Math.floor((bottom - top) / (3.6 * textSize))));
+  if (isLogarithmic) {
+    const from = Math.floor(Math.log10(low));
+    const to = Math.max(from + 1, Math.ceil(Math.log10(high)));
+    const step = Math.ceil((to - from) / (count + 1));
+    const ticks = Array.from(
+      { length: Math.floor((to - from) / step) + 1 },
+      (_, at) => 10 ** (from + at * step),
+    );
+    return { y: scaleLog([10 ** from, 10 ** to], [bottom, top]).clamp(true), ticks };
+  }
+  const from = Math.min(0, low);
+  const y = scaleLinear([from, high > from ? high : from + 1], [bottom, top]).nice(count);
+  return { y: y.clamp(true), ticks: y.ticks(count).filter((tick) => !isInteger || Number.isInteger(tick)) };
+}
+
+/** Returns the left margin that fits the labels of a y axis. */
+export function marginFor(labels: readonly string[], textSize: number): number {
+  return Math.ceil(Math.max(2 * textSize, ...labels.map((label) => textWidth(label, textSize))) + 8);
+}
+
+export function YAxis({ plot, ticks }: { readonly plot: Plot; readonly ticks: readonly Tick[] }): ReactNode {
+  return ticks.map(({ at, label }) => (
+    <g key={at} className="plot-y">
+      <path className="plot-grid" d={`M${plot.left} ${Math.round(at) + 0.5}H${plot.right}`} />
+      <text className="t3 end" x={plot.left - 8} y={at + plot.textSize / 3}>
+        {label}
+      </text>
+    </g>
+  ));
+}
+
+interface XAxisProps {
+  readonly plot: Plot;
+  /** In order of priority. A label that would overlap an earlier one is left out. */
+  readonly ticks: readonly Tick[];
+  readonly width: number;
+  readonly title?: string | undefined;
+}
+
+export function XAxis({
+  plot: { left, right, bottom, textSize },
+  ticks,
+  width,
+  title,
+}: XAxisProps): ReactNode {
+  const wishes = ticks.map(({ at, label }) => ({ at, size: textWidth(label, textSize) + 6 }));
+  const centers = thin(wishes, -3, width + 3);
+  const y = Math.round(bottom) + 0.5;
+  return (
+    <g className="plot-x">
+      <path
+        className="plot-axis"
+        d={`M${left} ${y}H${right}${ticks.map(({ at }) => `M${at} ${y}v3`).join("")}`}
+      />
+      {ticks.map(
+        ({ at, label, isSelected }, index) =>
+          centers[index] !== undefined && (
+            <text
+              key={at}
+              className={isSelected === true ? "ta tb mid" : "t3 mid"}
+              x={centers[index]}
+              y={bottom + 1.45 * textSize}
+            >
+              {label}
+            </text>
+          ),
+      )}
+      {title !== undefined && (
+        <text className="t3 mid" x={(left + right) / 2} y={bottom + 2.85 * textSize}>
+          {title}
+        </text>
+      )}
+    </g>
+  );
+}
+
+/** Returns the space that an x axis needs below the plot. */
+export function axisHeight(textSize: number, hasTitle: boolean): number {
+  return Math.ceil(textSize * (hasTitle ? 3.2 : 1.8));
+}
+
+interface TimeAxisProps extends Pick<XAxisProps, "plot" | "width"> {
+  /** Maps microseconds to pixels. */
+  readonly x: Scale;
+  /** Whether the unit is in a title. Otherwise it follows the last tick. */
+  readonly hasTitle: boolean;
+}
+
+export function TimeAxis({ plot, width, x, hasTitle }: TimeAxisProps): ReactNode {
+  const [fromUs = 0, toUs = 1] = x.domain();
+  const [unit, unitUs] = toUs >= 6e8 ? ["min", 6e7] : toUs >= 1e6 ? ["s", 1e6] : ["ms", 1e3];
+  const count = Math.max(2, Math.min(8, Math.floor((plot.right - plot.left) / (6 * plot.textSize))));
+  const ticks = scaleLinear([fromUs / unitUs, toUs / unitUs], [0, 1])
+    .ticks(count)
+    .toReversed()
+    .map((tick, index) => ({
+      at: x(tick * unitUs),
+      label: index > 0 || hasTitle ? `${tick}` : `${tick} ${unit}`,
+    }));
+  return <XAxis {...{ plot, ticks, width }} title={hasTitle ? `Time (${unit})` : undefined} />;
+}
+
+interface FaultsProps {
+  readonly plot: Plot;
+  readonly x: Scale;
+  readonly faults: readonly FaultMark[];
+  readonly hasLabels: boolean;
+}
+
+const HATCH_HEIGHT = 5;
+const MAX_FAULT_LABEL = 36;
+
+/** Returns the space that fault spans need above the plot. */
+export function faultsHeight(textSize: number, hasLabels: boolean): number {
+  return hasLabels ? HATCH_HEIGHT + 1.5 * textSize : Math.max(HATCH_HEIGHT + 2, 0.6 * textSize);
+}
+
+/** Shades the time span of each fault and hatches its top edge. */
+export function Faults({
+  plot: { left, right, top, bottom, textSize },
+  x,
+  faults,
+  hasLabels,
+}: FaultsProps): ReactNode {
+  const hatch = `hatch${useId().replaceAll(/\W/g, "")}`;
+  const [startUs = 0, endUs = 0] = x.domain();
+  const marks = faults
+    .filter(({ fromUs, toUs }) => fromUs <= endUs && toUs >= startUs)
+    .map(({ label, fromUs, toUs }) => ({
+      label: shortName(label, MAX_FAULT_LABEL),
+      from: x(Math.max(startUs, fromUs)),
+      width: Math.max(2, x(Math.min(endUs, toUs)) - x(Math.max(startUs, fromUs))),
+    }));
+  const wishes = marks.map(({ label, from, width }) => ({
+    at: from + width / 2,
+    size: textWidth(label, textSize) + 8,
+  }));
+  const centers = hasLabels ? thin(wishes, left, right) : [];
+  const boxes = (y: number, height: number): string =>
+    marks.map(({ from, width }) => `M${from} ${y}h${width}v${height}h${-width}z`).join("");
+  return (
+    marks.length > 0 && (
+      <g className="plot-faults">
+        <pattern id={hatch} width="5" height="5" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
+          <rect className="plot-hatch" width="1.5" height="5" />
+        </pattern>
+        <path className="plot-fault" d={boxes(top - HATCH_HEIGHT, bottom - top + HATCH_HEIGHT)} />
+        <path fill={`url(#${hatch})`} d={boxes(top - HATCH_HEIGHT, HATCH_HEIGHT)} />
+        {marks.map(
+          ({ label }, index) =>
+            centers[index] !== undefined && (
+              <text
+                key={centers[index]}
+                className="tf mid"
+                x={centers[index]}
+                y={top - HATCH_HEIGHT - textSize / 2}
+              >
+                {label}
+              </text>
+            ),
+        )}
+      </g>
+    )
+  );
+}
+
+/** A playback position that a chart follows, such as the store of `usePlayhead`. */
+export interface Clock {
+  getState(): { readonly timeUs: number };
+  subscribe(listener: () => void): () => void;
+}
+
+/** Draws the playhead. It updates the DOM directly, so that playback does not rerender the chart. */
+export function PlayheadLine({ plot, x, clock }: { plot: Plot; x: Scale; clock: Clock }): ReactNode {
+  const line = useRef<SVGPathElement>(null);
+  useEffect(() => {
+    const move = (): void => {
+      const at = x(clock.getState().timeUs);
+      line.current?.setAttribute(
+        "d",
+        at > plot.left && at < plot.right ? `M${at} ${plot.top}V${plot.bottom}` : "",
+      );
+    };
+    move();
+    return clock.subscribe(move);
+  }, [plot, x, clock]);
+  return <path ref={line} className="plot-head" />;
+}

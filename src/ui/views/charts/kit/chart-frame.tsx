@@ -1,0 +1,114 @@
+import { useRef, type MouseEvent, type ReactNode } from "react";
+import { useSize } from "../../../shared/browser/use-size.ts";
+import { Popover } from "../../../shared/components/popover.tsx";
+import { useTheme } from "../../../shared/theme/theme-store.ts";
+import { downloadCsv, downloadSvg, type Rows } from "./download.ts";
+import "./kit.css";
+
+/** The size of a chart's drawing and of its text, in pixels. */
+export interface Surface {
+  readonly width: number;
+  readonly height: number;
+  readonly textSize: number;
+}
+
+/** Moves through a chart's points by keyboard, and reads them to screen readers. */
+export interface Stepper {
+  readonly label: string;
+  readonly count: number;
+  readonly index: number;
+  readonly text: string;
+  readonly onChange: (index: number) => void;
+}
+
+interface Props {
+  readonly title: string;
+  readonly unit?: string | undefined;
+  /** Explains the marks, below the title. */
+  readonly note?: string | undefined;
+  /** The height of the drawing in pixels. Default: the height that the container leaves. */
+  readonly height?: number | undefined;
+  /** The minimum height of the drawing, in multiples of the text size. The default leaves 80 px for the plot. */
+  readonly minHeightEm?: number;
+  readonly rows: () => Rows;
+  readonly stepper?: Stepper | undefined;
+  /** Whether the drawing has its own focusable elements. Otherwise it is hidden from screen readers. */
+  readonly isInteractive?: boolean;
+  readonly children: (surface: Surface) => ReactNode;
+}
+
+/** The parts that all charts share: title, unit, downloads, keyboard access, and a drawing that is redrawn to fit. */
+export function ChartFrame(props: Props): ReactNode {
+  const { title, unit = "", note, height, minHeightEm = 10, rows, stepper, isInteractive, children } = props;
+  const svg = useRef<SVGSVGElement>(null);
+  const size = useSize(svg);
+  const textSize = useTextSize();
+  const heading = unit === "" ? title : `${title} (${unit})`;
+  return (
+    <figure className="plot">
+      <figcaption>
+        <span className="plot-title">
+          <b>{title}</b> {unit !== "" && `(${unit})`}
+          {note !== undefined && <span className="plot-note">{note}</span>}
+        </span>
+        <Popover
+          trigger={DOWNLOAD_ICON}
+          triggerLabel={`Download ${title}`}
+          triggerClass="small"
+          label="Download"
+        >
+          <div className="plot-downloads">
+            <button type="button" onClick={() => downloadSvg(heading, svg.current!)}>
+              Download SVG
+            </button>
+            <button type="button" onClick={() => void downloadCsv(heading, rows())}>
+              Download CSV
+            </button>
+          </div>
+        </Popover>
+      </figcaption>
+      <div
+        className="plot-body"
+        style={{
+          minHeight: Math.max(height ?? 0, minHeightEm * textSize),
+          flexGrow: height === undefined ? 1 : 0,
+        }}
+      >
+        {stepper !== undefined && (
+          <input
+            type="range"
+            aria-label={stepper.label}
+            aria-valuetext={stepper.text}
+            min={0}
+            max={Math.max(0, stepper.count - 1)}
+            value={Math.max(0, stepper.index)}
+            onChange={(event) => stepper.onChange(event.currentTarget.valueAsNumber)}
+          />
+        )}
+        <svg ref={svg} aria-hidden={isInteractive !== true}>
+          {size.width > 0 && children({ ...size, textSize })}
+        </svg>
+      </div>
+    </figure>
+  );
+}
+
+const DOWNLOAD_ICON = (
+  <svg viewBox="0 0 16 16" fill="none" stroke="currentColor" strokeWidth="1.25" aria-hidden="true">
+    <path d="M8 2.5v8M4.75 7.5 8 10.75l3.25-3.25M3 13.5h10" />
+  </svg>
+);
+
+/** Returns the font size of chart labels (`--text-xs`), in pixels. */
+function useTextSize(): number {
+  return useTheme((state) => (state.isProjector ? 20 : 12));
+}
+
+/** Returns the position of a pointer event within the drawing. */
+export function pointOf({ currentTarget, clientX, clientY }: MouseEvent<SVGElement>): {
+  x: number;
+  y: number;
+} {
+  const { left, top } = currentTarget.ownerSVGElement!.getBoundingClientRect();
+  return { x: clientX - left, y: clientY - top };
+}

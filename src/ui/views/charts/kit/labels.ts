@@ -1,0 +1,68 @@
+import { formatInteger } from "../../../shared/format/time.ts";
+
+/** Mean width of a character of a label, in ems. */
+const CHAR_WIDTH_EM = 0.58;
+
+/** Returns the estimated width of a label, in pixels. */
+export function textWidth(text: string, textSize: number): number {
+  return text.length * CHAR_WIDTH_EM * textSize;
+}
+
+/** Formats a value with three significant digits, or as an integer from 100: `0.025`, `8.4`, `1,050`. */
+export function formatValue(value: number): string {
+  return Math.abs(value) >= 100 ? formatInteger(value) : String(Number(value.toPrecision(3)));
+}
+
+/** A label's preferred center and its extent along one axis. */
+export interface Wish {
+  readonly at: number;
+  readonly size: number;
+}
+
+/**
+ * Returns a center for each label such that no two overlap, their order is kept and the sum of the squared
+ * displacements is minimal (pool adjacent violators). Labels stay within [from, to] if they fit.
+ */
+export function spread(wishes: readonly Wish[], from: number, to: number): number[] {
+  const order = Array.from(wishes.keys()).sort((a, b) => wishes[a]!.at - wishes[b]!.at);
+  const blocks: { members: number[]; size: number; startSum: number }[] = [];
+  const startOf = ({ members, size, startSum }: (typeof blocks)[number]): number =>
+    Math.max(from, Math.min(to - size, startSum / members.length));
+  for (const index of order) {
+    const { at, size } = wishes[index]!;
+    let block = { members: [index], size, startSum: at - size / 2 };
+    for (let last = blocks.at(-1); last && startOf(last) + last.size > startOf(block); last = blocks.at(-1)) {
+      blocks.pop();
+      block = {
+        members: [...last.members, ...block.members],
+        size: last.size + block.size,
+        startSum: last.startSum + block.startSum - last.size * block.members.length,
+      };
+    }
+    blocks.push(block);
+  }
+  const centers = new Array<number>(wishes.length);
+  for (const block of blocks) {
+    let start = startOf(block);
+    for (const index of block.members) {
+      centers[index] = start + wishes[index]!.size / 2;
+      start += wishes[index]!.size;
+    }
+  }
+  return centers;
+}
+
+/**
+ * Keeps each label at its place, moved only to stay within [from, to], and drops those that would overlap an earlier
+ * one. Returns the center of each label, or undefined for a dropped one.
+ */
+export function thin(wishes: readonly Wish[], from: number, to: number): (number | undefined)[] {
+  const taken: Wish[] = [];
+  return wishes.map(({ at: wanted, size }) => {
+    const at = Math.max(from + size / 2, Math.min(to - size / 2, wanted));
+    if (size > to - from || taken.some((other) => Math.abs(other.at - at) < (other.size + size) / 2))
+      return undefined;
+    taken.push({ at, size });
+    return at;
+  });
+}

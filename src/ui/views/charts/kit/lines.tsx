@@ -1,0 +1,160 @@
+import { area, curveLinear, curveStepAfter, line } from "d3";
+import type { ReactNode } from "react";
+import type { Series, SeriesValues } from "../../../../session/index.ts";
+import type { Plot, Scale } from "./axes.tsx";
+import { spread, textWidth } from "./labels.ts";
+import { lineClass, lineStyleOf, type LineStyle } from "./line-style.ts";
+
+interface LinesProps {
+  readonly series: readonly Series[];
+  /** The x coordinate of each point. */
+  readonly xs: readonly number[];
+  readonly y: Scale;
+}
+
+/** Draws areas and confidence bands, and the lines on top of them. Limits above the y axis are left out. */
+export function Lines({ series, xs, y }: LinesProps): ReactNode {
+  const [floor = 0, ceiling = 1] = y.domain();
+  const curveOf = ({ isStepped }: Series): typeof curveLinear =>
+    isStepped === true ? curveStepAfter : curveLinear;
+  const between = (one: Series, high: SeriesValues, low?: SeriesValues): string | undefined =>
+    area<number | undefined>()
+      .curve(curveOf(one))
+      .defined((value, at) => value !== undefined && (low === undefined || low[at] !== undefined))
+      .x((_, at) => xs[at]!)
+      .y0((_, at) => y(low?.[at] ?? floor))
+      .y1((value) => y(value!))
+      .digits(1)(high) ?? undefined;
+  // d3 closes the path of an isolated point, which the round line cap turns into a dot.
+  const through = (one: Series, values: SeriesValues): string | undefined =>
+    line<number | undefined>()
+      .curve(curveOf(one))
+      .defined((value) => value !== undefined && (one.isLimit !== true || value <= ceiling))
+      .x((_, at) => xs[at]!)
+      .y((value) => y(value!))
+      .digits(1)(values) ?? undefined;
+  const styled = series.map((one, index) => [one, lineStyleOf(one, index)] as const);
+  return (
+    <>
+      {styled.map(([one, { tone }]) => (
+        <g key={one.label} className={`plot-area tone-${one.area?.tone ?? tone}`}>
+          {one.area && <path d={between(one, one.values, one.area.from)} />}
+          {one.high && <path className="plot-band" d={between(one, one.high, one.low)} />}
+        </g>
+      ))}
+      {styled.map(([one, style]) => (
+        <g key={one.label} data-series={one.label}>
+          <path className={lineClass(style)} d={through(one, one.values)} />
+          {one.substitute && (
+            <path className={lineClass({ ...style, dash: "dotted" })} d={through(one, substituted(one))} />
+          )}
+        </g>
+      ))}
+    </>
+  );
+}
+
+/** Returns the substitute values, together with the adjacent real values that join them to the line. */
+function substituted({ values, substitute }: Series): SeriesValues {
+  const isSubstituted = (at: number): boolean =>
+    values[at] === undefined && substitute!.values[at] !== undefined;
+  return values.map((value, at) =>
+    value === undefined
+      ? substitute!.values[at]
+      : isSubstituted(at - 1) || isSubstituted(at + 1)
+        ? value
+        : undefined,
+  );
+}
+
+/** The name of a line, with its current value. */
+export interface LineLabel {
+  readonly name: string;
+  readonly value: string;
+  readonly style: LineStyle;
+  /** The y coordinate at which the line ends. */
+  readonly y: number;
+}
+
+/** Where the labels go: to the right of the plot, above the ends of their lines, or in rows above the plot. */
+export type LabelPlace = "beside" | "inside" | "above";
+
+const LINE_HEIGHT_EM = 1.25;
+const SWATCH_EM = 1.5;
+/** The space kept for a value, so that the layout does not change during playback. */
+const VALUE_EM = 3.6;
+const MAX_LABELS_INSIDE = 3;
+
+export interface LabelLayout {
+  readonly place: LabelPlace;
+  /** The space that the labels need to the right of the plot and above it, in pixels. */
+  readonly right: number;
+  readonly top: number;
+  /** For `above`, the position of each label. */
+  readonly cells: readonly (readonly [x: number, y: number])[];
+}
+
+/** Chooses the place for the labels of a chart's lines. Labels without values need less space. */
+export function layoutLabels(
+  names: readonly string[],
+  { width, height, textSize }: { width: number; height: number; textSize: number },
+  hasValues: boolean,
+): LabelLayout {
+  const widths = names.map(
+    (name) => textWidth(name, textSize) + (SWATCH_EM + (hasValues ? VALUE_EM : 0.5)) * textSize,
+  );
+  const widest = Math.max(0, ...widths);
+  const fits = names.length * LINE_HEIGHT_EM * textSize <= height - 4 * textSize;
+  const margin = { right: textSize, top: 0, cells: [] };
+  if (fits && names.length > 0 && widest < 0.3 * width && width >= 44 * textSize)
+    return { ...margin, place: "beside", right: widest + 8 };
+  if (names.length === 0 || (fits && names.length <= MAX_LABELS_INSIDE && widest < width - 2 * textSize))
+    return { ...margin, place: "inside" };
+  let [x, y] = [0, textSize];
+  const cells = widths.map((size) => {
+    if (x > 0 && x + size > width) [x, y] = [0, y + LINE_HEIGHT_EM * textSize];
+    x += size;
+    return [x - size, y] as const;
+  });
+  return { ...margin, place: "above", top: y + textSize / 2, cells };
+}
+
+interface LineLabelsProps {
+  readonly labels: readonly LineLabel[];
+  readonly layout: LabelLayout;
+  readonly plot: Plot;
+}
+
+/** Labels lines directly. Labels are moved apart so that they never overlap. */
+export function LineLabels({ labels, layout: { place, cells, right }, plot }: LineLabelsProps): ReactNode {
+  const { textSize } = plot;
+  const size = LINE_HEIGHT_EM * textSize;
+  const lift = place === "inside" ? 0.75 * textSize : 0;
+  const overhang = place === "inside" ? 0 : size / 2;
+  const wishes = labels.map(({ y }) => ({ at: y - lift, size }));
+  const centers = spread(wishes, plot.top - overhang, plot.bottom + overhang);
+  return labels.map(({ name, value, style }, index) => {
+    const [x, y] = cells[index] ?? [plot.right + 8, centers[index]! + textSize / 3];
+    const className = `plot-label tone-${style.tone}`;
+    const text = `${name} ${value}`.trim();
+    if (place === "inside")
+      return (
+        <text key={name} className={`${className} halo end`} x={plot.right} y={y}>
+          {text}
+        </text>
+      );
+    return (
+      <g key={name}>
+        <path className={lineClass(style)} d={`M${x + 1} ${y - textSize / 3}h${textSize}`} />
+        <text className={className} x={x + SWATCH_EM * textSize} y={y}>
+          {place === "above" ? text : name}
+        </text>
+        {place === "beside" && value !== "" && (
+          <text className={`${className} end`} x={plot.right + right} y={y}>
+            {value}
+          </text>
+        )}
+      </g>
+    );
+  });
+}

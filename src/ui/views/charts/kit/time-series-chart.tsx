@@ -1,0 +1,199 @@
+import { bisectCenter, bisectRight, scaleLinear } from "d3";
+import { useState, useSyncExternalStore, type MouseEvent, type ReactNode } from "react";
+import { formatInstant } from "../../../../base/index.ts";
+import type { FaultMark, Series, TimeSeries } from "../../../../session/index.ts";
+import {
+  axisHeight,
+  Faults,
+  faultsHeight,
+  marginFor,
+  PlayheadLine,
+  TimeAxis,
+  valueScale,
+  YAxis,
+  type Clock,
+} from "./axes.tsx";
+import { ChartFrame, pointOf, type Surface } from "./chart-frame.tsx";
+import type { Rows } from "./download.ts";
+import { formatValue } from "./labels.ts";
+import { lineStyleOf } from "./line-style.ts";
+import { layoutLabels, LineLabels, Lines } from "./lines.tsx";
+
+export interface TimeSeriesChartProps extends TimeSeries {
+  /** The range of the time axis. Default: from 0 to the last of `timesUs`. */
+  readonly fromUs?: number | undefined;
+  readonly untilUs?: number | undefined;
+  readonly faults?: readonly FaultMark[];
+  /** The height of the drawing in pixels. Default: the height that the container leaves. */
+  readonly height?: number | undefined;
+  /** Explains the marks, below the title. */
+  readonly note?: string | undefined;
+  /** Draws a playhead. The labels then show the values at that time. */
+  readonly playhead?: Clock;
+  /** Called with the time of a point when the user clicks it or moves to it with the keyboard. */
+  readonly onSeek?: (timeUs: number, point: number) => void;
+}
+
+/** A limit above this multiple of the largest value is not drawn, because it would flatten the lines. */
+const MAX_LIMIT_RATIO = 6;
+/** Milliseconds are shown as seconds from this value. */
+const MIN_MS_AS_SECONDS = 2_000;
+
+/** Plots series over time, with limits, fault spans and, optionally, a playhead. */
+export function TimeSeriesChart(props: TimeSeriesChartProps): ReactNode {
+  const { title, timesUs, limits = [], height, note, playhead, onSeek } = props;
+  const [pointed, setPointed] = useState<number>();
+  const played = useSyncExternalStore(
+    (notify) => playhead?.subscribe(notify) ?? (() => {}),
+    () => bisectRight(timesUs, playhead?.getState().timeUs ?? Infinity) - 1,
+  );
+  const point = pointed ?? played;
+  const peak = Math.max(0, ...props.series.filter(({ isLimit }) => isLimit !== true).map(peakOf));
+  const series = [
+    ...props.series,
+    ...limits.map(({ label, value }) => ({ label, values: timesUs.map(() => value), isLimit: true })),
+  ];
+  const isDrawn = (one: Series): boolean =>
+    one.isLimit !== true ||
+    (one.values.some((value) => value !== undefined) &&
+      (peak === 0 || props.isLogarithmic === true || peakOf(one) <= MAX_LIMIT_RATIO * peak));
+  const drawn = series.filter(isDrawn);
+  const top = Math.max(props.top ?? 0, ...drawn.map(peakOf));
+  const [unit, divisor] = props.unit === "ms" && top >= MIN_MS_AS_SECONDS ? ["s", 1_000] : [props.unit, 1];
+  const format = (value: number): string => formatValue(value / divisor);
+  const readings = series.flatMap((one) => {
+    const { name, value } = readingOf(one, point);
+    return value === undefined ? [] : `${name} ${format(value)} ${unit}`.trim();
+  });
+  const stepper = {
+    label: `${title} over time`,
+    count: timesUs.length,
+    index: point,
+    text: `${formatInstant(timesUs[point] ?? 0)}: ${readings.join(", ") || "no data"}`,
+    onChange: (index: number): void => {
+      setPointed(onSeek === undefined ? index : undefined);
+      onSeek?.(timesUs[index]!, index);
+    },
+  };
+  return (
+    <ChartFrame {...{ title, unit, note, height, stepper }} rows={() => rowsOf(props, series)}>
+      {(surface) => (
+        <Drawing
+          {...props}
+          {...{ surface, top, format, point, pointed }}
+          series={drawn}
+          onPoint={setPointed}
+        />
+      )}
+    </ChartFrame>
+  );
+}
+
+interface DrawingProps extends TimeSeriesChartProps {
+  readonly surface: Surface;
+  readonly top: number;
+  readonly format: (value: number) => string;
+  /** The index of the point whose values the labels show. */
+  readonly point: number;
+  readonly pointed: number | undefined;
+  readonly onPoint: (point: number | undefined) => void;
+}
+
+function Drawing(props: DrawingProps): ReactNode {
+  const { surface, series, timesUs, faults = [], playhead, format, point, pointed, onPoint, onSeek } = props;
+  const { fromUs = 0, untilUs = timesUs.at(-1) ?? 1, isLogarithmic = false } = props;
+  const { width, height, textSize } = surface;
+  const names = series.map(({ label, substitute }) =>
+    substitute !== undefined && substitute.label.length > label.length ? substitute.label : label,
+  );
+  const layout = layoutLabels(names, surface, true);
+  // A small chart keeps its height for the plot.
+  const isTall = height - layout.top >= 13 * textSize;
+  const vertical = {
+    top: layout.top + faultsHeight(textSize, isTall && faults.length > 0),
+    bottom: height - axisHeight(textSize, isTall),
+    textSize,
+  };
+  const values = series.flatMap((one) => one.values.filter((value) => value !== undefined));
+  const low = isLogarithmic
+    ? Math.min(props.top || 1, ...values.filter((value) => value > 0))
+    : Math.min(0, ...values);
+  const isInteger = props.top >= 1 && values.every(Number.isInteger);
+  const { y, ticks } = valueScale([low, props.top || low], vertical, { isLogarithmic, isInteger });
+  const plot = { ...vertical, left: marginFor(ticks.map(format), textSize), right: width - layout.right };
+  const x = scaleLinear([fromUs, untilUs], [plot.left, plot.right]);
+  const xs = timesUs.map(x);
+  const labels = series.map((one, index) => {
+    const { name, value } = readingOf(one, point);
+    const ends = one.values.flatMap((_, at) => readingOf(one, at).value ?? []);
+    // A label inside the plot must clear the part of its line that passes under it.
+    const end = Math.max(low, ...ends.slice(layout.place === "inside" ? -Math.ceil(xs.length / 3) : -1));
+    return {
+      name,
+      value: value === undefined ? "" : format(value),
+      style: lineStyleOf(one, index),
+      y: y(end),
+    };
+  });
+  const pointAt = (event: MouseEvent<SVGElement>): number => bisectCenter(xs, pointOf(event).x);
+  return (
+    <>
+      <Faults {...{ plot, x, faults }} hasLabels={isTall} />
+      <YAxis plot={plot} ticks={ticks.map((tick) => ({ at: y(tick), label: format(tick) }))} />
+      <TimeAxis {...{ plot, width, x }} hasTitle={isTall} />
+      <Lines {...{ series, xs, y }} />
+      {pointed !== undefined && (
+        <path className="plot-cursor" d={`M${xs[pointed] ?? 0} ${plot.top}V${plot.bottom}`} />
+      )}
+      {playhead && <PlayheadLine {...{ plot, x }} clock={playhead} />}
+      <LineLabels {...{ labels, layout, plot }} />
+      {xs.length > 0 && (
+        <rect
+          className={onSeek === undefined ? "plot-target passive" : "plot-target"}
+          x={plot.left}
+          width={Math.max(0, plot.right - plot.left)}
+          height={height}
+          onMouseMove={(event) => onPoint(pointAt(event))}
+          onMouseLeave={() => onPoint(undefined)}
+          onClick={(event) => onSeek?.(timesUs[pointAt(event)]!, pointAt(event))}
+        />
+      )}
+    </>
+  );
+}
+
+function peakOf({ values, high = [], substitute }: Series): number {
+  return [...values, ...high, ...(substitute?.values ?? [])].reduce<number>(
+    (max, one = 0) => Math.max(max, one),
+    0,
+  );
+}
+
+/** Returns the value of a series at a point, and the name that applies to it. */
+function readingOf(
+  { label, values, substitute }: Series,
+  point: number,
+): { name: string; value: number | undefined } {
+  const other = values[point] === undefined ? substitute?.values[point] : undefined;
+  return other === undefined
+    ? { name: label, value: values[point] }
+    : { name: substitute!.label, value: other };
+}
+
+function rowsOf({ timesUs, unit, series: measured }: TimeSeries, series: readonly Series[]): Rows {
+  const columns = series.flatMap(({ label, values, low, high, substitute }) => [
+    { label, values },
+    ...(low && high
+      ? [
+          { label: `${label}, lower bound`, values: low },
+          { label: `${label}, upper bound`, values: high },
+        ]
+      : []),
+    ...(substitute ? [substitute] : []),
+  ]);
+  const shown = timesUs.slice(0, Math.max(0, ...measured.map(({ values }) => values.length)));
+  return [
+    ["Time (s)", ...columns.map(({ label }) => (unit === "" ? label : `${label} (${unit})`))],
+    ...shown.map((us, point) => [us / 1e6, ...columns.map(({ values }) => values[point])]),
+  ];
+}
