@@ -209,7 +209,7 @@ const UNITS: Readonly<Record<string, string>> = {
 };
 /** Skips digits that are part of a name, such as p99, S3-FIFO or 2PC. */
 const QUANTITY = new RegExp(
-  `(?<![\\w.])(\\d+(?:[.,]\\d+)*|${[...NUMBER_WORDS, ...OTHER_NUMBER_WORDS].join("|")})(?:[ -]?(${Object.keys(UNITS).join("|")}))?(?!\\w)`,
+  `(?<![\\w.])(\\d+(?:[.,]\\d+)*|${[...NUMBER_WORDS, ...OTHER_NUMBER_WORDS].join("|")})(?:(?:[ -]|(?<=\\d))(${Object.keys(UNITS).join("|")}))?(?!\\w)`,
   "gi",
 );
 
