@@ -15,6 +15,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { useKeys } from "../../views/playback/keys.ts";
 import { PlaybackBar } from "../../views/playback/playback-bar.tsx";
 import { connectToHost } from "./host-page.ts";
+import "../run/lab.css";
 import "./embed-page.css";
 
 /** Renders a run inside an iframe: topology view, diagram, playback controls, and a link to the full web app. */

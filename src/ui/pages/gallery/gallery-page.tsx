@@ -46,7 +46,7 @@ export function GalleryPage(): ReactNode {
           <span>Lightcone</span>
         </a>
         <nav className="push" aria-label="Page">
-          <a className="button" href="#/build">
+          <a className="button" href="#/new/single-service">
             Build
           </a>
           <a className="button" href="#/matrix">

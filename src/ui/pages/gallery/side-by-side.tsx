@@ -41,7 +41,7 @@ async function pairHash(pair: Pair): Promise<string | undefined> {
   const position = {
     timeUs: pair.atUs,
     selection: { kind: "node", node: 0 },
-    view: { ...DEFAULT_SAVED_VIEW, isLessonOpen: false },
+    view: DEFAULT_SAVED_VIEW,
     compared: PAIR.compared,
   } as const;
   return linkHash({ run: pairRun(pair, first, second.text), position }, first.text);

@@ -13,8 +13,8 @@ import {
 } from "../../shared/catalog/scenarios.ts";
 import { beginRun, showOpeningLine } from "../../views/lesson/begin-run.ts";
 import { beginLesson, commitPrediction } from "../../run/state/lesson-store.ts";
-import { DEFAULT_SAVED_VIEW, type LinkState, type RunPosition } from "../../run/link/link-state.ts";
-import { classOptionsOf, fromReadable, specifiesPosition, versionOf } from "../../run/link/readable.ts";
+import { tabsOf, type LinkState, type RunPosition } from "../../run/link/link-state.ts";
+import { fromReadable, specifiesPosition, versionOf, viewOf } from "../../run/link/readable.ts";
 import { dismiss, notify } from "../../shared/notice/notice-store.ts";
 import { noFilter, setFilter } from "../../run/state/filter-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
@@ -58,12 +58,8 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
   // gallery's lesson is not used instead.
   const request = lesson === undefined ? found.value : { ...found.value, entry: undefined };
   const { run, entry } = request;
-  const view = {
-    ...DEFAULT_SAVED_VIEW,
-    isBuilding: route.page === "build",
-    ...classOptionsOf(request.urlParams ?? {}),
-  };
-  const hide = request.position?.view.hide ?? view.hide;
+  const view = initialView(route, request);
+  const { hide } = view;
   const hidesLesson = hide?.includes("lesson") === true;
   // Load the lesson's question, which asks the user to predict the outcome, before opening the run. Otherwise, playback
   // could show the outcome before the question appears.
@@ -72,7 +68,7 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
   const predict = isUnmodified ? await readPrediction(entry).catch(() => undefined) : undefined;
   if (isCanceled()) return false;
   const isFirst = runNow().info === undefined;
-  if (isFirst) setView({ hide });
+  if (isFirst) setView({ ...view, ...tabsOf({ ...request.position, view, selection: { kind: "none" } }) });
   // Show the lesson before the engine has opened the run, because the engine takes seconds to start on a slow machine.
   // Do not do so for an edited run from a link or file. Its edits may define a different question, which is not known
   // until the engine has opened the run.
@@ -105,11 +101,12 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
       entry === undefined || (isMainUnmodified && hide !== undefined) ? info?.predict : predict,
     );
   const { atUs } = historyEntryState();
-  setView({ ...view, hide });
   setFilter(noFilter);
   select(defaultSelection());
+  setView({ ...view, ...tabsOf({ ...request.position, view, selection: defaultSelection() }) });
   showNotices(request);
-  const startPosition = overrideTime(resolvePosition(request), atUs, view);
+  const position = resolvePosition(request);
+  const startPosition = overrideTime(position && { ...position, view }, atUs, view);
   // Playback normally pauses until the user answers the lesson's question. If the lesson is hidden, the user cannot
   // answer, so mark the question as skipped.
   if (hidesLesson) commitPrediction("skipped", "");
@@ -127,6 +124,15 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
   else beginRun(isUnmodified ? entry.view : defaultStart(route), isCanceled);
   if ("saved" in run && !isReplaced()) positionModule?.compareFingerprint(run.saved.fingerprint);
   return !isCanceled();
+}
+
+/** Returns the view that the URL asks for. A tab named in the URL overrides the tab saved with the run. */
+function initialView(route: RunRoute, { position, urlParams, lesson }: OpenRequest): RunPosition["view"] {
+  const view = position?.view ?? viewOf(urlParams ?? {});
+  if (route.page === "new") return { ...view, workspace: "edit" };
+  if (position === undefined && lesson !== undefined) return { ...view, workspace: "lesson" };
+  const { workspace } = viewOf("workspace" in route ? { workspace: route.workspace } : {});
+  return workspace === undefined ? view : { ...view, workspace };
 }
 
 /** Opens the lesson and restores the user's previous answer, if any. */
@@ -152,7 +158,7 @@ function hasStartPosition({ position, urlParams }: OpenRequest): boolean {
  * builder opens at 5 s for that user.
  */
 function defaultStart({ page }: RunRoute): GalleryHead["view"] {
-  return page === "build" && prefersReducedMotion() ? { from: "5s" } : undefined;
+  return page === "new" && prefersReducedMotion() ? { from: "5s" } : undefined;
 }
 
 /**
@@ -217,10 +223,14 @@ async function resolveRoute(route: RunRoute): Promise<Result<OpenRequest, string
       return fromGallery(route);
     case "file":
       return fromOpenedFile();
-    case "build": {
-      const { START, START_FILE } = await import("../../views/build/start.ts");
+    case "new": {
+      const { TEMPLATES } = await import("../../views/build/templates.ts");
+      const { text } = TEMPLATES.find(({ name }) => name === route.template) ?? {};
+      const names = TEMPLATES.map(({ name }) => name).join(", ");
+      if (text === undefined)
+        return err(`There is no template "${route.template}". The templates are: ${names}`);
       return ok({
-        run: { source: { file: START_FILE, text: START } },
+        run: { source: { file: `${route.template}.yaml`, text } },
         entry: undefined,
         lesson: undefined,
       });

@@ -23,6 +23,7 @@ import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
 const DEBOUNCE_MS = 600;
 /** Minimum interval between URL updates caused by edits. Dragging a slider produces many edits. */
 const MIN_EDIT_INTERVAL_MS = 300;
+const TAB_KEYS = ["workspace", "tab", "editor"] as const;
 
 /**
  * Keeps the URL in sync with the UI so that reloading, navigating back, or copying the URL restores the current state.
@@ -102,6 +103,8 @@ export function syncUrl(): () => void {
     useRun.subscribe(onRun),
     // The engine sends new run info after an edit or a branch switch.
     useRun.subscribe((now, before) => now.info !== before.info && onEdit()),
+    // A reload restores the tab even if playback never pauses.
+    useView.subscribe((now, before) => TAB_KEYS.some((key) => now[key] !== before[key]) && onEdit()),
     useCompared.subscribe(onRun),
   ];
   // The URL of a run opened from a local file does not contain the file, so a reload would lose the run. Write a URL

@@ -49,8 +49,7 @@ export function InputErrors(): ReactNode {
   );
 }
 
-/** Opens the editor below the topology view so that the run stays visible. */
 function openInEditor(): void {
-  setView({ tab: "scenario" });
+  setView({ workspace: "edit", editor: "yaml" });
   editRejectedScenario();
 }

@@ -8,7 +8,7 @@ import { DEFAULT_SAVED_VIEW, type LinkState, type SavedViewState } from "./link-
 import { capturePosition } from "./position.ts";
 import { linkHash } from "./write-link.ts";
 import type { Selection } from "../state/selection-store.ts";
-import { classOptionsOf, versionOf, type ReadableUrlContext } from "./readable.ts";
+import { versionOf, type ReadableUrlContext } from "./readable.ts";
 
 /**
  * Captures the open run and the user's position. Returns undefined if no run is open, the playhead is waiting for the
@@ -97,6 +97,9 @@ export function toReadable(
     ...(isAtStart || isLast || position.event === undefined ? {} : { event: String(position.event) }),
     ...(position.seenUs === undefined ? {} : { seen: formatTimeParam(position.seenUs) }),
     ...(isDefaultSelection ? {} : { select: formatSelection(selection, context.nodes) }),
+    ...(view.workspace === undefined ? {} : { workspace: view.workspace }),
+    ...(view.inspector === undefined ? {} : { inspector: view.inspector }),
+    ...(view.editor === undefined ? {} : { editor: view.editor }),
     ...(view.tab === DEFAULT_SAVED_VIEW.tab ? {} : { tab: view.tab }),
     ...(view.models === undefined ? {} : { models: view.models }),
     ...(view.course === undefined ? {} : { course: view.course }),
@@ -107,8 +110,8 @@ export function toReadable(
 }
 
 /** Returns the part of a view that a human-readable URL cannot express. */
-function restOf(view: SavedViewState): string {
-  return JSON.stringify({ ...view, tab: "", models: undefined, ...classOptionsOf({}) });
+function restOf({ isFollowing, fromUs, spanUs }: SavedViewState): string {
+  return JSON.stringify([isFollowing, fromUs, spanUs]);
 }
 
 function formatTimeParam(us: number): string {
@@ -132,10 +135,13 @@ function formatSelection(selection: Selection, nodes: readonly string[]): string
   }
 }
 
-/** Returns a copy of a link's state that opens the run at time 0, with the default selection and view settings. */
+/** Returns a copy of a link's state that opens the run at time 0 in the same tab, with the default view settings. */
 export function resetLinkPosition(state: LinkState): LinkState {
-  return {
-    ...state,
-    position: { event: -1, timeUs: 0, selection: defaultSelection(), view: DEFAULT_SAVED_VIEW },
+  const { workspace } = state.position.view;
+  // The start of a run has no second branch to compare.
+  const view = {
+    ...DEFAULT_SAVED_VIEW,
+    ...(workspace === "lesson" || workspace === "edit" ? { workspace } : {}),
   };
+  return { ...state, position: { event: -1, timeUs: 0, selection: defaultSelection(), view } };
 }

@@ -40,30 +40,52 @@ export interface RunPosition {
   readonly stateHash?: string;
 }
 
-/** The view state that is saved with a run, as opposed to user preferences. */
+/**
+ * The view state that is saved with a run, as opposed to user preferences. The tabs are optional: `tabsOf` derives the
+ * missing ones from the rest of the position.
+ */
 export type SavedViewState = Pick<
   ViewState,
-  | "tab"
-  | "isLessonOpen"
-  | "isFollowing"
-  | "fromUs"
-  | "spanUs"
-  | "models"
-  | "isBuilding"
-  | "course"
-  | "hide"
-  | "group"
->;
+  "tab" | "isFollowing" | "fromUs" | "spanUs" | "models" | "course" | "hide" | "group"
+> & { readonly [Key in "workspace" | "inspector" | "editor"]?: ViewState[Key] | undefined };
 
 export const DEFAULT_SAVED_VIEW: SavedViewState = {
   tab: "",
-  isLessonOpen: true,
   isFollowing: true,
   fromUs: 0,
   spanUs: 0,
   models: undefined,
-  isBuilding: undefined,
   course: undefined,
   hide: undefined,
   group: undefined,
 };
+
+type Tabs = Pick<ViewState, "workspace" | "tab" | "inspector" | "editor">;
+
+/** Up to version 0.6, `tab` also named these panels. */
+const FORMER_TABS: ReadonlyMap<string, Partial<Tabs>> = new Map<string, Partial<Tabs>>([
+  ["lesson", { workspace: "lesson" }],
+  ["scenario", { workspace: "edit", editor: "yaml" }],
+  ["build", { workspace: "edit" }],
+  ["selection", { inspector: "selection" }],
+  ["verdicts", { inspector: "results" }],
+  ["parameters", { inspector: "settings" }],
+]);
+
+/** Returns the tabs that a position opens. A link for a class or a course opens the lesson unless it names a tab. */
+export function tabsOf({
+  view,
+  selection,
+  compared,
+}: Pick<RunPosition, "view" | "selection" | "compared">): Tabs {
+  const former = FORMER_TABS.get(view.tab);
+  const isTaught = (view.hide ?? view.course) !== undefined && view.hide?.includes("lesson") !== true;
+  const isComparison = compared !== undefined && view.hide === undefined;
+  const implied = isTaught && view.models === undefined ? "lesson" : isComparison ? "compare" : "run";
+  return {
+    workspace: view.workspace ?? former?.workspace ?? implied,
+    tab: former === undefined ? view.tab : "",
+    inspector: view.inspector ?? former?.inspector ?? (selection.kind === "none" ? "results" : "selection"),
+    editor: view.editor ?? former?.editor ?? "diagram",
+  };
+}

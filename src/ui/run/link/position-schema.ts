@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { INSPECTOR_TABS, WORKSPACE_TABS } from "../state/view-store.ts";
 import { DEFAULT_SAVED_VIEW } from "./link-state.ts";
 
 // JSON schema of a position in a run. A run can be opened without any of these fields, so each one is optional or has a
@@ -21,11 +22,14 @@ const selection = z.discriminatedUnion("kind", [
 
 const view = z.object({
   tab: name.default(DEFAULT_SAVED_VIEW.tab),
-  isLessonOpen: z.boolean().default(DEFAULT_SAVED_VIEW.isLessonOpen),
+  workspace: z.enum(WORKSPACE_TABS).optional(),
+  inspector: z.enum(INSPECTOR_TABS).optional(),
+  editor: z.enum(["diagram", "yaml"]).optional(),
   isFollowing: z.boolean().default(DEFAULT_SAVED_VIEW.isFollowing),
   fromUs: z.number().default(DEFAULT_SAVED_VIEW.fromUs),
   spanUs: time.default(DEFAULT_SAVED_VIEW.spanUs),
   models: name.optional(),
+  // Up to version 0.6, this field selected what is now the Edit tab.
   isBuilding: z.boolean().optional(),
   course: name.optional(),
   hide: name.optional(),
@@ -45,7 +49,11 @@ export const positionSchema = z.object({
   timeUs: time.default(0),
   seenUs: time.exactOptional(),
   selection: selection.default({ kind: "none" }),
-  view: view.prefault({}),
+  view: view
+    .prefault({})
+    .transform(({ isBuilding, ...rest }) =>
+      isBuilding === true ? { ...rest, workspace: "edit" as const } : rest,
+    ),
   filter: filter.exactOptional(),
   marks: z
     .array(z.object({ event, timeUs: time, name }))

@@ -8,36 +8,42 @@ import { playheadNow } from "../state/playhead-store.ts";
 import { runNow, useCompared, useRun } from "../state/run-store.ts";
 import { select, selectionNow, type Selection } from "../state/selection-store.ts";
 import { setView, useView } from "../state/view-store.ts";
-import type { SavedViewState, RunPosition } from "./link-state.ts";
+import { tabsOf, type SavedViewState, type RunPosition } from "./link-state.ts";
 
 /** Captures the user's position in the open run. */
 export function capturePosition(): RunPosition {
   const { event, timeUs, seenUs } = playheadNow();
-  const { tab, isLessonOpen, isFollowing, fromUs, spanUs, models, isBuilding, course, hide, group } =
+  const { workspace, tab, inspector, editor, isFollowing, fromUs, spanUs, models, course, hide, group } =
     useView.getState();
   // While the diagram scrolls with the playhead, the diagram's left edge (`fromUs`) is computed from the playhead's
   // time and need not be saved.
   const view: SavedViewState = {
     tab,
-    isLessonOpen,
     isFollowing,
     fromUs: isFollowing ? 0 : fromUs,
     spanUs,
     ...(models === undefined ? {} : { models }),
-    ...(isBuilding === true ? { isBuilding } : {}),
     ...(course === undefined ? {} : { course }),
     ...(hide === undefined ? {} : { hide }),
     ...(group === undefined ? {} : { group }),
   };
   const compared = comparedBranchIndex();
+  const selection = selectionNow();
+  // Omitting the tabs that the position implies keeps links short.
+  const implied = tabsOf({ view, selection, ...(compared === undefined ? {} : { compared }) });
   const filter = filterNow();
   const { marks } = useBookmarks.getState();
   return {
     event,
     timeUs: Math.floor(timeUs),
     ...(Math.floor(seenUs) > Math.floor(timeUs) ? { seenUs: Math.floor(seenUs) } : {}),
-    selection: selectionNow(),
-    view,
+    selection,
+    view: {
+      ...view,
+      ...(workspace === "run" && implied.workspace === "run" ? {} : { workspace }),
+      ...(inspector === implied.inspector ? {} : { inspector }),
+      ...(editor === implied.editor ? {} : { editor }),
+    },
     ...(isDefaultFilter(filter) ? {} : { filter }),
     ...(marks.length === 0 ? {} : { marks }),
     ...(compared === undefined ? {} : { compared }),
@@ -47,7 +53,7 @@ export function capturePosition(): RunPosition {
 /** Restores a position once the simulation has reached it. Stops early if the run is closed first. */
 export async function restorePosition(position: RunPosition, isCanceled: () => boolean): Promise<void> {
   const { selection, timeUs, seenUs = timeUs, event = -1, compared } = position;
-  setView(position.view);
+  setView({ ...position.view, ...tabsOf(position) });
   setFilter(position.filter ?? noFilter);
   setBookmarks(position.marks ?? []);
   // Simulating up to the position can take seconds, so show the target time meanwhile.
@@ -62,7 +68,10 @@ export async function restorePosition(position: RunPosition, isCanceled: () => b
   if (seenUs > timeUs) seek(seenUs);
   seek(timeUs);
   if (position.event !== undefined && playheadNow().event !== event) seekEvent(event);
+  // Selecting switches the inspector's tab, so keep the one that the link or the user chose.
+  const { inspector } = useView.getState();
   select(selectionExists(selection) ? selection : { kind: "none" });
+  setView({ inspector });
   const comparedBranch = compared === undefined ? undefined : info.branches[compared];
   if (comparedBranch !== undefined) compareWith(comparedBranch.id);
   if (position.stateHash !== undefined) await compareState(position.stateHash, isCanceled);

@@ -1,6 +1,7 @@
 import { err, ok, parseDuration, type Result } from "../../../base/index.ts";
 import type { RunUrlParams } from "../../shared/navigation/route.ts";
 import type { Selection } from "../state/selection-store.ts";
+import { INSPECTOR_TABS, WORKSPACE_TABS } from "../state/view-store.ts";
 import { DEFAULT_SAVED_VIEW, type SavedViewState, type RunPosition } from "./link-state.ts";
 
 /**
@@ -26,11 +27,18 @@ export interface ReadableUrlContext {
   readonly beginsAtStart?: boolean;
 }
 
-/** Extracts the teaching options from a URL: the course, the UI sections hidden from students, and the class code. */
-export function classOptionsOf(
-  urlParams: Partial<RunUrlParams>,
-): Pick<SavedViewState, "course" | "hide" | "group"> {
-  return { course: urlParams.course, hide: urlParams.hide, group: urlParams.class };
+/** Extracts the tabs and the teaching options from a URL. An unknown tab falls back to the default. */
+export function viewOf(urlParams: Partial<RunUrlParams>): SavedViewState {
+  const { tab = DEFAULT_SAVED_VIEW.tab, models, course, hide } = urlParams;
+  const workspace = WORKSPACE_TABS.find((name) => name === urlParams.workspace);
+  const inspector = INSPECTOR_TABS.find((name) => name === urlParams.inspector);
+  return {
+    ...DEFAULT_SAVED_VIEW,
+    ...{ tab, models, course, hide, group: urlParams.class },
+    ...(workspace === undefined ? {} : { workspace }),
+    ...(inspector === undefined ? {} : { inspector }),
+    ...(urlParams.editor === "yaml" ? { editor: "yaml" } : {}),
+  };
 }
 
 /** Returns whether the URL specifies a playhead position, a selection, or a view, in addition to which run to open. */
@@ -43,7 +51,7 @@ export function specifiesPosition({ at, event, seen, select, tab, models }: RunU
  * the result uses the `selection` argument.
  */
 export function fromReadable(
-  { at, event, seen, select, tab = DEFAULT_SAVED_VIEW.tab, models, ...rest }: RunUrlParams,
+  { at, event, seen, select, ...rest }: RunUrlParams,
   { selection, nodes }: Pick<ReadableUrlContext, "selection" | "nodes">,
 ): Result<RunPosition, string> {
   const timeUs = at === undefined ? ok(0) : parseTime(at);
@@ -58,12 +66,7 @@ export function fromReadable(
     ...(event === undefined ? (at === undefined ? { event: -1 } : {}) : { event: Number(event) }),
     ...(seenUs.value === undefined ? {} : { seenUs: seenUs.value }),
     selection: selected,
-    view: {
-      ...DEFAULT_SAVED_VIEW,
-      tab,
-      ...(models === undefined ? {} : { models }),
-      ...classOptionsOf(rest),
-    },
+    view: viewOf(rest),
   });
 }
 

@@ -3,6 +3,7 @@ import { parseDuration } from "../../../base/index.ts";
 import { readLesson, type GalleryHead, type Prediction } from "../../shared/catalog/scenarios.ts";
 import { setGate } from "./player.ts";
 import { runNow, useRun } from "./run-store.ts";
+import { useView } from "./view-store.ts";
 
 interface LessonState {
   readonly status: "none" | "loading" | "ready";
@@ -30,6 +31,8 @@ interface LessonState {
    * question are then hidden, but retained so that undo can restore them.
    */
   readonly isDetached: boolean;
+  /** Whether the user is in another tab than Lesson. The question blocks nothing there. */
+  readonly isInBackground: boolean;
 }
 
 const none: LessonState = {
@@ -43,6 +46,7 @@ const none: LessonState = {
   isEditing: false,
   isRevealedEarly: false,
   isDetached: false,
+  isInBackground: true,
 };
 
 /** The lesson for the open run. The user must submit a prediction before the answer is shown. */
@@ -52,8 +56,18 @@ useRun.subscribe(({ info }, before) => {
   if (info?.isLessonDetached !== before.info?.isLessonDetached) setDetached(info?.isLessonDetached === true);
 });
 
+useView.subscribe(({ workspace }, before) => {
+  if (workspace === before.workspace) return;
+  useLesson.setState({ isInBackground: workspace !== "lesson", intro: undefined });
+  updateGate();
+});
+
 function setDetached(isDetached: boolean): void {
   useLesson.setState(isDetached ? { isDetached, intro: undefined } : { isDetached });
+  updateGate();
+}
+
+function updateGate(): void {
   const lesson = useLesson.getState();
   setGate(isWithheld(lesson) ? askedAtUs(lesson.predict!) : Infinity);
 }
@@ -70,8 +84,8 @@ export function startWriting(): void {
  * Returns whether the run's results must be hidden because the user has not yet answered the lesson's question, which
  * asks them to predict the outcome.
  */
-export function isWithheld({ predict, answer, isDetached }: LessonState): boolean {
-  return !isDetached && predict !== undefined && answer === undefined;
+export function isWithheld({ predict, answer, isDetached, isInBackground }: LessonState): boolean {
+  return !isDetached && !isInBackground && predict !== undefined && answer === undefined;
 }
 
 /** Returns the time at which playback pauses for the question. Default: the start of the run. */
@@ -102,7 +116,7 @@ export function beginLesson(
   text: string | undefined,
   predict: Prediction | undefined,
 ): void {
-  useLesson.setState({ ...none, predict });
+  useLesson.setState({ ...none, predict, isInBackground: useView.getState().workspace !== "lesson" });
   requestedLesson = "";
   // Hide the lesson if the user has replaced the run's scenario with one that the lesson was not written for. A `text`
   // or `predict` argument was written for the current scenario, so the lesson stays visible if either is passed.

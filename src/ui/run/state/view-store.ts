@@ -1,16 +1,23 @@
 import { create } from "zustand";
 import { KEY_EVENT_KINDS, type KeyEventKind } from "../../../session/index.ts";
+import { useSelection } from "./selection-store.ts";
+
+/** The tabs of a scenario's workspace. Experiments are separate pages. */
+export const WORKSPACE_TABS = ["lesson", "run", "edit", "compare"] as const;
+export type WorkspaceTab = (typeof WORKSPACE_TABS)[number];
+
+export const INSPECTOR_TABS = ["selection", "results", "settings"] as const;
+export type InspectorTab = (typeof INSPECTOR_TABS)[number];
 
 /** UI layout state. It does not affect the simulation. */
 export interface ViewState {
-  readonly isLessonOpen: boolean;
-  /** Whether the diagram is shown in projector mode. If undefined, the window height decides. */
-  readonly isDiagramOpen: boolean | undefined;
-  /**
-   * The selected tab below the topology view, or "" for the run's default. On a phone, the side panels are tabs too.
-   */
+  readonly workspace: WorkspaceTab;
+  /** The view that the Run tab shows, such as `events`, or "" for the run's default. */
   readonly tab: string;
-  /** Whether the selected tab also takes the topology view's space, for a long text or table. */
+  readonly inspector: InspectorTab;
+  /** The editor that the Edit tab shows. */
+  readonly editor: "diagram" | "yaml";
+  /** Whether a cluster's topology view is hidden, to make space for a long table. */
   readonly isViewTall: boolean;
   /**
    * The time range that the diagram shows, in microseconds. `spanUs` is its length, or 0 for the default length. The
@@ -27,11 +34,6 @@ export interface ViewState {
    * - a model name: the map is open and selects that model.
    */
   readonly models?: string | undefined;
-  /**
-   * Whether the builder, a visual editor for the scenario, is open. Its panel for adding components such as services
-   * and caches takes the place of the lesson.
-   */
-  readonly isBuilding?: boolean | undefined;
   /** The course that the user is following. */
   readonly course?: string | undefined;
   /**
@@ -49,9 +51,10 @@ export interface ViewState {
 }
 
 export const useView = create<ViewState>(() => ({
-  isLessonOpen: true,
-  isDiagramOpen: undefined,
+  workspace: "run",
   tab: "",
+  inspector: "results",
+  editor: "diagram",
   isViewTall: false,
   spanUs: 0,
   fromUs: 0,
@@ -64,6 +67,11 @@ export const useView = create<ViewState>(() => ({
 }));
 
 export const setView = (change: Partial<ViewState>): void => useView.setState(change);
+
+// Selecting something is a request to see its details.
+useSelection.subscribe(({ selection }, before) => {
+  if (selection !== before.selection && selection.kind !== "none") setView({ inspector: "selection" });
+});
 
 /** UI sections that a teacher can hide from a class. */
 export type HiddenPart = "changes" | "details" | "views" | "lesson" | "branches";

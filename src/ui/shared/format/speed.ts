@@ -32,3 +32,8 @@ function nearestRound(factor: number): number {
 function formatFactor(value: number): string {
   return String(value >= 10 ? Math.round(value) : Number(value.toPrecision(2)));
 }
+
+/** Rounds to two significant digits, so automatic pacing does not rerender a control on every small change. */
+export function roundSpeed(speed: number): number {
+  return speed >= 1 ? Number(speed.toPrecision(2)) : 1 / Number((1 / speed).toPrecision(2));
+}

@@ -16,13 +16,13 @@ export type Route =
   | { readonly page: "class"; readonly added: string }
   | { readonly page: "course"; readonly packed: string }
   | { readonly page: "history"; readonly packed: string }
-  | { readonly page: "build" }
-  | { readonly page: "link"; readonly packed: string }
-  | { readonly page: "saved"; readonly id: string }
+  | { readonly page: "new"; readonly template: string }
+  | { readonly page: "link"; readonly packed: string; readonly workspace?: string }
+  | { readonly page: "saved"; readonly id: string; readonly workspace?: string }
   | { readonly page: "exercise"; readonly id: string }
   | { readonly page: "unknown"; readonly path: string };
 
-const RUN_PAGES = ["run", "file", "build", "link", "saved", "exercise"] as const;
+const RUN_PAGES = ["run", "file", "new", "link", "saved", "exercise"] as const;
 
 export type RunRoute = Extract<Route, { page: (typeof RUN_PAGES)[number] }>;
 
@@ -44,7 +44,14 @@ export interface RunUrlParams {
   readonly seen?: string;
   /** The selection, such as `n4`, `link.n1.n2`, `event.812`, or `operation.5`. */
   readonly select?: string;
+  /** The workspace tab, such as `edit`. The Lesson tab has its own path, `#/lesson/NAME`. */
+  readonly workspace?: string;
+  /** The view in the Run tab, such as `events`. */
   readonly tab?: string;
+  /** The inspector's tab, such as `settings`. */
+  readonly inspector?: string;
+  /** `yaml` selects the text editor in the Edit tab. */
+  readonly editor?: string;
   /**
    * Opens the map of consistency models with this model selected, such as `linearizable`. An empty string selects the
    * weakest model that the run violates or, if there is none, the strongest model that holds.
@@ -66,7 +73,10 @@ const QUERY_KEYS = [
   "event",
   "seen",
   "select",
+  "workspace",
   "tab",
+  "inspector",
+  "editor",
   "models",
   "course",
   "hide",
@@ -83,23 +93,26 @@ export function parseRoute(hash: string, defaultScenario: string): Route {
   const queryStart = text.indexOf("?");
   const path = queryStart < 0 ? text : text.slice(0, queryStart);
   const query = queryStart < 0 ? "" : text.slice(queryStart + 1);
-  if (path === "") return { page: "run", isFirst: true, ...parseRunUrlParams(defaultScenario, query) };
+  if (path === "")
+    return { page: "run", isFirst: true, workspace: "lesson", ...parseRunUrlParams(defaultScenario, query) };
   if (path === "gallery") return { page: "gallery" };
   if (path === "matrix") return { page: "matrix", ...Object.fromEntries(new URLSearchParams(query)) };
   if (path === "find") return { page: "find", ...Object.fromEntries(new URLSearchParams(query)) };
   if (path === "file" || path === "answers" || path === "exam") return { page: path };
-  if (path === "build") return { page: "build" };
+  if (path.startsWith("new/")) return { page: "new", template: path.slice(4) };
   if (path.startsWith("handout/")) return { page: "handout", of: path.slice(8) };
   if (path.startsWith("threshold/")) return { page: "threshold", of: path.slice(10), query };
   if (path.startsWith("fuzz/")) return { page: "fuzz", of: path.slice(5), query };
   if (path.startsWith("sweep/")) return { page: "sweep", of: path.slice(6), query };
-  const [, kind, rest = ""] = /^(run|x|saved|class|course|exercise|history)\/?(.*)$/.exec(path) ?? [];
-  if (kind === "x") return { page: "link", packed: rest };
+  const [, kind, rest = ""] = /^(run|lesson|x|saved|class|course|exercise|history)\/?(.*)$/.exec(path) ?? [];
+  const workspace = kind === "lesson" ? kind : new URLSearchParams(query).get("workspace");
+  const tab = workspace === null ? {} : { workspace };
+  if (kind === "x") return { page: "link", packed: rest, ...tab };
   if (kind === "class") return { page: kind, added: rest };
   if (kind === "course" || kind === "history") return { page: kind, packed: rest };
-  if ((kind === "saved" || kind === "exercise") && rest !== "") return { page: kind, id: rest };
-  return kind === "run" && /^[\w-]+(?:\/[\w-]+)*$/.test(rest)
-    ? { page: "run", isFirst: false, ...parseRunUrlParams(rest, query) }
+  if ((kind === "saved" || kind === "exercise") && rest !== "") return { page: kind, id: rest, ...tab };
+  return (kind === "run" || kind === "lesson") && /^[\w-]+(?:\/[\w-]+)*$/.test(rest)
+    ? { page: "run", isFirst: false, ...parseRunUrlParams(rest, query), ...tab }
     : { page: "unknown", path };
 }
 
@@ -111,8 +124,10 @@ export function runHash({ name, set = [], ...words }: RunUrlParams): string {
     const value = words[key];
     if (value !== undefined && key !== "seed") query.set(key, value);
   }
+  const isLesson = words.workspace === "lesson";
+  if (isLesson) query.delete("workspace");
   const text = query.toString();
-  return `#/run/${name}${text === "" ? "" : `?${text}`}`;
+  return `#/${isLesson ? "lesson" : "run"}/${name}${text === "" ? "" : `?${text}`}`;
 }
 
 /**

@@ -42,7 +42,7 @@ export function BuildPanel(): ReactNode {
       <Trial />
       <DragWire />
       <p className="build-foot">
-        <a href="#/gallery">Start with an example</a>
+        <a href="#/build">Start from another template</a>
       </p>
     </section>
   );

@@ -2,6 +2,7 @@ import { useMemo, type ReactNode } from "react";
 import { dataOf } from "../../../session/index.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
+import { ParameterSettings } from "../inspector/parameters/parameter-settings.tsx";
 import { applyBuilderEdit, EditError } from "./edits.tsx";
 import { PolicyPanel } from "./policy-panel.tsx";
 import { componentsOf, hasEditableCalls, hasEndpoints, type Component } from "./systems.ts";
@@ -9,26 +10,39 @@ import { ValueField } from "./value-field.tsx";
 import { connect, disconnect, removeComponent, renameComponent } from "./wiring.ts";
 import "./build.css";
 
-/** Edits the selected component's name, dependencies, and call policy. */
+/** Edits the selected component's settings, name, dependencies, and call policy. */
 export function ComponentPanel(): ReactNode {
   const text = useRun((state) => state.info?.text ?? "");
-  const selected = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
+  const selection = useSelection((state) => state.selection);
+  const selected = useRun(({ info }) =>
+    selection.kind === "node"
+      ? info?.nodes[selection.node]?.group
+      : selection.kind === "group"
+        ? selection.name
+        : undefined,
+  );
   const all = useMemo(() => componentsOf(dataOf(text)), [text]);
-  const chosen = all.find(({ name }) => name === selected);
-  const component = chosen ?? all.find(({ kind }) => kind === "service");
+  const component =
+    all.find(({ name }) => name === selected) ?? all.find(({ kind }) => kind === "service") ?? all[0];
   if (component === undefined) return null;
-  const caller = isCaller(chosen) ? chosen : callerOf(component, all);
+  const caller = component.calls.length > 0 ? component : callerOf(component, all);
   return (
     <>
+      <select
+        className="build-selected"
+        aria-label="Component"
+        value={component.name}
+        onChange={(event) => select({ kind: "group", name: event.currentTarget.value })}
+      >
+        {all.map(({ name }) => (
+          <option key={name}>{name}</option>
+        ))}
+      </select>
+      <ParameterSettings component={component.name} />
       {caller !== undefined && <PolicyPanel key={`policy of ${caller.name}`} caller={caller} />}
       <Wiring key={component.name} component={component} all={all} />
     </>
   );
-}
-
-/** Returns whether a component has its own call policy. */
-function isCaller(component: Component | undefined): component is Component {
-  return component !== undefined && component.calls.length > 0;
 }
 
 /** Returns the origin of the requests to a component. A load balancer only forwards them. */

@@ -47,11 +47,11 @@ export function RunResult({ side, isLink = false }: Props): ReactNode {
   );
 }
 
-function goToVerdicts(): void {
-  setView({ models: undefined });
+export function goToVerdicts(): void {
+  setView({ models: undefined, workspace: "run", inspector: "results" });
   requestAnimationFrame(() => {
     const heading = document.getElementById("verdicts");
-    heading?.scrollIntoView({ block: "start" });
+    heading?.scrollIntoView({ block: "nearest" });
     heading?.focus();
   });
 }

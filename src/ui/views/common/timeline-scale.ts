@@ -4,12 +4,12 @@ export type TimeScale = ScaleLinear<number, number>;
 
 /**
  * Vertical positions of the timeline's rows, in pixels. From the top: fault labels, fault bars, the main line, key
- * event labels, other branches, and the axis.
+ * event labels, and other branches.
  */
 export interface TimelineRows {
   readonly height: number;
   readonly top: number;
-  /** Baseline of the lowest row of fault labels, and the spacing between label rows. */
+  /** Baseline of the fault labels, and the height of a line of labels. */
   readonly faultLabels: number;
   readonly labelPitch: number;
   readonly bars: number;
@@ -21,48 +21,47 @@ export interface TimelineRows {
    */
   readonly branches: number;
   readonly pitch: number;
-  readonly axis: number;
 }
 
 /** Width of the focus ring, in pixels. Labels stay clear of it. */
 const FOCUS_RING_PX = 3;
 
 /** Returns the row positions. The phone layout has no labels, and branches are shown in a separate list. */
-export function timelineRows(
-  branchRows: number,
-  isPhone: boolean,
-  textSize: number,
-  labelRows: number,
-): TimelineRows {
-  if (isPhone) {
-    const line = { top: 2, faultLabels: 0, labelPitch: 0, bars: 10, line: 28, labels: 0 };
-    return { ...line, height: 56, branches: 0, pitch: 0, axis: 51 };
-  }
-  const labelPitch = textSize + 2;
-  const faultLabels = FOCUS_RING_PX + textSize - 1 + (labelRows - 1) * labelPitch;
-  const bars = faultLabels + 6;
-  const line = bars + 18;
-  const labels = line + textSize + 4;
+export function timelineRows(branchRows: number, isPhone: boolean, textSize: number): TimelineRows {
+  if (isPhone)
+    return {
+      top: 6,
+      faultLabels: 0,
+      labelPitch: 0,
+      bars: 10,
+      line: 26,
+      labels: 0,
+      height: 46,
+      branches: 0,
+      pitch: 0,
+    };
+  const faultLabels = FOCUS_RING_PX + textSize - 2;
+  const bars = faultLabels + 4;
+  const line = bars + 13;
+  const labels = line + textSize + 5;
   const pitch = textSize + 12;
-  const axis = labels + 16 + (textSize - 12) * 1.5 + branchRows * pitch;
   return {
-    height: axis + 5,
+    height: labels + 4 + branchRows * pitch,
     top: faultLabels + 2,
     faultLabels,
-    labelPitch,
+    labelPitch: textSize + 2,
     bars,
     line,
     labels,
     branches: labels + pitch / 2 + 2,
     pitch,
-    axis,
   };
 }
 
-/** Returns the ends of the time axis, in pixels. The left margin holds the branch names. */
-export function timelineEnds(width: number, isPhone: boolean, textSize: number): readonly [number, number] {
-  const left = isPhone ? 16 : textSize > 16 ? 216 : 152;
-  return [left, Math.max(left, width - (isPhone ? 16 : 32))];
+/** Returns the ends of the time axis, in pixels. The left margin holds the branch names, if there are any. */
+export function timelineEnds(width: number, hasNames: boolean, textSize: number): readonly [number, number] {
+  const left = hasNames ? textSize * 9 : 12;
+  return [left, Math.max(left, width - 12)];
 }
 
 /**

@@ -10,7 +10,6 @@ import { TopologyHeader } from "../topology/topology-header.tsx";
 import { comparedEvent, noDifference, useDifference } from "../../run/state/difference-store.ts";
 import { pause, seekEvent } from "../../run/state/player.ts";
 import { runNow, useCompared, useRun, type RunState } from "../../run/state/run-store.ts";
-import { setView, useView } from "../../run/state/view-store.ts";
 import {
   differingNodes,
   differingOperation,
@@ -26,7 +25,7 @@ import "./compare.css";
 /** Shows the topology views of both runs with a common playhead, and where the runs diverge. */
 export function CompareTopology(): ReactNode {
   useEffect(() => {
-    const cleanups = [syncComparedStores(), followDifference(), keepRunsDistinct(), collapseLesson()];
+    const cleanups = [syncComparedStores(), followDifference(), keepRunsDistinct()];
     return () => {
       for (const stop of cleanups) stop();
     };
@@ -186,13 +185,6 @@ function keepRunsDistinct(): () => void {
     if (shown === before || shown !== useCompared.getState().info?.branch) return;
     compareWith(info?.branches.find(({ id }) => id === before)?.id);
   });
-}
-
-/** Closes the lesson to free space for two runs. Returns a function that restores it. */
-function collapseLesson(): () => void {
-  const { isLessonOpen } = useView.getState();
-  setView({ isLessonOpen: false });
-  return () => setView({ isLessonOpen });
 }
 
 /** Shows a compared run's letter, line style and name. A uses a solid line and B a double line. */

@@ -4,7 +4,6 @@ import { checkText, edit } from "../../run/engine/run-controller.ts";
 import { openCorrected } from "../file-import/opened-file.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { runNow, useRun, type RunState } from "../../run/state/run-store.ts";
-import { setView } from "../../run/state/view-store.ts";
 
 /**
  * The editor's text, which may differ from the run's scenario:
@@ -147,7 +146,6 @@ async function apply(): Promise<void> {
   if (errors === undefined || errors.length > 0 || text !== currentDraft().text) return;
   const { rejectedSource: corrected } = runNow();
   if (corrected !== undefined) {
-    setView({ tab: "scenario" });
     openCorrected(corrected.file, text);
     return;
   }

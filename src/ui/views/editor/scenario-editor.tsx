@@ -116,7 +116,7 @@ function Conflict(): ReactNode {
 /** Opens an empty lesson for a run that has none. */
 function writeLesson(): void {
   startWriting();
-  setView({ isLessonOpen: true });
+  setView({ workspace: "lesson" });
 }
 
 function Tools(): ReactNode {

@@ -150,6 +150,6 @@ function notifyViolation(checks: readonly { readonly verdict: string }[]): void 
   notify({
     subject: SUBJECT,
     text: "A check is violated.",
-    action: { label: "Identify the bug", run: () => setView({ tab: "lesson", isLessonOpen: true }) },
+    action: { label: "Identify the bug", run: () => setView({ workspace: "lesson" }) },
   });
 }

@@ -16,7 +16,6 @@ export async function resolveExercise(name: string): Promise<Result<OpenRequest,
   const text = exerciseText(scenario.data, exercise.title);
   return ok({
     run: { source: { file: exerciseFile(name), text } },
-    // Phones show the task first. Larger screens show it next to the run.
     urlParams: { name, tab: "lesson" },
     entry: undefined,
     lesson: TASK,

@@ -23,3 +23,8 @@ export function openSweep(name?: string): void {
 export function openFuzzer(): void {
   openExperiment(async () => (await import("./open-fuzz.ts")).openFuzzPage());
 }
+
+/** Opens the Experiments tab for the current run. */
+export function openExperiments(): void {
+  openSweep();
+}

@@ -5,12 +5,11 @@ import { BranchesButton } from "../branches/branch-names.tsx";
 import { redo, undo } from "../../run/engine/run-controller.ts";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { InjectLabel } from "./inject-label.tsx";
 import { InjectMenu } from "./on-demand.ts";
 import "./fault-tools.css";
 
 /** Toolbar with undo, redo and the fault injection menu. */
-export function FaultTools({ children }: { readonly children?: ReactNode }): ReactNode {
+export function FaultTools(): ReactNode {
   const info = useRun((state) => state.info);
   const isPhone = useIsPhone();
   const [isRequested, setRequested] = useState(false);
@@ -19,7 +18,6 @@ export function FaultTools({ children }: { readonly children?: ReactNode }): Rea
     <div className="fault-tools">
       {isPhone && info.branches.length > 1 && <BranchesButton />}
       <UndoRedo info={info} />
-      {children}
       {isRequested ? (
         <Suspense fallback={<InjectButton />}>
           <InjectMenu info={info} />
@@ -36,13 +34,25 @@ export function UndoRedo({ info }: { readonly info: RunInfo }): ReactNode {
   if (!info.canUndo && !info.canRedo) return null;
   return (
     <>
-      <button type="button" className="small" disabled={!info.canUndo} onClick={() => void undo()}>
+      <button
+        type="button"
+        className="icon"
+        title="Undo"
+        disabled={!info.canUndo}
+        onClick={() => void undo()}
+      >
         <Undo2Icon />
-        <span className="button-label">Undo</span>
+        <span className="visually-hidden">Undo</span>
       </button>
-      <button type="button" className="small" disabled={!info.canRedo} onClick={() => void redo()}>
+      <button
+        type="button"
+        className="icon"
+        title="Redo"
+        disabled={!info.canRedo}
+        onClick={() => void redo()}
+      >
         <Redo2Icon />
-        <span className="button-label">Redo</span>
+        <span className="visually-hidden">Redo</span>
       </button>
     </>
   );
@@ -51,8 +61,8 @@ export function UndoRedo({ info }: { readonly info: RunInfo }): ReactNode {
 /** Placeholder for the menu's trigger button until the menu has loaded. */
 function InjectButton({ onClick }: { readonly onClick?: () => void }): ReactNode {
   return (
-    <button type="button" className="small" aria-haspopup="menu" aria-expanded={false} onClick={onClick}>
-      <InjectLabel />
+    <button type="button" className="outline" aria-haspopup="menu" aria-expanded={false} onClick={onClick}>
+      Inject fault
     </button>
   );
 }

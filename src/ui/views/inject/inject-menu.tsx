@@ -7,7 +7,6 @@ import { select } from "../../run/state/selection-store.ts";
 import { inFlightTargets, linkTargets, MAX_LISTED_TARGETS } from "./choices.ts";
 import { FaultItem } from "./fault-menu.tsx";
 import { openFaultMenu, type FaultTarget } from "./fault-menu-store.ts";
-import { InjectLabel } from "./inject-label.tsx";
 import { menuContainer } from "./menu-container.ts";
 import { beginPartition } from "./partition-store.ts";
 
@@ -39,8 +38,8 @@ export function InjectMenu({ info }: { readonly info: RunInfo }): ReactNode {
   return (
     <DropdownMenu.Root defaultOpen modal={false}>
       <DropdownMenu.Trigger asChild>
-        <button ref={trigger} type="button" className="small">
-          <InjectLabel />
+        <button ref={trigger} type="button" className="outline">
+          Inject fault
         </button>
       </DropdownMenu.Trigger>
       <DropdownMenu.Portal container={menuContainer()}>

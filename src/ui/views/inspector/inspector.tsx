@@ -1,9 +1,11 @@
+import { Tabs } from "radix-ui";
 import { Suspense, useEffect, useRef, type ReactNode } from "react";
 import { NodeDifference, OrBothVerdicts } from "../compare/on-demand.tsx";
 import { useBookmarks } from "../../run/state/bookmarks-store.ts";
 import { onDemand, onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { useRun } from "../../run/state/run-store.ts";
-import { useView } from "../../run/state/view-store.ts";
+import { INSPECTOR_TABS, setView, useView, type InspectorTab } from "../../run/state/view-store.ts";
+import { handlePageKeys } from "../playback/keys.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
 import { isLeadingRole } from "../../../base/index.ts";
 import { formatPhase } from "../common/role-style.ts";
@@ -38,43 +40,56 @@ const OperationPanel = onDemandWithoutSuspense(
 const GroupPanel = onDemandWithoutSuspense(
   async () => (await import("../services/group-panel.tsx")).GroupPanel,
 );
-const ComponentPanel = onDemandWithoutSuspense(
-  async () => (await import("../build/component-panel.tsx")).ComponentPanel,
-);
+const RunDetails = onDemandWithoutSuspense(async () => (await import("./run-details.tsx")).RunDetails);
 const BookmarkList = onDemand(async () => (await import("../bookmarks/bookmark-list.tsx")).BookmarkList);
 
-/** Side panel with the selection, verdicts, and parameters. */
+const PANELS: Readonly<Record<InspectorTab, readonly [title: string, Panel: () => ReactNode]>> = {
+  selection: ["Selection", SelectionPanel],
+  results: ["Results", ResultsPanel],
+  settings: ["Settings", SettingsPanel],
+};
+
+/** The Run tab's side panel. */
 export function Inspector(): ReactNode {
+  const tab = useView((state) => state.inspector);
+  const [, Panel] = PANELS[tab];
   return (
-    <aside className="inspector" aria-label="Inspector">
-      <SelectionPanel />
-      <VerdictsPanel />
-      <ParametersPanel />
-    </aside>
+    <Tabs.Root asChild value={tab} onValueChange={(next) => setView({ inspector: next as InspectorTab })}>
+      <aside className="inspector" aria-label="Inspector">
+        <Tabs.List className="tablist" aria-label="Inspector">
+          {INSPECTOR_TABS.map((id) => (
+            <Tabs.Trigger key={id} value={id} onKeyDown={handlePageKeys}>
+              {PANELS[id][0]}
+            </Tabs.Trigger>
+          ))}
+        </Tabs.List>
+        <Tabs.Content key={tab} className="inspector-body" value={tab}>
+          <Panel />
+        </Tabs.Content>
+      </aside>
+    </Tabs.Root>
   );
 }
 
-export function SelectionPanel(): ReactNode {
+function SelectionPanel(): ReactNode {
   const selection = useSelection((state) => state.selection);
   const hasServices = useRun((state) => state.data?.samples !== undefined);
-  // Hide the node list in the scenario builder, where the user edits whole systems and their node counts instead of
-  // single nodes.
-  const isBuilding = useView((state) => state.isBuilding === true);
   const hasBookmarks = useBookmarks((state) => state.marks.length > 0);
   const panel = useRef<HTMLElement>(null);
   // Scroll to the top when the selection changes.
   const selectionKey = JSON.stringify(selection);
   useEffect(() => {
-    if (selectionKey !== "") panel.current?.closest(".inspector, .view-body")?.scrollTo({ top: 0 });
+    if (selectionKey !== "") panel.current?.closest(".inspector-body")?.scrollTo({ top: 0 });
   }, [selectionKey]);
   return (
     <>
       <section ref={panel} className="panel">
-        {!isBuilding && <ClusterList />}
-        {selection.kind === "node" && <NodeDifference node={selection.node} />}
-        {hasServices && (selection.kind === "group" || selection.kind === "none") && (
-          <GroupPanel {...(isBuilding ? { tools: <ComponentPanel /> } : {})} />
+        <ClusterList />
+        {selection.kind === "none" && !hasServices && (
+          <p className="quiet">Select a node, link, message, or operation to see its state.</p>
         )}
+        {selection.kind === "node" && <NodeDifference node={selection.node} />}
+        {hasServices && (selection.kind === "group" || selection.kind === "none") && <GroupPanel />}
         {selection.kind === "node" && <NodePanel node={selection.node} />}
         {selection.kind === "link" && <LinkPanel from={selection.from} to={selection.to} />}
         {selection.kind === "event" && <EventPanel event={selection.event} />}
@@ -85,24 +100,23 @@ export function SelectionPanel(): ReactNode {
   );
 }
 
-export function VerdictsPanel(): ReactNode {
+function ResultsPanel(): ReactNode {
   return (
-    <OrBothVerdicts>
-      <section className="panel">
-        <Suspense fallback={null}>
+    <>
+      <OrBothVerdicts>
+        <section className="panel">
           <Verdicts />
-        </Suspense>
-      </section>
-    </OrBothVerdicts>
+        </section>
+      </OrBothVerdicts>
+      <RunDetails />
+    </>
   );
 }
 
-export function ParametersPanel(): ReactNode {
+function SettingsPanel(): ReactNode {
   return (
     <section className="panel">
-      <Suspense fallback={null}>
-        <Parameters />
-      </Suspense>
+      <Parameters />
     </section>
   );
 }

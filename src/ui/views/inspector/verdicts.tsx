@@ -12,7 +12,6 @@ import {
 import { formatWordList } from "../../shared/format/list.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { openFuzzer } from "../experiments/open-experiment.ts";
-import { commitPrediction, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
 import { ResultMark } from "../../shared/components/verdict-mark.tsx";
@@ -21,6 +20,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { currentRunOrigin } from "../../run/link/run-origin.ts";
+import { KeyEvents } from "./key-events.tsx";
 import { describeUserChanges } from "./user-changes.ts";
 import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
 
@@ -36,21 +36,13 @@ export function Verdicts(): ReactNode {
   const done = useRun((state) => state.done);
   const budget = useRun((state) => state.budget);
   const computedUs = useRun((state) => state.computedUs);
-  const withheld = useLesson(isWithheld);
   return (
     <>
       <h2 id="verdicts" className="panel-label" tabIndex={-1}>
         Verdicts on the whole run
       </h2>
       {budget !== undefined && <p className="budget">The run stopped: it exceeded its limit of {budget}.</p>}
-      {withheld ? (
-        <p className="quiet">
-          Shown once you have made your prediction.{" "}
-          <button type="button" className="textual" onClick={() => commitPrediction("skipped", "")}>
-            Show them now
-          </button>
-        </p>
-      ) : report !== undefined ? (
+      {report !== undefined ? (
         <ReportDetails report={report} />
       ) : (
         <p className="quiet">
@@ -110,6 +102,7 @@ function ReportDetails({ report }: { readonly report: RunReport }): ReactNode {
       <Suspense fallback={null}>
         <Claims claims={report.claims} />
       </Suspense>
+      <KeyEvents />
       <Operations operations={report.operations} />
       {report.untriggered !== undefined && <Untriggered settings={report.untriggered} />}
       {report.metrics.length > 0 && <Metrics {...report} />}

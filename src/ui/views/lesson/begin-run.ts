@@ -5,7 +5,7 @@ import { play, resetPlayhead, setPace, setSpeed, settle } from "../../run/state/
 import { select, type Selection } from "../../run/state/selection-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
-import { askedAtUs, commitPrediction, useLesson } from "../../run/state/lesson-store.ts";
+import { askedAtUs, commitPrediction, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 
 type View = GalleryHead["view"];
 
@@ -56,8 +56,7 @@ export function showOpeningLine(view: View): void {
 
 /** Returns the line shown above the topology view, or undefined if there is no unanswered question. */
 function openingLine(view: View): string | undefined {
-  const { predict, answer } = useLesson.getState();
-  return predict !== undefined && answer === undefined ? view?.opening : undefined;
+  return isWithheld(useLesson.getState()) ? view?.opening : undefined;
 }
 
 /**

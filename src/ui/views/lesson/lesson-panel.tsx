@@ -2,11 +2,11 @@ import { lazy, Suspense, useState, type FormEvent, type ReactNode } from "react"
 import { CheckIcon, XIcon } from "lucide-react";
 import { useExerciseName } from "../common/exercise-state.ts";
 import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
-import { setView } from "../../run/state/view-store.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { askedAtUs, commitPrediction, isExplained, useLesson } from "../../run/state/lesson-store.ts";
 import { formatSeconds, formatTimestamp } from "../../shared/format/time.ts";
 import { goToEvent, play } from "../../run/state/player.ts";
+import { setView } from "../../run/state/view-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
 import { AWAITING_PREDICTION_TEXT } from "../playback/play-actions.ts";
@@ -70,13 +70,6 @@ function Lesson(): ReactNode {
           onClick={() => useLesson.setState({ isEditing: !isWriting })}
         >
           {isWriting ? "Read it" : "Write"}
-        </button>
-        <button
-          type="button"
-          className="textual second wide"
-          onClick={() => setView({ isLessonOpen: false })}
-        >
-          Hide lesson
         </button>
       </p>
     </aside>

@@ -21,7 +21,11 @@ export function WriteLesson(): ReactNode {
       </label>
       <Question />
       <p>
-        <button type="button" className="textual" onClick={() => setView({ tab: "scenario" })}>
+        <button
+          type="button"
+          className="textual"
+          onClick={() => setView({ workspace: "edit", editor: "yaml" })}
+        >
           Claims are in the scenario
         </button>
       </p>

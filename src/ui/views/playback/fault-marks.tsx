@@ -5,7 +5,7 @@ import type { TimelineRows, TimeScale } from "../common/timeline-scale.ts";
 
 interface Props {
   readonly marks: readonly FaultMark[];
-  readonly labels: FaultLabels["of"];
+  readonly labels: FaultLabels;
   readonly x: TimeScale;
   readonly rows: TimelineRows;
 }
@@ -49,7 +49,7 @@ export function FaultMarks({ marks, labels, x, rows }: Props): ReactNode {
           <text
             className={mark.isDisabled ? "t3 disabled-mark" : mark.isOperation ? "t2" : "tf"}
             x={label.x}
-            y={rows.faultLabels - label.row * rows.labelPitch}
+            y={rows.faultLabels}
           >
             {label.text}
           </text>

@@ -1,7 +1,6 @@
 import { announce } from "../../shared/components/announcer.tsx";
 import { playheadNow, type Direction } from "../../run/state/playhead-store.ts";
 import { isAtGate, isPlayingTo, pause, play, step, stepKeyEvent } from "../../run/state/player.ts";
-import { setView } from "../../run/state/view-store.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { formatEventLabel } from "../../run/data/event-labels.ts";
 import { runNow } from "../../run/state/run-store.ts";
@@ -24,7 +23,6 @@ export function playOrFocusQuestion(): void {
     play();
     return;
   }
-  setView({ isLessonOpen: true, tab: "lesson" });
   announce(AWAITING_PREDICTION_TEXT);
   requestAnimationFrame(() => document.querySelector<HTMLElement>(".predict, .opening")?.focus());
 }

@@ -28,13 +28,13 @@ import { Scrub } from "./scrub.ts";
 // Load the drag handles lazily so that the markers render first.
 const FaultHandles = onDemand(async () => (await import("./fault-handles.tsx")).FaultHandles);
 
-const NO_LABELS: FaultLabels = { of: new Map(), rows: 1 };
+const NO_LABELS: FaultLabels = new Map();
 
 /**
  * Shows the whole run on one axis: faults, key events, and playback and simulation progress. Other branches appear
- * below it.
+ * below it. The compact timeline omits them and the handles for moving faults.
  */
-export function Timeline(): ReactNode {
+export function Timeline({ compact }: { readonly compact: boolean }): ReactNode {
   const box = useRef<HTMLDivElement>(null);
   const { width } = useSize(box);
   const isPhone = useIsPhone();
@@ -42,14 +42,15 @@ export function Timeline(): ReactNode {
   const untilUs = useRun((state) => state.info?.untilUs ?? 0);
   const marks = useFaultMarks(untilUs);
   const branches = useBranchRows();
-  const x = scaleLinear([0, Math.max(1, untilUs)], timelineEnds(width, isPhone, textSize)).clamp(true);
+  const hasBranches = !compact && !isPhone && branches.count > 0;
+  const x = scaleLinear([0, Math.max(1, untilUs)], timelineEnds(width, hasBranches, textSize)).clamp(true);
   const labels = useMemo(
     () => (isPhone || width === 0 ? NO_LABELS : faultLabels(marks, x, textSize, width)),
     // `x` is left out because it is derived from the listed dependencies.
     // oxlint-disable-next-line react/exhaustive-deps
-    [marks, untilUs, width, isPhone, textSize],
+    [marks, untilUs, width, isPhone, hasBranches, textSize],
   );
-  const rows = timelineRows(branches.count, isPhone, textSize, labels.rows);
+  const rows = timelineRows(hasBranches ? branches.count : 0, isPhone, textSize);
   const scrub = useScrub(x);
   const isReady = width > 0 && untilUs > 0;
   return (
@@ -57,20 +58,19 @@ export function Timeline(): ReactNode {
       <Scrubber untilUs={untilUs} scrub={scrub}>
         {isReady && (
           <>
-            <Axis x={x} rows={rows} isPhone={isPhone} />
-            <FaultMarks marks={marks} labels={labels.of} x={x} rows={rows} />
+            <FaultMarks marks={marks} labels={labels} x={x} rows={rows} />
             <SimulationProgress x={x} rows={rows} untilUs={untilUs} isPhone={isPhone} />
-            {!isPhone && branches.rows.length > 0 && (
-              <BranchLines rows={branches.rows} x={x} heights={rows} />
-            )}
+            {hasBranches && <BranchLines rows={branches.rows} x={x} heights={rows} />}
             <KeyEventMarks x={x} rows={rows} isPhone={isPhone} onPress={scrub.setPendingJump} />
             <PlayheadMarker x={x} rows={rows} />
           </>
         )}
       </Scrubber>
-      {isReady && !isPhone && <BranchNames {...branches} heights={rows} />}
+      {isReady && hasBranches && <BranchNames {...branches} heights={rows} />}
       <Suspense fallback={null}>
-        {isReady && marks.length > 0 && <FaultHandles marks={marks} x={x} rows={rows} isPhone={isPhone} />}
+        {isReady && !compact && marks.length > 0 && (
+          <FaultHandles marks={marks} x={x} rows={rows} isPhone={isPhone} />
+        )}
       </Suspense>
     </div>
   );
@@ -135,19 +135,6 @@ interface PartProps {
   readonly isPhone: boolean;
 }
 
-function Axis({ x, rows, isPhone }: PartProps): ReactNode {
-  const ticks = x.ticks(isPhone ? 5 : 10);
-  return ticks.map((tick, index) => (
-    <g key={tick}>
-      <path className="tick" d={`M${x(tick)} ${rows.line + 4}v4`} />
-      <text className="t3 mid" x={x(tick)} y={rows.axis}>
-        {Number((tick / 1e6).toFixed(6))}
-        {index === ticks.length - 1 ? " s" : ""}
-      </text>
-    </g>
-  ));
-}
-
 /** Draws the simulated part of the run as a solid line and the rest as a dotted line. */
 function SimulationProgress({
   x,
@@ -160,7 +147,7 @@ function SimulationProgress({
   const y = rows.line;
   const label = `computed to ${formatSeconds(computedUs, 1)}`;
   // Keep the label inside the right edge.
-  const labelX = Math.min(x(computedUs) + 8, x(untilUs) + 24 - textWidth(label, rows.labelPitch));
+  const labelX = Math.min(x(computedUs) + 8, x(untilUs) - textWidth(label, rows.labelPitch));
   return (
     <>
       <line className="to-compute" x1={x(computedUs)} x2={x(untilUs)} y1={y} y2={y} />
@@ -183,8 +170,7 @@ function PlayheadMarker({ x, rows }: Pick<PartProps, "x" | "rows">): ReactNode {
   return (
     <>
       <line className="played" x1={x(0)} x2={Math.min(at, x(computedUs))} y1={rows.line} y2={rows.line} />
-      <line className="head-line" x1={at} x2={at} y1={rows.top + 2} y2={rows.line + 12} />
-      <path className="head-flag" d={`M${at - 5} ${rows.top}h10v5l-5 5-5-5z`} />
+      <circle className="head-flag" cx={at} cy={rows.line} r="6" />
     </>
   );
 }

@@ -28,9 +28,8 @@ import "./group-panel.css";
 
 /**
  * Shows a system or client group at the playhead. This is the selected group, or else the first one with load metrics.
- * If `tools` is provided, the load sliders and `tools` appear above the metrics.
  */
-export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode {
+export function GroupPanel(): ReactNode {
   const now = useLoad();
   const selected = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
   const group = now?.load.group(selected) ?? now?.load.groups.find(isMeasured);
@@ -38,7 +37,6 @@ export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode
   const { load, row, timeUs } = now;
   const facts = groupFacts(load, group, timeUs);
   const stopped = describeStopped(load, group.nodes, timeUs).join(", ");
-  const dials = <LoadDials {...now} group={group} />;
   return (
     <>
       {load.groups.length > MAX_SHOWN_GROUPS && <GroupSelect groups={load.groups} selected={group.name} />}
@@ -46,8 +44,6 @@ export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode
         {group.name} <small className="second">{sizeOf(load, group, row)}</small>
       </h2>
       {group.kind !== "store" && stopped !== "" && <p className="look-fault">{stopped}</p>}
-      {tools !== undefined && dials}
-      {tools}
       {group.kind === "store" ? <StoreFacts group={group} measured={facts} /> : <Facts facts={facts} />}
       {group.kind === "service" && <Resources group={group} />}
       {group.kind === "service" && group.nodes.length > 1 && <Replicas {...now} group={group} />}
@@ -58,7 +54,7 @@ export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode
       )}
       <CallTables group={group} />
       {isMeasured(group) && <IncidentList {...now} service={group.name} />}
-      {tools === undefined && dials}
+      <LoadDials {...now} group={group} />
     </>
   );
 }

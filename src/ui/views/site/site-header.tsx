@@ -158,7 +158,7 @@ function MenuEntries({ hasRun, isClassMode }: MenuProps): ReactNode {
         {!isClassMode && <a href="#/glossary">Glossary</a>}
         {hasRun && (
           <button type="button" onClick={() => setView({ isHelpOpen: true })}>
-            Shortcuts and assumptions
+            Keyboard shortcuts
           </button>
         )}
       </fieldset>

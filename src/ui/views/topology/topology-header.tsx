@@ -1,14 +1,12 @@
 import { Suspense, useRef, type ReactNode } from "react";
-import { formatClock, formatSeconds, formatTimestamp } from "../../shared/format/time.ts";
-import { FaultTools } from "../inject/fault-tools.tsx";
+import { formatSeconds, formatTimestamp } from "../../shared/format/time.ts";
 import { groupsOf } from "../../run/data/groups.ts";
 import { faultsAt, NARRATED_KINDS } from "../../../session/index.ts";
 import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useSide } from "../../run/state/sides.ts";
-import { useIsPhone } from "../../shared/browser/use-media.ts";
-import { EditButton, EditTools } from "./editing/edit-on-demand.tsx";
+import { EditTools } from "./editing/edit-on-demand.tsx";
 import { useTopologyEdit } from "./editing/edit-store.ts";
 import { useGroupTopology } from "./use-group-topology.ts";
 import { formatFaultLabel } from "../../../base/index.ts";
@@ -16,20 +14,13 @@ import { fitNames } from "../../shared/components/fit-text.ts";
 import { Popover } from "../../shared/components/popover.tsx";
 import { useSize } from "../../shared/browser/use-size.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
-import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
 
-/** Header of the topology view, with the clock, the latest key event, active faults, and fault injection tools. */
+/** Header of the topology view, with the latest key event and the active faults. */
 export function TopologyHeader({ children }: { readonly children?: ReactNode }): ReactNode {
   const { isMain } = useSide();
-  const isPhone = useIsPhone();
-  const hasRun = useRun((state) => state.info !== undefined);
   const isEditing = useTopologyEdit((state) => state.isEditing) && isMain;
-  // Whether to show the button for editing the cluster. Runs cannot be edited during a comparison. On phones, that
-  // button is in the settings instead.
-  const hasEdit = hasRun && isMain && children === undefined && !isPhone && !isEmbedded;
   return (
     <div className="topology-header">
-      <Clock />
       <div className="topology-now">
         {children ??
           (!isEditing && (
@@ -39,23 +30,8 @@ export function TopologyHeader({ children }: { readonly children?: ReactNode }):
             </>
           ))}
       </div>
-      {isEditing ? (
-        <Suspense fallback={null}>
-          <EditTools />
-        </Suspense>
-      ) : (
-        <FaultTools>{hasEdit && <EditButton className="small" />}</FaultTools>
-      )}
+      <Suspense fallback={null}>{isEditing && <EditTools />}</Suspense>
     </div>
-  );
-}
-
-function Clock(): ReactNode {
-  const text = usePlayhead((state) => formatClock(state.timeUs));
-  return (
-    <p className="clock">
-      <span data-testid="clock">{text}</span> <small>s</small>
-    </p>
   );
 }
 

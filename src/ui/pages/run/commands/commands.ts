@@ -7,11 +7,11 @@ import { openFuzzer, openSweep } from "../../../views/experiments/open-experimen
 import { openMap } from "../../../views/consistency-map/open-map.ts";
 import { bookmarkAndAnnounce } from "../../../views/bookmarks/bookmark-actions.ts";
 import { setShareOpen } from "../../../views/share/share-store.ts";
-import { setEditing } from "../../../views/topology/editing/edit-store.ts";
+import { goToVerdicts } from "../../../views/common/run-result.tsx";
 import { pause, toEnd, toStart } from "../../../run/state/player.ts";
 import { runNow } from "../../../run/state/run-store.ts";
 import { select } from "../../../run/state/selection-store.ts";
-import { isHidden, setView, useView } from "../../../run/state/view-store.ts";
+import { isHidden, setView } from "../../../run/state/view-store.ts";
 import { toggleDark, toggleProjector } from "../../../shared/theme/theme-store.ts";
 import {
   playOrFocusQuestion,
@@ -21,7 +21,7 @@ import {
 } from "../../../views/playback/play-actions.ts";
 import type { PageCommands, SearchItem } from "../../../views/search/search-store.ts";
 import { formatSeconds } from "../../../shared/format/time.ts";
-import { VIEWS } from "../views.ts";
+import { VIEWS } from "../run-tab.tsx";
 import { faultItems, positionItems, runItems } from "./run-items.ts";
 import type { RunInfo } from "../../../../session/index.ts";
 import { anotherSeed, runWithSeed } from "../../../views/editor/run-with-seed.ts";
@@ -44,7 +44,7 @@ export const runCommands: PageCommands = {
     ...branchItems(),
     ...runItems(),
     ...faultItems(),
-    ...viewItems(isPhone),
+    ...viewItems(),
   ],
   parse: positionItems,
 };
@@ -69,13 +69,14 @@ export function commandItems(isPhone: boolean): SearchItem[] {
     ["Compare with another run", () => setCompareChooser(true)],
     ["Draw a partition across the topology", () => beginPartition("line")],
     ["Partition: choose the sides", () => beginPartition("list")],
-    ["Edit the cluster in the topology", () => setEditing(true)],
+    ["Edit the cluster in the topology", () => setView({ workspace: "edit", editor: "diagram" })],
     ["Zoom in", () => zoomBy(1.6, isPhone), "W"],
     ["Zoom out", () => zoomBy(1 / 1.6, isPhone), "S"],
     ["Fit: all that was played", fit, "F"],
     ["Follow the playhead", follow, "0"],
     ["Clear selection", () => select({ kind: "none" }), "Esc"],
-    ["Show or hide the lesson", () => setView({ isLessonOpen: !useView.getState().isLessonOpen })],
+    ["Edit the scenario as YAML", () => setView({ workspace: "edit", editor: "yaml" })],
+    ["Show the settings", () => setView({ workspace: "run", inspector: "settings" })],
     ["Share and save this run", () => setShareOpen(true)],
     ["Models: which consistency models this run satisfies", () => openMap()],
     ...(info === undefined
@@ -84,10 +85,10 @@ export function commandItems(isPhone: boolean): SearchItem[] {
           ["Sweep: vary settings over many runs", () => openSweep()],
           ["Fuzz: search for failures", openFuzzer],
         ] as const)),
-    ["Show the verdicts", () => showVerdicts(isPhone)],
+    ["Show the verdicts", goToVerdicts],
     ["Light or dark", toggleDark],
     ["Projector mode on or off", toggleProjector],
-    ["Shortcuts and assumptions", () => setView({ isHelpOpen: true }), "?"],
+    ["Keyboard shortcuts", () => setView({ isHelpOpen: true }), "?"],
   ];
   return lines.map(([title, run, keys]) => ({
     id: `command ${title}`,
@@ -96,12 +97,6 @@ export function commandItems(isPhone: boolean): SearchItem[] {
     run,
     ...(keys === undefined ? {} : { detail: keys }),
   }));
-}
-
-/** Selects the verdicts tab on a phone. On larger screens, scrolls the verdicts into view. */
-function showVerdicts(isPhone: boolean): void {
-  if (isPhone) setView({ tab: "verdicts" });
-  else document.querySelector("#verdicts")?.scrollIntoView({ block: "start" });
 }
 
 /** Returns items that open files, copy links and commands, download the run, and change the seed. */
@@ -181,11 +176,11 @@ function branchItems(): SearchItem[] {
   });
 }
 
-function viewItems(isPhone: boolean): SearchItem[] {
-  return VIEWS.filter((view) => view.narrowOnly !== true || isPhone).map(({ id, title }) => ({
+function viewItems(): SearchItem[] {
+  return VIEWS.map(({ id, title }) => ({
     id: `view ${id}`,
     kind: "view",
     title,
-    run: () => setView({ tab: id }),
+    run: () => setView({ workspace: "run", tab: id }),
   }));
 }

@@ -64,7 +64,7 @@ function windowAround(
 function show({ operations }: ResolvedWitness, culprit: Operation): void {
   leaveMapFor(() => {
     showWitness(operations.map(({ index }) => index));
-    setView({ tab: "space-time" });
+    setView({ workspace: "run", tab: "space-time" });
     goToEvent(culprit.completeEvent, { kind: "operation", index: culprit.index });
     showWindow(windowAround(operations, culprit));
   });

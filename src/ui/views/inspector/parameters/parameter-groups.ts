@@ -26,13 +26,17 @@ export function countOmittedGroups(data: unknown): number {
 }
 
 /** Returns the form's sections in display order. Each named system and client group gets its own. */
-function listSections(data: unknown): readonly FormSection[] {
-  const keysOf = (path: Path): string[] => Object.keys(valueAt(data, path) ?? {}).slice(0, MAX_GROUPS);
+function listSections(data: unknown, component: string | undefined): readonly FormSection[] {
+  const keysOf = (path: Path): string[] =>
+    Object.keys(valueAt(data, path) ?? {}).filter((name, index) =>
+      component === undefined ? index < MAX_GROUPS : name === component,
+    );
   const systems = keysOf(["services"]).flatMap((name): FormSection[] => [
     { title: name, path: ["services", name] },
     { title: `Program of ${name}`, path: ["services", name, "options"] },
   ]);
   const clients = keysOf(["clients"]).map((name): FormSection => ({ title: name, path: ["clients", name] }));
+  if (component !== undefined) return [...systems, ...clients];
   const one: FormSection[] = [
     { title: "Cluster", path: ["cluster"] },
     { title: "Program", path: ["cluster", "options"] },
@@ -54,14 +58,16 @@ const EXCLUDED_KEYS = new Set(["program", "kind", "calls", "consumer"]);
  * @param data - The current scenario.
  * @param opened - The scenario as it was opened.
  * @param shown - Paths to skip, such as those already shown as parameters.
+ * @param component - Limits the form to the system or client group of this name.
  */
 export function settingGroups(
   root: JsonSchema,
   data: unknown,
   opened: unknown,
   shown: ReadonlySet<string>,
+  component?: string,
 ): readonly SettingGroup[] {
-  return listSections(data).flatMap(({ title, path }) => {
+  return listSections(data, component).flatMap(({ title, path }) => {
     const keys = schemasAt(root, path, data).flatMap(({ properties = {} }) => Object.keys(properties));
     const settings = Array.from(new Set(keys)).flatMap((key): Setting[] => {
       const full = [...path, key];

@@ -8,8 +8,8 @@ import { baselineOf } from "../user-changes.ts";
 import { ParameterField } from "./parameter-field.tsx";
 import { countOmittedGroups, settingGroups } from "./parameter-groups.ts";
 
-/** Form for editing the scenario, generated from the schema. */
-export function ParameterSettings(): ReactNode {
+/** Form for editing the scenario, generated from the schema. `component` limits it to one system or client group. */
+export function ParameterSettings({ component }: { readonly component?: string }): ReactNode {
   const root = useScenarioSchema();
   const text = useRun((state) => state.info?.text ?? "");
   const params = useRun((state) => state.info?.params);
@@ -29,15 +29,19 @@ export function ParameterSettings(): ReactNode {
             root,
             data,
             source === text ? data : parseScenarioText(source),
-            new Set([...(params ?? []).map(({ path }) => path), ...(isUnsolved ? REVEALING_SETTINGS : [])]),
+            new Set([
+              ...(component === undefined ? (params ?? []).map(({ path }) => path) : []),
+              ...(isUnsolved ? REVEALING_SETTINGS : []),
+            ]),
+            component,
           ),
-    [root, data, text, source, params, isUnsolved],
+    [root, data, text, source, params, isUnsolved, component],
   );
   if (root === undefined) return <p className="quiet">Loading the schema…</p>;
-  const omitted = countOmittedGroups(data);
+  const omitted = component === undefined ? countOmittedGroups(data) : 0;
   const sections = groups.map(({ title, settings }) => (
     <section key={title} aria-label={title}>
-      <h3>{title}</h3>
+      {title !== component && <h3>{title}</h3>}
       {settings.map((setting) => (
         <ParameterField key={setting.path} setting={setting} />
       ))}
@@ -47,7 +51,7 @@ export function ParameterSettings(): ReactNode {
     <>
       {omitted > 0 && (
         <p className="quiet">
-          This form omits {pluralize(omitted, "group")}. Use the Scenario tab to edit all groups.
+          This form omits {pluralize(omitted, "group")}. Use the Edit tab to change them.
         </p>
       )}
       {sections}

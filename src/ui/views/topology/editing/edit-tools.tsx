@@ -1,6 +1,5 @@
 import { XIcon } from "lucide-react";
 import { useEffect, type ReactNode } from "react";
-import { UndoRedo } from "../../inject/fault-tools.tsx";
 import { groupsOf } from "../../../run/data/groups.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { select, useSelection } from "../../../run/state/selection-store.ts";
@@ -28,7 +27,6 @@ export function EditTools(): ReactNode {
     });
   return (
     <div className="edit-tools fault-tools">
-      <UndoRedo info={info} />
       <button
         type="button"
         className="small"

@@ -1,0 +1,75 @@
+import { Tabs } from "radix-ui";
+import { useEffect, type ReactNode } from "react";
+import { useRun } from "../../run/state/run-store.ts";
+import { setView, useView } from "../../run/state/view-store.ts";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { BuildPanel } from "../../views/build/build-panel.tsx";
+import { ComponentPanel } from "../../views/build/component-panel.tsx";
+import { ScenarioView } from "../../views/editor/on-demand.tsx";
+import { UndoRedo } from "../../views/inject/fault-tools.tsx";
+import { PlaybackBar } from "../../views/playback/playback-bar.tsx";
+import { setEditing, useTopologyEdit } from "../../views/topology/editing/edit-store.ts";
+import { TopologyView } from "../../views/topology/topology-view.tsx";
+import "../../views/inspector/inspector.css";
+
+const Parameters = onDemandWithoutSuspense(
+  async () => (await import("../../views/inspector/parameters/parameters.tsx")).Parameters,
+);
+
+/** Edits the scenario as a diagram or as YAML. Every valid edit reruns the simulation. */
+export function EditTab(): ReactNode {
+  const editor = useView((state) => state.editor);
+  const info = useRun((state) => state.info);
+  const hasServices = useRun((state) => state.data?.samples !== undefined);
+  const isDiagram = editor === "diagram";
+  return (
+    <div className="run-tab">
+      <Tabs.Root
+        asChild
+        value={editor}
+        onValueChange={(next) => setView({ editor: next === "yaml" ? next : "diagram" })}
+      >
+        <main className="center">
+          <div className="view-bar">
+            <Tabs.List className="segments" aria-label="Editors">
+              <Tabs.Trigger value="diagram">Diagram</Tabs.Trigger>
+              <Tabs.Trigger value="yaml">YAML</Tabs.Trigger>
+            </Tabs.List>
+            <div className="view-ends">
+              {isDiagram && info !== undefined && <NodeEditing key={info.file} isDefault={!hasServices} />}
+              {info !== undefined && <UndoRedo info={info} />}
+            </div>
+          </div>
+          <Tabs.Content className={`view-body edit-${editor}`} value={editor} tabIndex={-1}>
+            {isDiagram && <TopologyView />}
+            {isDiagram && hasServices && <BuildPanel />}
+            {!isDiagram && info !== undefined && <ScenarioView />}
+          </Tabs.Content>
+        </main>
+      </Tabs.Root>
+      {isDiagram && info !== undefined && (
+        <aside className="inspector" aria-label="Settings">
+          <section className="inspector-body panel">
+            {hasServices ? <ComponentPanel /> : <Parameters />}
+          </section>
+        </aside>
+      )}
+      <PlaybackBar compact />
+    </div>
+  );
+}
+
+/** Switches to adding, removing, and moving single nodes. That is how a cluster is edited, so it starts that way. */
+function NodeEditing({ isDefault }: { readonly isDefault: boolean }): ReactNode {
+  const isEditing = useTopologyEdit((state) => state.isEditing);
+  useEffect(() => {
+    setEditing(isDefault);
+    return () => setEditing(false);
+  }, [isDefault]);
+  if (isEditing) return null;
+  return (
+    <button type="button" onClick={() => setEditing(true)}>
+      Edit nodes
+    </button>
+  );
+}

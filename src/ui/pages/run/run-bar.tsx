@@ -1,0 +1,86 @@
+import type { ReactNode } from "react";
+import { hasLesson, useLesson } from "../../run/state/lesson-store.ts";
+import { useCompared, useRun } from "../../run/state/run-store.ts";
+import { setView, useIsHidden, useView, type WorkspaceTab } from "../../run/state/view-store.ts";
+import { scenarioName } from "../../shared/catalog/scenarios.ts";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { useTheme } from "../../shared/theme/theme-store.ts";
+import { closeMap } from "../../views/consistency-map/open-map.ts";
+import { openExperiments } from "../../views/experiments/open-experiment.ts";
+import { setShareOpen } from "../../views/share/share-store.ts";
+import { WorkspaceBar, type BarTab } from "../../views/workspace/workspace-bar.tsx";
+
+// Not needed until the run ends and has a verdict.
+const RunResult = onDemandWithoutSuspense(
+  async () => (await import("../../views/common/run-result.tsx")).RunResult,
+);
+
+/** Returns the tabs that apply to the open run and that a teacher has not hidden. */
+function useAvailableTabs(): readonly BarTab[] {
+  const isLesson = useLesson(hasLesson);
+  const isClassMode = useView((state) => state.hide !== undefined);
+  const hidesLesson = useIsHidden("lesson");
+  const isReadOnly = useIsHidden("changes");
+  return [
+    ...(isLesson && !hidesLesson ? (["lesson"] as const) : []),
+    "run",
+    ...(isReadOnly ? [] : (["edit"] as const)),
+    ...(isClassMode ? [] : (["compare", "experiments"] as const)),
+  ];
+}
+
+/** Returns the tab to show. It is the Run tab if the selected one is unavailable. */
+export function useWorkspaceTab(): WorkspaceTab {
+  const selected = useView((state) => state.workspace);
+  const isOpening = useRun((state) => state.info === undefined);
+  return useAvailableTabs().includes(selected) || isOpening ? selected : "run";
+}
+
+/** The workspace bar of the open run. */
+export function RunBar(): ReactNode {
+  const title = useRun((state) => state.info?.title ?? (state.errors.length > 0 ? "Not opened" : "Opening…"));
+  const file = useRun((state) => state.info?.file);
+  const isReady = useRun((state) => state.info !== undefined && state.phase === "ready");
+  const isClassMode = useView((state) => state.hide !== undefined);
+  const tabs = useAvailableTabs();
+  const current = useWorkspaceTab();
+  return (
+    <WorkspaceBar
+      title={title}
+      isInGallery={file === undefined ? undefined : scenarioName(file) !== undefined}
+      tabs={isReady ? tabs : []}
+      current={current}
+      onSelect={selectTab}
+      status={<Result isInLesson={current === "lesson"} />}
+    >
+      {isReady && !isClassMode && (
+        <button type="button" className="outline" onClick={() => setShareOpen(true)}>
+          Share
+        </button>
+      )}
+    </WorkspaceBar>
+  );
+}
+
+function selectTab(tab: BarTab): void {
+  if (tab === "experiments") return openExperiments();
+  // The map of consistency models covers the Run tab. Leaving it for another tab must not go back in the history,
+  // because that would also restore the previous URL.
+  if (tab === "run") closeMap();
+  setView({ workspace: tab, models: undefined });
+}
+
+/** Shows the run's main result in words, or the progress toward it. */
+function Result({ isInLesson }: { readonly isInLesson: boolean }): ReactNode {
+  const hasReport = useRun((state) => state.report !== undefined);
+  const progress = useRun(({ info, phase, done, budget, computedUs }) => {
+    if (info === undefined || phase !== "ready") return "";
+    if (budget !== undefined) return `Stopped: limit of ${budget}`;
+    return done ? "Checking…" : `Simulating: ${Math.floor((computedUs / info.untilUs) * 100)}%`;
+  });
+  const isCompared = useCompared((state) => state.info !== undefined);
+  const isProjector = useTheme((state) => state.isProjector);
+  if (useIsHidden("details")) return null;
+  if (!hasReport) return <span className="quiet">{progress}</span>;
+  return <RunResult side={isCompared ? "A" : undefined} isLink={!isProjector && !isInLesson} />;
+}

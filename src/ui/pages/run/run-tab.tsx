@@ -1,0 +1,136 @@
+import { ChevronDownIcon, ChevronUpIcon } from "lucide-react";
+import { Tabs } from "radix-ui";
+import type { ReactNode } from "react";
+import { Diagrams, Topologies } from "../../views/compare/on-demand.tsx";
+import { ZoomTools } from "../../views/diagram/zoom-tools.tsx";
+import { Inspector } from "../../views/inspector/inspector.tsx";
+import { useIsPhone, useIsTall } from "../../shared/browser/use-media.ts";
+import { useCompared, useRun } from "../../run/state/run-store.ts";
+import { setView, useIsHidden, useView } from "../../run/state/view-store.ts";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { handlePageKeys } from "../../views/playback/keys.ts";
+import { PlaybackBar } from "../../views/playback/playback-bar.tsx";
+import { formatSeconds, formatTimestamp } from "../../shared/format/time.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { useTheme } from "../../shared/theme/theme-store.ts";
+import { NoEventsNotice } from "./no-events-notice.tsx";
+
+const EventsTable = onDemandWithoutSuspense(
+  async () => (await import("../../views/tables/events-table.tsx")).EventsTable,
+);
+const HistoryTable = onDemandWithoutSuspense(
+  async () => (await import("../../views/tables/history-table.tsx")).HistoryTable,
+);
+const Charts = onDemandWithoutSuspense(async () => (await import("../../views/charts/charts.tsx")).Charts);
+
+/** The views of a run. `showsEvents` marks those that need a run that records individual events. */
+export const VIEWS = [
+  { id: "topology", title: "Topology", Component: Overview, showsEvents: false },
+  { id: "space-time", title: "Space-time", Component: Diagrams, showsEvents: true },
+  { id: "events", title: "Events", Component: EventsTable, showsEvents: true },
+  { id: "history", title: "History", Component: HistoryTable, showsEvents: true },
+  { id: "charts", title: "Charts", Component: Charts, showsEvents: false },
+] as const;
+
+/** Shows the run in one large view, with the inspector and the playback bar. */
+export function RunTab(): ReactNode {
+  const hasRun = useRun((state) => state.info !== undefined);
+  const hasServices = useRun((state) => state.data?.samples !== undefined);
+  const isProjector = useTheme((state) => state.isProjector);
+  const isTall = useIsTall();
+  const isPhone = useIsPhone();
+  const isViewTall = useView((state) => state.isViewTall);
+  const hasViews = !useIsHidden("views") && hasRun;
+  const hasInspector = !useIsHidden("details") && hasRun && !isProjector;
+  // A cluster's topology stays above the other views, if both fit.
+  const isStacked = !hasServices && !isPhone && (isTall || !isProjector);
+  return (
+    <div className="run-tab">
+      <main className="center">
+        {(!hasViews || (isStacked && !isViewTall)) && <Topologies />}
+        {hasViews && <Views isStacked={isStacked} />}
+      </main>
+      {hasInspector && <Inspector />}
+      <PlaybackBar />
+    </div>
+  );
+}
+
+function Views({ isStacked }: { readonly isStacked: boolean }): ReactNode {
+  const views = isStacked ? VIEWS.slice(1) : VIEWS;
+  const tab = useView((state) => state.tab);
+  const { id, Component, showsEvents } = views.find((view) => view.id === tab) ?? views[0]!;
+  const isCounted = useRun((state) => state.info?.isCounted) === true;
+  const isCompared = useCompared((state) => state.info !== undefined);
+  const isPhone = useIsPhone();
+  return (
+    <Tabs.Root className="views" data-view={id} value={id} onValueChange={(next) => setView({ tab: next })}>
+      <div className="view-bar">
+        <Tabs.List className="segments" aria-label="Views of this run">
+          {views.map((view) => (
+            <Tabs.Trigger key={view.id} value={view.id} onKeyDown={handlePageKeys}>
+              {view.title}
+            </Tabs.Trigger>
+          ))}
+        </Tabs.List>
+        <div className="view-ends">
+          {id === "space-time" && !isPhone && <ZoomTools />}
+          {isStacked && <TopologyToggle />}
+        </div>
+      </div>
+      {isCompared && id !== "space-time" && id !== "topology" && <p>Run A only. Swap to see run B.</p>}
+      <Tabs.Content className="view-body" value={id} tabIndex={-1}>
+        {isCounted && showsEvents ? <NoEventsNotice /> : <Component />}
+      </Tabs.Content>
+      <Computing />
+    </Tabs.Root>
+  );
+}
+
+/** Shows the topology. For a run with services, the default charts appear below it. */
+function Overview(): ReactNode {
+  const hasServices = useRun((state) => state.data?.samples !== undefined);
+  const isCompared = useCompared((state) => state.info !== undefined);
+  return (
+    <>
+      <div className="center">
+        <Topologies />
+      </div>
+      {hasServices && !isCompared && (
+        <div className="overview-charts">
+          <Charts />
+        </div>
+      )}
+    </>
+  );
+}
+
+/** Hides or shows the topology view, to make space for a long text or table. */
+function TopologyToggle(): ReactNode {
+  const isTall = useView((state) => state.isViewTall);
+  return (
+    <button
+      type="button"
+      className="small"
+      aria-pressed={isTall}
+      aria-label="Hide the topology"
+      title={isTall ? "Show the topology" : "Hide the topology"}
+      onClick={() => setView({ isViewTall: !isTall })}
+    >
+      {isTall ? <ChevronDownIcon /> : <ChevronUpIcon />}
+    </button>
+  );
+}
+
+/** Shows a placeholder over the diagram, charts, and tables until the simulation reaches the playhead. */
+function Computing(): ReactNode {
+  const targetUs = usePlayhead((state) => (state.isProvisional ? state.timeUs : undefined));
+  const computedUs = useRun((state) => (targetUs === undefined ? 0 : state.computedUs));
+  if (targetUs === undefined || computedUs >= targetUs) return null;
+  return (
+    <p className="views-computing quiet">
+      Computing the run up to {formatTimestamp(targetUs)}
+      {computedUs > 0 && `, ${formatSeconds(computedUs, 1)} s done`}…
+    </p>
+  );
+}

@@ -1,0 +1,40 @@
+import type { ReactNode } from "react";
+import { narratedKinds, type KeyEvent } from "../../../session/index.ts";
+import { pause, seekEvent } from "../../run/state/player.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
+
+const MAX_LISTED = 8;
+
+/** Lists the first faults, leader changes, and violations of a finished run. Clicking one seeks to it. */
+export function KeyEvents(): ReactNode {
+  const data = useRun((state) => state.data);
+  if (data === undefined) return null;
+  const kinds = narratedKinds(data.keyEvents);
+  const listed: KeyEvent[] = [];
+  let next = data.keyEvents.next(-1, kinds);
+  for (; next !== undefined && listed.length < MAX_LISTED; next = data.keyEvents.next(next.event, kinds))
+    listed.push(next);
+  if (listed.length === 0) return null;
+  return (
+    <>
+      <h3>{next === undefined ? "Key events" : `First ${MAX_LISTED} key events`}</h3>
+      <ol className="why" aria-label="Key events">
+        {listed.map(({ event, timeUs, text }) => (
+          <li key={event}>
+            <button
+              type="button"
+              onClick={() => {
+                pause();
+                seekEvent(event);
+              }}
+            >
+              <span>{formatSeconds(timeUs, data.samples === undefined ? 3 : 1)}</span>
+              <span>{text}</span>
+            </button>
+          </li>
+        ))}
+      </ol>
+    </>
+  );
+}

@@ -1,0 +1,60 @@
+import type { ReactNode } from "react";
+import { useRun } from "../../run/state/run-store.ts";
+import { CopyButton } from "../../shared/components/copy-button.tsx";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { openMap } from "../consistency-map/open-map.ts";
+import { Seed } from "../editor/on-demand.tsx";
+
+/** Shows what identifies the run, how to reproduce it, and what it does not simulate. */
+export function RunDetails(): ReactNode {
+  const info = useRun((state) => state.info);
+  const fingerprint = useRun((state) => state.fingerprint);
+  const isStopped = useRun((state) => state.budget !== undefined);
+  if (info === undefined) return null;
+  const uniqueKey = createUniqueKeys();
+  return (
+    <section className="panel run-details" aria-label="This run">
+      <dl className="facts">
+        <div className="long">
+          <dt>Seed</dt>
+          <dd>
+            <Seed seed={info.seed} />
+          </dd>
+        </div>
+        <div className="long">
+          <dt>Fingerprint</dt>
+          <dd>
+            <code data-testid="fingerprint">
+              {fingerprint ?? (isStopped ? "none, run not finished" : "computing")}
+            </code>
+            {fingerprint !== undefined && <CopyButton text={fingerprint} itemName="fingerprint" />}
+          </dd>
+        </div>
+      </dl>
+      <p className="panel-actions">
+        <CopyButton text={info.command} itemName="command" className="textual">
+          Copy command
+        </CopyButton>
+        {info.historyModel !== undefined && (
+          <button type="button" className="textual" onClick={() => openMap()}>
+            Consistency models
+          </button>
+        )}
+      </p>
+      {info.assumptions.length > 0 && (
+        <details>
+          <summary>Assumptions: what is not simulated</summary>
+          <ul>
+            {info.assumptions.map((text) => (
+              <li key={text}>
+                {text
+                  .split("`")
+                  .map((part, index) => (index % 2 === 0 ? part : <code key={uniqueKey(part)}>{part}</code>))}
+              </li>
+            ))}
+          </ul>
+        </details>
+      )}
+    </section>
+  );
+}

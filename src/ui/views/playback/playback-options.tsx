@@ -1,0 +1,135 @@
+import {
+  CircleChevronLeftIcon,
+  CircleChevronRightIcon,
+  RewindIcon,
+  SkipBackIcon,
+  SkipForwardIcon,
+} from "lucide-react";
+import type { ReactNode } from "react";
+import { KEY_EVENT_KINDS, type KeyEventKind } from "../../../session/index.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { setPace, setSpeed, toEnd, toStart } from "../../run/state/player.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { formatSpeed, roundSpeed, sliderToSpeed, speedToSlider } from "../../shared/format/speed.ts";
+import { formatClock, formatInteger } from "../../shared/format/time.ts";
+import { stepKeyEventAndAnnounce, toggleReversePlayback } from "./play-actions.ts";
+import { setView, useView } from "../../run/state/view-store.ts";
+
+const TITLES: Readonly<Record<KeyEventKind, string>> = {
+  leader: "a node becomes leader",
+  role: "another role changes",
+  annotation: "a protocol takes a notable step",
+  fault: "a fault begins or ends",
+  violation: "an invariant is violated",
+  commit: "an entry is committed",
+  operation: "an operation is completed",
+};
+
+const MOVES = [
+  ["To the start", SkipBackIcon, toStart],
+  ["To the previous key event", CircleChevronLeftIcon, () => stepKeyEventAndAnnounce(-1)],
+  ["Play backwards", RewindIcon, toggleReversePlayback],
+  ["To the next key event", CircleChevronRightIcon, () => stepKeyEventAndAnnounce(1)],
+  ["To the end of what is computed", SkipForwardIcon, toEnd],
+] as const;
+
+/** The playback controls that do not fit in the bar: speed, jumps, and the choice of key events. */
+export function PlaybackOptions(): ReactNode {
+  return (
+    <>
+      <SpeedSlider />
+      <div className="playback-moves">
+        {MOVES.map(([label, Icon, move]) => (
+          <button key={label} type="button" className="icon" title={label} aria-label={label} onClick={move}>
+            <Icon />
+          </button>
+        ))}
+      </div>
+      <Position />
+      <Kinds />
+      <PlaybackBehavior />
+      <button type="button" className="textual" onClick={() => setView({ isHelpOpen: true })}>
+        Keyboard shortcuts
+      </button>
+    </>
+  );
+}
+
+function SpeedSlider(): ReactNode {
+  const speed = usePlayhead((state) => roundSpeed(state.speed));
+  const isAuto = usePlayhead((state) => state.pace === "auto");
+  return (
+    <label>
+      Speed
+      <input
+        type="range"
+        aria-valuetext={`${formatSpeed(speed)}${isAuto ? ", automatic" : ""}`}
+        min={-3}
+        max={3}
+        step="any"
+        value={speedToSlider(speed)}
+        onChange={(event) => setSpeed(sliderToSpeed(event.currentTarget.valueAsNumber))}
+      />
+    </label>
+  );
+}
+
+/** Shows the exact time and event number. A run that records only metrics counts its samples instead of events. */
+function Position(): ReactNode {
+  const event = usePlayhead((state) => state.event);
+  const clock = usePlayhead((state) => formatClock(state.timeUs));
+  const computed = useRun((state) => (state.version > 0 ? (state.data?.columns.length ?? 0) : 0));
+  const unit = useRun((state) => (state.info?.isCounted === true ? "sample" : "event"));
+  return (
+    <p className="xs second">
+      {clock} s, {unit} {formatInteger(event + 1)} of {formatInteger(computed)} computed
+    </p>
+  );
+}
+
+function Kinds(): ReactNode {
+  const chosen = useView((state) => state.keyEventKinds);
+  const toggle = (kind: KeyEventKind, isOn: boolean): void =>
+    setView({ keyEventKinds: KEY_EVENT_KINDS.filter((one) => (one === kind ? isOn : chosen.includes(one))) });
+  return (
+    <fieldset>
+      <legend>A key event occurs when</legend>
+      {KEY_EVENT_KINDS.map((kind) => (
+        <label key={kind}>
+          <input
+            type="checkbox"
+            checked={chosen.includes(kind)}
+            onChange={(event) => toggle(kind, event.currentTarget.checked)}
+          />
+          {TITLES[kind]}
+        </label>
+      ))}
+    </fieldset>
+  );
+}
+
+function PlaybackBehavior(): ReactNode {
+  const stops = useView((state) => state.stopsAtKeyEvents);
+  const isAuto = usePlayhead((state) => state.pace === "auto");
+  return (
+    <fieldset>
+      <legend>While playing</legend>
+      <label>
+        <input
+          type="checkbox"
+          checked={stops}
+          onChange={(event) => setView({ stopsAtKeyEvents: event.currentTarget.checked })}
+        />
+        stop at each of them
+      </label>
+      <label>
+        <input
+          type="checkbox"
+          checked={isAuto}
+          onChange={(event) => setPace(event.currentTarget.checked ? "auto" : "fixed")}
+        />
+        slow down at role changes and failures
+      </label>
+    </fieldset>
+  );
+}
