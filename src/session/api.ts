@@ -4,6 +4,7 @@ import type {
   EdgeTotals,
   EndpointTotals,
   Recovery,
+  Diagnosis,
   Summary,
 } from "../scenario/index.ts";
 import type { InputError, Result } from "../base/index.ts";
@@ -712,6 +713,8 @@ export interface RunReport {
   readonly coverage: Readonly<Record<string, Coverage>>;
   /** Whether the system recovers after its last fault. Absent for a run without faults or load. */
   readonly recovery?: Recovery;
+  /** The bottleneck and the feedback loop that keeps it saturated. Absent until the run is done, and without load. */
+  readonly diagnosis?: Diagnosis;
   /** Warnings about the scenario and about faults that had no effect. Absent if there are none. */
   readonly warnings?: readonly string[];
   /**

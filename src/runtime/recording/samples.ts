@@ -50,6 +50,13 @@ export interface ResourceWait {
   readonly node: NodeId;
   readonly resource: "CPU" | "disk" | "network";
   readonly waitUs: number;
+  /**
+   * The node's counters `offered`, `offered-retries` and `delayed` (see `SampleColumn`). They give the load on a
+   * saturated node even in a run that does not sample them.
+   */
+  readonly offered: number;
+  readonly retries: number;
+  readonly delayed: number;
 }
 
 /**
@@ -352,13 +359,18 @@ function measureCpuQueues(nodes: readonly Node[]): Sample["cpuQueues"] {
 function measureWaits(nodes: readonly Node[], network: Network, nowUs: number): readonly ResourceWait[] {
   const waits: ResourceWait[] = [];
   const minUs = nowUs + MIN_WAIT_US;
-  for (const { id: node, busyUntilUs, disk } of nodes) {
-    if (busyUntilUs >= minUs) waits.push({ node, resource: "CPU", waitUs: busyUntilUs - nowUs });
-    if (disk.busyUntilUs >= minUs) waits.push({ node, resource: "disk", waitUs: disk.busyUntilUs - nowUs });
+  for (const node of nodes) {
+    if (node.busyUntilUs >= minUs) waits.push(waitOf(node, "CPU", node.busyUntilUs - nowUs));
+    if (node.disk.busyUntilUs >= minUs) waits.push(waitOf(node, "disk", node.disk.busyUntilUs - nowUs));
   }
-  for (const [node, untilUs] of network.sendersBusyAt(minUs))
-    waits.push({ node, resource: "network", waitUs: Math.ceil(untilUs - nowUs) });
+  for (const [id, untilUs] of network.sendersBusyAt(minUs))
+    waits.push(waitOf(nodes[id]!, "network", Math.ceil(untilUs - nowUs)));
   return waits.length === 0 ? NO_WAITS : waits;
+}
+
+function waitOf(node: Node, resource: ResourceWait["resource"], waitUs: number): ResourceWait {
+  const { id, offered, offeredRetries, delayed } = node;
+  return { node: id, resource, waitUs, offered, retries: offeredRetries, delayed };
 }
 
 /**

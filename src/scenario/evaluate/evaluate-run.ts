@@ -36,6 +36,7 @@ import { knownMetric } from "../metrics/metric-names.ts";
 import { requiresHistory } from "../metrics/metric-request.ts";
 import { whyUnreached, type RunView } from "../metrics/metric.ts";
 import { costValue } from "../metrics/objective-value.ts";
+import { diagnose, type Diagnosis } from "../metrics/recovery/diagnosis/diagnosis.ts";
 import { recoveryOfView } from "../metrics/recovery/recovery.ts";
 import { outcomesOfRun, type Outcomes } from "../metrics/operation-metrics.ts";
 import { countOverdue, findFinalOutage } from "../metrics/overdue.ts";
@@ -90,6 +91,8 @@ export interface RunReport {
    * send at a rate or with a think time.
    */
   readonly recovery?: Recovery;
+  /** See `RunResult.diagnosis`. */
+  readonly diagnosis?: Diagnosis;
   /**
    * The worst verdict among the checks and claims. A result of `valid` is downgraded to `unknown` if the run is
    * unfinished or tested nothing.
@@ -143,6 +146,8 @@ export interface EvaluateOptions {
    * It is reported in `RunReport.discarded`, unless the scenario already reports it as the metric `discarded-writes`.
    */
   readonly countsDiscarded?: boolean;
+  /** Whether to find the bottleneck and the feedback loop. Default: `countsDiscarded`, which standalone runs set. */
+  readonly diagnoses?: boolean;
   /**
    * Whether the run overrides the scenario's settings. If so, a violation that the scenario expects is allowed but not
    * required.
@@ -277,6 +282,11 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   const countsLoss = isCounting && describesData && !hasUnstoredWrites(cluster);
   const lost = countsLoss ? discardedWritesMetric.compute(view) : null;
   const recovery = done ? recoveryOfView(view) : undefined;
+  const deadlock = checks.find(({ name, verdict }) => name === "no-deadlock" && verdict === "invalid");
+  const diagnosis =
+    done && (options.diagnoses ?? options.countsDiscarded) === true
+      ? diagnose(cluster, recovery, deadlock?.why)
+      : undefined;
   const unreached = scenario.metrics.map((metric) => {
     // A recovery metric without a `to` clause measures the run's last fault. In an unfinished run, more faults may
     // follow, so the metric has no value yet.
@@ -392,6 +402,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     done,
     coverage: recordOf(coverage),
     ...(recovery === undefined ? {} : { recovery }),
+    ...(diagnosis === undefined ? {} : { diagnosis }),
     operations: countOperations(cluster),
     checks,
     ...(skippedChecks.length === 0 ? {} : { skippedChecks }),

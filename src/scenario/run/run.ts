@@ -19,6 +19,7 @@ import {
 } from "../compile/recording.ts";
 import { callTotalsOf, type EdgeTotals, type EndpointTotals } from "../metrics/call-totals.ts";
 import { resourceTotalsOf, type ResourceTotals } from "../metrics/resource-metrics.ts";
+import type { Diagnosis } from "../metrics/recovery/diagnosis/diagnosis.ts";
 import { copyOf } from "../metrics/recovery/follow-up.ts";
 import { isPlanEmpty } from "../compile/plan.ts";
 import { worstVerdict, type Scenario, type Verdict } from "../scenario.ts";
@@ -111,6 +112,11 @@ export interface RunResult {
    * requests it.
    */
   readonly recovery?: Recovery;
+  /**
+   * The bottleneck and the feedback loop that keeps it saturated. Present for a finished single run under load that has
+   * services or a saturated node.
+   */
+  readonly diagnosis?: Diagnosis;
   /**
    * Requests, errors and latency for each endpoint, measured at its server. Always present for a single run. In an
    * experiment, present only if an endpoint or edge metric is requested.
@@ -353,6 +359,7 @@ class ScenarioRun implements Run {
       metrics: recordOf(report.metrics),
       coverage: report.coverage,
       ...(report.recovery === undefined ? {} : { recovery: report.recovery }),
+      ...(report.diagnosis === undefined ? {} : { diagnosis: report.diagnosis }),
       ...callTotalsOf(cluster),
       ...(resources.length === 0 ? {} : { resources }),
       skippedFaults: findSkippedFaults(this.scenario, seed, cluster),

@@ -32,6 +32,7 @@ import {
   type UntriggeredSetting,
 } from "../../../scenario/index.ts";
 import { abridge, formatWarnings } from "../../output/abridge.ts";
+import { formatDiagnosis } from "./diagnosis.ts";
 import { formatEndpoints, formatResources } from "./endpoints.ts";
 import { formatViolationCauses } from "./causes.ts";
 import { STOP_REASON_TEXT, withCancellation, type Cancellation } from "../../cancellation.ts";
@@ -442,6 +443,7 @@ function describeResult(
             `${formatStopCause(result.exceededLimit)}${outcome === "done" ? " during the evaluation; the simulation was complete" : ""}`,
           ),
         ]),
+    ...section("Diagnosis", formatDiagnosis(result.diagnosis, file)),
     ...section(
       "Faults without effect",
       abridge(

@@ -1,0 +1,264 @@
+/**
+ * Finds the resource that limits a congested system. The longest queue is often not at the bottleneck, because a
+ * service whose slots are blocked on a saturated dependency queues requests too. The search therefore starts at the
+ * longest queue and follows blocked calls to a component that is saturated by its own work.
+ */
+import { mean, sum } from "../../../../base/index.ts";
+import type { Node } from "../../../../runtime/index.ts";
+import type { Disturbance } from "../disturbances.ts";
+import { ratio, reachable, type Component, type LoadWindow, type Wait } from "./load-window.ts";
+
+/**
+ * The resource that limits throughput:
+ *
+ * - `work`: the service's slots are busy with its own service time.
+ * - `cores`, `cpu`, `disk`, `network`: its `cores`, its time for `cpuPerEvent`, its disk or its outgoing link.
+ * - `pool`, `lock`, `deadlock`: requests wait for a pool or local lock, or for each other.
+ * - `concurrency`: its slots or `maxInFlight` are used up by requests that wait for unsaturated dependencies.
+ * - `connections`: a load balancer's `connections` or a bulkhead.
+ * - `rate-limit`: its `rateLimit`.
+ * - `unavailable`: all of its nodes are paused or down.
+ */
+export type BottleneckKind =
+  | "work"
+  | "cores"
+  | "cpu"
+  | "disk"
+  | "network"
+  | "pool"
+  | "lock"
+  | "deadlock"
+  | "concurrency"
+  | "connections"
+  | "rate-limit"
+  | "unavailable";
+
+export interface Limit {
+  readonly kind: BottleneckKind;
+  /** The components from the queue to the bottleneck, which is the last. */
+  readonly path: readonly Component[];
+  /** The saturated nodes of the bottleneck. */
+  readonly nodes: readonly Node[];
+  /** The name of the pool or lock. */
+  readonly resource?: string;
+  /** The fraction of the resource that is in use. */
+  readonly utilization: number;
+}
+
+export interface Evidence {
+  readonly window: LoadWindow;
+  /** The faults and changes that are in effect at any time of the window. */
+  readonly active: readonly Disturbance[];
+  /** Whether the window ends with the run, so that the nodes' final states describe it. */
+  readonly isFinal: boolean;
+  readonly hasDeadlock: boolean;
+}
+
+/** A resource is saturated if it is in use, or has a queue, for this fraction of the time. */
+const SATURATED = 0.9;
+/**
+ * Callers with few slots cannot keep a dependency fully busy. From this utilization, it is still the bottleneck if it
+ * could not serve the load that those callers hold back.
+ */
+const NEARLY_SATURATED = 0.75;
+/** A service is blocked on its dependencies if this fraction of its slots waits for them. */
+const MIN_BLOCKED = 0.25;
+/** A component is congested if it rejects this fraction of its requests. */
+const MIN_REJECTED = 0.05;
+/** Disks and links serve their queued work in batches, so a shorter wait does not show saturation. */
+const MIN_DEVICE_WAIT_US = 100_000;
+/** A system without a persistent queue at any one node is congested if this many requests wait per slot. */
+const LONG_QUEUE = 5;
+
+const REJECTIONS = ["rejected", "shed", "expired", "throttled", "dropped"];
+
+/** Returns the congested system with the most waiting and rejected requests. */
+export function findQueue(components: readonly Component[], window: LoadWindow): Component | undefined {
+  const size = ({ nodes }: Component): number =>
+    mean(window.backlog(nodes)) + window.rate(nodes, ...REJECTIONS);
+  return components
+    .filter((one) => one.kind !== "clients" && isCongested(one, window))
+    .map((one) => ({ one, size: size(one) }))
+    .sort((a, b) => b.size - a.size)[0]?.one;
+}
+
+function isCongested({ nodes }: Component, window: LoadWindow): boolean {
+  const isPersistent = (backlog: readonly number[]): boolean =>
+    backlog.filter((length) => length > 0).length >= SATURATED * backlog.length;
+  const total = window.backlog(nodes);
+  const slots = Math.max(nodes.length, window.mean(nodes, "concurrency"));
+  const rejected = window.rate(nodes, ...REJECTIONS, "acquire-timeouts");
+  return (
+    ratio(rejected, window.rate(nodes, "offered")) >= MIN_REJECTED ||
+    (isPersistent(total) &&
+      (mean(total) >= LONG_QUEUE * slots || nodes.some((node) => isPersistent(window.backlog([node]))))) ||
+    nodes.some((node) => saturatedDevice(node, window) !== undefined)
+  );
+}
+
+/** Returns the requests per second that arrive at a system, and those that leave its queue without being rejected. */
+export function flowThrough({ nodes }: Component, window: LoadWindow): { offered: number; admitted: number } {
+  const offered = window.rate(nodes, "offered");
+  const backlog = window.backlog(nodes);
+  const growth = window.perSecond(backlog.at(-1)! - backlog[0]!);
+  return { offered, admitted: Math.max(0, offered - growth - window.rate(nodes, ...REJECTIONS)) };
+}
+
+/** Returns the limit behind a queue, or undefined if the measurements do not identify one. */
+export function findLimit(queue: Component, evidence: Evidence): Limit | undefined {
+  const { window } = evidence;
+  const { offered, admitted } = flowThrough(queue, window);
+  const minUtilization = Math.min(SATURATED, Math.max(NEARLY_SATURATED, ratio(admitted, offered)));
+  const visited = new Set<Component>();
+  const search = (path: readonly Component[]): Limit | undefined => {
+    const component = path.at(-1)!;
+    visited.add(component);
+    const own = ownLimit(component, evidence, minUtilization);
+    if (own !== undefined && own.utilization >= SATURATED) return { ...own, path };
+    const behind = blockingCallees(component, window).flatMap((callee) =>
+      visited.has(callee) ? [] : (search([...path, callee]) ?? []),
+    );
+    const configured = isCongested(component, window) ? configuredLimit(component, evidence) : undefined;
+    // A busy service explains its callers' queues, but not the requests that wait at its own pools or rate limit.
+    const busy = configured === undefined || configured.kind === "concurrency" ? own : undefined;
+    const [busiest] = [...behind, ...(busy === undefined ? [] : [{ ...busy, path }])].sort(
+      (a, b) => b.utilization - a.utilization,
+    );
+    // A rate limit rejects requests however fast the dependencies are.
+    if (configured?.kind === "rate-limit" || busiest === undefined)
+      return configured && { ...configured, path };
+    return busiest;
+  };
+  return search([queue]);
+}
+
+/** Returns the fraction of the nodes' slots or cores that does the service's own work. */
+export function ownUtilization(nodes: readonly Node[], window: LoadWindow): number {
+  const available = ["available-core-time", "available-slot-time"].map((name) => window.rate(nodes, name));
+  return Math.min(1, ratio(window.rate(nodes, "busy-core-time"), Math.min(...available)));
+}
+
+/** Returns the mean number of slots whose requests wait for a call, a pool or a lock. */
+function blockedSlots(nodes: readonly Node[], window: LoadWindow): number {
+  const working = window.rate(nodes, "busy-core-time") / 1e6 + window.mean(nodes, "run-queue-length");
+  return window.rate(nodes, "busy-slot-time") / 1e6 - working;
+}
+
+function ownLimit(
+  { nodes }: Component,
+  { window, active }: Evidence,
+  minUtilization: number,
+): Omit<Limit, "path"> | undefined {
+  const outages = active.filter(
+    ({ kind, fromUs, toUs, isLasting }) =>
+      (kind === "pause" || kind === "crash") && fromUs <= window.fromUs && (isLasting || toUs >= window.toUs),
+  );
+  const running = nodes.filter(({ id }) => !outages.some((outage) => outage.nodes.includes(id)));
+  if (running.length === 0) return { kind: "unavailable", nodes, utilization: 1 };
+  for (const node of running) {
+    const kind = saturatedDevice(node, window);
+    if (kind !== undefined)
+      return { kind, nodes: running.filter((one) => saturatedDevice(one, window) === kind), utilization: 1 };
+  }
+  const saturated =
+    ownUtilization(running, window) >= minUtilization
+      ? running
+      : running.filter((node) => ownUtilization([node], window) >= SATURATED);
+  if (saturated.length === 0) return undefined;
+  const hasFewerCores =
+    window.rate(saturated, "available-core-time") < window.rate(saturated, "available-slot-time");
+  return {
+    kind: hasFewerCores ? "cores" : "work",
+    nodes: saturated,
+    utilization: ownUtilization(saturated, window),
+  };
+}
+
+const DEVICES: readonly (readonly [Wait["resource"], BottleneckKind, minWaitUs: number])[] = [
+  ["CPU", "cpu", 0],
+  ["disk", "disk", MIN_DEVICE_WAIT_US],
+  ["network", "network", MIN_DEVICE_WAIT_US],
+];
+
+function saturatedDevice(node: Node, window: LoadWindow): BottleneckKind | undefined {
+  return DEVICES.find(
+    ([resource, , minWaitUs]) =>
+      window.waits(node, resource).filter(({ waitUs }) => waitUs >= minWaitUs).length >=
+      SATURATED * window.samples.length,
+  )?.[1];
+}
+
+/** Returns the dependencies that can account for the time that requests spend in a component. */
+function blockingCallees({ kind, nodes, callees }: Component, window: LoadWindow): readonly Component[] {
+  // A queue or stream responds before it delivers, so its consumers block its producers only while it is full.
+  const synchronous = callees.filter(
+    (callee) =>
+      callee.nodes[0]!.program.forwarding?.isAsync !== true ||
+      window.mean(callee.nodes, "blocked") > 0 ||
+      window.rate(callee.nodes, "finished") === 0,
+  );
+  if (kind !== "service") return synchronous;
+  const blocked = blockedSlots(nodes, window);
+  const waiters = window.mean(nodes, "acquire-queue-length", "bulkhead-queue-length");
+  if (waiters >= 1) return synchronous;
+  if (blocked < MIN_BLOCKED * window.mean(nodes, "active")) return [];
+  // Each blocked slot has a request in flight at a dependency, so a nearly empty dependency is not the cause.
+  return synchronous.filter(
+    (callee) =>
+      callee.kind !== "service" ||
+      sum(
+        Array.from(
+          reachable([callee], (one) => one.callees),
+          (one) => window.mean(one.nodes, "in-flight"),
+        ),
+      ) >=
+        MIN_BLOCKED * blocked,
+  );
+}
+
+/** Returns the configured limit that holds up the requests of a congested component. */
+function configuredLimit(component: Component, evidence: Evidence): Omit<Limit, "path"> | undefined {
+  const { nodes, kind } = component;
+  const { window, active, hasDeadlock } = evidence;
+  const limit = (found: BottleneckKind) => ({ kind: found, nodes, utilization: SATURATED });
+  const fractionOf = (measure: string): number =>
+    ratio(window.rate(nodes, measure), window.rate(nodes, "offered"));
+  if (fractionOf("throttled") >= MIN_REJECTED) return limit("rate-limit");
+  const hasWaiters = window.mean(nodes, "acquire-queue-length") >= 1;
+  if (hasWaiters && hasDeadlock && evidence.isFinal && fractionOf("acquire-timeouts") === 0)
+    return limit("deadlock");
+  // Under a fault such as a partition, calls hang and use up any limit. The limit is then a symptom.
+  const involved = Array.from(reachable([component], ({ callees }) => callees));
+  const ids = new Set(involved.flatMap((one) => one.nodes.map(({ id }) => id)));
+  const isFaulty = active.some(
+    (one) =>
+      one.kind !== "load" &&
+      one.kind !== "reconfigure" &&
+      (one.nodes.length === 0 || one.nodes.some((id) => ids.has(id))),
+  );
+  if (isFaulty) return undefined;
+  if (hasWaiters || fractionOf("acquire-timeouts") >= MIN_REJECTED) {
+    const contended = evidence.isFinal ? contendedResource(nodes) : undefined;
+    if (contended !== undefined)
+      return { ...limit(contended.kind === "pool" ? "pool" : "lock"), resource: contended.name };
+    if (window.mean(nodes, "acquire-queue-length") >= MIN_BLOCKED * window.mean(nodes, "active"))
+      return undefined;
+  }
+  if (window.mean(nodes, "bulkhead-queue-length") >= 1) return limit("connections");
+  if (kind === "load-balancer") return limit("connections");
+  if (kind !== "service") return undefined;
+  const isFull = nodes.some(
+    (node) =>
+      ratio(window.rate([node], "busy-slot-time"), window.rate([node], "available-slot-time")) >= SATURATED,
+  );
+  const isBlocked = blockedSlots(nodes, window) >= MIN_BLOCKED * window.mean(nodes, "active");
+  return isFull && isBlocked ? limit("concurrency") : undefined;
+}
+
+function contendedResource(nodes: readonly Node[]) {
+  return nodes
+    .flatMap(({ program, state }) =>
+      state === undefined ? [] : (program.recovery?.contendedResource?.(state) ?? []),
+    )
+    .sort((a, b) => b.waiters - a.waiters)[0];
+}

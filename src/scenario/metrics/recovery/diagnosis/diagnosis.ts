@@ -1,0 +1,350 @@
+/** Explains an overload: where requests queue, which resource is the bottleneck, and what keeps it saturated. */
+import { formatInstant, formatList, formatNumber, formatPercent, mean } from "../../../../base/index.ts";
+import { sumBins, type Recovery } from "../../../../metrics/index.ts";
+import { hasServices, UNNAMED, type Cluster } from "../../../../runtime/index.ts";
+import { requestLog } from "../../request-log.ts";
+import { disturbancesOf, type Disturbance } from "../disturbances.ts";
+import {
+  findLimit,
+  findQueue,
+  flowThrough,
+  ownUtilization,
+  type BottleneckKind,
+  type Evidence,
+  type Limit,
+} from "./bottleneck.ts";
+import {
+  findEjections,
+  findFeedback,
+  MARGIN,
+  measureDemand,
+  type Demand,
+  type Feedback,
+  type FeedbackLoop,
+} from "./feedback.ts";
+import { MeasuredSystem, ratio, type Component, type LoadWindow } from "./load-window.ts";
+
+/** The cause of a run's congestion, as plain data. Rates are per second. */
+export interface Diagnosis {
+  /** Such as "Retries keep payments saturated". */
+  readonly headline: string;
+  /** The measurements behind the headline, in sentences. */
+  readonly detail: string;
+  /** The time span of the measurements. */
+  readonly fromUs: number;
+  readonly toUs: number;
+  /** Whether the congestion lasts until the load or the run ends. If not, the diagnosis describes an earlier time. */
+  readonly isOngoing: boolean;
+  /** Absent if nothing is saturated, or if the measurements do not identify the cause. */
+  readonly bottleneck?: Bottleneck;
+  /**
+   * The systems from the one with the longest queue to the bottleneck. Each is blocked on the next. If the bottleneck
+   * is unknown, only the system with the queue. Empty if nothing is congested.
+   */
+  readonly path: readonly string[];
+  /** The rate at which requests leave the queue of the first system in `path` without being rejected. */
+  readonly admitted?: number;
+  readonly loop: FeedbackLoop;
+  /** The client groups and systems whose retries add to the load on the bottleneck. */
+  readonly retrying: readonly string[];
+}
+
+interface Bottleneck {
+  /** The name of the system, which is `cluster` in a scenario without `services`. */
+  readonly system: string;
+  /** The names of the saturated nodes. */
+  readonly nodes: readonly string[];
+  readonly kind: BottleneckKind;
+  /** The name of the pool or lock. */
+  readonly resource?: string;
+  /** The throughput at full utilization. Absent if it cannot be measured. */
+  readonly capacity?: number;
+  /** The load that the bottleneck would receive if no queue in front of it held requests back. */
+  readonly offered?: number;
+  /** The part of `offered` that remains without retries, hedges and redeliveries. */
+  readonly firstAttempts?: number;
+}
+
+/** Runs with fewer requests, such as scripted ones, have no meaningful rates. */
+const MIN_REQUESTS = 50;
+/** The length of the healthy time before a fault that is compared with the congestion. */
+const BASELINE_US = 5_000_000;
+/** The number of latest faults during which congestion is looked for. */
+const MAX_FAULTS = 3;
+
+/**
+ * Diagnoses a finished run. Examines the end of the load first, then the recovery, then the latest faults, and reports
+ * the first of these in which a system is congested.
+ *
+ * @param deadlock - The description of the deadlock that the run's checks found, if any.
+ * @returns Undefined if the run has too little load, or has neither services nor a saturated node.
+ */
+export function diagnose(
+  cluster: Cluster,
+  recovery: Recovery | undefined,
+  deadlock: string | undefined,
+): Diagnosis | undefined {
+  const series = Array.from(requestLog(cluster).values()).flatMap((group) => Array.from(group.values()));
+  const totals = (fromUs: number, toUs: number, key: "requests" | "failed"): number =>
+    series.reduce((total, { byStart }) => total + sumBins(byStart, fromUs, toUs)[key], 0);
+  if (totals(0, Infinity, "requests") < MIN_REQUESTS) return undefined;
+  const { untilUs } = cluster.spec;
+  const lastStartUs = Math.max(...series.map(({ byStart }) => byStart.timesUs.at(-1) ?? 0));
+  // Clients that wait for a response stop sending in an outage, so only an idle system ends the load early.
+  const hasPending = series.some(({ byStart }) =>
+    byStart.requests.some((count, row) => count > byStart.succeeded[row]! + byStart.failed[row]!),
+  );
+  const endUs = hasPending ? untilUs : lastStartUs;
+  const system = new MeasuredSystem(cluster);
+  const faults = disturbancesOf(cluster, untilUs).filter(
+    ({ hadEffect, fromUs }) => hadEffect && fromUs < endUs,
+  );
+  const lastChangeUs = Math.max(0, ...faults.map(({ fromUs, toUs }) => (toUs < endUs ? toUs : fromUs)));
+  const drain = recovery?.kind === "recovered" ? recovery : undefined;
+  const recoveredUs =
+    drain === undefined ? 0 : (drain.lastRecoveryUs ?? drain.faultEndUs + drain.recoveryTimeUs);
+  const secondHalf = (fromUs: number, toUs: number) => system.window((fromUs + toUs) / 2, toUs);
+  const final = secondHalf(Math.max(lastChangeUs, recoveredUs), endUs);
+  const earlier = [
+    drain && system.window(drain.faultEndUs, drain.faultEndUs + drain.recoveryTimeUs / 2),
+    ...faults
+      .slice(-MAX_FAULTS)
+      .toReversed()
+      .map(({ fromUs, toUs }) => secondHalf(fromUs, Math.min(toUs - 1, endUs))),
+  ];
+  const services = system.components.filter(({ kind }) => kind === "service");
+  const isSampled = services.every(({ nodes }) => final?.has(nodes, "busy-slot-time") !== false);
+  for (const window of [final, ...earlier]) {
+    const queue = window && isSampled && findQueue(system.components, window);
+    if (window === undefined || queue === undefined || queue === false) continue;
+    const active = faults.filter(
+      (one) => one.fromUs < window.toUs && (one.isLasting || one.toUs > window.fromUs),
+    );
+    const isFinal = window === final;
+    const evidence = { window, active, isFinal, hasDeadlock: deadlock !== undefined };
+    return explain(queue, evidence, baselineOf(system, faults, window), deadlock);
+  }
+  if (final === undefined || !hasServices(cluster.nodes)) return undefined;
+  const failed = ratio(
+    totals(final.fromUs, final.toUs, "failed"),
+    totals(final.fromUs, final.toUs, "requests"),
+  );
+  const isHealthy = failed < 0.01 && (recovery === undefined || recovery.kind === "recovered");
+  return {
+    headline: !isSampled ? "Bottleneck unknown" : isHealthy ? "No bottleneck at this load" : "Cause unknown",
+    detail: isSampled
+      ? describeSpareCapacity(services, final)
+      : "With `run.record: metrics`, utilization is not sampled unless a metric such as `utilization` requests it.",
+    fromUs: final.fromUs,
+    toUs: final.toUs,
+    isOngoing: false,
+    path: [],
+    loop: isHealthy && isSampled ? "none" : "unknown",
+    retrying: [],
+  };
+}
+
+/** Returns the latest time before one of the faults that precede `window` in which nothing was congested. */
+function baselineOf(
+  system: MeasuredSystem,
+  faults: readonly Disturbance[],
+  window: LoadWindow,
+): LoadWindow | undefined {
+  return faults
+    .filter(({ fromUs }) => fromUs <= window.fromUs)
+    .slice(-MAX_FAULTS)
+    .map(({ fromUs }) => system.window(fromUs - BASELINE_US, fromUs - 1))
+    .findLast((before) => before !== undefined && findQueue(system.components, before) === undefined);
+}
+
+function describeSpareCapacity(services: readonly Component[], window: LoadWindow): string {
+  const [busiest] = services
+    .map(({ name, nodes }) => ({ name, utilization: ownUtilization(nodes, window) }))
+    .sort((a, b) => b.utilization - a.utilization);
+  const sentence = `No component has a lasting queue ${formatSpan(window)}.`;
+  if (busiest === undefined) return sentence;
+  return `${sentence} The busiest service is ${busiest.name}, at ${formatPercent(busiest.utilization, 0)} utilization.`;
+}
+
+function explain(
+  queue: Component,
+  evidence: Evidence,
+  before: LoadWindow | undefined,
+  deadlock: string | undefined,
+): Diagnosis {
+  const { window, isFinal: isOngoing } = evidence;
+  const limit = findLimit(queue, evidence);
+  const demand = limit && measureDemand(limit, window);
+  const tense = (present: string, past: string): string => (isOngoing ? present : past);
+  const common = {
+    fromUs: window.fromUs,
+    toUs: window.toUs,
+    isOngoing,
+    path: (limit?.path ?? [queue]).map(({ name }) => name),
+    admitted:
+      demand !== undefined && limit?.path.length === 1
+        ? demand.throughput
+        : flowThrough(queue, window).admitted,
+    retrying: demand?.repeaters.flatMap(({ callers }) => callers.map(({ name }) => name)) ?? [],
+    ...(limit !== undefined && { bottleneck: toBottleneck(limit, demand) }),
+  };
+  const target = limit?.path.at(-1) ?? queue;
+  const balancer = findEjections(target, evidence);
+  if (balancer !== undefined) {
+    const healthy = window.mean(balancer.nodes, "healthy") / balancer.nodes.length;
+    return {
+      headline: `Health check ejections ${tense("keep", "kept")} ${target.name} overloaded`,
+      detail: `${balancer.name} ${tense("uses", "used")} ${healthy.toFixed(1)} of ${target.nodes.length} replicas on average, although none ${tense("has", "had")} a fault. Together they could serve the load.`,
+      ...common,
+      loop: "ejections",
+    };
+  }
+  if (limit === undefined) return { ...explainQueue(queue, window, tense), ...common };
+  const isStopped = limit.kind === "deadlock" || limit.kind === "unavailable";
+  const feedback: Feedback =
+    isStopped || demand === undefined
+      ? { loop: isStopped ? "none" : "unknown" }
+      : findFeedback(limit, demand, evidence, before);
+  const sentences = [
+    limit.kind === "deadlock" ? capitalize(deadlock!) : "",
+    isStopped || demand === undefined ? "" : describeDemand(limit, demand, tense),
+    describeFeedback(feedback, demand, tense),
+    limit.kind === "concurrency"
+      ? `Its slots ${tense("wait", "waited")} for dependencies that are not saturated.`
+      : "",
+    queue === target
+      ? ""
+      : `Requests ${tense("queue", "queued")} at ${queue.name}, which ${tense("waits", "waited")} for it${limit.path.length > 2 ? ` through ${formatList(common.path.slice(1, -1))}` : ""}.`,
+  ];
+  const detail = sentences.filter((sentence) => sentence !== "").join(" ");
+  return {
+    headline: headlineOf(limit, demand, feedback.loop, tense),
+    detail: detail === "" ? describeBacklog(queue, window, tense) : detail,
+    ...common,
+    loop: feedback.loop,
+  };
+}
+
+type Tense = (present: string, past: string) => string;
+
+/** Describes a queue whose bottleneck is unknown. */
+function explainQueue(
+  queue: Component,
+  window: LoadWindow,
+  tense: Tense,
+): Pick<Diagnosis, "headline" | "detail" | "loop"> {
+  const consumers = queue.callees.flatMap(({ nodes }) => nodes);
+  const redelivered = ratio(window.rate(queue.nodes, "redelivered"), window.rate(consumers, "offered"));
+  const backlog = describeBacklog(queue, window, tense);
+  if (redelivered >= 0.5)
+    return {
+      headline: `Redeliveries ${tense("hold", "held")} up ${queue.name}`,
+      detail: `${backlog} ${formatPercent(Math.min(1, redelivered), 0)} of its deliveries ${tense("are", "were")} redeliveries.`,
+      loop: "redeliveries",
+    };
+  return {
+    headline: `Requests ${tense("back", "backed")} up at ${labelOf(queue, queue.nodes)}; cause unknown`,
+    detail: `${backlog} The measurements do not show which resource is responsible.`,
+    loop: "unknown",
+  };
+}
+
+function describeBacklog(queue: Component, window: LoadWindow, tense: Tense): string {
+  return `The queue length at ${labelOf(queue, queue.nodes)} ${tense("averages", "averaged")} ${formatNumber(mean(window.backlog(queue.nodes)))}.`;
+}
+
+function toBottleneck({ path, nodes, kind, resource }: Limit, demand: Demand | undefined): Bottleneck {
+  return {
+    system: path.at(-1)!.name,
+    nodes: nodes.map(({ name }) => name),
+    kind,
+    ...(resource !== undefined && { resource }),
+    ...(demand?.capacity !== undefined && { capacity: demand.capacity }),
+    ...(demand !== undefined && { offered: demand.offered, firstAttempts: demand.firstAttempts }),
+  };
+}
+
+/** Names a system, or its nodes if only some are meant or the system has no name. */
+function labelOf({ name, nodes: all }: Component, nodes: Limit["nodes"]): string {
+  if (nodes.length === 1 && (name === UNNAMED.replica || all.length > 1)) return nodes[0]!.name;
+  const whole = name === UNNAMED.replica ? "the cluster" : name;
+  return nodes.length === all.length ? whole : `part of ${whole}`;
+}
+
+const LOOP_SUBJECTS: Partial<Record<FeedbackLoop, string>> = {
+  "client-retries": "Retries",
+  "service-retries": "Retries between services",
+  hedging: "Hedged requests",
+  redeliveries: "Redeliveries",
+  "cache-misses": "Cache misses",
+};
+
+const RESOURCE_NAMES: Partial<Record<BottleneckKind, string>> = {
+  cores: "CPU",
+  cpu: "CPU",
+  disk: "disk",
+  network: "network link",
+  concurrency: "concurrency limit",
+  connections: "connection limit",
+  "rate-limit": "rate limit",
+};
+
+function headlineOf(limit: Limit, demand: Demand | undefined, loop: FeedbackLoop, tense: Tense): string {
+  const { kind, resource } = limit;
+  const system = labelOf(limit.path.at(-1)!, limit.nodes);
+  const is = tense("is", "was");
+  if (kind === "deadlock") return `A deadlock blocks ${system}`;
+  if (kind === "unavailable")
+    return `Requests ${tense("wait", "waited")} for ${system}, which ${is} unavailable`;
+  const part = resource === undefined ? RESOURCE_NAMES[kind] : `${kind} "${resource}"`;
+  const name = part === undefined ? system : `the ${part} of ${system}`;
+  const subject = LOOP_SUBJECTS[loop];
+  if (subject !== undefined) return `${subject} ${tense("keep", "kept")} ${name} saturated`;
+  if (loop === "abandoned-work")
+    return `Overloaded ${system} ${tense("works", "worked")} on abandoned requests`;
+  if (loop === "none" && demand?.capacity !== undefined) {
+    if (demand.offered > (1 + MARGIN) * demand.capacity)
+      return `The load ${tense("exceeds", "exceeded")} the capacity of ${system}`;
+    if (demand.offered < (1 - MARGIN) * demand.capacity)
+      return `${tense("A backlog keeps", "A backlog kept")} ${name} saturated`;
+  }
+  return `The bottleneck ${is} ${name}`;
+}
+
+function describeDemand(limit: Limit, { offered, capacity, throughput }: Demand, tense: Tense): string {
+  const supply =
+    capacity === undefined
+      ? `${tense("serves", "served")} ${formatNumber(throughput)}`
+      : `${tense("can", "could")} serve ${formatNumber(capacity)}`;
+  return `The offered load ${tense("is", "was")} ${formatNumber(offered)} req/s; ${labelOf(limit.path.at(-1)!, limit.nodes)} ${supply}.`;
+}
+
+function describeFeedback(
+  { loop, through, fractions = [] }: Feedback,
+  demand: Demand | undefined,
+  tense: Tense,
+): string {
+  const [first, second] = fractions.map((fraction) => formatPercent(fraction, 0));
+  if (loop === "cache-misses") return `The miss ratio of ${through!.name} rose from ${first!} to ${second!}.`;
+  const [repeater] = demand?.repeaters ?? [];
+  const names = repeater?.callers.flatMap(({ name }) => (name === UNNAMED.client ? [] : name)) ?? [];
+  const repeats =
+    repeater?.loop === "redeliveries" ? "redeliveries" : repeater?.loop === "hedging" ? "hedges" : "retries";
+  return [
+    repeater !== undefined &&
+      `Without ${repeats}${names.length === 0 ? "" : ` from ${formatList(names)}`}${demand!.repeaters.length > 1 ? " and other tiers" : ""}, the load would be ${formatNumber(demand!.firstAttempts)}.`,
+    loop === "abandoned-work" &&
+      `${first!} of the responses ${tense("arrive", "arrived")} after their caller's timeout.`,
+    loop === "unknown" && "The measurements do not show whether a feedback loop sustains this.",
+  ]
+    .filter((sentence) => sentence !== false)
+    .join(" ");
+}
+
+function formatSpan({ fromUs, toUs }: LoadWindow): string {
+  return `from ${formatInstant(fromUs)} to ${formatInstant(toUs)}`;
+}
+
+function capitalize(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.?$/, ".")}`;
+}

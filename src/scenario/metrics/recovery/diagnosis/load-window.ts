@@ -1,0 +1,134 @@
+/** Reads the sampled series of a run's systems over one time span. */
+import { addToGroup, groupBy, mean, sum, valuesOf } from "../../../../base/index.ts";
+import { UNNAMED, type Cluster, type Node, type Sample } from "../../../../runtime/index.ts";
+import { callsOf } from "../../../topology/stores.ts";
+
+/** A system or a client group. */
+export interface Component {
+  readonly name: string;
+  readonly kind: NonNullable<Node["program"]["display"]["kind"]> | "clients";
+  readonly nodes: readonly Node[];
+  readonly callees: Component[];
+  readonly callers: Component[];
+}
+
+/** The call graph and the samples of a run. */
+export class MeasuredSystem {
+  readonly components: readonly Component[];
+  readonly #samples: readonly Sample[];
+  readonly #columns = new Map<string, number[]>();
+
+  constructor({ nodes, samples }: Cluster) {
+    const groups = groupBy(nodes, ({ spec }) => spec.group ?? UNNAMED[spec.kind]);
+    this.components = Array.from(groups, ([name, members]) => ({
+      name,
+      kind: members[0]!.isReplica ? (members[0]!.program.display.kind ?? "store") : "clients",
+      nodes: members,
+      callees: [],
+      callers: [],
+    }));
+    const byName = new Map(this.components.map((one) => [one.name, one]));
+    for (const caller of this.components) {
+      const first = caller.nodes[0]!;
+      const names = first.isReplica
+        ? callsOf(first).flatMap(({ system, probability }) => (probability === 0 ? [] : system))
+        : [first.spec.calls ?? UNNAMED.replica];
+      for (const callee of Array.from(new Set(names)).flatMap((name) => byName.get(name) ?? [])) {
+        caller.callees.push(callee);
+        callee.callers.push(caller);
+      }
+    }
+    this.#samples = valuesOf(samples.taken);
+    samples.columns.forEach(({ node, name }, at) => addToGroup(this.#columns, `${node} ${name}`, at));
+  }
+
+  /** Returns the samples of a time span, or undefined if there are too few to average. */
+  window(fromUs: number, toUs: number): LoadWindow | undefined {
+    const samples = this.#samples.filter(({ timeUs }) => timeUs >= fromUs && timeUs <= toUs);
+    return samples.length < MIN_SAMPLES ? undefined : new LoadWindow(samples, this.#columns);
+  }
+}
+
+const MIN_SAMPLES = 5;
+
+/** Returns `start` and every component that it leads to, nearest first. */
+export function reachable(
+  start: readonly Component[],
+  next: (component: Component) => readonly Component[],
+): ReadonlySet<Component> {
+  const found = new Set(start);
+  for (const one of found) for (const other of next(one)) found.add(other);
+  return found;
+}
+
+export type Wait = Sample["waits"][number];
+
+/** Rates and means over consecutive samples. A measure that a node does not report counts as 0. */
+export class LoadWindow {
+  readonly fromUs: number;
+  readonly toUs: number;
+  readonly samples: readonly Sample[];
+  readonly #columns: ReadonlyMap<string, readonly number[]>;
+  #waits: ReadonlyMap<string, readonly (Wait & { readonly sample: Sample })[]> | undefined;
+
+  constructor(samples: readonly Sample[], columns: ReadonlyMap<string, readonly number[]>) {
+    this.samples = samples;
+    this.#columns = columns;
+    this.fromUs = samples[0]!.timeUs;
+    this.toUs = samples.at(-1)!.timeUs;
+  }
+
+  has(nodes: readonly Node[], measure: string): boolean {
+    return this.#columnsOf(nodes, [measure]).length > 0;
+  }
+
+  /** Returns the increase per second of the sum of some counters. */
+  rate(nodes: readonly Node[], ...measures: string[]): number {
+    const [first, last] = [this.samples[0]!.values, this.samples.at(-1)!.values];
+    return this.perSecond(sum(this.#columnsOf(nodes, measures).map((at) => last[at]! - first[at]!)));
+  }
+
+  perSecond(count: number): number {
+    return (count * 1e6) / (this.toUs - this.fromUs);
+  }
+
+  /** Returns the mean of the sum of some gauges. */
+  mean(nodes: readonly Node[], ...measures: string[]): number {
+    return mean(this.#levels(nodes, measures));
+  }
+
+  /** Returns the number of waiting requests or messages in each sample, in all of the queues of a system's nodes. */
+  backlog(nodes: readonly Node[]): number[] {
+    const measures = Object.entries(nodes[0]!.program.metrics?.measures ?? {});
+    const queues = measures.flatMap(([name, { role }]) => (role === "backlog" ? name : []));
+    // `queued` is the only measure of the requests that a paused store or cache holds. It includes the CPU queue.
+    if (!this.has(nodes, "queue-length") && this.has(nodes, "queued"))
+      return this.#levels(nodes, [...queues, "queued"]);
+    return this.#levels(nodes, queues).map(
+      (level, row) => level + sum(nodes.map(({ id }) => this.samples[row]!.cpuQueues.get(id) ?? 0)),
+    );
+  }
+
+  /** Returns the samples in which a node's CPU, disk or network link had work queued. */
+  waits({ id }: Node, resource: Wait["resource"]): readonly (Wait & { readonly sample: Sample })[] {
+    this.#waits ??= groupBy(
+      this.samples.flatMap((sample) => sample.waits.map((wait) => ({ ...wait, sample }))),
+      (wait) => `${wait.node} ${wait.resource}`,
+    );
+    return this.#waits.get(`${id} ${resource}`) ?? [];
+  }
+
+  #levels(nodes: readonly Node[], measures: readonly string[]): number[] {
+    const columns = this.#columnsOf(nodes, measures);
+    return this.samples.map(({ values }) => columns.reduce((total, at) => total + values[at]!, 0));
+  }
+
+  #columnsOf(nodes: readonly Node[], measures: readonly string[]): number[] {
+    return nodes.flatMap(({ id }) => measures.flatMap((name) => this.#columns.get(`${id} ${name}`) ?? []));
+  }
+}
+
+/** Returns `part / whole`, or 0 if `whole` is 0. */
+export function ratio(part: number, whole: number): number {
+  return whole > 0 ? part / whole : 0;
+}
