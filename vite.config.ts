@@ -7,6 +7,7 @@ import react from "@vitejs/plugin-react";
 import { defineConfig, esmExternalRequirePlugin, type UserConfig } from "vite";
 import { checks, comments, treeshake } from "./scripts/vite/bundler-options.ts";
 import { concepts } from "./scripts/vite/concepts.ts";
+import { docs } from "./scripts/vite/docs.ts";
 import { gallery } from "./scripts/vite/gallery.ts";
 import { collectLicenses, licenseNotices } from "./scripts/vite/licenses.ts";
 import { makeExecutable, nodeWorkerEntries } from "./scripts/vite/node.ts";
@@ -33,6 +34,7 @@ function webAppConfig(mode: string): UserConfig {
       react(),
       gallery(),
       concepts(),
+      docs(),
       report(),
       offline(),
       licenseNotices(SERVICE_WORKER_PACKAGES),
@@ -59,7 +61,7 @@ function webAppConfig(mode: string): UserConfig {
 /** One HTML file that works without a server. A `file:` page cannot fetch or import other files, so everything is inlined. */
 function singleFileConfig(): UserConfig {
   return {
-    plugins: [react(), gallery(), concepts(), report(), singleFile()],
+    plugins: [react(), gallery(), concepts(), docs(), report(), singleFile()],
     worker: {
       format: "iife",
       rolldownOptions: { treeshake, output: { comments } },

@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import react from "@vitejs/plugin-react";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { concepts } from "./scripts/vite/concepts.ts";
+import { docs } from "./scripts/vite/docs.ts";
 import { gallery } from "./scripts/vite/gallery.ts";
 import { report } from "./scripts/vite/report.ts";
 import { nativeEngine, nativeModules } from "./test/native-engine.ts";
@@ -15,7 +16,7 @@ const timeouts = { testTimeout: 120_000, hookTimeout: 300_000 };
 const LONG_TIMEOUT_MS = 600_000;
 
 export default defineConfig({
-  plugins: [react(), gallery(), concepts(), report()],
+  plugins: [react(), gallery(), concepts(), docs(), report()],
   test: {
     // By default Vitest leaves one core idle, which is half of a two-core machine.
     maxWorkers: availableParallelism(),

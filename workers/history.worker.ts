@@ -1,5 +1,12 @@
 import { expose } from "comlink";
 import { checkHistoryFile, type HistoryCheckOptions } from "../src/checkers/report/index.ts";
+import type { Value } from "../src/history/index.ts";
+
+interface HistoryCheck {
+  readonly result: ReturnType<typeof checkHistoryFile>;
+  /** An initial value with which the history would be valid. */
+  readonly suggestedInitial: Value | undefined;
+}
 
 /**
  * Reads and checks a history in the worker, so that the UI thread never holds its bytes. Multiple files form a single
@@ -9,12 +16,19 @@ async function checkHistoryBlob(
   source: Blob | readonly File[],
   name: string,
   options: HistoryCheckOptions,
-): Promise<ReturnType<typeof checkHistoryFile>> {
+): Promise<HistoryCheck> {
   const read =
     source instanceof Blob
       ? await bytesOf(source)
       : await Promise.all(source.map(async (file) => ({ name: file.name, bytes: await bytesOf(file) })));
-  return checkHistoryFile(read, name, options, () => performance.now());
+  let suggestedInitial: Value | undefined;
+  // The checker formats an initial value only if it makes an invalid history valid.
+  const formatInitial = (value: Value): string => {
+    suggestedInitial = value;
+    return `the initial value ${JSON.stringify(value)}`;
+  };
+  const result = checkHistoryFile(read, name, { ...options, formatInitial }, () => performance.now());
+  return { result, suggestedInitial };
 }
 
 const bytesOf = async (file: Blob): Promise<Uint8Array> => new Uint8Array(await file.arrayBuffer());

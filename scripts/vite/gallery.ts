@@ -95,7 +95,38 @@ function detailsEntry(file: string): Fields {
       : { systems: Object.keys(asFields(services)).length }),
     until: asFields(run)["until"],
     firstFault: faultTimes.find((at) => typeof at === "string"),
+    experiments: experimentsFor(readYaml(file)),
   };
+}
+
+/** Lists the experiments that the Analyze page offers for a lesson. A test compares them with what the engine accepts. */
+function experimentsFor({
+  lesson,
+  params,
+  faults,
+  workload,
+  clients,
+  cluster,
+  checks,
+}: Fields): string[] | undefined {
+  if (lesson === undefined) return undefined;
+  const paramCount = Object.keys(asFields(params)).length;
+  const hasRate = [workload, ...Object.values(asFields(clients))].some(
+    (group) => typeof asFields(group)["rate"] === "string",
+  );
+  const hasFault = Array.isArray(faults) && faults.some((fault) => asFields(fault)["disabled"] !== true);
+  const hasChecks = cluster !== undefined && Array.isArray(checks) && checks.length > 0;
+  const applies = {
+    sweep: paramCount > 0,
+    sensitivity: paramCount > 1,
+    threshold: hasRate && hasFault,
+    fuzz: hasChecks,
+    models:
+      hasChecks &&
+      workload !== undefined &&
+      /linearizable|serializable|causal|convergence/.test(JSON.stringify(checks)),
+  };
+  return Object.entries(applies).flatMap(([name, isOffered]) => (isOffered ? [name] : []));
 }
 
 /** Returns the sorted paths of all YAML files in a folder and its subfolders, with forward slashes. */

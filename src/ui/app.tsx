@@ -1,4 +1,4 @@
-import { Suspense, type ReactElement, type ReactNode } from "react";
+import { Suspense, useEffect, type ReactElement, type ReactNode } from "react";
 import { useVisit, type Visit } from "./shared/navigation/url.ts";
 import { onDemand } from "./shared/components/on-demand.tsx";
 import { Announcer } from "./shared/components/announcer.tsx";
@@ -9,11 +9,19 @@ import { RunPage } from "./pages/run/run-page.tsx";
 import { DropFile } from "./views/file-import/open-file.tsx";
 import { Notices } from "./shared/notice/notices.tsx";
 import { useRouteError } from "./shared/navigation/route-error-store.ts";
-import { parseRoute, type Route } from "./shared/navigation/route.ts";
+import { isRunRoute, parseRoute, type Route } from "./shared/navigation/route.ts";
 import { isEmbedded } from "./shared/navigation/is-embedded.ts";
 
 // These pages load on demand so that they do not delay opening a run.
-const GalleryPage = onDemand(async () => (await import("./pages/gallery/gallery-page.tsx")).GalleryPage);
+const LearnPage = onDemand(async () => (await import("./pages/learn/learn-page.tsx")).LearnPage);
+const CoursesPage = onDemand(async () => (await import("./pages/learn/courses-page.tsx")).CoursesPage);
+const ExercisesPage = onDemand(async () => (await import("./pages/learn/exercises-page.tsx")).ExercisesPage);
+const GlossaryPage = onDemand(async () => (await import("./pages/learn/glossary-page.tsx")).GlossaryPage);
+const BuildPage = onDemand(async () => (await import("./pages/build/build-page.tsx")).BuildPage);
+const AnalyzePage = onDemand(async () => (await import("./pages/analyze/analyze-page.tsx")).AnalyzePage);
+const TeachPage = onDemand(async () => (await import("./pages/teach/teach-page.tsx")).TeachPage);
+const WorkPage = onDemand(async () => (await import("./pages/work/work-page.tsx")).WorkPage);
+const DocsPage = onDemand(async () => (await import("./pages/docs/docs-page.tsx")).DocsPage);
 const MatrixPage = onDemand(async () => (await import("./pages/matrix/matrix-page.tsx")).MatrixPage);
 const FindPage = onDemand(async () => (await import("./pages/find-history/find-page.tsx")).FindPage);
 const ThresholdPage = onDemand(
@@ -68,28 +76,63 @@ function Page(): ReactNode {
   return <Suspense key={page?.type === RunPage ? "run" : route.page}>{page}</Suspense>;
 }
 
-function renderRoute(route: Route, visit: Visit): ReactElement | null {
-  if (route.page === "gallery") return <GalleryPage />;
-  if (route.page === "matrix") return <MatrixPage {...route} />;
-  if (route.page === "find") return <FindPage {...route} />;
-  if (route.page === "threshold") return <ThresholdPage key={visit.count} {...route} />;
-  if (route.page === "fuzz") return <FuzzPage key={visit.count} {...route} />;
-  if (route.page === "sweep") return <SweepPage key={visit.count} {...route} />;
-  if (route.page === "answers") return <AnswersPage />;
-  if (route.page === "course") return <CoursePage key={visit.count} {...route} />;
-  if (route.page === "exam") return <ExamPage />;
-  if (route.page === "history") return <HistoryPage key={visit.count} {...route} />;
-  if (route.page === "handout") return <HandoutPage key={route.of} {...route} />;
-  if (route.page === "class") return <ClassPage key={visit.count} {...route} />;
-  const missing = describeMissingRoute(route);
-  if (missing !== undefined) return <NotFoundPage {...missing} />;
-  return route.page === "unknown" ? null : <RunPage route={route} visit={visit.count} />;
+function renderRoute(route: Route, visit: Visit): ReactElement {
+  if (isRunRoute(route))
+    return route.page === "run" && findScenario(route.name) === undefined ? (
+      <NotFoundPage what={`There is no scenario "${route.name}"`} name={route.name} />
+    ) : (
+      <RunPage route={route} visit={visit.count} />
+    );
+  switch (route.page) {
+    case "learn":
+      return <LearnPage />;
+    case "courses":
+      return <CoursesPage {...route} />;
+    case "exercises":
+      return <ExercisesPage />;
+    case "glossary":
+      return <GlossaryPage {...route} />;
+    case "build":
+      return <BuildPage />;
+    case "analyze":
+      return <AnalyzePage />;
+    case "teach":
+      return <TeachPage />;
+    case "work":
+      return <WorkPage />;
+    case "docs":
+      return <DocsPage {...route} />;
+    case "matrix":
+      return <MatrixPage {...route} />;
+    case "find":
+      return <FindPage {...route} />;
+    case "threshold":
+      return <ThresholdPage key={visit.count} {...route} />;
+    case "fuzz":
+      return <FuzzPage key={visit.count} {...route} />;
+    case "sweep":
+      return <SweepPage key={visit.count} {...route} />;
+    case "answers":
+      return <AnswersPage />;
+    case "course":
+      return <CoursePage key={visit.count} {...route} />;
+    case "exam":
+      return <ExamPage />;
+    case "history":
+      return <HistoryPage key={visit.count} {...route} />;
+    case "handout":
+      return <HandoutPage key={route.of} {...route} />;
+    case "class":
+      return <ClassPage key={visit.count} {...route} />;
+    case "redirect":
+      return <Redirect hash={route.hash} />;
+    case "unknown":
+      return <NotFoundPage what={`There is no page "${route.path}"`} />;
+  }
 }
 
-/** Describes the missing page or scenario of a route. Returns undefined if the route is valid. */
-function describeMissingRoute(route: Route): { readonly what: string; readonly name?: string } | undefined {
-  if (route.page === "unknown") return { what: `There is no page "${route.path}"` };
-  return route.page === "run" && findScenario(route.name) === undefined
-    ? { what: `There is no scenario "${route.name}"`, name: route.name }
-    : undefined;
+/** Replaces the current history entry, so that Back does not return to the old URL. */
+function Redirect({ hash }: { readonly hash: string }): ReactNode {
+  useEffect(() => location.replace(hash), [hash]);
+  return null;
 }

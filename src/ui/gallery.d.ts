@@ -45,7 +45,10 @@ declare module "virtual:gallery-details" {
     /** Time of the first fault, such as `2s`. */
     readonly firstFault?: string;
     readonly predict?: Prediction;
+    /** The experiments that apply to a lesson's scenario. */
+    readonly experiments?: readonly ExperimentName[];
   }
+  export type ExperimentName = "sweep" | "sensitivity" | "threshold" | "fuzz" | "models";
   /** A question to answer before the run is shown. The session uses the same type for scenarios outside the gallery. */
   export type Prediction = NonNullable<import("../session/index.ts").RunInfo["predict"]>;
   /** A course: an ordered list of lessons. The course for a topic contains every lesson in that topic's folder. */

@@ -25,10 +25,11 @@ export function AnswersPage(): ReactNode {
     <>
       <SiteHeader />
       <main className="answers-page">
+        <h1>Your answers</h1>
         {given.length === 0 ? (
           <p className="read">
             No answers yet. Each lesson asks one question before it shows what happens:{" "}
-            <a href="#/gallery">go to the lessons</a>.
+            <a href="#/courses">go to the lessons</a>.
           </p>
         ) : (
           <>

@@ -1,6 +1,7 @@
 import { CheckIcon } from "lucide-react";
 import { useEffect, useState, type FormEvent, type ReactNode } from "react";
 import { pluralize } from "../../../base/index.ts";
+import { replaceUrl } from "../../shared/navigation/url.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
 import { questionKey } from "../../run/state/answers-store.ts";
 import {
@@ -22,7 +23,10 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
   const [imported, setImported] = useState<ImportResult>();
   const [group, setGroup] = useState("");
   useEffect(() => {
-    if (added !== "") void importSubmissions(added).then(setImported);
+    if (added === "") return;
+    // The URL of a dropped file holds its whole text, which should not stay in the browser's history.
+    replaceUrl("#/class", {});
+    void importSubmissions(new URLSearchParams(`text=${added}`).get("text")!).then(setImported);
   }, [added]);
   const groups = [...new Set(all.map((one) => one.group))].sort();
   const shown = groups.includes(group) && groups.length > 1 ? all.filter((one) => one.group === group) : all;
@@ -30,6 +34,7 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
     <>
       <SiteHeader place="teach" />
       <main className="answers-page">
+        <h1>Class answers</h1>
         <PasteForm onImport={setImported} />
         {all.length === 0 && (
           <p className="quiet">

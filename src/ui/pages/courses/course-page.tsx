@@ -2,9 +2,10 @@ import { useEffect, useState, type ReactNode } from "react";
 import { ScenarioOptions } from "../../views/scenario-list/scenario-options.tsx";
 import { shownScenarios } from "../../shared/catalog/scenarios.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
+import { announce } from "../../shared/components/announcer.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
-import { isFile } from "../../shared/navigation/url.ts";
+import { isFile, replaceUrl } from "../../shared/navigation/url.ts";
 import { toAbsoluteUrl } from "../../views/share/use-shared.ts";
 import { saveCourse } from "../../views/courses/course-storage.ts";
 import {
@@ -13,22 +14,27 @@ import {
   courseHash,
   serializeCourse,
 } from "../../views/courses/course-file.ts";
-import { CourseSection } from "../gallery/course-section.tsx";
+import { CourseSection } from "./course-section.tsx";
+import { EMPTY_COURSE, useCourseDraft } from "./course-draft.ts";
 import { START_COURSE, type Course, type CourseStep } from "../../views/courses/courses.ts";
 import "./course-page.css";
 
-const EMPTY: Omit<Course, "name"> = { title: "My course", steps: [] };
-
 /** Course editor. Opens a course from a link or creates a new one, and exports it as a link or a file. */
 export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
-  const [course, setCourse] = useState(EMPTY);
+  const [course, showCourse] = useState(packed === "" ? useCourseDraft.getState().course : EMPTY_COURSE);
+  const setCourse = (edited: Omit<Course, "name">): void => {
+    showCourse(edited);
+    useCourseDraft.setState({ course: edited });
+    // A reload must show the draft, not the course that the link contained.
+    replaceUrl("#/course", {});
+  };
   const [problem, setProblem] = useState("");
   useEffect(() => {
     if (packed === "") return;
     void unpackCourse(packed).then((read) => {
       if (!read.ok) return setProblem(read.error);
       saveCourse(read.value);
-      setCourse(read.value);
+      showCourse(read.value);
     });
   }, [packed]);
   const { steps } = course;
@@ -39,7 +45,13 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
     <>
       <SiteHeader place="teach" />
       <main className="course-page">
-        {problem !== "" && <p role="alert">This course cannot be read: {problem}.</p>}
+        <h1 className="visually-hidden">Course</h1>
+        {problem !== "" && (
+          <p role="alert">
+            This course cannot be read: {problem}. Ask for the link or the file again, or create a course
+            below.
+          </p>
+        )}
         {validated.ok && (
           <CourseSection course={validated.value} onBegin={() => saveCourse(validated.value)} />
         )}
@@ -76,7 +88,7 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
           <button
             type="button"
             className="textual"
-            onClick={() => setCourse({ ...EMPTY, steps: START_COURSE?.steps ?? [] })}
+            onClick={() => setCourse({ ...course, steps: START_COURSE?.steps ?? [] })}
           >
             Start with the lessons of “{START_COURSE.title}”
           </button>
@@ -91,6 +103,24 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
             <DownloadButton className="outline" text={serializeCourse(course)} fileName="course.yaml">
               Download file
             </DownloadButton>
+            <a
+              className="button outline"
+              href={`#/handout/${validated.value.name}`}
+              onClick={() => saveCourse(validated.value)}
+            >
+              Handout
+            </a>
+            <button
+              type="button"
+              className="textual"
+              onClick={() => {
+                saveCourse(validated.value);
+                setCourse(EMPTY_COURSE);
+                announce("Saved in My work");
+              }}
+            >
+              Save and start another
+            </button>
           </p>
         )}
       </main>

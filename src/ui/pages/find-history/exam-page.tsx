@@ -19,6 +19,7 @@ export function ExamPage(): ReactNode {
     <>
       <SiteHeader place="teach" />
       <main className="handout">
+        <h1 className="handout-title">Exam questions</h1>
         <p className="handout-tools">
           <label>
             Questions{" "}

@@ -1,4 +1,3 @@
-import { matchesSearch } from "../../views/scenario-list/entries.ts";
 import { ENGINE, type Change, type SavedRun, type ScenarioSource } from "../../../session/index.ts";
 
 /** One side of a comparison: a gallery scenario with optional overrides. */
@@ -81,12 +80,6 @@ export const pairs: readonly Pair[] = [
     atUs: 522_000,
   },
 ];
-
-export function findPairs(search: string): readonly Pair[] {
-  return pairs.filter(({ title, description, sides }) =>
-    matchesSearch([title, description, "side by side compare", ...sides.map(({ name }) => name)], search),
-  );
-}
 
 /**
  * The branch IDs that `pairRun` gives to the two runs of a comparison: the one that is shown, and the one that it is

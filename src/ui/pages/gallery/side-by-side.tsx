@@ -2,26 +2,24 @@ import type { ReactNode } from "react";
 import { DEFAULT_SAVED_VIEW } from "../../run/link/link-state.ts";
 import { linkHash } from "../../run/link/write-link.ts";
 import { goTo } from "../../shared/navigation/url.ts";
-import { findPairs, PAIR, pairRun, type Pair } from "./pairs.ts";
+import { PAIR, pairs, pairRun, type Pair } from "./pairs.ts";
 import { scenarioFile } from "../../shared/catalog/scenarios.ts";
 
 /** Lists predefined comparisons. Each opens two synchronized runs at the time when they differ. */
-export function SideBySide({ search }: { readonly search: string }): ReactNode {
-  const found = findPairs(search);
-  if (found.length === 0) return null;
+export function SideBySide(): ReactNode {
   return (
-    <section className="topic" aria-label="Side by side">
+    <section className="site-section" aria-label="Side by side">
       <header>
         <h2>Side by side</h2>
         <p>Two synchronized runs with one difference</p>
       </header>
-      <ul className="pairs">
-        {found.map((pair) => (
-          <li key={pair.title}>
+      <ul className="site-cards">
+        {pairs.map((pair) => (
+          <li key={pair.title} className="site-card">
             <button type="button" onClick={() => void openPair(pair)}>
               <b>{pair.title}</b>
-              <span className="second">{pair.description}</span>
             </button>
+            <p>{pair.description}</p>
           </li>
         ))}
       </ul>

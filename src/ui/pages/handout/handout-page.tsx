@@ -34,6 +34,7 @@ export function HandoutPage({ of }: Props): ReactNode {
     <>
       <SiteHeader place="teach" />
       <main className="handout">
+        <h1 className="handout-title">Handout</h1>
         <p className="handout-tools">
           <label>
             <input type="checkbox" checked={hasAnswers} onChange={() => setAnswers(!hasAnswers)} /> With

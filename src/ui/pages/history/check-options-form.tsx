@@ -62,6 +62,8 @@ export function CheckOptionsForm({ question, report, onChange }: Props): ReactNo
       <label>
         Initial value
         <input
+          // Shows a value that was set outside this field.
+          key={JSON.stringify(initial)}
           type="text"
           placeholder="null"
           defaultValue={initial === undefined ? "" : textOf(initial)}

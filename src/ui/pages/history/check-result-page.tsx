@@ -12,12 +12,13 @@ import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import workerUrl from "../../../../workers/history.worker.ts?worker&url";
 import type { HistoryWorkerApi } from "../../../../workers/history.worker.ts";
 import type { InputError } from "../../../base/index.ts";
+import type { Value } from "../../../history/index.ts";
 import { startRemote } from "../../run/engine/remote.ts";
 
 /** Shows the check options and results for one history. */
 export function CheckResultPage({ opened }: { readonly opened: LinkedHistory }): ReactNode {
   const [request, setRequest] = useState(opened);
-  const { report, errors, phase, cancel } = useHistoryCheck(request);
+  const { report, suggestedInitial, errors, phase, cancel } = useHistoryCheck(request);
   const hash = useHash(request);
   const form = (
     <CheckOptionsForm
@@ -43,6 +44,21 @@ export function CheckResultPage({ opened }: { readonly opened: LinkedHistory }):
       report={report}
       optionsForm={
         <>
+          {suggestedInitial !== undefined && phase === "done" && (
+            <p className="initial-hint">
+              The verdict assumes that the initial value is null. With the initial value{" "}
+              {JSON.stringify(suggestedInitial)}, the history is valid.
+              <button
+                type="button"
+                className="primary"
+                onClick={() =>
+                  setRequest({ ...request, question: { ...request.question, initial: suggestedInitial } })
+                }
+              >
+                Check with initial value {JSON.stringify(suggestedInitial)}
+              </button>
+            </p>
+          )}
           {form}
           {status}
         </>
@@ -154,6 +170,8 @@ function CheckProgress({ request, cancel }: Pick<Props, "request" | "cancel">): 
 interface HistoryCheckState {
   /** Report from the last completed check. It remains available while the next check runs. */
   readonly report: CheckReport | undefined;
+  /** An initial value with which the history would be valid. */
+  readonly suggestedInitial?: Value | undefined;
   readonly errors: readonly InputError[];
   readonly phase: "checking" | "done" | "canceled" | "failed";
   readonly cancel: () => void;
@@ -194,10 +212,10 @@ function useHistoryCheck(request: LinkedHistory): HistoryCheckState {
       }),
       worker.crashed,
     ]).then(
-      (result) =>
+      ({ result, suggestedInitial }) =>
         finish(
           result.ok
-            ? { report: result.value, errors: [], phase: "done" }
+            ? { report: result.value, suggestedInitial, errors: [], phase: "done" }
             : { report: undefined, errors: result.error, phase: "done" },
         ),
       () => finish({ phase: "failed" }),

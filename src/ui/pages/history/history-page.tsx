@@ -1,5 +1,6 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { OpenFile } from "../../views/file-import/open-file.tsx";
+import { goTo } from "../../shared/navigation/url.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
 import { readHistoryLink, type LinkedHistory } from "./history-link.ts";
 import { CheckResultPage } from "./check-result-page.tsx";
@@ -20,7 +21,9 @@ const HISTORY_LOST_MESSAGE =
 export function HistoryPage({ packed }: { readonly packed: string }): ReactNode {
   const [opened, setOpened] = useState<LinkedHistory | string | undefined>(() => {
     if (packed !== "" || !location.hash.includes("?")) return undefined;
-    const source = openedHistory();
+    const source = location.hash.endsWith("?example")
+      ? { name: "example.jsonl", content: new Blob([EXAMPLE]) }
+      : openedHistory();
     return source === undefined ? HISTORY_LOST_MESSAGE : { source, question: DEFAULT_OPTIONS };
   });
   useEffect(() => {
@@ -73,7 +76,7 @@ function ChooseHistory({ problem }: { readonly problem: string | undefined }): R
       {problem !== undefined && <p role="alert">{problem}</p>}
       <p className="choose-actions">
         <OpenFile className="primary" />
-        <button type="button" className="outline" onClick={() => checkText("example.jsonl", EXAMPLE)}>
+        <button type="button" className="outline" onClick={() => goTo("#/history?example")}>
           Try an example
         </button>
       </p>

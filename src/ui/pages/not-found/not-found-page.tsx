@@ -2,47 +2,50 @@ import type { ReactNode } from "react";
 import { nearestName } from "../../../base/index.ts";
 import { shownScenarios } from "../../shared/catalog/scenarios.ts";
 import { OpenFile } from "../../views/file-import/open-file.tsx";
-import { Logo } from "../../shared/components/logo.tsx";
-import { runHash } from "../../shared/navigation/route.ts";
+import { setSearchOpen } from "../../views/search/search-store.ts";
+import { SiteHeader } from "../../views/site/site-header.tsx";
 import "./not-found-page.css";
 
 interface Props {
   readonly what: string;
   /** The requested scenario name, used to suggest the closest match. */
   readonly name?: string;
+  readonly suggestion?: { readonly label: string; readonly href: string };
 }
 
 /** Error page for an invalid URL. */
-export function NotFoundPage({ what, name }: Props): ReactNode {
-  const nearest =
-    name === undefined
-      ? undefined
-      : nearestName(
-          name,
-          shownScenarios.map((entry) => entry.name),
-        );
+export function NotFoundPage({ what, name, suggestion = nearestScenario(name) }: Props): ReactNode {
   return (
     <>
-      <header className="head">
-        <a className="mark" href="#/gallery">
-          <Logo />
-          <span>Lightcone</span>
-        </a>
-      </header>
+      <SiteHeader />
       <main className="unknown-page">
         <h1>{what}</h1>
-        {nearest !== undefined && (
+        {suggestion === undefined ? (
           <p>
-            Did you mean <a href={runHash({ name: nearest })}>{nearest}</a>?
+            If someone sent you this link, check that it is complete, or ask for the file. Your drafts and
+            saved runs are in <a href="#/work">My work</a>.
+          </p>
+        ) : (
+          <p>
+            Did you mean <a href={suggestion.href}>{suggestion.label}</a>?
           </p>
         )}
         <p className="unknown-actions">
-          <a className="button primary" href="#/gallery">
-            See all scenarios
+          <a className="button primary" href="#/courses">
+            See all lessons
           </a>
+          <button type="button" className="outline" onClick={() => setSearchOpen(true)}>
+            Search the site
+          </button>
           <OpenFile className="outline" />
         </p>
       </main>
     </>
   );
+}
+
+function nearestScenario(name: string | undefined): Props["suggestion"] {
+  const names = shownScenarios.map((entry) => entry.name);
+  const nearest = name === undefined ? undefined : nearestName(name, names);
+  return nearest === undefined ? undefined : { label: nearest, href: `#/lesson/${nearest}` };
 }

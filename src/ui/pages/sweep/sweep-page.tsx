@@ -64,7 +64,12 @@ interface ExperimentProps {
 }
 
 function Experiment({ document, initialUrl }: ExperimentProps): ReactNode {
-  const [urlParams, setUrlParams] = useState(initialUrl);
+  const [urlParams, setUrlParams] = useState<SweepUrl>(() =>
+    // A sensitivity analysis ranks all of the scenario's parameters unless the URL names some.
+    initialUrl.sensitivity === true && initialUrl.vary.length === 0
+      ? { ...initialUrl, vary: document.params.map((param) => [param.name, initialParamValues(param)]) }
+      : initialUrl,
+  );
   /** The previous optimization constraint and cost, used to prefill the form. */
   const [query, setQuery] = useState<OptimizeQuery>({});
   useEffect(() => replaceUrl(sweepHash(urlParams), historyEntryState()), [urlParams]);

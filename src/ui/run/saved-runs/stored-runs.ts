@@ -173,7 +173,12 @@ let hasReportedFailure = false;
 export async function autosaveRun(state: LinkState): Promise<string | undefined> {
   const saved = await storeUnnamedRun(state, historyEntryState().unsaved ?? currentRunOrigin().savedId);
   if (saved.ok) return saved.value;
-  if (!hasReportedFailure) notify({ subject: "library", text: saved.error });
+  if (!hasReportedFailure)
+    notify({
+      subject: "library",
+      text: saved.error,
+      action: { label: "Open My work", run: () => location.assign("#/work") },
+    });
   hasReportedFailure = true;
   return undefined;
 }

@@ -1,5 +1,12 @@
 import { create, type StoreApi, type UseBoundStore } from "zustand";
 import { isRecord } from "../../../base/index.ts";
+import { notify, type Notice } from "../notice/notice-store.ts";
+
+const STORAGE_FULL: Notice = {
+  subject: "storage",
+  text: "Browser storage is full, so your latest changes last only until you close this tab. Download them, or delete what you no longer need.",
+  action: { label: "Open My work", run: () => location.assign("#/work") },
+};
 
 /**
  * Creates a store that persists in `localStorage` and syncs across tabs. If storage is unavailable, the state lasts
@@ -24,8 +31,9 @@ export function createPersistedStore<T extends object>(
   store.subscribe((state) => {
     try {
       localStorage.setItem(key, JSON.stringify(state));
-    } catch {
-      // Storage is unavailable, so the state stays in memory only.
+    } catch (error) {
+      // The state stays in memory. Storage that is blocked, as in a sandboxed frame, is expected and not reported.
+      if (error instanceof DOMException && error.name === "QuotaExceededError") notify(STORAGE_FULL);
     }
   });
   if ("addEventListener" in globalThis)

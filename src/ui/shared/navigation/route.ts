@@ -2,7 +2,11 @@ import { migrateRoute } from "../../../scenario/migrate/v1-web-app.ts";
 
 /** A route, parsed from the URL fragment. */
 export type Route =
-  | { readonly page: "gallery" }
+  | { readonly page: (typeof INDEX_PAGES)[number] }
+  | { readonly page: "courses"; readonly name: string }
+  | { readonly page: "glossary"; readonly selected: string }
+  | { readonly page: "docs"; readonly name: string; readonly anchor: string }
+  | { readonly page: "redirect"; readonly hash: string }
   | { readonly page: "matrix"; readonly seed?: string }
   | ({ readonly page: "find" } & FindUrlParams)
   | { readonly page: "threshold"; readonly of: string; readonly query: string }
@@ -21,6 +25,22 @@ export type Route =
   | { readonly page: "saved"; readonly id: string; readonly workspace?: string }
   | { readonly page: "exercise"; readonly id: string }
   | { readonly page: "unknown"; readonly path: string };
+
+const INDEX_PAGES = ["learn", "build", "analyze", "teach", "work", "exercises"] as const;
+
+/** Old paths, and paths that lack their scenario, each with the page that offers the choice. */
+const REDIRECTS: ReadonlyMap<string, string> = new Map([
+  ["gallery", "learn"],
+  ["lesson", "courses"],
+  ["new", "build"],
+  ["sweep", "analyze"],
+  ["threshold", "analyze"],
+  ["fuzz", "analyze"],
+  ["handout", "teach"],
+  ["saved", "work"],
+  ["exercise", "exercises"],
+  ["help", "docs"],
+]);
 
 const RUN_PAGES = ["run", "file", "new", "link", "saved", "exercise"] as const;
 
@@ -95,7 +115,8 @@ export function parseRoute(hash: string, defaultScenario: string): Route {
   const query = queryStart < 0 ? "" : text.slice(queryStart + 1);
   if (path === "")
     return { page: "run", isFirst: true, workspace: "lesson", ...parseRunUrlParams(defaultScenario, query) };
-  if (path === "gallery") return { page: "gallery" };
+  const siteRoute = parseSiteRoute(path);
+  if (siteRoute !== undefined) return siteRoute;
   if (path === "matrix") return { page: "matrix", ...Object.fromEntries(new URLSearchParams(query)) };
   if (path === "find") return { page: "find", ...Object.fromEntries(new URLSearchParams(query)) };
   if (path === "file" || path === "answers" || path === "exam") return { page: path };
@@ -115,6 +136,23 @@ export function parseRoute(hash: string, defaultScenario: string): Route {
     ? { page: "run", isFirst: false, ...parseRunUrlParams(rest, query), ...tab }
     : { page: "unknown", path };
 }
+
+/** Parses the path of a page that lists or explains things. Returns undefined for any other path. */
+function parseSiteRoute(path: string): Route | undefined {
+  const [first = "", name = "", anchor = ""] = path.split("/");
+  if (first === "courses") return { page: first, name };
+  if (first === "glossary") return { page: first, selected: name };
+  if (first === "docs") return { page: first, name: name === "" ? "README" : name, anchor };
+  if (name !== "") return undefined;
+  const page = INDEX_PAGES.find((one) => one === first);
+  if (page !== undefined) return { page };
+  const target = REDIRECTS.get(first);
+  return target === undefined ? undefined : { page: "redirect", hash: `#/${target}` };
+}
+
+/** Returns the URL fragment of the page `docs/NAME.md`, or of one of its headings. */
+export const docHash = (name: string, anchor = ""): string =>
+  `#/docs/${name}${anchor === "" ? "" : `/${anchor}`}`;
 
 export function runHash({ name, set = [], ...words }: RunUrlParams): string {
   const query = new URLSearchParams();

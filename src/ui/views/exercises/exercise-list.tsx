@@ -9,7 +9,7 @@ import "./exercises.css";
 export function ExerciseList(): ReactNode {
   const solved = useCompletedLessons((state) => state.names);
   return (
-    <ul className="exercises">
+    <ul className="exercises site-cards">
       {exercises.map(([protocol, group]) => (
         <li key={protocol}>
           <span>{protocol}</span>

@@ -31,7 +31,7 @@ export function ExercisePanel({ name }: { readonly name: string }): ReactNode {
         )}
       </div>
       <p className="lesson-foot">
-        <a href="#/gallery">All exercises</a>
+        <a href="#/exercises">All exercises</a>
         {next !== undefined && <a href={exerciseHash(next.name)}>Next: {next.title}</a>}
       </p>
     </aside>

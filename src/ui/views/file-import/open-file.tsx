@@ -1,53 +1,16 @@
 import { FolderOpenIcon } from "lucide-react";
-import { useEffect, useRef, useState, type ReactNode } from "react";
-import { ACCEPTED_FILES, openFiles } from "./opened-file.ts";
+import { useEffect, useState, type ReactNode } from "react";
+import { chooseFiles, openFiles } from "./opened-file.ts";
 import "./drop-file.css";
 
-/** Button that opens a local scenario, run, exported trace or recorded history, optionally together with a lesson. */
+/** Button that opens a local file of any kind. */
 export function OpenFile({ className = "" }: { readonly className?: string }): ReactNode {
-  const { button, input } = useOpenFile(className);
   return (
-    <>
-      {button}
-      {input}
-    </>
+    <button type="button" className={className} onClick={chooseFiles}>
+      <FolderOpenIcon />
+      Open a file
+    </button>
   );
-}
-
-/**
- * Returns an "Open a file" button and the hidden file input that it triggers, so that the caller can render them in
- * different places. The input must stay mounted until the user has chosen a file.
- */
-export function useOpenFile(className: string): { readonly button: ReactNode; readonly input: ReactNode } {
-  const input = useRef<HTMLInputElement>(null);
-  return {
-    button: (
-      <button
-        type="button"
-        className={className}
-        aria-label="Open a file"
-        onClick={() => input.current?.click()}
-      >
-        <FolderOpenIcon />
-        <span className="button-label">Open a file</span>
-      </button>
-    ),
-    input: (
-      <input
-        ref={input}
-        className="visually-hidden"
-        type="file"
-        multiple
-        tabIndex={-1}
-        aria-label="Scenario, run or trace"
-        accept={ACCEPTED_FILES}
-        onChange={(event) => {
-          void openFiles([...(event.currentTarget.files ?? [])]);
-          event.currentTarget.value = "";
-        }}
-      />
-    ),
-  };
 }
 
 /** Opens files dropped anywhere in the window. */
@@ -63,9 +26,11 @@ export function DropFile(): ReactNode {
       if (event.relatedTarget === null) setOver(false);
     };
     const onDrop = (event: DragEvent): void => {
-      event.preventDefault();
       setOver(false);
-      void openFiles([...(event.dataTransfer?.files ?? [])]);
+      // Dragged text keeps its default behavior, so that it can be dropped into a field.
+      if (event.dataTransfer?.types.includes("Files") !== true) return;
+      event.preventDefault();
+      openFiles([...event.dataTransfer.files]);
     };
     const listeners = { dragover: onOver, dragleave: onLeave, drop: onDrop };
     for (const [name, listener] of Object.entries(listeners))
@@ -76,6 +41,6 @@ export function DropFile(): ReactNode {
     };
   }, []);
   return isOver ? (
-    <p className="drop-file">Drop a scenario, a run, a trace or a recorded history here to open it</p>
+    <p className="drop-file">Drop a scenario, a run, a history, a course or answers to open it</p>
   ) : null;
 }

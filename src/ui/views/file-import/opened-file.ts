@@ -1,39 +1,22 @@
-import { isCourseFile } from "../../../scenario/migrate/v1-web-app.ts";
-
-/** A local file. It stays in memory until the web app is closed and is never uploaded. */
-export interface OpenedFile {
-  readonly file: string;
-  readonly text: string;
-  readonly lesson: string | undefined;
-}
-
-export const ACCEPTED_FILES = ".yaml,.yml,.json,.jsonl,.ndjson,.md,.log,.edn,.txt,.csv,.hist,.bincode";
+import { notify } from "../../shared/notice/notice-store.ts";
+import type { OpenedFile } from "./import-files.ts";
 
 let opened: OpenedFile | undefined;
 let count = 0;
 
 export const openedFile = (): OpenedFile | undefined => opened;
 
-/**
- * Opens one scenario, run, trace or recorded history, with a Markdown lesson if one is included. Returns false if
- * `files` is empty.
- */
-export async function openFiles(files: readonly File[]): Promise<boolean> {
-  const document = files.find((file) => /\.(ya?ml|json)$/i.test(file.name)) ?? files[0];
-  if (document === undefined) return false;
-  const histories = await import("./opened-history.ts");
-  if (await histories.isHistory(document)) {
-    const { name } = document;
-    histories.openHistory({ name, content: document, ...(files.length > 1 ? { files } : {}) });
-    return true;
-  }
-  const lesson = files.find((file) => /\.md$/i.test(file.name));
-  const text = await document.text();
-  if (isCourseFile(text)) {
-    const { pack } = await import("../../run/link/pack.ts");
-    location.hash = `#/course/${await pack(text)}`;
-  } else openFile({ file: document.name, text, lesson: await lesson?.text() });
-  return true;
+/** Opens dropped or chosen files of any kind. The code that recognizes them loads on demand. */
+export function openFiles(files: readonly File[]): void {
+  if (files.length === 0) return;
+  import("./import-files.ts")
+    .then(({ importFiles }) => importFiles(files).then((file) => file && openFile(file)))
+    .catch(() =>
+      notify({
+        subject: "file",
+        text: `“${files[0]!.name}” could not be read. If it is a folder, open the files in it. If you are offline, try again later.`,
+      }),
+    );
 }
 
 /** Opens a scenario that was fixed in the editor, keeping the lesson that was opened with it. */
@@ -50,10 +33,10 @@ export function openFile(file: OpenedFile): void {
   location.hash = `#/file?${count}`;
 }
 
-/** Opens the file chooser programmatically. */
+/** Opens the file chooser. It offers every file, because the kind of a file is detected from its content. */
 export function chooseFiles(): void {
   const input = document.createElement("input");
-  Object.assign(input, { type: "file", multiple: true, accept: ACCEPTED_FILES });
-  input.addEventListener("change", () => void openFiles([...(input.files ?? [])]));
+  Object.assign(input, { type: "file", multiple: true });
+  input.addEventListener("change", () => openFiles([...(input.files ?? [])]));
   input.click();
 }

@@ -1,5 +1,6 @@
 import { dismiss, notify } from "../../shared/notice/notice-store.ts";
-import { openFile, type OpenedFile } from "./opened-file.ts";
+import type { OpenedFile } from "./import-files.ts";
+import { openFile } from "./opened-file.ts";
 
 const SUBJECT = "watch";
 

@@ -44,7 +44,7 @@ function NextLesson({ lesson }: { readonly lesson: string }): ReactNode {
   return (
     <p className="lesson-next">
       {coursePosition !== undefined && (
-        <a className="course-position" href="#/gallery">
+        <a className="course-position" href="#/courses">
           {coursePosition.course.title}, {coursePosition.step} of {coursePosition.course.steps.length}
         </a>
       )}

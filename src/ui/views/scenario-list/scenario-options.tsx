@@ -1,15 +1,44 @@
 import type { ReactNode } from "react";
-import { describeTopic, groupByTopic, shownEntries } from "./entries.ts";
+import { describeTopic, groupByTopic, shownEntries, type GalleryEntry } from "./entries.ts";
+
+interface OptionsProps {
+  readonly without?: string | undefined;
+  /** Default: all lessons. */
+  readonly entries?: readonly GalleryEntry[] | undefined;
+}
 
 /** Renders the gallery's scenarios as options grouped by topic, excluding `without`. */
-export function ScenarioOptions({ without }: { readonly without?: string | undefined }): ReactNode {
-  return groupByTopic(shownEntries.filter(({ name }) => name !== without)).map(([topic, entries]) => (
+export function ScenarioOptions({ without, entries = shownEntries }: OptionsProps): ReactNode {
+  return groupByTopic(entries.filter(({ name }) => name !== without)).map(([topic, group]) => (
     <optgroup key={topic} label={describeTopic(topic).title}>
-      {entries.map(({ name, title }) => (
+      {group.map(({ name, title }) => (
         <option key={name} value={name}>
           {title}
         </option>
       ))}
     </optgroup>
   ));
+}
+
+interface ChooserProps {
+  /** The name of the tool that the choice opens. */
+  readonly tool: string;
+  readonly prompt: string;
+  readonly onChoose: (name: string) => void;
+  /** The options. */
+  readonly children: ReactNode;
+}
+
+/** A list that opens a tool for the chosen entry. */
+export function ScenarioChooser({ tool, prompt, onChoose, children }: ChooserProps): ReactNode {
+  return (
+    <select
+      aria-label={`${tool}: ${prompt}`}
+      value=""
+      onChange={(event) => onChoose(event.currentTarget.value)}
+    >
+      <option value="">{prompt}…</option>
+      {children}
+    </select>
+  );
 }

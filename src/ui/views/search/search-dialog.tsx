@@ -3,6 +3,7 @@ import { useEffect, useId, useMemo, useRef, useState, type KeyboardEvent, type R
 import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { rankItems } from "./rank.ts";
 import { setSearchOpen, useSearch, type PageCommands, type SearchItem } from "./search-store.ts";
+import { siteItems } from "./site-items.ts";
 import "../../shared/components/dialog.css";
 import "./search-dialog.css";
 
@@ -37,7 +38,7 @@ function Search(): ReactNode {
   const [chosen, setChosen] = useState(0);
   const listId = useId();
   const commands = usePageCommands();
-  const all = useMemo(() => commands?.list(isPhone) ?? [], [commands, isPhone]);
+  const all = useMemo(() => [...(commands?.list(isPhone) ?? []), ...siteItems()], [commands, isPhone]);
   const items = useMemo(
     () => [...(commands?.parse(search) ?? []), ...rankItems(search, all)],
     [commands, search, all],
@@ -60,12 +61,16 @@ function Search(): ReactNode {
         className="search-input"
         type="text"
         role="combobox"
-        aria-label="Find a command, node, key event, operation, scenario or time"
+        aria-label="Search"
         aria-expanded="true"
         aria-controls={listId}
         aria-autocomplete="list"
         {...(items.length > 0 ? { "aria-activedescendant": `${listId}-${at}` } : {})}
-        placeholder="Commands, nodes, key events, operations; 2.1s or #12431"
+        placeholder={
+          commands === undefined
+            ? "Concepts, lessons, tools, terms and documentation"
+            : "Concepts, lessons, tools, commands, nodes, or a time such as 2.1s"
+        }
         autoComplete="off"
         spellCheck={false}
         value={search}
@@ -76,7 +81,9 @@ function Search(): ReactNode {
         onKeyDown={onKeyDown}
       />
       <ResultList items={items} activeIndex={at} listId={listId} />
-      {items.length === 0 && <p className="search-none">Nothing found in this run or on this page.</p>}
+      {items.length === 0 && (
+        <p className="search-none">No results. Try the name of a concept, a protocol, a fault or a tool.</p>
+      )}
     </>
   );
 }
@@ -103,7 +110,7 @@ function ResultList({ items, activeIndex, listId }: ResultListProps): ReactNode 
   return (
     // The preceding input keeps focus and handles keyboard selection.
     // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
-    <div ref={list} id={listId} className="search-list" role="listbox" aria-label="Found">
+    <div ref={list} id={listId} className="search-list" role="listbox" aria-label="Results">
       {items.map((item, index) => (
         // oxlint-disable-next-line jsx-a11y/click-events-have-key-events
         <div

@@ -115,7 +115,6 @@ function Search(): ReactNode {
       >
         <SearchIcon />
         <span>Search</span>
-        <kbd aria-hidden="true">Ctrl K</kbd>
       </button>
       {isOpen && <SearchDialog />}
     </>

@@ -23,9 +23,22 @@ test("ranks a word prefix above a substring, and a shorter title above a longer 
   expect(find("n1", ["n1 leads", "n1"])).toEqual(["n1", "n1 leads"]);
 });
 
-test("ranks scattered letters last", () => {
+test("matches scattered letters only if no word matches", () => {
   const titles = ["Compare with another run and its", "Show or hide all charts"];
-  expect(find("charts", titles)).toEqual(titles.toReversed());
+  expect(find("charts", titles)).toEqual(["Show or hide all charts"]);
+  expect(find("charts", titles.slice(0, 1))).toEqual(titles.slice(0, 1));
+});
+
+test("ranks a whole word above a prefix, and matches an acronym only as a whole", () => {
+  expect(find("read", ["Ready", "A stale read"])).toEqual(["A stale read", "Ready"]);
+  expect(find("SLO", ["Slow node", "Sloppy quorum", "Alerts on SLOs"])).toEqual(["Alerts on SLOs"]);
+});
+
+test("matches all words in any order or inflection", () => {
+  const titles = ["Known bad: a vote is forgotten in a crash, linearizable"];
+  for (const search of ["vote is forgotten", "CRASH votes", "linearizability", "linear"])
+    expect(find(search, titles), search).toEqual(titles);
+  for (const search of ["vote lease", "serializability"]) expect(find(search, titles), search).toEqual([]);
 });
 
 test("keeps the order of items with equal scores", () => {

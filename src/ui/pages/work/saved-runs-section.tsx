@@ -11,35 +11,31 @@ import { savedFileName, serializeRunFile } from "../../run/link/run-file.ts";
 import { saveText } from "../../shared/browser/save-file.ts";
 import { storedRunHash } from "../../shared/navigation/route.ts";
 import { loadStoredRun } from "../../run/saved-runs/load-stored-run.ts";
+import { SiteSection } from "../../views/site/site-page.tsx";
 import "./saved-runs-section.css";
 
-/** Lists the runs saved in this browser: named runs, and autosaved runs from closed tabs. Hidden if there are none. */
-export function KeptSection(): ReactNode {
+/** Lists the runs saved in this browser: named runs, and autosaved runs from closed tabs. */
+export function SavedRunsSection(): ReactNode {
   const { runs, error, remove, rename, restore } = useSavedRunList();
   const named = runs.filter(({ run }) => run.name !== undefined);
   const unsaved = runs.filter(({ run }) => run.name === undefined);
-  if (runs.length === 0 && error === undefined) return null;
-  const list = (title: string, subtitle: string, rows: readonly Row[]): ReactNode =>
-    rows.length === 0 ? null : (
-      <section className="topic saved-runs" aria-label={title}>
-        <header>
-          <h2>{title}</h2>
-          <p>{subtitle}</p>
-        </header>
-        <ul>
-          {rows.map(({ run, isDeleted }) => (
-            <SavedRunRow
-              key={run.id}
-              run={run}
-              isDeleted={isDeleted}
-              onDelete={() => void remove(run)}
-              onUndo={() => void restore(run)}
-              onRename={(name) => void rename(run, name)}
-            />
-          ))}
-        </ul>
-      </section>
-    );
+  const list = (title: string, subtitle: string, rows: readonly Row[]): ReactNode => (
+    <SiteSection title={title} description={subtitle}>
+      <ul className="saved-runs">
+        {rows.length === 0 && <li className="quiet">None yet</li>}
+        {rows.map(({ run, isDeleted }) => (
+          <SavedRunRow
+            key={run.id}
+            run={run}
+            isDeleted={isDeleted}
+            onDelete={() => void remove(run)}
+            onUndo={() => void restore(run)}
+            onRename={(name) => void rename(run, name)}
+          />
+        ))}
+      </ul>
+    </SiteSection>
+  );
   return (
     <>
       {error !== undefined && (
@@ -47,8 +43,8 @@ export function KeptSection(): ReactNode {
           {error}
         </p>
       )}
-      {list("Continue where you left off", "Edited, but not saved under a name", unsaved)}
-      {list("Saved on this device", "In this browser only", named)}
+      {list("Drafts", "Runs that you edit are saved here automatically.", unsaved)}
+      {list("Saved runs", "Save a run by name under Share.", named)}
     </>
   );
 }

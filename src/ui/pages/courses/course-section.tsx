@@ -2,43 +2,38 @@ import { CheckIcon } from "lucide-react";
 import type { ReactNode } from "react";
 import { stepOf, type Course, type CourseStep } from "../../views/courses/courses.ts";
 import { useCompletedLessons } from "../../views/courses/course-storage.ts";
-import "./gallery.css";
-import "../../views/courses/courses.css";
+import { SiteSection } from "../../views/site/site-page.tsx";
+import "./course-page.css";
 
 interface Props {
   readonly course: Course;
-  /** Called before navigating to a lesson. */
-  readonly onBegin?: () => void;
+  /** Called before navigating to a page that needs the course. */
+  readonly onBegin?: (() => void) | undefined;
 }
 
-/** Renders a course in the gallery: its numbered lessons and a link to the first unread one. */
+/** Lists the lessons of a course, with a link to the first one that the user has not completed. */
 export function CourseSection({ course, onBegin }: Props): ReactNode {
   const completed = useCompletedLessons((state) => state.names);
   const { name, title, description, steps } = course;
-  const firstUnreadIndex = steps.findIndex(
-    (step) => stepOf(course, step) !== undefined && !completed.includes(step.lesson),
-  );
-  const first = steps[Math.max(0, firstUnreadIndex)];
-  const begin = first && stepOf(course, first);
   return (
-    <section className="topic course" aria-label={title}>
-      <header>
-        <h2>{title}</h2>
-        {description !== undefined && <p>{description}</p>}
-        <a className="button" href={`#/handout/${name}`}>
-          Handout
-        </a>
-        {begin !== undefined && (
-          <a className="button outline" href={begin.href} onClick={onBegin}>
-            {firstUnreadIndex < 0
-              ? "Read again"
-              : firstUnreadIndex === 0
-                ? "Begin"
-                : `Continue with ${firstUnreadIndex + 1}`}
+    <SiteSection
+      title={title}
+      description={description}
+      actions={
+        <>
+          <CourseProgress course={course} onBegin={onBegin} />
+          <a
+            className="site-link"
+            href={`#/courses/${name}`}
+            aria-label={`Overview of ${title}`}
+            onClick={onBegin}
+          >
+            Overview
           </a>
-        )}
-      </header>
-      <ol>
+        </>
+      }
+    >
+      <ol className="course-lessons">
         {steps.map((step, index) => (
           <li key={step.lesson}>
             <Step
@@ -51,7 +46,25 @@ export function CourseSection({ course, onBegin }: Props): ReactNode {
           </li>
         ))}
       </ol>
-    </section>
+    </SiteSection>
+  );
+}
+
+/** Links to the first lesson of a course that the user has not completed. */
+export function CourseProgress({ course, onBegin }: Props): ReactNode {
+  const completed = useCompletedLessons((state) => state.names);
+  const { steps } = course;
+  const index = steps.findIndex(
+    (step) => stepOf(course, step) !== undefined && !completed.includes(step.lesson),
+  );
+  const link = stepOf(course, steps[Math.max(0, index)]!);
+  if (link === undefined) return null;
+  return (
+    <a className="site-link" href={link.href} onClick={onBegin}>
+      {index < 0
+        ? "Completed. Start again"
+        : `${index === 0 ? "Start" : "Continue"} with lesson ${index + 1} of ${steps.length}`}
+    </a>
   );
 }
 

@@ -1,0 +1,66 @@
+import type { ReactNode } from "react";
+import { pluralize } from "../../../base/index.ts";
+import { goTo } from "../../shared/navigation/url.ts";
+import { notify } from "../../shared/notice/notice-store.ts";
+import { courseHash } from "../../views/courses/course-file.ts";
+import { deleteCourse, saveCourse, useSavedCourses } from "../../views/courses/course-storage.ts";
+import type { Course } from "../../views/courses/courses.ts";
+import { SiteCard, SiteSection } from "../../views/site/site-page.tsx";
+import { useCourseDraft } from "./course-draft.ts";
+import "./course-page.css";
+
+/** Lists the courses that the user created or imported. Hidden if there are none. */
+export function OwnCourses(): ReactNode {
+  const courses = useSavedCourses((state) => state.courses);
+  const draft = useCourseDraft((state) => state.course);
+  if (courses.length === 0 && draft.steps.length === 0) return null;
+  return (
+    <SiteSection title="Your courses">
+      <ul className="site-cards">
+        {draft.steps.length > 0 && (
+          <SiteCard
+            title={`${draft.title} (draft)`}
+            description={pluralize(draft.steps.length, "lesson")}
+            href="#/course"
+          />
+        )}
+        {courses.map((course) => (
+          <SiteCard
+            key={course.name}
+            title={course.title}
+            description={pluralize(course.steps.length, "lesson")}
+            href={`#/courses/${course.name}`}
+          >
+            <div className="course-actions">
+              <button
+                type="button"
+                className="textual"
+                aria-label={`Edit ${course.title}`}
+                onClick={() => void courseHash(course).then(goTo)}
+              >
+                Edit
+              </button>
+              <button
+                type="button"
+                className="textual"
+                aria-label={`Remove ${course.title}`}
+                onClick={() => remove(course)}
+              >
+                Remove
+              </button>
+            </div>
+          </SiteCard>
+        ))}
+      </ul>
+    </SiteSection>
+  );
+}
+
+function remove(course: Course): void {
+  deleteCourse(course.name);
+  notify({
+    subject: "course",
+    text: `Removed “${course.title}”.`,
+    action: { label: "Undo", run: () => saveCourse(course) },
+  });
+}

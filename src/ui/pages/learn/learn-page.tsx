@@ -1,0 +1,64 @@
+import type { ReactNode } from "react";
+import { concepts } from "virtual:concepts";
+import { courses } from "virtual:gallery-details";
+import { useCompletedLessons } from "../../views/courses/course-storage.ts";
+import { SitePage, SiteSection } from "../../views/site/site-page.tsx";
+import { CourseCard, DoneMark } from "./cards.tsx";
+
+const FEATURED_COURSES = ["start-here", "consensus", "overload", "caches"];
+
+/** Shows the main courses and the catalog of concepts. */
+export function LearnPage(): ReactNode {
+  const completed = useCompletedLessons((state) => state.names);
+  return (
+    <SitePage place="learn" title="Learn">
+      <SiteSection
+        title="Courses"
+        actions={
+          <a className="site-link" href="#/courses">
+            All {courses.length} courses
+          </a>
+        }
+      >
+        <ul className="site-cards learn-courses">
+          {FEATURED_COURSES.map((name) => (
+            <CourseCard key={name} name={name} />
+          ))}
+        </ul>
+      </SiteSection>
+      <SiteSection
+        title="Concepts"
+        actions={
+          <>
+            <a className="site-link" href="#/exercises">
+              Exercises
+            </a>
+            <a className="site-link" href="#/glossary">
+              Glossary
+            </a>
+          </>
+        }
+      >
+        <ul className="site-cards">
+          {[...new Set(concepts.map(({ area }) => area))].map((area) => (
+            <li key={area} className="site-card">
+              <h3>{area}</h3>
+              <ul className="link-list">
+                {concepts
+                  .filter((concept) => concept.area === area)
+                  .map(({ name, title, lessons }) => (
+                    <li key={name}>
+                      <a href={`#/learn/${name}`}>
+                        {title}
+                        {lessons.every((lesson) => completed.includes(lesson)) && <DoneMark />}
+                      </a>
+                    </li>
+                  ))}
+              </ul>
+            </li>
+          ))}
+        </ul>
+      </SiteSection>
+    </SitePage>
+  );
+}

@@ -1,0 +1,75 @@
+import type { ExperimentName } from "virtual:gallery-details";
+
+/** A tool of the Analyze page. */
+export interface Tool {
+  readonly title: string;
+  readonly description: string;
+  /** Other names under which users look for the tool. */
+  readonly keywords: readonly string[];
+  /** The URL fragment of an example that runs without further input. */
+  readonly example: string;
+  /** Set if the tool works on a scenario. `hashOf` opens it for a gallery scenario that supports `experiment`. */
+  readonly scenarios?: { readonly experiment: ExperimentName; readonly hashOf: (name: string) => string };
+}
+
+export const EXPERIMENT_TOOLS: readonly Tool[] = [
+  {
+    title: "Sweep",
+    description: "Vary settings over many seeds, and plot the results as curves and heat maps.",
+    keywords: ["parameter sweep", "grid search", "heat map", "experiment", "optimize", "optimization"],
+    example:
+      "#/sweep/consensus/split-vote?vary=electionTimeout=150ms..152ms,150ms..170ms,150ms..300ms&vary=latency=1ms,2ms,10ms,20ms&seeds=20",
+    scenarios: { experiment: "sweep", hashOf: (name) => `#/sweep/${name}` },
+  },
+  {
+    title: "Sensitivity analysis",
+    description: "Rank a scenario's settings by their effect on each metric.",
+    keywords: ["Sobol indices", "Morris screening", "experiment"],
+    example: "#/sweep/consensus/split-vote?sensitivity=true",
+    scenarios: { experiment: "sensitivity", hashOf: (name) => `#/sweep/${name}?sensitivity=true` },
+  },
+  {
+    title: "Recovery threshold",
+    description: "Find the highest load at which a system recovers from a fault on its own.",
+    keywords: ["breaking point", "tipping point", "safe load", "load test", "mitigations", "experiment"],
+    example: "#/threshold/overload/stall-tolerance",
+    scenarios: { experiment: "threshold", hashOf: (name) => `#/threshold/${name}` },
+  },
+  {
+    title: "Fuzz",
+    description: "Search random faults for a violation, and shrink it to a minimal scenario.",
+    keywords: ["fuzzer", "fuzzing", "chaos testing", "simulation testing", "shrinking", "experiment"],
+    example: "#/fuzz/consensus/leader-partition?set=cluster.options.bug=skip-log-check",
+    scenarios: { experiment: "fuzz", hashOf: (name) => `#/fuzz/${name}` },
+  },
+];
+
+export const CONSISTENCY_TOOLS: readonly Tool[] = [
+  {
+    title: "Check a history",
+    description:
+      "Check operations recorded by Jepsen, Elle, Porcupine or your own test against consistency models.",
+    keywords: ["history checker", "linearizability checker", "Jepsen", "Elle", "Knossos", "Porcupine"],
+    example: "#/history?example",
+  },
+  {
+    title: "Compare stores",
+    description:
+      "Run replicated stores under the same faults, and compare consistency, availability and latency.",
+    keywords: ["matrix", "databases", "trade-offs"],
+    example: "#/matrix",
+  },
+  {
+    title: "Compare consistency models",
+    description: "Find the smallest history that satisfies one model and violates another.",
+    keywords: ["counterexample", "isolation levels", "tell models apart"],
+    example: "#/find",
+  },
+  {
+    title: "Map of models",
+    description: "See which models a run satisfies, with a counterexample for each one that it violates.",
+    keywords: ["consistency map", "hierarchy of consistency models", "isolation levels"],
+    example: "#/run/consistency/follower-reads?models=",
+    scenarios: { experiment: "models", hashOf: (name) => `#/run/${name}?models=` },
+  },
+];

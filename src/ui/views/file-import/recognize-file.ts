@@ -1,0 +1,40 @@
+import { err, ok, type Result } from "../../../base/index.ts";
+import { cannotBeHistory } from "../../../history/index.ts";
+import { isCourseFile } from "../../../scenario/migrate/v1-web-app.ts";
+
+/** `scenario` includes saved runs and exported traces, which contain their scenario. */
+export type FileKind = "scenario" | "history" | "course" | "answers";
+
+export const ACCEPTED_FORMATS =
+  "a scenario or a course (YAML), a saved run or an exported trace (JSON), a recorded history (Jepsen EDN or log, JSON Lines, Porcupine, Plume, dbcop, Cobra), or students’ answers (text with LCA1 codes)";
+
+/** Number of leading bytes that `recognizeFile` needs. */
+export const HEAD_BYTES = 1 << 16;
+
+/** Matches the start of a Lightcone file, or of a trace in a format that Lightcone exports. */
+const LIGHTCONE_FILE =
+  /\blightcone(?:\.run\b|"?\s*:)|(?:^|[{,])\s*"?(?:title|cluster|clients)"?\s*:|"(?:traceEvents|resourceSpans)"|^\[\s*\{[^}]*"ph"|\(\?<(?:event|host|clock)>|^time_us,/m;
+
+/** Matches the CSV and JSON tables that the answer pages export. */
+const ANSWER_TABLE = /^class,student,lesson,|^\[\s*\{\s*"class":.*\s*"student":/;
+
+/** Detects the kind of a file from its name and first bytes. The error continues a sentence that starts with the name. */
+export function recognizeFile(name: string, head: Uint8Array): Result<FileKind, string> {
+  const text = new TextDecoder().decode(head);
+  if (text.trim() === "") return err("is empty");
+  if (/\bLCA1-[\w-]{8}/.test(text)) return ok("answers");
+  if (ANSWER_TABLE.test(text))
+    return err("is a table of answers for a spreadsheet. To count answers, open the students’ LCA1 codes");
+  if (/\.md$/i.test(name)) return err("is Markdown. Open a lesson's text together with its scenario");
+  if (isCourseFile(text)) return ok("course");
+  if (LIGHTCONE_FILE.test(text)) return ok("scenario");
+  return isHistory(name, head, text) ? ok("history") : err("is not in a format that Lightcone reads");
+}
+
+function isHistory(name: string, head: Uint8Array, text: string): boolean {
+  if (/\.(?:ya?ml|csv)$/i.test(name) || text.startsWith("%PDF")) return false;
+  // A malformed history goes to the checker too, which reports each error with its line.
+  const isMeantAsHistory =
+    /\.(?:edn|jsonl|ndjson|hist|bincode)$/i.test(name) || /[:"]invoke\b|^\s*\{:/.test(text);
+  return isMeantAsHistory || !cannotBeHistory(head);
+}

@@ -1,0 +1,38 @@
+import { readFileSync } from "node:fs";
+import type { ExperimentName } from "virtual:gallery-details";
+import { expect, test } from "vitest";
+import { fuzzTargetOf, planLoadSearch, type SweepSource } from "../../../../src/experiments/index.ts";
+import { parseCombination } from "../../../../src/experiments/sweep/sweep.ts";
+import { CONSISTENCY_TOOLS, EXPERIMENT_TOOLS } from "../../../../src/ui/shared/catalog/tools.ts";
+import { shownEntries } from "../../../../src/ui/views/scenario-list/entries.ts";
+
+const offered = (experiment: ExperimentName): string[] =>
+  shownEntries
+    .filter(({ experiments }) => experiments?.includes(experiment) === true)
+    .map(({ name }) => name);
+
+const sourceOf = (name: string): SweepSource => ({
+  file: name,
+  text: readFileSync(`scenarios/${name}.yaml`, "utf8"),
+  set: [],
+});
+
+test("offers the recovery threshold only for scenarios whose search the engine can plan", () => {
+  expect(offered("threshold").filter((name) => !planLoadSearch(sourceOf(name)).ok)).toEqual([]);
+});
+
+test("offers the fuzzer only for scenarios with a property that can fail", () => {
+  const pointless = offered("fuzz").filter((name) => {
+    const scenario = parseCombination(sourceOf(name), []);
+    if (!scenario.ok) return true;
+    const { requiredChecks, workload } = fuzzTargetOf(scenario.value);
+    return requiredChecks.length === 0 && workload === undefined;
+  });
+  expect(pointless).toEqual([]);
+});
+
+test("opens each tool's example on a scenario to which the tool applies", () => {
+  for (const { example, scenarios } of [...EXPERIMENT_TOOLS, ...CONSISTENCY_TOOLS])
+    if (scenarios !== undefined)
+      expect(offered(scenarios.experiment)).toContain(/^#\/\w+\/([^?]+)/.exec(example)![1]);
+});
