@@ -8,11 +8,11 @@ import {
   nodeButton,
   waitForRun,
   openFaults,
-  selectFromMoreMenu,
+  selectFromMenu,
   predict,
   scrubTo,
   timeline,
-  toGallery,
+  toMyWork,
   until,
 } from "./run-page-steps.ts";
 
@@ -56,11 +56,11 @@ class Walk {
 
 async function command(page: Page, words: string): Promise<void> {
   await page.keyboard.press("Control+k");
-  await page.locator(".palette input").fill(words);
-  await page.locator(".palette input").press("Enter");
+  await page.locator(".search-dialog input").fill(words);
+  await page.locator(".search-dialog input").press("Enter");
 }
 
-/** Opens the share dialog through the command palette, which is also available on a phone. */
+/** Opens the share dialog through the search, which is also available on a phone. */
 async function share(page: Page): Promise<Locator> {
   await command(page, "share");
   const dialog = page.getByRole("dialog", { name: "Share and save this run" });
@@ -77,13 +77,13 @@ const fault = (page: Page, name: string): Locator => page.getByRole("menuitem", 
 async function walkDialogs(walk: Walk): Promise<void> {
   const { page } = walk;
   await walk.dialog("share", () => share(page));
-  await walk.dialog("palette", async () => {
+  await walk.dialog("search", async () => {
     await page.keyboard.press("Control+k");
-    await page.locator(".palette input").fill("n4");
-    return page.locator(".palette");
+    await page.locator(".search-dialog input").fill("n4");
+    return page.locator(".search-dialog");
   });
   await walk.dialog("help", async () => {
-    await selectFromMoreMenu(page, "Help");
+    await selectFromMenu(page, "Shortcuts and assumptions");
     return page.getByRole("dialog");
   });
   await walk.dialog("compare chooser", async () => {
@@ -178,8 +178,8 @@ async function walkBranches(walk: Walk): Promise<void> {
   await walk.stop("comparison");
 }
 
-/** Visits the gallery with a saved run, the multi-run pages and invalid URLs. */
-async function walkGallery(walk: Walk): Promise<void> {
+/** Visits My work with a saved run, the multi-run pages and invalid URLs. */
+async function walkPages(walk: Walk): Promise<void> {
   const { page } = walk;
   const dialog = await share(page);
   await dialog.getByRole("textbox", { name: "Name of the saved run" }).fill("Mine");
@@ -187,12 +187,12 @@ async function walkGallery(walk: Walk): Promise<void> {
   await dialog.getByRole("button", { name: /^(Save|Replace)$/ }).click();
   await dialog.getByText("Saved as “Mine”").waitFor();
   await escape(page);
-  await page.evaluate(() => (location.hash = "#/gallery"));
-  const kept = page.getByRole("region", { name: "Saved on this device" });
+  await page.evaluate(() => (location.hash = "#/work"));
+  const kept = page.getByRole("region", { name: "Saved runs" });
   await kept.getByRole("link", { name: "Mine" }).waitFor();
-  await walk.stop("gallery with a saved run");
+  await walk.stop("My work with a saved run");
   await kept.getByRole("button", { name: "Rename Mine" }).click();
-  await walk.stop("gallery while renaming", kept);
+  await walk.stop("My work while renaming", kept);
   await page.evaluate(() => (location.hash = "#/matrix"));
   await page.getByRole("button", { name: /^Single node, No fault/ }).waitFor();
   await walk.stop("matrix");
@@ -201,7 +201,7 @@ async function walkGallery(walk: Walk): Promise<void> {
   await walk.stop("find");
   for (const hash of ["#/x/damaged", "#/run/consensus/first-elektion", "#/saved/nothing"]) {
     await page.evaluate((to) => (location.hash = to), hash);
-    await page.getByRole("link", { name: "See all scenarios" }).waitFor();
+    await page.getByRole("link", { name: "See all lessons" }).waitFor();
     await walk.stop(hash);
   }
 }
@@ -243,18 +243,18 @@ const walksOfWide: Walks = {
     await walk.stop("edit cluster", page.locator(".topology"));
   },
   branches: walkBranches,
-  gallery: walkGallery,
+  pages: walkPages,
 };
 
 const walksOfPhone: Walks = {
-  "tabs and gallery": async (walk) => {
+  "tabs and My work": async (walk) => {
     await walk.stop("as opened");
     for (const name of ["Lesson", "Space-time", "Nodes", "Verdicts", "Run"]) {
       await walk.tab(name);
       await walk.stop(name, view(walk.page));
     }
-    await toGallery(walk.page);
-    await walk.stop("gallery");
+    await toMyWork(walk.page);
+    await walk.stop("My work");
     expect(await walk.page.evaluate(() => document.documentElement.scrollWidth)).toBe(phone.width);
   },
 };
@@ -272,7 +272,7 @@ const walksOfPhoneAtLarge: Walks = {
   },
   "tables and charts": (walk) => walkViews(walk, view),
   branches: walkBranches,
-  gallery: walkGallery,
+  pages: walkPages,
 };
 
 const wide = { width: 1280, height: 720 };

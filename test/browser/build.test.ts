@@ -132,8 +132,7 @@ browserTest("extends a gallery scenario in the builder", async ({ visit }) => {
     .click();
   await mark(page, "robots").waitFor();
   await screenshot(page, "build-further");
-  await page.goto(page.url().replace(/#.*/, "#/gallery"));
-  await page.getByRole("link", { name: "Build", exact: true }).waitFor();
-  await screenshot(page, "gallery-build");
+  await page.getByRole("link", { name: "Build", exact: true }).click();
+  await page.getByRole("heading", { name: "Architectures" }).waitFor();
   expect(problems).toEqual([]);
 });

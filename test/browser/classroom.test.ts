@@ -7,7 +7,15 @@ import { DEFAULT_SAVED_VIEW } from "../../src/ui/run/link/link-state.ts";
 import { linkHash } from "../../src/ui/run/link/write-link.ts";
 import { axeFindings, browserTest } from "./browser.ts";
 import { scenarioUrl } from "./scenario-url.ts";
-import { waitForFingerprint, waitForRun, openShare, predict, scrubTo, until } from "./run-page-steps.ts";
+import {
+  selectFromMenu,
+  waitForFingerprint,
+  waitForRun,
+  openShare,
+  predict,
+  scrubTo,
+  until,
+} from "./run-page-steps.ts";
 
 const QUESTION = "#/run/consistency/lww-clock-skew?class=7b&hide=changes+details";
 
@@ -130,7 +138,7 @@ browserTest(
     await summary.first().waitFor();
     await page.locator(".prose").waitFor();
     await page.locator("canvas.drawn").waitFor();
-    await page.getByRole("button", { name: "Dark" }).click();
+    await selectFromMenu(page, "Dark theme");
     const themes = await page.evaluate(() =>
       ["beforeprint", "afterprint"].map((event) => {
         dispatchEvent(new Event(event));
@@ -207,15 +215,15 @@ browserTest(
     });
 
     const student = await openPage(new URL(link).hash, { reducedMotion: "reduce" });
-    await student.page.getByRole("link", { name: "Begin" }).click();
+    await student.page.getByRole("link", { name: /^Start with lesson 1/ }).click();
     await waitForRun(student.page);
     await predict(student.page);
     await student.page.getByText("CAP on Monday, 1 of 2").waitFor();
     await student.page.getByText("The other choice.").waitFor();
-    await student.page.evaluate(() => (location.hash = "#/gallery"));
-    const own = student.page.getByRole("region", { name: "CAP on Monday" });
+    await student.page.evaluate(() => (location.hash = "#/work"));
+    const own = student.page.getByRole("heading", { name: "CAP on Monday" });
     await own.waitFor();
-    await student.page.getByRole("button", { name: "Remove “CAP on Monday”" }).click();
+    await student.page.getByRole("button", { name: "Remove CAP on Monday" }).click();
     await own.waitFor({ state: "detached" });
     expect([...problems, ...student.problems]).toEqual([]);
   },

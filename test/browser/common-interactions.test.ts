@@ -2,6 +2,7 @@ import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { axeFindings, browserTest } from "./browser.ts";
 import {
+  chooseFiles,
   escape,
   inspector,
   nodeButton,
@@ -95,8 +96,8 @@ browserTest(
       await inspector(page).getByText("Timers and clock").waitFor();
       const play = page.getByRole("button", { name: "Play", exact: true });
       if (await play.isVisible()) await play.click();
-      await page.getByRole("link", { name: "Gallery", exact: true }).click();
-      await page.getByRole("searchbox").waitFor();
+      await page.getByRole("link", { name: "Learn", exact: true }).first().click();
+      await page.getByRole("heading", { name: "Concepts" }).waitFor();
       await page.goBack();
     }
     expect(problems).toEqual([]);
@@ -110,9 +111,9 @@ run: { until: 1s }
 `;
 
 browserTest("an invalid file can be corrected in the web app", async ({ visit }) => {
-  const { page, problems } = await visit("#/gallery");
+  const { page, problems } = await visit("#/build");
   const file = { name: "mine.yaml", mimeType: "text/yaml", buffer: Buffer.from(broken) };
-  await page.locator("input[type=file]").first().setInputFiles(file);
+  await chooseFiles(page, file);
   await page.getByRole("alert").getByText("mine.yaml:3:").waitFor();
   await page.locator(".cm-lintRange-error").waitFor();
   expect(await axeFindings(page)).toEqual([]);

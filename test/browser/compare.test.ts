@@ -24,11 +24,11 @@ async function crashed(page: Page, node: number, share: number): Promise<void> {
   await waitForFingerprint(page, first);
 }
 
-/** Opens the comparison chooser through the command palette, which is also available on a phone. */
+/** Opens the comparison chooser through the search, which is also available on a phone. */
 async function choose(page: Page): Promise<void> {
   await page.keyboard.press("Control+k");
-  await page.locator(".palette input").fill("compare with another");
-  await page.locator(".palette input").press("Enter");
+  await page.locator(".search-dialog input").fill("compare with another");
+  await page.locator(".search-dialog input").press("Enter");
   await page.getByRole("heading", { name: /^Compare .* with$/ }).waitFor();
 }
 

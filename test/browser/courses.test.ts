@@ -3,9 +3,9 @@ import { axeFindings, browserTest } from "./browser.ts";
 import { escape, waitForRun, predict, until } from "./run-page-steps.ts";
 
 browserTest("a course leads from lesson to lesson and remembers which ones were read", async ({ visit }) => {
-  const { page, problems } = await visit("#/gallery");
+  const { page, problems } = await visit("#/courses");
   const path = page.getByRole("region", { name: "Start here" });
-  await path.getByRole("link", { name: "Begin" }).click();
+  await path.getByRole("link", { name: /^Start with lesson 1/ }).click();
   await waitForRun(page);
   expect(new URL(page.url()).hash).toBe("#/run/replication/single-point-of-failure?course=start-here");
 
@@ -19,8 +19,8 @@ browserTest("a course leads from lesson to lesson and remembers which ones were 
   await until("the next lesson is open", () => Promise.resolve(page.url().includes("async-failover?")));
   expect(new URL(page.url()).hash).toContain("course=start-here");
 
-  await page.getByRole("link", { name: "Lightcone: the gallery" }).click();
-  await path.getByRole("link", { name: "Continue with 2" }).waitFor();
+  await page.evaluate(() => (location.hash = "#/courses"));
+  await path.getByRole("link", { name: /^Continue with lesson 2 / }).waitFor();
   await path.getByRole("link", { name: /^Read: Single point of failure/ }).waitFor();
   expect(await page.evaluate(() => localStorage.getItem("lightcone-read"))).toBe(
     '{"names":["replication/single-point-of-failure"]}',
@@ -52,7 +52,7 @@ browserTest("clicking a term in a lesson shows its definition and an example run
 });
 
 browserTest("opens a comparison of two runs from the gallery in one click", async ({ visit }) => {
-  const { page, problems } = await visit("#/gallery");
+  const { page, problems } = await visit("#/courses");
   await page.getByRole("button", { name: /^Fencing/ }).click();
   await page.getByRole("region", { name: "Topologies of two runs" }).waitFor();
   await page.getByText("First differing outcome", { exact: false }).waitFor();

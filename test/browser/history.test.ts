@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect } from "vitest";
 import { axeFindings, browserTest } from "./browser.ts";
-import { until } from "./run-page-steps.ts";
+import { chooseFiles, until } from "./run-page-steps.ts";
 
 /** Bob reads 1 after 2 was written. */
 const history = [
@@ -25,8 +25,8 @@ const file = (name: string, text: string): { name: string; mimeType: string; buf
 browserTest(
   "a recorded history opens at its violation, and can be inspected, shared and saved as a report",
   async ({ openPage, visit }) => {
-    const { page, problems } = await visit("#/gallery");
-    await page.locator("input[type=file]").first().setInputFiles(file("h.jsonl", history));
+    const { page, problems } = await visit("#/analyze");
+    await chooseFiles(page, file("h.jsonl", history));
     await page.getByRole("heading", { name: "invalid linearizable" }).waitFor();
     const details = page.getByRole("region", { name: "The selected operation" });
     await details.getByRole("heading", { name: "read = 1" }).waitFor();
@@ -73,7 +73,7 @@ browserTest("combines per-client files into one history", async ({ visit }) => {
     file("client-1.json", operation(1, { f: "write", key: "x", value: 1 }, 10, null)),
     file("client-2.json", operation(2, { f: "read", key: "x" }, 20, { value: 2 })),
   ];
-  await page.locator("input[type=file]").first().setInputFiles(files);
+  await chooseFiles(page, files);
   await page.getByRole("heading", { name: "invalid linearizable" }).waitFor();
   await page.getByText("2 operations of 2 processes").waitFor();
 });

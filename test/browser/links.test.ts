@@ -5,6 +5,7 @@ import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { waitForUrlState, scenarioUrl, fragment, shownBranchIncludes, unpack } from "./scenario-url.ts";
 import {
+  chooseFiles,
   escape,
   openFaults,
   clock,
@@ -19,7 +20,7 @@ import {
   readShareDetails,
   until,
   landing,
-  toGallery,
+  toMyWork,
 } from "./run-page-steps.ts";
 
 const election = "#/run/consensus/first-election";
@@ -237,7 +238,7 @@ browserTest(
       await page.goto(page.url().replace(/#.*/, hash));
       await page.getByRole("heading", { level: 1, name: says }).waitFor();
       expect(await page.locator(".topology").count()).toBe(0);
-      await page.getByRole("link", { name: "See all scenarios" }).waitFor();
+      await page.getByRole("link", { name: "See all lessons" }).waitFor();
     }
 
     const other = {
@@ -266,7 +267,7 @@ browserTest(
     const noise = Array.from({ length: 900 }, (_, index) => `# ${Math.sin(index).toString(36)}`).join("\n");
     const text = readFileSync("scenarios/consensus/first-election.yaml", "utf8").replace(/^lesson:.*$/m, "");
     const file = { name: "long.yaml", mimeType: "text/yaml", buffer: Buffer.from(`${text}\n${noise}\n`) };
-    await page.locator("input[type=file]").first().setInputFiles(file);
+    await chooseFiles(page, file);
     await page.getByRole("heading", { level: 1, name: "First election" }).waitFor();
     await waitForRun(page);
     await scrubTo(page, 0.6);
@@ -287,12 +288,9 @@ browserTest(
     await waitForRun(page);
     await until("the same state", async () => (await readShareDetails(page)) === facts);
 
-    await toGallery(page);
+    await toMyWork(page);
     const buffer = readFileSync(path);
-    await page
-      .locator("input[type=file]")
-      .first()
-      .setInputFiles({ name: "long.run.json", mimeType: "application/json", buffer });
+    await chooseFiles(page, { name: "long.run.json", mimeType: "application/json", buffer });
     await waitForRun(page);
     await until("the same state", async () => (await readShareDetails(page)) === facts);
     expect(problems).toEqual([]);
@@ -313,7 +311,7 @@ run: { until: 1000s }
 predict: { question: "Does it keep up?", at: 990s, choices: ["yes", "no"], answer: 1 }
 `;
     const file = { name: "question.yaml", mimeType: "text/yaml", buffer: Buffer.from(text) };
-    await page.locator("input[type=file]").first().setInputFiles(file);
+    await chooseFiles(page, file);
     await waitForUrlState(page, "the file", ({ run }) => run.text === text);
     await page.getByRole("button", { name: "Pause", exact: true }).waitFor();
     await page.reload();

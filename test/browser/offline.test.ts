@@ -88,7 +88,7 @@ browserTest(
     await page.context().setOffline(true);
     await page.reload();
     await waitForRun(page);
-    await page.goto(`${url}#/gallery`);
+    await page.goto(`${url}#/courses`);
     await page
       .getByRole("link", { name: /split vote/i })
       .first()

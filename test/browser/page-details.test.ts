@@ -4,13 +4,14 @@ import { expect } from "vitest";
 import { isThorough } from "../thorough.ts";
 import { axeFindings, browserTest, screenshot, thoroughTest } from "./browser.ts";
 import {
+  chooseFiles,
   escape,
   waitForFingerprint,
   openFaults,
   clock,
   nodeButton,
   waitForRun,
-  selectFromMoreMenu,
+  selectFromMenu,
   predict,
   scrubTo,
   readShareDetails,
@@ -25,7 +26,7 @@ const phone = { ...calm, viewport: { width: 360, height: 740 } };
 
 async function openText(page: Page, name: string, text: string): Promise<void> {
   const file = { name, mimeType: "text/yaml", buffer: Buffer.from(text) };
-  await page.locator("input[type=file]").first().setInputFiles(file);
+  await chooseFiles(page, file);
 }
 
 browserTest("the timeline shows a focus outline for the keyboard but not for a click", async ({ visit }) => {
@@ -120,7 +121,7 @@ browserTest(
 );
 
 browserTest("gallery titles are not truncated at 1280 px", async ({ visit }) => {
-  const { page } = await visit("#/gallery");
+  const { page } = await visit("#/learn");
   const titleOf = (file: string): string =>
     /^title: (.*)/m.exec(readFileSync(`scenarios/consensus/${file}`, "utf8"))![1]!;
   const files = readdirSync("scenarios/consensus")
@@ -170,7 +171,7 @@ browserTest(
     );
     await page.getByRole("button", { name: "Share" }).waitFor();
     await page.getByRole("tab", { name: "Run" }).click();
-    await page.getByRole("link", { name: "Gallery", exact: true }).waitFor();
+    await page.getByRole("button", { name: "Menu", exact: true }).waitFor();
   },
 );
 
@@ -232,15 +233,15 @@ browserTest("reports a failure to load the help and keeps the run open", async (
   const { page } = await openPage(landing, calm);
   await waitForRun(page);
   await page.route("**/help*.js", (route) => route.abort());
-  await selectFromMoreMenu(page, "Help");
+  await selectFromMenu(page, "Shortcuts and assumptions");
   await page.getByRole("alert").getByText("could not be loaded").waitFor();
   expect(await page.locator(".topology .node").count()).toBe(5);
 });
 
 browserTest("the page header fits the window at every width", async ({ openPage }) => {
-  for (const hash of ["#/gallery", "#/answers"]) {
+  for (const hash of ["#/learn", "#/analyze", "#/docs/faults", "#/answers"]) {
     const { page } = await openPage(hash);
-    await page.getByRole("link", { name: "Check a history" }).first().waitFor();
+    await page.getByRole("heading", { level: 1 }).waitFor({ state: "attached" });
     for (const width of [390, 720, 860, 1040, 1100, 1440]) {
       await page.setViewportSize({ width, height: 720 });
       expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(width);
@@ -252,17 +253,17 @@ browserTest("the page header fits the window at every width", async ({ openPage 
 browserTest("the header shows the most common actions and puts the rest in a menu", async ({ visit }) => {
   const { page, problems } = await visit(landing);
   await waitForRun(page);
-  const nav = page.getByRole("navigation", { name: "Page" });
-  expect(await nav.innerText()).toMatch(/^Gallery\s+Models\s+Compare\s+Share\s+More$/);
-  await nav.getByRole("button", { name: "More" }).press("Enter");
-  const menu = page.getByRole("dialog", { name: "More tools" });
-  for (const name of ["Open a file", "Projector", "Dark", "Help"]) {
+  const nav = page.getByRole("banner");
+  expect(await nav.innerText()).toMatch(/^Lightcone\s+Learn\s+Build\s+Analyze\s+Teach\s+Search\s+Menu$/);
+  await nav.getByRole("button", { name: "Menu" }).press("Enter");
+  const menu = page.getByRole("dialog", { name: "Menu" });
+  for (const name of ["Open file", "Projector mode", "Dark theme", "Shortcuts and assumptions"]) {
     await menu.getByRole("button", { name, exact: true }).waitFor();
   }
   expect(await axeFindings(nav)).toEqual([]);
   expect(await axeFindings(menu)).toEqual([]);
   await screenshot(page, "page-more");
-  await menu.getByRole("button", { name: "Dark" }).click();
+  await menu.getByRole("button", { name: "Dark theme" }).click();
   await menu.waitFor({ state: "hidden" });
   expect(problems).toEqual([]);
 });
@@ -273,7 +274,7 @@ browserTest(
     const { page } = await visit(landing);
     await waitForRun(page);
     expect(await page.locator(".projected-keys").count()).toBe(0);
-    await selectFromMoreMenu(page, "Projector");
+    await selectFromMenu(page, "Projector mode");
     const list = page.locator(".projected-keys");
     await list.waitFor();
     expect(await list.textContent()).toContain("Spaceplay");

@@ -13,7 +13,7 @@ import {
   scrubTo,
   until,
   landing,
-  selectFromMoreMenu,
+  selectFromMenu,
 } from "./run-page-steps.ts";
 
 browserTest(
@@ -186,7 +186,7 @@ browserTest("reports an invalid scenario and keeps the current run", async ({ vi
     buffer: Buffer.from("lightcone: 2\ntitel: typo\n"),
   };
   const chooser = page.waitForEvent("filechooser");
-  await selectFromMoreMenu(page, "Open a file");
+  await selectFromMenu(page, "Open file");
   await (await chooser).setFiles(file);
   const alert = page.getByRole("alert");
   await alert.waitFor();
@@ -197,10 +197,10 @@ browserTest("reports an invalid scenario and keeps the current run", async ({ vi
 });
 
 browserTest("reports an engine crash and offers a restart", async ({ openPage }) => {
-  const { page } = await openPage("#/gallery", { reducedMotion: "reduce" });
-  await page.getByRole("link", { name: "Run it" }).waitFor();
+  const { page } = await openPage("#/build", { reducedMotion: "reduce" });
+  await page.getByRole("link", { name: "Raft cluster" }).waitFor();
   await page.route("**/session.worker*", (route) => route.abort());
-  await page.getByRole("link", { name: "Run it" }).click();
+  await page.getByRole("link", { name: "Raft cluster" }).click();
   const alert = page.getByRole("alert", { name: "The engine stopped" });
   await alert.waitFor();
   expect(await alert.textContent()).toContain("a bug in Lightcone");
@@ -209,19 +209,10 @@ browserTest("reports an engine crash and offers a restart", async ({ openPage })
   await waitForRun(page);
 });
 
-browserTest("an unknown URL links to the gallery", async ({ visit }) => {
+browserTest("an unknown URL links to the lessons", async ({ visit }) => {
   const { page, problems } = await visit("#/run/consensus/nothing-like-it");
-  await page.getByRole("link", { name: "See all scenarios" }).click();
+  await page.getByRole("link", { name: "See all lessons" }).click();
   await page.getByRole("main").getByRole("heading", { level: 1 }).waitFor();
-  expect(problems).toEqual([]);
-});
-
-browserTest("opens a scenario from the gallery in one click", async ({ visit }) => {
-  const { page, problems } = await visit("#/gallery");
-  await until("pictures are drawn from runs", async () => (await page.locator(".preview.drawn").count()) > 0);
-  await screenshot(page, "page-gallery");
-  await page.getByRole("link", { name: "Run it" }).click();
-  await waitForRun(page);
   expect(problems).toEqual([]);
 });
 

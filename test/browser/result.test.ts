@@ -6,7 +6,7 @@ import {
   waitForFingerprint,
   inspector,
   waitForRun,
-  selectFromMoreMenu,
+  selectFromMenu,
   predict,
   scrubTo,
   until,
@@ -26,10 +26,10 @@ browserTest(
     await predict(page);
     await page.getByRole("button", { name: RESULT }).waitFor();
     await screenshot(page, "result");
-    await selectFromMoreMenu(page, "Projector");
+    await selectFromMenu(page, "Projector mode");
     await page.locator(".head span.run-result").waitFor();
     expect(await result.textContent()).toBe(RESULT);
-    await page.getByRole("button", { name: "Projector" }).click();
+    await selectFromMenu(page, "Projector mode");
     expect(problems).toEqual([]);
   },
 );
@@ -57,7 +57,7 @@ browserTest("a projector shows the whole result", async ({ openPage }) => {
   const address = await scenarioUrl("overloaded.yaml", OVERLOADED);
   const { page } = await openPage(address, { viewport: { width: 1280, height: 720 } });
   await waitForRun(page);
-  await selectFromMoreMenu(page, "Projector");
+  await selectFromMenu(page, "Projector mode");
   const words = page.locator(".head span.run-result .verdict > span");
   await words.getByText(/still in flight; .* completed requests succeeded$/).waitFor();
   expect(await words.evaluate((element) => element.scrollWidth <= element.clientWidth)).toBe(true);
@@ -113,7 +113,7 @@ for (const [kind, query] of [
         if (hasQuestion) await page.getByRole("button", { name: "Show them now" }).click();
         await page.locator(".head .run-result").waitFor();
         for (const mode of ["usual", "projector"]) {
-          if (mode === "projector") await selectFromMoreMenu(page, "Projector");
+          if (mode === "projector") await selectFromMenu(page, "Projector mode");
           for (const width of WIDTHS) {
             await page.setViewportSize({ width, height: 720 });
             await page

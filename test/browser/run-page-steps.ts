@@ -1,4 +1,4 @@
-import type { Locator, Page } from "playwright-core";
+import type { FileChooser, Locator, Page } from "playwright-core";
 
 /** Returns the time on the clock above the topology view, in seconds. */
 export const clock = (page: Page): Promise<number> =>
@@ -41,13 +41,17 @@ export async function escape(page: Page): Promise<void> {
   await page.evaluate(() => new Promise((resolve) => setTimeout(resolve)));
 }
 
-/**
- * Navigates to the gallery and waits for it to render. Otherwise a file could be passed to the input of the outgoing
- * page.
- */
-export async function toGallery(page: Page): Promise<void> {
-  await page.goto(page.url().replace(/#.*|$/, "#/gallery"));
-  await page.getByRole("link", { name: "Run it" }).waitFor();
+/** Navigates to My work and waits for it to render. */
+export async function toMyWork(page: Page): Promise<void> {
+  await page.goto(page.url().replace(/#.*|$/, "#/work"));
+  await page.getByRole("heading", { level: 1, name: "My work" }).waitFor();
+}
+
+/** Opens files through the header's menu. */
+export async function chooseFiles(page: Page, files: Parameters<FileChooser["setFiles"]>[0]): Promise<void> {
+  const chooser = page.waitForEvent("filechooser");
+  await selectFromMenu(page, "Open file");
+  await (await chooser).setFiles(files);
 }
 
 /**
@@ -165,9 +169,9 @@ export async function readShareDetails(page: Page): Promise<string> {
   return facts;
 }
 
-/** Selects an item from the header's More menu. */
-export async function selectFromMoreMenu(page: Page, name: string): Promise<void> {
-  await page.getByRole("button", { name: "More", exact: true }).click();
+/** Selects an item from the header's menu. */
+export async function selectFromMenu(page: Page, name: string): Promise<void> {
+  await page.getByRole("button", { name: "Menu", exact: true }).click();
   await page.getByRole("button", { name, exact: true }).click();
 }
 

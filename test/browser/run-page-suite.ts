@@ -100,8 +100,8 @@ export function testRunPage(name: string, page: () => DrivenPage): void {
     const shown = async (): Promise<string[]> =>
       Promise.all(["[data-testid=fingerprint]", "[data-testid=clock]", "[data-testid=count]"].map(text));
     const before = await shown();
-    await page().evaluate("void (location.hash = '#/gallery')");
-    await until("the gallery", async () => (await text(".gallery-first h1")) !== "");
+    await page().evaluate("void (location.hash = '#/learn')");
+    await until("the Learn page", async () => (await text(".site-page h2")) !== "");
     await page().evaluate(`void (location.hash = ${JSON.stringify(address)})`);
     await until("the same again", async () => JSON.stringify(await shown()) === JSON.stringify(before));
     // No notice means that the recomputed state matches the hash in the link.

@@ -3,6 +3,7 @@ import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { browserTest, screenshot } from "./browser.ts";
 import {
+  chooseFiles,
   escape,
   waitForFingerprint,
   openFaults,
@@ -11,7 +12,7 @@ import {
   scrubTo,
   readShareDetails,
   until,
-  toGallery,
+  toMyWork,
 } from "./run-page-steps.ts";
 
 const calm = { reducedMotion: "reduce" } as const;
@@ -38,8 +39,8 @@ browserTest("saves, lists, opens, renames, deletes and restores a named run", as
   await dialog.getByText("Saved as “A second one”").waitFor();
   await escape(page);
 
-  await toGallery(page);
-  const kept = page.getByRole("region", { name: "Saved on this device" });
+  await toMyWork(page);
+  const kept = page.getByRole("region", { name: "Saved runs" });
   await kept
     .getByText(/First election, at 0\.4\d\d s, 2 branches/)
     .first()
@@ -49,7 +50,7 @@ browserTest("saves, lists, opens, renames, deletes and restores a named run", as
   await waitForRun(page);
   await until("the same state", async () => (await readShareDetails(page)) === facts);
 
-  await toGallery(page);
+  await toMyWork(page);
   await kept.getByRole("button", { name: "Rename My election" }).click();
   await page.keyboard.type("Another name");
   await page.keyboard.press("Enter");
@@ -84,19 +85,19 @@ browserTest("offers unsaved work after its tab is closed, until it is saved", as
   await next.getByRole("button", { name: "Continue", exact: true }).click();
   await next.getByRole("heading", { level: 1, name: "First election" }).waitFor();
   await until("the same state", async () => (await readShareDetails(next)) === facts);
-  // The prompt appears only once. After that, the run is listed in the gallery.
+  // The prompt appears only once. After that, the run is listed in My work.
   await next.goto(base);
   await waitForRun(next);
   await next.waitForTimeout(500);
   expect(await next.getByText(/You were at/).count()).toBe(0);
 
-  await toGallery(next);
-  const unsaved = next.getByRole("region", { name: "Continue where you left off" });
+  await toMyWork(next);
+  const unsaved = next.getByRole("region", { name: "Drafts" });
   await unsaved.getByRole("button", { name: "Save First election" }).click();
   await next.keyboard.press("Enter");
   await next.getByText("Renamed to First election").waitFor({ state: "attached" });
   await next
-    .getByRole("region", { name: "Saved on this device" })
+    .getByRole("region", { name: "Saved runs" })
     .getByRole("link", { name: "First election" })
     .waitFor();
   await unsaved.waitFor({ state: "detached" });
@@ -145,18 +146,14 @@ browserTest(
     await dialog.getByRole("button", { name: "Perfetto", exact: true }).click();
     const buffer = readFileSync(await (await saving).path());
     await escape(page);
-    await toGallery(page);
-    const input = page.locator("input[type=file]").first();
-    await input.setInputFiles({ name: "trace.json", mimeType: "application/json", buffer });
+    await toMyWork(page);
+    await chooseFiles(page, { name: "trace.json", mimeType: "application/json", buffer });
     await waitForRun(page);
     expect(await waitForFingerprint(page)).toBe(fingerprint);
     // Wait until the URL reflects the first file.
     await page.waitForURL(/#\/x\//);
     const foreign = Buffer.from('{"traceEvents":[{"ph":"X","ts":1,"pid":1,"tid":1,"name":"a"}]}');
-    await page
-      .locator("input[type=file]")
-      .first()
-      .setInputFiles({ name: "other.json", mimeType: "application/json", buffer: foreign });
+    await chooseFiles(page, { name: "other.json", mimeType: "application/json", buffer: foreign });
     await page.getByText(/a trace for Perfetto .* that Lightcone did not write/).waitFor();
     expect(await page.locator(".topology .node").count()).toBe(5);
     expect(problems).toEqual([]);

@@ -1,6 +1,7 @@
 import { expect } from "vitest";
 import { browserTest } from "./browser.ts";
 import {
+  chooseFiles,
   escape,
   clock,
   waitForFingerprint,
@@ -39,9 +40,11 @@ browserTest(
 
     await page.goto(`${address}#/matrix`);
     await page.getByRole("button", { name: /^Single node, No fault: / }).waitFor();
-    await page.goto(`${address}#/gallery`);
-    await page.locator(".preview.drawn").first().waitFor();
-    await page.locator("input[type=file]").first().setInputFiles(forClass);
+    await page.goto(`${address}#/docs/tutorial`);
+    await page.getByRole("heading", { level: 1, name: /^Tutorial/ }).waitFor();
+    await page.goto(`${address}#/learn`);
+    await page.locator(".learn-thumbnail img").first().waitFor();
+    await chooseFiles(page, forClass);
     await page.getByText("Prepared for a class").waitFor();
     expect(problems).toEqual([]);
   },

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { scenarioUrl } from "./scenario-url.ts";
-import { clock, waitForRun } from "./run-page-steps.ts";
+import { selectFromMenu, clock, waitForRun } from "./run-page-steps.ts";
 
 /** A scenario whose runs take a few milliseconds. */
 const text = `lightcone: 2
@@ -132,7 +132,7 @@ metrics: [latency mean, service-time]
       await page.getByText(/^\d+ runs in/).waitFor();
       await page.locator(".sweep-curve text", { hasText: "100,000" }).first().waitFor();
       for (const mode of ["normal", "projector"]) {
-        if (mode === "projector") await page.getByRole("button", { name: "Projector" }).click();
+        if (mode === "projector") await selectFromMenu(page, "Projector mode");
         await page.evaluate(async () => {
           await document.fonts.ready;
           // The charts follow a resize one frame after the layout changes.

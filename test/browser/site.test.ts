@@ -1,0 +1,92 @@
+import { expect } from "vitest";
+import { axeFindings, browserTest } from "./browser.ts";
+import { chooseFiles } from "./run-page-steps.ts";
+
+const file = (name: string, text: string): { name: string; mimeType: string; buffer: Buffer } => ({
+  name,
+  mimeType: "text/plain",
+  buffer: Buffer.from(text),
+});
+
+browserTest("the old gallery URL redirects to Learn, where a lesson is one click away", async ({ visit }) => {
+  const { page, problems } = await visit("#/gallery");
+  await page.waitForURL(/#\/learn$/);
+  await page.locator(".learn-thumbnail img").first().waitFor();
+  await page
+    .getByRole("link", { name: /^Start with lesson 1/ })
+    .first()
+    .click();
+  await page.getByRole("heading", { level: 1, name: "Single point of failure" }).waitFor();
+  expect(problems).toEqual([]);
+});
+
+browserTest("the pages of the site have no accessibility violations", async ({ visit }) => {
+  const { page, problems } = await visit("#/learn");
+  for (const [hash, title] of [
+    ["#/learn", "Learn"],
+    ["#/courses", "All courses"],
+    ["#/exercises", "Exercises"],
+    ["#/glossary/quorum", "Glossary"],
+    ["#/build", "Build"],
+    ["#/analyze", "Analyze"],
+    ["#/teach", "Teach"],
+    ["#/work", "My work"],
+    ["#/docs", "Documentation"],
+  ] as const) {
+    await page.evaluate((to) => void (location.hash = to), hash);
+    await page.getByRole("heading", { level: 1, name: title }).waitFor({ state: "attached" });
+    expect(await axeFindings(page), hash).toEqual([]);
+  }
+  expect(problems).toEqual([]);
+});
+
+browserTest(
+  "the search opens a section of the documentation, whose links stay in the app",
+  async ({ visit }) => {
+    const { page, problems } = await visit("#/teach");
+    await page.getByRole("button", { name: "Search", exact: true }).click();
+    await page.getByRole("combobox", { name: "Search" }).fill("host it or use it offline");
+    await page.keyboard.press("Enter");
+    await page.waitForURL(/#\/docs\/web-app\/host-it-or-use-it-offline$/);
+    await page.waitForFunction(() => scrollY > 0);
+    await page.getByRole("article").getByRole("link", { name: "embed code" }).click();
+    await page.waitForURL(/#\/docs\/embedding$/);
+    expect(problems).toEqual([]);
+  },
+);
+
+browserTest(
+  "rejects a spreadsheet in place, and offers the initial value that makes a history valid",
+  async ({ visit }) => {
+    const { page, problems } = await visit("#/build");
+    await chooseFiles(page, file("sales.csv", "month,total\nMay,12\n"));
+    await page.getByText(/“sales\.csv” is not in a format .* a recorded history/).waitFor();
+    expect(new URL(page.url()).hash).toBe("#/build");
+
+    const history =
+      "{:process 0 :type :invoke :f :read :value nil}\n{:process 0 :type :ok :f :read :value 0}\n" +
+      "{:process 1 :type :invoke :f :write :value 1}\n{:process 1 :type :ok :f :write :value 1}\n";
+    await chooseFiles(page, file("register.edn", history));
+    const verdict = page.locator(".check-head");
+    await verdict.getByText("Not linearizable").waitFor();
+    await page.getByRole("button", { name: "Check with initial value 0" }).click();
+    await verdict.getByText("Linearizable", { exact: true }).waitFor();
+    expect(await page.getByLabel("Initial value").inputValue()).toBe("0");
+    expect(problems).toEqual([]);
+  },
+);
+
+browserTest("keeps a course draft across a reload, and reports full storage", async ({ openPage }) => {
+  const { page } = await openPage("#/course");
+  await page.getByRole("combobox", { name: "Add a lesson" }).selectOption("caches/stampede");
+  await page.reload();
+  await page.getByRole("link", { name: "Cache stampede" }).waitFor();
+  await page.evaluate(() => {
+    Storage.prototype.setItem = () => {
+      throw new DOMException("full", "QuotaExceededError");
+    };
+  });
+  await page.getByRole("textbox", { name: "Title", exact: true }).fill("Caching on Monday");
+  await page.getByRole("button", { name: "Open My work" }).click();
+  await page.getByRole("link", { name: "Caching on Monday (draft)" }).waitFor();
+});
