@@ -206,6 +206,11 @@ const UNITS: Readonly<Record<string, string>> = {
   minute: "min",
   minutes: "min",
   times: "times",
+  x: "times",
+  us: "us",
+  h: "h",
+  hour: "h",
+  hours: "h",
 };
 /** Skips digits that are part of a name, such as p99, S3-FIFO or 2PC. */
 const QUANTITY = new RegExp(

@@ -1,0 +1,120 @@
+import { useEffect, useLayoutEffect, useState, type ReactNode } from "react";
+import { concepts, readConcept, type Concept, type ConceptText } from "virtual:concepts";
+import { findScenario } from "../../shared/catalog/scenarios.ts";
+import { slugOf } from "../../shared/format/slug.ts";
+import { renderMarkdownSections } from "../../views/lesson/markdown.tsx";
+import { SiteHeader } from "../../views/site/site-header.tsx";
+import { NotFoundPage } from "../not-found/not-found-page.tsx";
+import { ConceptFigure } from "./concept-figure.tsx";
+import "./concept.css";
+
+/** The section that has reached this distance from the top of the window is the current one. */
+const READING_LINE_PX = 120;
+
+/** Shows the pattern page `concepts/NAME.md`. */
+export function ConceptPage({ name }: { readonly name: string }): ReactNode {
+  const concept = concepts.find((one) => one.name === name);
+  const [text, setText] = useState<ConceptText | "failed">();
+  useEffect(() => void readConcept(name).then(setText, () => setText("failed")), [name]);
+  useLayoutEffect(() => scrollTo({ top: 0 }), []);
+  if (concept === undefined) return <NotFoundPage what={`There is no concept "${name}"`} />;
+  return (
+    <>
+      <SiteHeader place="learn" />
+      <main className="concept">
+        {typeof text === "object" && <Contents sections={text.sections} />}
+        <article>
+          <header>
+            <p className="quiet">
+              <a href="#/learn">Learn</a> › {concept.area}
+            </p>
+            <h1>{concept.title}</h1>
+            <p>{concept.summary}</p>
+          </header>
+          {text === "failed" && (
+            <p role="alert">This page could not be loaded. Reload it when you are back online.</p>
+          )}
+          {typeof text === "object" && <Sections {...text} />}
+        </article>
+        <SideColumn {...concept} />
+      </main>
+    </>
+  );
+}
+
+function Sections({ sections, variants }: ConceptText): ReactNode {
+  const bodies = renderMarkdownSections(sections.map(({ text }) => text));
+  return sections.map(({ title }, index) => (
+    <section key={title} id={slugOf(title)} tabIndex={-1}>
+      {/* The first two sections need no visible heading, which leaves the first screen to the figure. */}
+      <h2 className={index < 2 ? "visually-hidden" : undefined}>{title}</h2>
+      {title === "Key figure" ? (
+        <ConceptFigure variants={variants}>{bodies[index]}</ConceptFigure>
+      ) : (
+        <div className="concept-text">{bodies[index]}</div>
+      )}
+    </section>
+  ));
+}
+
+/** The entries are buttons because the URL fragment already holds the route. */
+function Contents({ sections }: Pick<ConceptText, "sections">): ReactNode {
+  const [current, setCurrent] = useState(sections[0]?.title);
+  useEffect(() => {
+    const topOf = (title: string): number => sectionOf(title)?.getBoundingClientRect().top ?? Infinity;
+    const onScroll = (): void => {
+      const focused = sections.find(({ title }) => sectionOf(title) === document.activeElement)?.title;
+      const passed = sections.filter(({ title }) => topOf(title) <= READING_LINE_PX);
+      // A section that shares a row, or is too close to the end to reach the top, is current only by choice.
+      const isChosen = focused !== undefined && topOf(focused) >= 0 && topOf(focused) < innerHeight;
+      const first = passed.find(({ title }) => topOf(title) === topOf(passed.at(-1)!.title));
+      setCurrent(isChosen ? focused : (first ?? sections[0])?.title);
+    };
+    addEventListener("scroll", onScroll, { passive: true });
+    return () => removeEventListener("scroll", onScroll);
+  }, [sections]);
+  const show = (title: string): void => {
+    setCurrent(title);
+    sectionOf(title)?.focus({ preventScroll: true });
+    sectionOf(title)?.scrollIntoView();
+  };
+  return (
+    <nav aria-label="On this page">
+      {sections.map(({ title }) => (
+        <button key={title} type="button" aria-current={title === current} onClick={() => show(title)}>
+          {title}
+        </button>
+      ))}
+    </nav>
+  );
+}
+
+const sectionOf = (title: string): HTMLElement | null => document.querySelector(`#${slugOf(title)}`);
+
+function SideColumn({ lessons, related, synonyms }: Concept): ReactNode {
+  return (
+    <aside aria-label="Lessons and related concepts">
+      <a className="button primary" href={`#/lesson/${lessons[0]}`}>
+        Start the first lesson
+      </a>
+      <h2 className="label">Lessons</h2>
+      <ol>
+        {lessons.map((lesson) => (
+          <li key={lesson}>
+            <a href={`#/lesson/${lesson}`}>{findScenario(lesson)?.title}</a>
+          </li>
+        ))}
+      </ol>
+      {related.length > 0 && <h2 className="label">Related</h2>}
+      <ul>
+        {related.map((other) => (
+          <li key={other}>
+            <a href={`#/learn/${other}`}>{concepts.find(({ name }) => name === other)?.title}</a>
+          </li>
+        ))}
+      </ul>
+      {synonyms.length > 0 && <h2 className="label">Also found under</h2>}
+      <p>{synonyms.join(", ")}</p>
+    </aside>
+  );
+}
