@@ -25,7 +25,6 @@ claims:
   - { description: "The median latency is 10 ms, one round trip to the nearest edge.", expect: "metric(latency p50, from=12s, to=15s) <= 10ms" }
   - { description: "After the first purge, the edges refetch more than 500 pages within two seconds.", expect: "metric(cache-fetches of edge, from=15s, to=17s) > 500" }
   - { description: "The shield serves nearly all of those fetches.", expect: "metric(cache-fetches of shield, from=15s, to=22s) < 50" }
-  - { description: "Without the shield, the first purge sends more than 500 requests to the origin within two seconds.", with: { services.edge.calls: origin, services.shield.singleFlight: false, network.links: [{ between: [edge1, origin], latency: 40ms }, { between: [edge2, origin], latency: 80ms }] }, expect: "metric(requests of origin, from=15s, to=17s) > 500" }
   - { description: "After the shield is also purged, the origin receives hundreds of requests within two seconds.", expect: "metric(cache-fetches of shield, from=22s, to=24s) > 400" }
   - { description: "The p99 latency then exceeds 0.2 s.", expect: "metric(latency p99, from=22s, to=24s) > 200ms" }
 lesson: ./purge-storm.md

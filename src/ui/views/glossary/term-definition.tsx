@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { concepts } from "virtual:concepts";
 import { entryOf } from "../scenario-list/entries.ts";
 import { Preview } from "../scenario-list/preview.tsx";
 import { findScenario } from "../../shared/catalog/scenarios.ts";
@@ -8,10 +9,16 @@ import type { Term } from "./terms.ts";
 /** Shows a term's definition and a scenario that demonstrates it. */
 export function TermDefinition({ term: { names, description, lesson } }: { readonly term: Term }): ReactNode {
   const entry = findScenario(lesson);
+  const concept = concepts.find(({ terms }) => terms.includes(names[0]));
   return (
     <>
       <h2>{names[0]}</h2>
       <p>{description}</p>
+      {concept !== undefined && location.hash !== `#/learn/${concept.name}` && (
+        <p className="xs">
+          Read about <a href={`#/learn/${concept.name}`}>{concept.title}</a>
+        </p>
+      )}
       {entry !== undefined && (
         <>
           <Preview entry={entryOf(entry)} beforeQuestion />

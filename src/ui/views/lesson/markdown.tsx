@@ -29,6 +29,8 @@ export function Markdown({ text, codeToTry }: Props): ReactNode {
  */
 let explainedTerms = new Set<Term>();
 let lesson = "";
+/** A link cannot contain the button of a glossary term. */
+let isInLink = false;
 let renderTryCode: Props["codeToTry"];
 let inTryParagraph = false;
 
@@ -37,6 +39,13 @@ function renderMarkdown(text: string, codeToTry: Props["codeToTry"]): ReactNode 
   lesson = text;
   renderTryCode = codeToTry;
   return blocks(marked.lexer(text));
+}
+
+/** Renders the sections of one document. Each glossary term is explained only at its first occurrence. */
+export function renderMarkdownSections(texts: readonly string[]): ReactNode[] {
+  renderMarkdown("", undefined);
+  lesson = texts.join("\n");
+  return texts.map((text) => blocks(marked.lexer(text)));
 }
 
 function blocks(tokens: readonly Token[]): ReactNode {
@@ -109,7 +118,10 @@ function span(token: Token): ReactNode {
       return <br />;
     case "link": {
       const { href, tokens } = token as Tokens.Link;
-      return isSafe(href) ? <a href={href}>{inline(tokens)}</a> : inline(tokens);
+      isInLink = true;
+      const content = inline(tokens);
+      isInLink = false;
+      return isSafe(href) ? <a href={href}>{content}</a> : content;
     }
     case "text": {
       const { tokens, text } = token as Tokens.Text;
@@ -121,6 +133,7 @@ function span(token: Token): ReactNode {
 }
 
 function withTerms(text: string): ReactNode {
+  if (isInLink) return text;
   return toFragment(
     findTerms(text, explainedTerms, lesson).map((piece) =>
       typeof piece === "string" ? piece : createElement(GlossaryTerm, { term: piece.term }, piece.text),
