@@ -14,6 +14,7 @@ import { isEmbedded } from "./shared/navigation/is-embedded.ts";
 
 // These pages load on demand so that they do not delay opening a run.
 const LearnPage = onDemand(async () => (await import("./pages/learn/learn-page.tsx")).LearnPage);
+const ConceptPage = onDemand(async () => (await import("./pages/concept/concept-page.tsx")).ConceptPage);
 const CoursesPage = onDemand(async () => (await import("./pages/learn/courses-page.tsx")).CoursesPage);
 const ExercisesPage = onDemand(async () => (await import("./pages/learn/exercises-page.tsx")).ExercisesPage);
 const GlossaryPage = onDemand(async () => (await import("./pages/learn/glossary-page.tsx")).GlossaryPage);
@@ -86,6 +87,8 @@ function renderRoute(route: Route, visit: Visit): ReactElement {
   switch (route.page) {
     case "learn":
       return <LearnPage />;
+    case "concept":
+      return <ConceptPage key={route.name} name={route.name} />;
     case "courses":
       return <CoursesPage {...route} />;
     case "exercises":

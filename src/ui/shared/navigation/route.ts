@@ -4,6 +4,7 @@ import { migrateRoute } from "../../../scenario/migrate/v1-web-app.ts";
 export type Route =
   | { readonly page: (typeof INDEX_PAGES)[number] }
   | { readonly page: "courses"; readonly name: string }
+  | { readonly page: "concept"; readonly name: string }
   | { readonly page: "glossary"; readonly selected: string }
   | { readonly page: "docs"; readonly name: string; readonly anchor: string }
   | { readonly page: "redirect"; readonly hash: string }
@@ -141,6 +142,7 @@ export function parseRoute(hash: string, defaultScenario: string): Route {
 function parseSiteRoute(path: string): Route | undefined {
   const [first = "", name = "", anchor = ""] = path.split("/");
   if (first === "courses") return { page: first, name };
+  if (first === "learn" && name !== "") return { page: "concept", name };
   if (first === "glossary") return { page: first, selected: name };
   if (first === "docs") return { page: first, name: name === "" ? "README" : name, anchor };
   if (name !== "") return undefined;
