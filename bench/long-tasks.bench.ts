@@ -1,5 +1,5 @@
 import type { Browser, Page } from "playwright-core";
-import { placeCursorAfter, predict, scrubTo } from "../test/browser/run-page-steps.ts";
+import { placeCursorAfter, predict, scrubTo, openTab, openYaml } from "../test/browser/run-page-steps.ts";
 import { mainThreadWhile, type Task } from "../test/browser/main-thread.ts";
 import { MILLION_EVENTS_SCENARIO, withBuiltApp, type BuiltApp } from "./models/built-app.ts";
 import { reportFigure, reportMissing } from "./row.ts";
@@ -78,13 +78,12 @@ async function openMillion(page: Page): Promise<void> {
 
 /** Waits until the displayed run has been fully computed. */
 async function waitForRun(page: Page): Promise<void> {
-  const fingerprint = page.getByTestId("fingerprint").filter({ hasText: /^[0-9a-f]{16}$/ });
-  await fingerprint.waitFor({ timeout: 90_000 });
+  await page.locator("[data-fingerprint]").waitFor({ timeout: 90_000 });
 }
 
 async function play(page: Page): Promise<void> {
-  for (const name of ["Play", "Play backwards"]) {
-    await page.getByRole("button", { name, exact: true }).click();
+  for (const key of ["l", "j"]) {
+    await page.locator(".timeline").press(key);
     await page.waitForTimeout(1_500);
     await page.keyboard.press("Space");
   }
@@ -165,7 +164,7 @@ const editorSteps: readonly Step[] = [
 ];
 
 async function openEditor(page: Page): Promise<void> {
-  await page.getByRole("tab", { name: "Scenario" }).click();
+  await openYaml(page);
   await page.getByRole("textbox", { name: "Scenario as YAML" }).waitFor();
 }
 
@@ -178,6 +177,7 @@ async function write(page: Page): Promise<void> {
 }
 
 async function moveSlider(page: Page): Promise<void> {
+  await page.getByRole("tab", { name: "Diagram" }).click();
   const slider = page.getByLabel("loss: slide");
   await slider.focus();
   for (let press = 0; press < 5; press++) await slider.press("ArrowRight");
@@ -185,7 +185,7 @@ async function moveSlider(page: Page): Promise<void> {
 }
 
 async function arrange(page: Page): Promise<void> {
-  await page.getByRole("button", { name: "Edit cluster" }).click();
+  await openTab(page, "Edit");
   const box = (await page.getByRole("button", { name: /^n2: arrow/ }).boundingBox())!;
   await page.mouse.move(box.x + 20, box.y + 20);
   await page.mouse.down();

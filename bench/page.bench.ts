@@ -99,7 +99,7 @@ async function measureFirstLoad({ browser, url, folder, workerFile }: BuiltApp):
 async function openMillion({ browser, url }: BuiltApp, text = MILLION_EVENTS_SCENARIO): Promise<Page> {
   const page = await browser.newPage({ viewport, serviceWorkers: "block" });
   await page.goto(url);
-  await page.getByTestId("fingerprint").waitFor();
+  await page.locator(".timeline").waitFor();
   const file = { name: "million.yaml", mimeType: "text/yaml", buffer: Buffer.from(text) };
   await page.locator("input[type=file]").first().setInputFiles(file);
   await page.getByRole("heading", { name: /^A million events/ }).waitFor();
@@ -109,14 +109,16 @@ async function openMillion({ browser, url }: BuiltApp, text = MILLION_EVENTS_SCE
 
 /** Waits until the displayed run has been fully computed and checked. */
 async function waitForRun(page: Page): Promise<void> {
-  await page
-    .getByTestId("fingerprint")
-    .filter({ hasText: /^[0-9a-f]{16}$/ })
-    .waitFor({ timeout: 120_000 });
+  await page.locator("[data-fingerprint]").waitFor({ timeout: 120_000 });
 }
 
 async function computedEvents(page: Page): Promise<number> {
-  const text = await page.getByTestId("count").textContent();
+  await page.locator(".speed-now").click();
+  const text = await page
+    .locator(".playback-options")
+    .getByText(/ computed$/)
+    .textContent();
+  await page.keyboard.press("Escape");
   return Number(/of ([\d,]+)/.exec(text ?? "")?.[1]?.replaceAll(",", ""));
 }
 

@@ -14,6 +14,9 @@ import {
   timeline,
   toMyWork,
   until,
+  openTab,
+  openYaml,
+  openInspector,
 } from "./run-page-steps.ts";
 
 /**
@@ -68,7 +71,7 @@ async function share(page: Page): Promise<Locator> {
   return dialog;
 }
 
-/** The view below the topology view, or the active tab on a phone. */
+/** The selected view or editor. */
 const view = (page: Page): Locator => page.locator(".view-body:not([hidden])");
 
 const fault = (page: Page, name: string): Locator => page.getByRole("menuitem", { name, exact: true });
@@ -83,7 +86,7 @@ async function walkDialogs(walk: Walk): Promise<void> {
     return page.locator(".search-dialog");
   });
   await walk.dialog("help", async () => {
-    await selectFromMenu(page, "Shortcuts and assumptions");
+    await selectFromMenu(page, "Keyboard shortcuts");
     return page.getByRole("dialog");
   });
   await walk.dialog("compare chooser", async () => {
@@ -101,7 +104,7 @@ async function walkDialogs(walk: Walk): Promise<void> {
   });
 }
 
-/** Visits the inspector's panels. On a phone, the inspector is a tab. */
+/** Visits the inspector's panels. */
 async function walkPanels(walk: Walk, panel: (page: Page) => Locator): Promise<void> {
   const { page } = walk;
   // The scenario selects n4 initially.
@@ -128,8 +131,6 @@ async function walkViews(walk: Walk, panel: (page: Page) => Locator): Promise<vo
   await walk.stop("events", view(page));
   await walk.tab("History");
   await page.getByRole("table", { name: "History" }).getByRole("button").first().click();
-  // On a phone the inspector is a tab.
-  if (panel === view) await walk.tab("Nodes");
   await panel(page).getByRole("button", { name: "Go to invocation" }).waitFor();
   await walk.stop("operation", panel(page));
   await walk.tab("History");
@@ -217,18 +218,21 @@ const walksOfWide: Walks = {
     await page.keyboard.press("m");
     await walk.stop("a mark", page.locator(".playback"));
     await walk.dialog("partition", async () => {
-      await page.getByRole("button", { name: "Inject a fault" }).click();
+      await page.getByRole("button", { name: "Inject fault" }).click();
       await fault(page, "Partition by names…").click();
       return page.getByRole("dialog", { name: /^Partition at/ });
     });
     await walk.dialog("key events", async () => {
-      await page.getByRole("button", { name: "Key events" }).click();
-      return page.getByRole("dialog", { name: "Key events" });
+      await page.getByRole("button", { name: /and playback options$/ }).click();
+      return page.getByRole("dialog", { name: "Playback options" });
     });
+    await openInspector(page, "Results");
+    await walk.stop("results", inspector(page));
     await walk.dialog("seed", async () => {
       await page.getByRole("button", { name: /^Seed .*: change$/ }).click();
       return page.getByRole("dialog", { name: "Seed" });
     });
+    await openInspector(page, "Settings");
     await page.getByText("All settings").click();
     await walk.stop("all settings", inspector(page));
   },
@@ -238,8 +242,8 @@ const walksOfWide: Walks = {
   },
   editors: async (walk) => {
     const { page } = walk;
-    await walkEditor(walk, () => walk.tab("Scenario"));
-    await page.getByRole("button", { name: "Edit cluster" }).click();
+    await walkEditor(walk, () => openYaml(page));
+    await walk.tab("Diagram");
     await walk.stop("edit cluster", page.locator(".topology"));
   },
   branches: walkBranches,
@@ -249,10 +253,12 @@ const walksOfWide: Walks = {
 const walksOfPhone: Walks = {
   "tabs and My work": async (walk) => {
     await walk.stop("as opened");
-    for (const name of ["Lesson", "Space-time", "Nodes", "Verdicts", "Run"]) {
+    for (const name of ["Space-time", "Selection", "Results", "Settings"]) {
       await walk.tab(name);
-      await walk.stop(name, view(walk.page));
+      await walk.stop(name);
     }
+    await openTab(walk.page, "Lesson");
+    await walk.stop("lesson");
     await toMyWork(walk.page);
     await walk.stop("My work");
     expect(await walk.page.evaluate(() => document.documentElement.scrollWidth)).toBe(phone.width);
@@ -262,15 +268,9 @@ const walksOfPhone: Walks = {
 /** Phone walks that repeat the wide layout's content in different positions. Only the full test suite runs them. */
 const walksOfPhoneAtLarge: Walks = {
   "dialogs and menus": walkDialogs,
-  editors: async (walk) => {
-    await walk.tab("Run");
-    await walkEditor(walk, () => walk.page.getByRole("button", { name: "Edit as text" }).click());
-  },
-  "the inspector": async (walk) => {
-    await walk.tab("Nodes");
-    await walkPanels(walk, view);
-  },
-  "tables and charts": (walk) => walkViews(walk, view),
+  editors: (walk) => walkEditor(walk, () => openYaml(walk.page)),
+  "the inspector": (walk) => walkPanels(walk, inspector),
+  "tables and charts": (walk) => walkViews(walk, inspector),
   branches: walkBranches,
   pages: walkPages,
 };

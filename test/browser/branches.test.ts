@@ -174,7 +174,7 @@ browserTest(
     await waitForRun(page);
     await waitForFingerprint(page);
     await scrubTo(page, 0.1);
-    await page.getByRole("button", { name: "Inject a fault" }).click();
+    await page.getByRole("button", { name: "Inject fault" }).click();
     await page.getByRole("menuitem", { name: "Draw a partition" }).click();
     await page.getByText("Drag a line between the nodes").waitFor();
     await escape(page);
@@ -231,7 +231,7 @@ browserTest("drops and delays a message in flight", async ({ visit }) => {
   await page.getByRole("button", { name: "Undo" }).click();
   await until("undone", async () => (await waitForFingerprint(page)) === first);
 
-  await page.getByRole("button", { name: "Inject a fault" }).click();
+  await page.getByRole("button", { name: "Inject fault" }).click();
   await page.getByRole("menuitem", { name: "Messages in flight" }).press("ArrowRight");
   await page.getByRole("menuitem", { name: /sent / }).first().press("Enter");
   await page.getByRole("menuitem", { name: "Delay this message…" }).press("Enter");
@@ -265,7 +265,7 @@ browserTest("creates a partition without drawing it", async ({ visit }) => {
   await waitForRun(page);
   await waitForFingerprint(page);
   await scrubTo(page, 0.1);
-  await page.getByRole("button", { name: "Inject a fault" }).click();
+  await page.getByRole("button", { name: "Inject fault" }).click();
   await page.getByRole("menuitem", { name: "Partition by names…" }).click();
   const dialog = page.getByRole("dialog", { name: /^Partition at/ });
   await dialog.getByLabel("n2").uncheck();

@@ -1,22 +1,22 @@
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
-import { START } from "../../src/ui/views/build/start.ts";
+import { TEMPLATES } from "../../src/ui/views/build/templates.ts";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { waitForUrlState, scenarioUrl, shownBranchIncludes } from "./scenario-url.ts";
-import { waitForFingerprint, inspector, scrubTo } from "./run-page-steps.ts";
+import { waitForFingerprint, inspector, scrubTo, openTab, openInspector } from "./run-page-steps.ts";
 
 /** Locates a service or client group in the topology view. */
 const mark = (page: Page, name: string) =>
   page.locator(".call-drawing").getByRole("button", { name: `${name}, ` });
 
 const panel = (page: Page) => page.getByRole("region", { name: "Build" });
-const line = (page: Page, text: string) =>
-  page.getByRole("textbox", { name: "Scenario as YAML" }).locator(".cm-moved", { hasText: text });
+const settings = (page: Page) => page.getByRole("complementary", { name: "Settings" });
 
-/** Opens the Build panel for the current run. */
-async function build(page: Page): Promise<void> {
-  await page.getByRole("button", { name: "More", exact: true }).click();
-  await page.getByRole("button", { name: "Build", exact: true }).click();
+/** Waits until the YAML editor shows `text`, and returns to the diagram. */
+async function expectInYaml(page: Page, text: string): Promise<void> {
+  await page.getByRole("tab", { name: "YAML" }).click();
+  await page.getByRole("textbox", { name: "Scenario as YAML" }).getByText(text).first().waitFor();
+  await page.getByRole("tab", { name: "Diagram" }).click();
 }
 
 /** Sets the request rate of the `people` clients at the playhead. */
@@ -32,7 +32,8 @@ async function turnLoad(page: Page, perSecond: number): Promise<void> {
  * The starter scenario with a quarter of the load and half the duration. It produces a retry storm with about a tenth
  * of the events.
  */
-const small = START.replace("count: 20", "count: 5")
+const small = TEMPLATES.find(({ name }) => name === "single-service")!
+  .text.replace("count: 20", "count: 5")
   .replace("rate: 200/s", "rate: 50/s")
   .replace("concurrency: 16", "concurrency: 4")
   .replace("maxInFlight: 500", "maxInFlight: 125")
@@ -41,15 +42,16 @@ const small = START.replace("count: 20", "count: 5")
 browserTest("two edits cause a retry storm, and a third ends it", async ({ visit }) => {
   const { page, problems } = await visit(await scenarioUrl("small-storm.yaml", small));
   await mark(page, "orders").waitFor();
-  await build(page);
+  await openInspector(page, "Selection");
   await scrubTo(page, 0.1);
   await turnLoad(page, 120);
   await scrubTo(page, 0.3);
   await turnLoad(page, 50);
   await scrubTo(page, 0.95);
   await page.locator(".outcome").getByText("No recovery within").waitFor();
-  await inspector(page).getByLabel("Policy preset").selectOption("aws-sdk");
-  await line(page, "preset: aws-sdk").waitFor();
+  await openTab(page, "Edit");
+  await settings(page).getByLabel("Policy preset").selectOption("aws-sdk");
+  await expectInYaml(page, "preset: aws-sdk");
   await page
     .locator(".outcome")
     .getByText(/^Recovered/)
@@ -60,10 +62,10 @@ browserTest("two edits cause a retry storm, and a third ends it", async ({ visit
 });
 
 browserTest("evaluates a trial again after each edit", async ({ visit }) => {
-  const { page, problems } = await visit("#/build", { colorScheme: "dark" });
+  const { page, problems } = await visit("#/new/single-service", { colorScheme: "dark" });
   await panel(page).getByRole("button", { name: "Pause orders for 3 s" }).click();
   await panel(page).getByText("No recovery within").waitFor();
-  const tries = inspector(page).getByRole("combobox", { name: "attempts" });
+  const tries = settings(page).getByRole("combobox", { name: "attempts" });
   await tries.fill("1");
   await tries.press("Enter");
   await panel(page).getByText("Recovered after").waitFor();
@@ -74,7 +76,7 @@ browserTest("evaluates a trial again after each edit", async ({ visit }) => {
 });
 
 browserTest("adds, connects, renames and removes components", async ({ visit }) => {
-  const { page, problems } = await visit("#/build");
+  const { page, problems } = await visit("#/new/single-service");
   await panel(page)
     .getByRole("button", { name: /^Service/ })
     .click();
@@ -83,19 +85,19 @@ browserTest("adds, connects, renames and removes components", async ({ visit }) 
     .click();
   await mark(page, "gateway").waitFor();
   await mark(page, "stock").click();
-  const calls = inspector(page).getByRole("group", { name: "stock calls" });
+  const calls = settings(page).getByRole("group", { name: "stock calls" });
   await calls.getByRole("button", { name: "orders" }).click();
-  await inspector(page).getByText("no request in this cycle would ever get a response").waitFor();
-  await inspector(page).getByRole("textbox", { name: "name" }).fill("prices");
+  await settings(page).getByText("no request in this cycle would ever get a response").waitFor();
+  await settings(page).getByRole("textbox", { name: "name" }).fill("prices");
   await page.keyboard.press("Enter");
-  await line(page, "calls: prices").waitFor();
+  await expectInYaml(page, "calls: prices");
   await mark(page, "prices").hover();
   await page.mouse.down();
   await mark(page, "gateway").hover();
   await page.getByText("release: prices calls gateway").waitFor();
   await page.mouse.up();
   await panel(page).getByText("no request in this cycle would ever get a response").waitFor();
-  await inspector(page).getByRole("button", { name: "Remove prices" }).click();
+  await settings(page).getByRole("button", { name: "Remove prices" }).click();
   await mark(page, "prices").waitFor({ state: "detached" });
   await waitForUrlState(page, "no prices", (packed) => !shownBranchIncludes(packed, "prices"));
   await page.getByRole("button", { name: "Undo" }).click();
@@ -108,7 +110,7 @@ browserTest("adds, connects, renames and removes components", async ({ visit }) 
 });
 
 browserTest("builds a system on a phone", async ({ visit }) => {
-  const { page, problems } = await visit("#/build", {
+  const { page, problems } = await visit("#/new/single-service", {
     viewport: { width: 390, height: 844 },
   });
   await panel(page)
@@ -116,9 +118,8 @@ browserTest("builds a system on a phone", async ({ visit }) => {
     .click();
   await mark(page, "robots").waitFor();
   expect(await axeFindings(page)).toEqual([]);
-  await page.getByRole("tab", { name: "Nodes" }).click();
   await page.getByLabel("Policy preset").waitFor();
-  expect(await axeFindings(page.locator(".view-body:not([hidden])"))).toEqual([]);
+  expect(await axeFindings(settings(page))).toEqual([]);
   await screenshot(page, "build-phone");
   expect(problems).toEqual([]);
 });
@@ -126,7 +127,7 @@ browserTest("builds a system on a phone", async ({ visit }) => {
 browserTest("extends a gallery scenario in the builder", async ({ visit }) => {
   const { page, problems } = await visit("#/run/overload/power-of-two-choices");
   await mark(page, "shop").waitFor();
-  await build(page);
+  await openTab(page, "Edit");
   await panel(page)
     .getByRole("button", { name: /^Clients/ })
     .click();

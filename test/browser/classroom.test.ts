@@ -15,6 +15,8 @@ import {
   predict,
   scrubTo,
   until,
+  openYaml,
+  openInspector,
 } from "./run-page-steps.ts";
 
 const QUESTION = "#/run/consistency/lww-clock-skew?class=7b&hide=changes+details";
@@ -247,11 +249,13 @@ browserTest(
 );
 
 browserTest("a read-only class link disables the load slider and the parameters", async ({ visit }) => {
-  const { page } = await visit(`${OVERLOAD}?hide=changes`);
+  const { page } = await visit(`${OVERLOAD}?hide=changes&workspace=run&inspector=selection`);
   await page.locator(".load-dial input:disabled").waitFor();
+  await openInspector(page, "Settings");
   await page.locator(".parameter input").first().waitFor();
   expect(await page.locator(".parameter :is(input, select):enabled").count()).toBe(0);
   await page.getByRole("button", { name: "Show all" }).click();
+  await openInspector(page, "Selection");
   await page.locator(".load-dial input:enabled").waitFor();
 });
 
@@ -300,7 +304,7 @@ browserTest(
     const { page, problems } = await visit("#/run/consensus/first-election");
     await waitForRun(page);
     await predict(page);
-    await page.getByRole("tab", { name: "Scenario" }).click();
+    await openYaml(page);
     await page.locator(".cm-content").click();
     await page.keyboard.press("ControlOrMeta+a");
     await page.keyboard.insertText(PASTED);
@@ -335,7 +339,7 @@ browserTest("a class link that hides the lesson skips its question", async ({ op
   });
   const student = await openPage(new URL((await copy.getAttribute("title"))!).hash);
   await student.page.getByText("Prepared for a class").waitFor();
-  await student.page.locator(".head .run-result").waitFor();
+  await student.page.locator(".workspace-bar .run-result").waitFor();
   expect(await student.page.getByText("Shown once you have made your prediction").count()).toBe(0);
 });
 
@@ -353,7 +357,7 @@ browserTest("the title and the whole question fit a projector of 1280 × 720", a
   expect(await overflow(".lesson-text")).toEqual([0, 0]);
   await page.evaluate(() => (location.hash = "#/run/overload/stall-tolerance"));
   await page.getByRole("heading", { level: 1, name: "Stall tolerance" }).waitFor();
-  expect((await overflow(".head h1"))[0]).toBe(0);
+  expect((await overflow(".workspace-bar h1"))[0]).toBe(0);
 });
 
 /**
@@ -408,7 +412,14 @@ const DEADLINES = "overload/deadline-propagation";
 
 browserTest("parts hidden from a class are not visible while the run opens", async ({ openPage }) => {
   const hide = "changes lesson details views";
-  const hidden = [".lesson", ".inspector", ".views", ".fault-tools", ".head nav > .wide", ".head .share"];
+  const hidden = [
+    ".lesson",
+    ".inspector",
+    ".views",
+    ".fault-tools",
+    ".site-header nav",
+    ".workspace-bar > .outline",
+  ];
   for (const link of [
     `#/run/${DEADLINES}?seed=1&hide=${hide.replaceAll(" ", "+")}`,
     await packedLink(DEADLINES, [], hide),

@@ -12,6 +12,9 @@ import {
   predict,
   scrubTo,
   until,
+  playedEvent,
+  openInspector,
+  clickPlaybackOption,
 } from "./run-page-steps.ts";
 
 /** Tests of common, repeated interactions. Each test uses a single open page. */
@@ -20,7 +23,7 @@ const run = "#/run/consensus/first-election";
 
 /** Returns the horizontal position and width of every element in the header. */
 const headerBoxes = (page: Page): Promise<string[]> =>
-  page.locator(".head, .head *").evaluateAll((all) =>
+  page.locator(".site-header, .site-header *, .workspace-bar, .workspace-bar *").evaluateAll((all) =>
     all.map((one) => {
       const { x, width } = one.getBoundingClientRect();
       return `${one.tagName} ${Math.round(x)} ${Math.round(width)}`;
@@ -30,12 +33,11 @@ const headerBoxes = (page: Page): Promise<string[]> =>
 browserTest("opening and closing a dialog does not shift the header", async ({ visit }) => {
   const { page, problems } = await visit(run);
   await waitForRun(page);
-  await until("the run is evaluated", async () => (await page.locator(".head [href], .head a").count()) > 1);
+  await page.locator(".workspace-bar .run-result").waitFor();
   const usual = await headerBoxes(page);
   const openers: Readonly<Record<string, () => Promise<unknown>>> = {
     share: () => openShare(page),
-    compare: () => page.getByRole("button", { name: "Compare" }).click(),
-    help: () => page.getByRole("button", { name: "Keys" }).click(),
+    help: () => page.locator(".timeline").press("?"),
     find: () => page.keyboard.press("Control+k"),
   };
   for (const [name, open] of Object.entries(openers)) {
@@ -52,15 +54,16 @@ browserTest("opening and closing a dialog does not shift the header", async ({ v
 browserTest("a presenter's remote works after a click on any button", async ({ visit }) => {
   const { page, problems } = await visit(run);
   await waitForRun(page);
-  const place = (): Promise<string | null> => page.getByTestId("count").textContent();
+  const place = (): Promise<number> => playedEvent(page);
   const moves = async (key: string): Promise<boolean> => {
     const before = await place();
     await page.keyboard.press(key);
     return (await place()) !== before;
   };
-  await page.getByRole("button", { name: "To the next key event" }).click();
+  await clickPlaybackOption(page, "To the next key event");
   for (const key of ["PageDown", "PageUp", "End", "Home", "ArrowRight"])
     expect(await moves(key), key).toBe(true);
+  await openInspector(page, "Selection");
   await nodeButton(page, "n2").click();
   expect(await moves("PageDown")).toBe(true);
   // Tabs consume the arrow keys, but not the keys that a remote sends.
@@ -91,6 +94,7 @@ browserTest(
     for (let visit = 0; visit < 2; visit++) {
       await waitForRun(page);
       await predict(page);
+      await openInspector(page, "Selection");
       // The URL preserves the selection, and clicking the selected node would clear it.
       await nodeButton(page, `n${visit + 1}`).click();
       await inspector(page).getByText("Timers and clock").waitFor();

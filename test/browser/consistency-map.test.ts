@@ -6,7 +6,15 @@ import { checkLevels, models, OBJECT_LEVELS } from "../../src/checkers/index.ts"
 import { toOperations } from "../../src/history/index.ts";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
 import { axeFindings, browserTest as test } from "./browser.ts";
-import { escape, clickWhenPresent, clock, waitForRun, waitForClock, until } from "./run-page-steps.ts";
+import {
+  escape,
+  clickWhenPresent,
+  clock,
+  waitForRun,
+  waitForClock,
+  until,
+  openInspector,
+} from "./run-page-steps.ts";
 
 const name = "known-bad/causal-no-dependencies";
 const WORDS = { valid: "holds", invalid: "violated" };
@@ -16,6 +24,7 @@ test("the verdict panel links to the consistency map, which shows the same verdi
 }) => {
   const { page, problems } = await visit(`#/run/${name}`);
   await waitForRun(page);
+  await openInspector(page, "Results");
   const line = page.locator(".strongest");
   await until("the history is checked", async () =>
     ((await line.textContent()) ?? "").includes("Strongest model"),
@@ -81,7 +90,7 @@ test("Escape and the browser's Back button restore the run page", async ({ visit
     await openMap(page);
     await until("the address has the map", async () => page.url().includes("models="));
     await back();
-    await page.getByTestId("clock").waitFor();
+    await page.locator(".timeline").waitFor();
     expect(await clock(page)).toBeCloseTo(0.2, 3);
     await until("the address has none", async () => !page.url().includes("models="));
   }
@@ -89,7 +98,7 @@ test("Escape and the browser's Back button restore the run page", async ({ visit
 });
 
 test("hides verdicts until the user has made a prediction", async ({ visit }) => {
-  const { page } = await visit("#/run/consensus/leader-partition?models=");
+  const { page } = await visit("#/lesson/consensus/leader-partition?models=");
   await page.getByRole("button", { name: "Show them now" }).waitFor();
   expect(await page.locator(".map-model.holds, .map-model.violated").count()).toBe(0);
   await page.getByRole("button", { name: "Show them now" }).click();
@@ -128,7 +137,8 @@ test("on a phone, the models form a list and the selected one expands in place",
 
 async function openMap(page: Page): Promise<void> {
   await waitForRun(page);
-  await page.getByRole("button", { name: "Models", exact: true }).click();
+  await openInspector(page, "Results");
+  await page.getByRole("button", { name: "Consistency models", exact: true }).click();
   await heading(page).waitFor();
 }
 

@@ -9,14 +9,15 @@ import {
   landing,
   waitForRun,
   until,
+  fingerprintOf,
+  openTab,
+  openYaml,
+  openInspector,
 } from "./run-page-steps.ts";
-
-const fingerprint = async (page: Page): Promise<string> =>
-  (await page.getByTestId("fingerprint").textContent()) ?? "";
 
 async function openEditor(page: Page): Promise<Locator> {
   await waitForRun(page);
-  await page.getByRole("tab", { name: "Scenario" }).click();
+  await openYaml(page);
   const editor = page.getByRole("textbox", { name: "Scenario as YAML" });
   await editor.waitFor();
   return editor;
@@ -47,7 +48,7 @@ describe("the scenario editor", () => {
     expect(await page.locator(".cm-lintRange-error").textContent()).toBe("heartbeatIntervals");
     await until("it says so", async () => (await standing(page).textContent())!.includes("1 problem"));
     await page.waitForTimeout(600);
-    expect(await fingerprint(page)).toBe(before);
+    expect(await fingerprintOf(page)).toBe(before);
 
     const first = page.getByRole("status", { name: "First problem" });
     expect(await first.textContent()).toContain('9:45 unknown key "heartbeatIntervals"');
@@ -64,7 +65,7 @@ describe("the scenario editor", () => {
       "the error is fixed",
       async () => (await standing(page).textContent()) === "The run uses this text",
     );
-    expect(await fingerprint(page)).toBe(before);
+    expect(await fingerprintOf(page)).toBe(before);
 
     await placeCursorAfter(page, "heartbeatInterval: ");
     await page.keyboard.press("Delete");
@@ -115,16 +116,21 @@ describe("the scenario editor", () => {
     const { page } = await visit(landing);
     const editor = await openEditor(page);
     await waitForFingerprint(page);
-    const loss = page.getByLabel("loss", { exact: true });
-    await loss.fill("0.2");
-    await loss.press("Enter");
+    const setLoss = async (value: string): Promise<void> => {
+      const before = await waitForFingerprint(page);
+      await page.getByRole("tab", { name: "Diagram" }).click();
+      await page.getByLabel("loss", { exact: true }).fill(value);
+      await page.keyboard.press("Enter");
+      await waitForFingerprint(page, before);
+      await page.getByRole("tab", { name: "YAML" }).click();
+    };
+    await setLoss("0.2");
     await until("the text has it", async () => (await editor.textContent())!.includes("loss: 0.2"));
 
     await placeCursorAfter(page, "heartbeatInterval");
     await page.keyboard.type("s");
     await page.locator(".cm-lintRange-error").waitFor();
-    await loss.fill("0.1");
-    await loss.press("Enter");
+    await setLoss("0.1");
     await page.locator(".editor-conflict").waitFor();
     expect(await editor.textContent()).toContain("heartbeatIntervals");
     await page.getByRole("button", { name: "Take the run’s" }).click();
@@ -133,11 +139,10 @@ describe("the scenario editor", () => {
   });
 });
 
-test("on a phone, the editor opens from the settings and fits the screen", async ({ visit }) => {
+test("on a phone, the editor opens from the workspace menu and fits the screen", async ({ visit }) => {
   const { page } = await visit(landing, { viewport: { width: 390, height: 844 } });
   await waitForRun(page);
-  await page.getByRole("tab", { name: "Run" }).click();
-  await page.getByRole("button", { name: "Edit as text" }).click();
+  await openYaml(page);
   await page.getByRole("textbox", { name: "Scenario as YAML" }).waitFor();
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
   await screenshot(page, "editor-phone");
@@ -148,6 +153,7 @@ describe("parameter controls", () => {
     const { page } = await visit(landing);
     await waitForRun(page);
     const before = await waitForFingerprint(page);
+    await openInspector(page, "Settings");
     const slider = page.getByLabel("loss: slide");
     await slider.scrollIntoViewIfNeeded();
     const box = (await slider.boundingBox())!;
@@ -156,7 +162,7 @@ describe("parameter controls", () => {
     await page.mouse.move(box.x + box.width / 2, box.y + box.height / 2, { steps: 5 });
     await waitForFrame(page);
     expect(Number(await page.getByLabel("loss", { exact: true }).inputValue())).toBeGreaterThan(0.05);
-    expect(await fingerprint(page)).toBe(before);
+    expect(await fingerprintOf(page)).toBe(before);
     await page.mouse.up();
     await waitForFingerprint(page, before);
   });
@@ -165,17 +171,18 @@ describe("parameter controls", () => {
     const { page } = await visit(landing);
     await waitForRun(page);
     const before = await waitForFingerprint(page);
+    await openInspector(page, "Settings");
     await page.getByText("All settings").click();
     const nodes = page.getByLabel("nodes", { exact: true });
     await nodes.fill("many");
     await nodes.press("Enter");
     await page.getByText(/expected a whole number .*, found "many"/).waitFor();
-    expect(await fingerprint(page)).toBe(before);
+    expect(await fingerprintOf(page)).toBe(before);
     await nodes.fill("7");
     await nodes.press("Enter");
     await waitForFingerprint(page, before);
     await page.getByRole("button", { name: "Back to 5: nodes" }).click();
-    await until("it is the first run again", async () => (await fingerprint(page)) === before);
+    await until("it is the first run again", async () => (await fingerprintOf(page)) === before);
   });
 
   test("a pasted scenario is not compared with the one that it replaced", async ({ visit }) => {
@@ -190,6 +197,8 @@ run: { until: 2s }
 params: { load: { path: clients.students.rate } }
 `);
     await page.getByRole("heading", { level: 1, name: "Portal" }).waitFor();
+    await openTab(page, "Run");
+    await openInspector(page, "Settings");
     await page.getByText("All settings").click();
     await page.locator(".all-settings .parameter").first().waitFor();
     expect(await page.locator(".parameter-change").allTextContents()).toEqual([]);
@@ -199,6 +208,7 @@ params: { load: { path: clients.students.rate } }
     const { page } = await visit(landing);
     await waitForRun(page);
     const before = await waitForFingerprint(page);
+    await openInspector(page, "Results");
     await page.getByRole("button", { name: "Seed 42: change" }).click();
     const field = page.getByRole("textbox", { name: /^Seed/ });
     await field.fill("43");
@@ -206,7 +216,7 @@ params: { load: { path: clients.students.rate } }
     await waitForFingerprint(page, before);
     await page.getByRole("textbox", { name: /^Seed/ }).fill("42");
     await page.getByRole("button", { name: "Run with it" }).click();
-    await until("it is the first run again", async () => (await fingerprint(page)) === before);
+    await until("it is the first run again", async () => (await fingerprintOf(page)) === before);
   });
 });
 
@@ -218,7 +228,7 @@ describe("the cluster editor", () => {
     const { page, problems } = await visit(landing);
     await waitForRun(page);
     const before = await waitForFingerprint(page);
-    await page.getByRole("button", { name: "Edit cluster" }).click();
+    await openTab(page, "Edit");
     const from = (await handle(page, "n2").boundingBox())!;
     await page.mouse.move(from.x + from.width / 2, from.y + from.height / 2);
     await page.mouse.down();
@@ -226,7 +236,6 @@ describe("the cluster editor", () => {
     await page.mouse.up();
     await page.getByRole("button", { name: "Reset positions" }).waitFor();
     const moved = (await handle(page, "n2").boundingBox())!;
-    // The new branch's row below the timeline slightly shrinks the topology view.
     expect(Math.abs(moved.x - from.x - 90)).toBeLessThan(5);
     expect(Math.abs(moved.y - from.y + 20)).toBeLessThan(5);
 
@@ -238,7 +247,7 @@ describe("the cluster editor", () => {
     });
     await screenshot(page, "edit-cluster");
     await escape(page);
-    await page.getByRole("tab", { name: "Scenario" }).click();
+    await openYaml(page);
     await page.locator(".cm-content").waitFor();
     await page.locator(".cm-content").focus();
     await page.keyboard.press("Control+End");
@@ -247,7 +256,7 @@ describe("the cluster editor", () => {
         (await page.locator(".cm-content").textContent())!,
       ),
     );
-    expect(await fingerprint(page)).toBe(before);
+    expect(await fingerprintOf(page)).toBe(before);
     expect(problems).toEqual([]);
   });
 
@@ -257,13 +266,13 @@ describe("the cluster editor", () => {
     const { page } = await visit(landing);
     await waitForRun(page);
     const before = await waitForFingerprint(page);
-    await page.getByRole("button", { name: "Edit cluster" }).click();
+    await openTab(page, "Edit");
     await page.getByRole("button", { name: "Add a node" }).click();
     await handle(page, "n6").waitFor();
     await waitForFingerprint(page, before);
     await handle(page, "n6").focus();
     await page.keyboard.press("Delete");
-    await until("it is the first run again", async () => (await fingerprint(page)) === before);
+    await until("it is the first run again", async () => (await fingerprintOf(page)) === before);
     expect(await handle(page, "n6").count()).toBe(0);
 
     await handle(page, "n3").press("Enter");
@@ -278,7 +287,7 @@ describe("the cluster editor", () => {
     await escape(page);
     expect(await page.locator(".edit-error").count()).toBe(0);
     expect(await page.getByRole("button", { name: "Done" }).count()).toBe(1);
-    expect(await fingerprint(page)).toBe(before);
+    expect(await fingerprintOf(page)).toBe(before);
     expect(await handle(page, "n3").count()).toBe(1);
   });
 });

@@ -38,7 +38,8 @@ async function last(page: Page, type: string): Promise<Heard | undefined> {
   return (await heard(page)).findLast((message) => message.type === type);
 }
 
-const clockOf = (frame: FrameLocator): Promise<string | null> => frame.getByTestId("clock").textContent();
+const clockOf = (frame: FrameLocator): Promise<string | null> =>
+  frame.locator(".timeline").getAttribute("aria-valuenow");
 
 browserTest("a sandboxed frame computes the run and is controlled by the host page", async ({ browser }) => {
   const { page, problems } = await host("#/run/consensus/first-election", browser);
@@ -53,7 +54,7 @@ browserTest("a sandboxed frame computes the run and is controlled by the host pa
   const frame = page.frameLocator("iframe");
   await say(page, { lightcone: 1, type: "pause" });
   await say(page, { lightcone: 1, type: "seek", timeUs: 734_567 });
-  await until("it is there", async () => (await clockOf(frame)) === "0.734 567");
+  await until("it is there", async () => (await clockOf(frame)) === "734567");
   await until("it says so", async () => (await last(page, "state"))?.timeUs === 734_567);
   expect((await last(page, "state"))?.isPlaying).toBe(false);
   await say(page, { lightcone: 1, type: "seek", event: 3 });

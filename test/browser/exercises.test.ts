@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import type { Locator, Page } from "playwright-core";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
-import { waitForFingerprint, waitForRun, openFaults, scrubTo, until } from "./run-page-steps.ts";
+import { waitForFingerprint, waitForRun, openFaults, scrubTo, until, openYaml } from "./run-page-steps.ts";
 
 const address = "#/exercise/database-1";
 
@@ -28,7 +28,7 @@ browserTest(
     const { page, problems } = await visit(address);
     const panel = panelOf(page);
     await panel.getByText("No check is violated").waitFor();
-    await page.getByRole("tab", { name: "Scenario" }).click();
+    await openYaml(page);
     await page.getByText("so it is hidden until you find it").waitFor();
     expect(await page.locator("body").textContent()).not.toMatch(/ack-before-sync|Known bad/);
 

@@ -2,7 +2,7 @@ import { expect } from "vitest";
 import { MATRIX_FAULTS, MATRIX_STORES, runCell } from "../../src/experiments/index.ts";
 import { isThorough } from "../thorough.ts";
 import { browserTest, screenshot } from "./browser.ts";
-import { clickWhenPresent, waitForRun, until } from "./run-page-steps.ts";
+import { clickWhenPresent, waitForRun, until, fingerprintOf } from "./run-page-steps.ts";
 
 browserTest("the matrix computes the same result as Node, and a cell opens its run", async ({ visit }) => {
   const { page, problems } = await visit("#/matrix");
@@ -20,7 +20,7 @@ browserTest("the matrix computes the same result as Node, and a cell opens its r
   await button.press("Enter");
   await waitForRun(page);
   await until("the run is the one that was checked", async () =>
-    ((await page.getByTestId("fingerprint").textContent()) ?? "").includes(cell.fingerprint),
+    (await fingerprintOf(page)).includes(cell.fingerprint),
   );
   expect(problems).toEqual([]);
 });

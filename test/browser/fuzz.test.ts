@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
-import { clickWhenPresent, clickIfPresent, waitForRun } from "./run-page-steps.ts";
+import { clickWhenPresent, clickIfPresent, waitForRun, openInspector } from "./run-page-steps.ts";
 
 browserTest("fuzzing finds a bug and opens the run at the violation", async ({ visit }) => {
   const { page, problems } = await visit(
@@ -13,6 +13,7 @@ browserTest("fuzzing finds a bug and opens the run at the violation", async ({ v
   await screenshot(page, "failures");
   await open.click();
   await waitForRun(page);
+  await openInspector(page, "Results");
   await page.getByText("invalid, as expected").first().waitFor();
   await page.goBack();
   // The result is cached, so the search does not run again.

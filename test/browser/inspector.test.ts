@@ -12,6 +12,7 @@ import {
   timeline,
   until,
   landing,
+  openInspector,
 } from "./run-page-steps.ts";
 
 const button = (page: Page, name: string): Locator => page.getByRole("button", { name, exact: true });
@@ -151,6 +152,7 @@ browserTest(
     const { page } = await visit("#/run/consensus/lease-read");
     await waitForRun(page);
     await predict(page);
+    await openInspector(page, "Results");
     const claims = inspector(page).locator(".claims .verdict");
     await claims.first().waitFor();
     for (const word of await claims.allTextContents()) expect(["true", "false", "unknown"]).toContain(word);

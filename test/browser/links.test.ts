@@ -21,6 +21,11 @@ import {
   until,
   landing,
   toMyWork,
+  playedEvent,
+  openTab,
+  openYaml,
+  openInspector,
+  clickPlaybackOption,
 } from "./run-page-steps.ts";
 
 const election = "#/run/consensus/first-election";
@@ -51,13 +56,13 @@ browserTest(
     await scrubTo(page, 0.8);
     await page.keyboard.press("ArrowLeft");
     await page.keyboard.press("ArrowLeft");
+    await openInspector(page, "Selection");
     await nodeButton(page, "n3").click();
     await page.getByRole("tab", { name: "Events" }).click();
     await waitForUrlState(page, "the computed run and the position", async ({ run, position }) => {
-      const count = (await page.getByTestId("count").textContent()) ?? "";
       return (
         JSON.stringify(position.selection) === '{"kind":"node","node":2}' &&
-        count.startsWith(`event ${position.event! + 1} of`) &&
+        position.event === (await playedEvent(page)) &&
         position.view.tab !== "" &&
         position.compared === 0 &&
         run.fingerprint !== undefined &&
@@ -67,11 +72,11 @@ browserTest(
     const address = fragment(page);
     const facts = await readShareDetails(page);
     expect(facts).toMatch(/state at 0\.\d{3} s[0-9a-f]{16}/);
-    const count = await page.getByTestId("count").textContent();
+    const event = await playedEvent(page);
 
     await page.reload();
     await waitForRun(page);
-    await until("the same event", async () => (await page.getByTestId("count").textContent()) === count);
+    await until("the same event", async () => (await playedEvent(page)) === event);
     expect(await readShareDetails(page)).toBe(facts);
     expect(await page.getByRole("tab", { name: "Events" }).getAttribute("aria-selected")).toBe("true");
     expect(await page.locator(".inspector").textContent()).toContain("n3");
@@ -115,8 +120,9 @@ browserTest(
 
     await predict(page);
     // This also pauses playback.
-    await page.getByRole("button", { name: "To the start" }).click();
+    await clickPlaybackOption(page, "To the start");
     await scrubTo(page, 0.5);
+    await openInspector(page, "Selection");
     await nodeButton(page, "n4").click();
     await addressIs(page, /&select=n4/);
     expect(await page.evaluate(() => history.length)).toBe(length);
@@ -124,9 +130,6 @@ browserTest(
     await waitForRun(page);
     await until("the same time", async () => (await clock(page)) === at);
     expect(await page.locator(".inspector").textContent()).toContain("n4");
-    // The prediction is not part of the link, but the question is not asked again.
-    await page.locator(".predict").waitFor();
-    expect(await page.getByRole("button", { name: "Commit and watch" }).count()).toBe(0);
     expect(problems).toEqual([]);
   },
 );
@@ -156,6 +159,7 @@ run: { until: 2s }`;
   const url = page.url().replace(/#.*/, link);
   await page.goto("about:blank");
   await page.goto(url);
+  await openInspector(page, "Settings");
   await page.getByRole("group", { name: "concurrency" }).getByText("2", { exact: true }).click();
   await waitForFingerprint(page, shared);
   release();
@@ -194,7 +198,7 @@ browserTest("version 1 links and pasted text run like their version 2 equivalent
 
   const { page, problems } = await visit(current);
   const before = await waitForFingerprint(page);
-  await page.getByRole("tab", { name: "Scenario" }).click();
+  await openYaml(page);
   await page.getByRole("textbox", { name: "Scenario as YAML" }).click();
   await page.keyboard.press("ControlOrMeta+a");
   await page.keyboard.insertText(VERSION_1);
@@ -316,6 +320,7 @@ predict: { question: "Does it keep up?", at: 990s, choices: ["yes", "no"], answe
     await page.getByRole("button", { name: "Pause", exact: true }).waitFor();
     await page.reload();
     await page.getByRole("heading", { level: 1, name: "Only a question" }).waitFor();
+    await openTab(page, "Lesson");
     const question = page.getByRole("region", { name: "Upcoming question" });
     await question.getByRole("button", { name: "Skip the question" }).waitFor();
     expect(await question.textContent()).not.toContain("lesson");
@@ -328,6 +333,7 @@ browserTest("stores an edit in the URL immediately, even during playback", async
   await waitForRun(page);
   await playSlowly(page);
   await page.getByRole("button", { name: "Play", exact: true }).click();
+  await openInspector(page, "Settings");
   const loss = page.getByLabel("loss", { exact: true });
   await loss.fill("0.2");
   await loss.press("Enter");

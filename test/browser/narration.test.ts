@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import { axeFindings, browserTest } from "./browser.ts";
-import { clock, waitForRun, predict, timeline, until } from "./run-page-steps.ts";
+import { clock, waitForRun, predict, timeline, until, withPlaybackOptions } from "./run-page-steps.ts";
 
 browserTest(
   "narrates the run during playback, and accepts remote keys after the speed is set",
@@ -8,8 +8,10 @@ browserTest(
     const { page, problems } = await visit("#/run/consensus/leader-partition?select=n1&at=1.9s");
     await waitForRun(page);
     await predict(page);
-    await page.getByRole("slider", { name: "Speed" }).fill("0");
-    await page.keyboard.press("PageDown");
+    await withPlaybackOptions(page, async (options) => {
+      await options.getByRole("slider", { name: "Speed" }).fill("0");
+      await page.keyboard.press("PageDown");
+    });
     await until("it goes to the partition", async () => (await clock(page)) === 2);
     await timeline(page).focus();
     await page.keyboard.press("l");

@@ -17,6 +17,8 @@ import {
   readShareDetails,
   until,
   landing,
+  openInspector,
+  openShare,
 } from "./run-page-steps.ts";
 
 /** Regression tests for usability problems found in the web app. */
@@ -105,6 +107,7 @@ browserTest(
     await page.getByRole("menuitem", { name: "Pause" }).click();
     await page.getByText("(manual)").waitFor();
     const at = await clock(page);
+    await openInspector(page, "Settings");
     const heartbeat = page.locator(".parameter", { hasText: "heartbeat" });
     await heartbeat.locator("input[type=text]").fill("80ms");
     await heartbeat.locator("input[type=text]").press("Enter");
@@ -158,7 +161,7 @@ browserTest("draws only active links in a large cluster", async ({ visit }) => {
 });
 
 browserTest(
-  "a phone shows all tabs, client operations, and the links that do not fit in the header",
+  "a phone shows all tabs, client operations, and Share in the workspace menu",
   async ({ visit }) => {
     const { page } = await visit(landing, phone);
     await waitForRun(page);
@@ -169,28 +172,26 @@ browserTest(
     await until("clients' words", async () =>
       /write x|read x/.test((await page.locator(".topology-drawing").textContent()) ?? ""),
     );
-    await page.getByRole("button", { name: "Share" }).waitFor();
-    await page.getByRole("tab", { name: "Run" }).click();
-    await page.getByRole("button", { name: "Menu", exact: true }).waitFor();
+    await openShare(page);
   },
 );
 
 browserTest("sets the playback speed on a phone by touch and by keyboard", async ({ visit }) => {
   const { page } = await visit(landing, phone);
   await waitForRun(page);
-  const now = page.getByRole("button", { name: "Speed:" });
+  const now = page.getByRole("button", { name: /and playback options$/ });
   await now.click();
   const slider = page.getByRole("slider", { name: "Speed" });
   const box = (await slider.boundingBox())!;
   expect(box.width).toBeGreaterThan(150);
   await until(
     "all of it is seen",
-    async () => (await page.getByRole("dialog", { name: "Playback speed" }).boundingBox())!.x >= 0,
+    async () => (await page.getByRole("dialog", { name: "Playback options" }).boundingBox())!.x >= 0,
   );
   await page.mouse.click(box.x + box.width - 2, box.y + box.height / 2);
-  await until("the fastest", async () => (await now.getAttribute("aria-label")) === "Speed: 1000×");
+  await until("the fastest", async () => (await now.textContent()) === "1000×");
   await slider.press("Home");
-  await until("the slowest", async () => (await now.getAttribute("aria-label")) === "Speed: 1/1000×");
+  await until("the slowest", async () => (await now.textContent()) === "1/1000×");
   await escape(page);
   await slider.waitFor({ state: "hidden" });
 });
@@ -233,7 +234,7 @@ browserTest("reports a failure to load the help and keeps the run open", async (
   const { page } = await openPage(landing, calm);
   await waitForRun(page);
   await page.route("**/help*.js", (route) => route.abort());
-  await selectFromMenu(page, "Shortcuts and assumptions");
+  await selectFromMenu(page, "Keyboard shortcuts");
   await page.getByRole("alert").getByText("could not be loaded").waitFor();
   expect(await page.locator(".topology .node").count()).toBe(5);
 });
@@ -257,7 +258,7 @@ browserTest("the header shows the most common actions and puts the rest in a men
   expect(await nav.innerText()).toMatch(/^Lightcone\s+Learn\s+Build\s+Analyze\s+Teach\s+Search\s+Menu$/);
   await nav.getByRole("button", { name: "Menu" }).press("Enter");
   const menu = page.getByRole("dialog", { name: "Menu" });
-  for (const name of ["Open file", "Projector mode", "Dark theme", "Shortcuts and assumptions"]) {
+  for (const name of ["Open file", "Projector mode", "Dark theme", "Keyboard shortcuts"]) {
     await menu.getByRole("button", { name, exact: true }).waitFor();
   }
   expect(await axeFindings(nav)).toEqual([]);
@@ -286,10 +287,10 @@ browserTest(
       }).length;
     });
     expect(cut).toBe(0);
-    await page.getByRole("slider", { name: "Speed" }).waitFor();
-    expect(await page.getByRole("tab", { name: "Space-time" }).count()).toBe(0);
-    await page.getByRole("button", { name: "Diagram" }).click();
-    await page.getByRole("tab", { name: "Space-time" }).waitFor();
+    await page.getByRole("button", { name: /^Speed / }).waitFor();
+    expect(await page.locator(".space-time").count()).toBe(0);
+    await page.getByRole("tab", { name: "Space-time" }).click();
+    await page.locator(".space-time").waitFor();
     await screenshot(page, "page-projector-diagram");
   },
 );

@@ -14,6 +14,8 @@ import {
   until,
   landing,
   selectFromMenu,
+  playedEvent,
+  openInspector,
 } from "./run-page-steps.ts";
 
 browserTest(
@@ -62,8 +64,7 @@ browserTest("steps forward and back by one event, and announces the event", asyn
   const { page, problems } = await visit(landing);
   await waitForRun(page);
   await scrubTo(page, 0.05);
-  const count = async (): Promise<number> =>
-    Number(/event ([\d,]+)/.exec((await page.getByTestId("count").textContent())!)![1]!.replaceAll(",", ""));
+  const count = (): Promise<number> => playedEvent(page);
   const before = await count();
   await page.getByRole("button", { name: "Step one event" }).click();
   expect(await count()).toBe(before + 1);
@@ -115,7 +116,8 @@ browserTest("shows the history and verdicts, and navigates to an operation on cl
   const at = await clock(page);
   await row.click();
   expect(await clock(page)).toBeLessThanOrEqual(at);
-  await page.locator(".verdict").first().waitFor();
+  await openInspector(page, "Results");
+  await page.locator(".inspector .verdicts").first().waitFor();
   expect(await page.locator(".inspector .verdicts .verdict").first().textContent()).toMatch(
     /^(valid|invalid|unknown)$/,
   );
@@ -158,7 +160,7 @@ browserTest("the view tabs are a single tab stop, and arrow keys cycle through t
   for (const [key, view] of [
     ["ArrowRight", "Events"],
     ["Home", "Space-time"],
-    ["ArrowLeft", "Scenario"],
+    ["ArrowLeft", "Charts"],
     ["ArrowRight", "Space-time"],
   ] as const) {
     await page.keyboard.press(key);
@@ -167,7 +169,7 @@ browserTest("the view tabs are a single tab stop, and arrow keys cycle through t
     const panel = page.getByRole("tabpanel", { name: view });
     expect(await panel.isVisible()).toBe(true);
   }
-  expect(await page.locator(".view-tab[tabindex='0']").count()).toBe(1);
+  expect(await page.locator(".view-bar [role=tab][tabindex='0']").count()).toBe(1);
   // PageDown remains a playback shortcut, because presentation remotes send it.
   const before = await clock(page);
   await page.keyboard.press("PageDown");

@@ -14,6 +14,9 @@ import {
   timeline,
   until,
   landing,
+  playedEvent,
+  clickPlaybackOption,
+  setSpeed,
 } from "./run-page-steps.ts";
 
 const button = (page: Page, name: string): Locator => page.getByRole("button", { name, exact: true });
@@ -27,9 +30,9 @@ browserTest("reverse playback stops at the start of the run", async ({ visit }) 
   await scrubTo(page, 0.3);
   const from = await clock(page);
   await playSlowly(page);
-  await button(page, "Play backwards").click();
+  await clickPlaybackOption(page, "Play backwards");
   await until("it is earlier", async () => (await clock(page)) < from);
-  await button(page, "Pause playing backwards").click();
+  await button(page, "Pause").click();
   const at = await clock(page);
   await page.waitForTimeout(200);
   expect(await clock(page)).toBe(at);
@@ -38,13 +41,13 @@ browserTest("reverse playback stops at the start of the run", async ({ visit }) 
   );
 
   // At 1000× speed, playback reaches the start quickly.
-  await page.getByRole("slider", { name: "Speed" }).press("End");
-  expect(await page.locator(".speed output").textContent()).toBe("1000×");
+  await setSpeed(page, 3);
+  expect(await page.locator(".speed-now").textContent()).toBe("1000×");
   await timeline(page).focus();
   await page.keyboard.press("j");
   await until("it is at the start", async () => (await clock(page)) === 0);
-  await until("it stopped", () => button(page, "Play backwards").isDisabled());
-  expect(await page.getByTestId("count").textContent()).toContain("event 0 of");
+  await until("it stopped", () => button(page, "Play").isVisible());
+  expect(await playedEvent(page)).toBe(-1);
   expect(problems).toEqual([]);
 });
 
@@ -53,7 +56,7 @@ browserTest("plays no faster than the displayed speed of 1/1000×", async ({ vis
   await waitForRun(page);
   await scrubTo(page, 0.1);
   await playSlowly(page);
-  expect(await page.locator(".speed output").textContent()).toBe("1/1000×");
+  expect(await page.locator(".speed-now").textContent()).toBe("1/1000×");
   const from = await clock(page);
   const startMs = performance.now();
   await button(page, "Play").click();
@@ -69,10 +72,10 @@ browserTest("steps to and stops at the selected kinds of key events", async ({ v
   await waitForRun(page);
   await predict(page);
   await scrubTo(page, 0.19);
-  await button(page, "To the next key event").click();
+  await clickPlaybackOption(page, "To the next key event");
   await until("it is said", async () => /partition/.test((await announced(page)) ?? ""));
   await waitForClock(page, 2);
-  await page.getByRole("button", { name: "Key events" }).click();
+  await page.getByRole("button", { name: /and playback options$/ }).click();
   for (const kind of ["another role changes", "an entry is committed", "an operation is completed"])
     await page.getByRole("checkbox", { name: kind }).uncheck();
   await page.getByRole("checkbox", { name: "stop at each of them" }).check();
@@ -83,7 +86,7 @@ browserTest("steps to and stops at the selected kinds of key events", async ({ v
   const elected = await clock(page);
   await page.keyboard.press("PageUp");
   await waitForClock(page, 2);
-  await page.getByRole("slider", { name: "Speed" }).fill("-1");
+  await setSpeed(page, -1);
   await timeline(page).focus();
   await page.keyboard.press("l");
   await until(

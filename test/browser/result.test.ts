@@ -10,6 +10,7 @@ import {
   predict,
   scrubTo,
   until,
+  openTab,
 } from "./run-page-steps.ts";
 
 const LEASE_READ = "#/run/consensus/lease-read";
@@ -18,16 +19,17 @@ const RESULT = "Result: Not linearizable (expected)";
 browserTest(
   "the header states the result after the prediction, also in projector mode",
   async ({ visit }) => {
-    const { page, problems } = await visit(LEASE_READ);
+    const { page, problems } = await visit(LEASE_READ.replace("#/run/", "#/lesson/"));
     await waitForRun(page);
     await waitForFingerprint(page);
-    const result = page.locator(".head .run-result");
+    const result = page.locator(".workspace-bar .run-result");
     expect(await result.count()).toBe(0);
     await predict(page);
+    await openTab(page, "Run");
     await page.getByRole("button", { name: RESULT }).waitFor();
     await screenshot(page, "result");
     await selectFromMenu(page, "Projector mode");
-    await page.locator(".head span.run-result").waitFor();
+    await page.locator(".workspace-bar span.run-result").waitFor();
     expect(await result.textContent()).toBe(RESULT);
     await selectFromMenu(page, "Projector mode");
     expect(problems).toEqual([]);
@@ -37,12 +39,10 @@ browserTest(
 browserTest("a phone shows the whole result", async ({ openPage }) => {
   const { page, problems } = await openPage(LEASE_READ, { viewport: { width: 390, height: 844 } });
   await waitForRun(page);
-  await page.getByRole("tab", { name: "Verdicts" }).click();
-  await page.getByRole("button", { name: "Show them now" }).click();
-  const words = page.locator(".head .run-result .verdict > span");
+  const words = page.locator(".workspace-bar .run-result .verdict > span");
   await words.waitFor();
   expect(await words.evaluate((element) => element.scrollWidth <= element.clientWidth)).toBe(true);
-  expect(await axeFindings(page.locator(".head"))).toEqual([]);
+  expect(await axeFindings(page.locator(".workspace-bar"))).toEqual([]);
   expect(problems).toEqual([]);
 });
 
@@ -58,7 +58,7 @@ browserTest("a projector shows the whole result", async ({ openPage }) => {
   const { page } = await openPage(address, { viewport: { width: 1280, height: 720 } });
   await waitForRun(page);
   await selectFromMenu(page, "Projector mode");
-  const words = page.locator(".head span.run-result .verdict > span");
+  const words = page.locator(".workspace-bar span.run-result .verdict > span");
   await words.getByText(/still in flight; .* completed requests succeeded$/).waitFor();
   expect(await words.evaluate((element) => element.scrollWidth <= element.clientWidth)).toBe(true);
   await screenshot(page, "result-projector");
@@ -68,7 +68,7 @@ const WIDTHS = [390, 600, 768, 999, 1000, 1024, 1100, 1280, 1366, 1440, 1920];
 
 /** Returns the layout defects that keep the header from showing its main result in at most two lines. */
 function headerDefects(page: Page): Promise<string[]> {
-  return page.locator(".head").evaluate((head) => {
+  return page.locator(".workspace-bar").evaluate((head) => {
     const words = head.querySelector(".run-result .verdict > span")!;
     const range = document.createRange();
     range.selectNodeContents(words);
@@ -96,29 +96,23 @@ function headerDefects(page: Page): Promise<string[]> {
 
 for (const [kind, query] of [
   ["plain link", ""],
-  ["class link", "?class=7b&hide=changes"],
+  ["class link", "?class=7b&hide=changes&workspace=run"],
 ] as const)
   browserTest(
     `the main result of a ${kind} is readable at every width, also in projector mode`,
     async ({ openPage }) => {
       const defects: string[] = [];
-      for (const [name, hasQuestion] of [
-        ["stall-tolerance", false],
-        ["retry-storm", true],
-      ] as const) {
+      for (const name of ["stall-tolerance", "retry-storm"]) {
         const { page } = await openPage(`#/run/overload/${name}${query}`, {
           reducedMotion: "reduce",
         });
         await waitForRun(page);
-        if (hasQuestion) await page.getByRole("button", { name: "Show them now" }).click();
-        await page.locator(".head .run-result").waitFor();
+        await page.locator(".workspace-bar .run-result").waitFor();
         for (const mode of ["usual", "projector"]) {
           if (mode === "projector") await selectFromMenu(page, "Projector mode");
           for (const width of WIDTHS) {
             await page.setViewportSize({ width, height: 720 });
-            await page
-              .locator(`.head ${mode === "usual" && width >= 1000 ? "button" : "span"}.run-result`)
-              .waitFor();
+            await page.locator(`.workspace-bar ${mode === "usual" ? "button" : "span"}.run-result`).waitFor();
             defects.push(
               ...(await headerDefects(page)).map((defect) => `${name}, ${mode}, ${width} px: ${defect}`),
             );
@@ -154,8 +148,8 @@ browserTest("shows recovery next to a passed check, and explains a false claim",
   const { page, problems } = await visit(await scenarioUrl("pause.yaml", PAUSED_STORE));
   await waitForRun(page);
   await waitForFingerprint(page);
-  await page.locator(".head .run-result").getByText("Linearizable").waitFor();
-  expect(await page.locator(".head .run-result").getAttribute("title")).toMatch(/\nRecovered/);
+  await page.locator(".workspace-bar .run-result").getByText("Linearizable").waitFor();
+  expect(await page.locator(".workspace-bar .run-result").getAttribute("title")).toMatch(/\nRecovered/);
   await page
     .locator(".run-summary")
     .getByText(/^Recovered/)
@@ -179,7 +173,7 @@ browserTest("the header and the inspector include the secondary findings", async
   const { page, problems } = await visit(await scenarioUrl("duplicates.yaml", DUPLICATES));
   await waitForRun(page);
   await waitForFingerprint(page);
-  const result = page.locator(".head .run-result");
+  const result = page.locator(".workspace-bar .run-result");
   await result.getByText("+1 more").waitFor();
   expect(await result.getAttribute("title")).toContain("\n1 update applied more than once");
   await page.locator(".run-summary").getByText("1 update applied more than once").waitFor();

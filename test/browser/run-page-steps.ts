@@ -1,11 +1,50 @@
 import type { FileChooser, Locator, Page } from "playwright-core";
 
-/** Returns the time on the clock above the topology view, in seconds. */
-export const clock = (page: Page): Promise<number> =>
-  page
-    .getByTestId("clock")
-    .textContent()
-    .then((text) => Number(text?.replace(" ", "")));
+/** Returns the playhead's time, in seconds. */
+export const clock = async (page: Page): Promise<number> =>
+  Number(await page.locator(".timeline").getAttribute("aria-valuenow")) / 1e6;
+
+/** Returns the index of the last event that has been played, or −1 at the start. */
+export const playedEvent = async (page: Page): Promise<number> =>
+  Number(await page.locator(".timeline").getAttribute("data-event"));
+
+/** Returns the run's fingerprint, or an empty string while the run is being computed. */
+export const fingerprintOf = async (page: Page): Promise<string> =>
+  (await page.locator(".run-page").getAttribute("data-fingerprint")) ?? "";
+
+/** Selects a tab of the workspace. On a phone, the tabs are in a menu. */
+export async function openTab(page: Page, name: string): Promise<void> {
+  if (page.viewportSize()!.width < 720) await page.getByRole("button", { name: /: workspace menu$/ }).click();
+  await page.locator(".workspace-bar, .workspace-menu").getByRole("button", { name, exact: true }).click();
+}
+
+export async function openYaml(page: Page): Promise<void> {
+  await openTab(page, "Edit");
+  await page.getByRole("tab", { name: "YAML" }).click();
+}
+
+export const openInspector = (page: Page, name: "Selection" | "Results" | "Settings"): Promise<void> =>
+  inspector(page).getByRole("tab", { name }).click();
+
+/** Opens the playback options, calls `use`, and closes them. */
+export async function withPlaybackOptions(
+  page: Page,
+  use: (options: Locator) => Promise<void>,
+): Promise<void> {
+  await page.getByRole("button", { name: /and playback options$/ }).click();
+  await use(page.getByRole("dialog", { name: "Playback options" }));
+  await escape(page);
+}
+
+/** Clicks one of the buttons in the playback options, such as `To the start`. */
+export const clickPlaybackOption = (page: Page, name: string): Promise<void> =>
+  withPlaybackOptions(page, (options) => options.getByRole("button", { name, exact: true }).click());
+
+/** Sets the playback speed to 10 to the power of `exponent`. */
+export const setSpeed = (page: Page, exponent: number): Promise<void> =>
+  withPlaybackOptions(page, (options) =>
+    options.getByRole("slider", { name: "Speed" }).fill(String(exponent)),
+  );
 
 /** Timeout that guards against hangs. It is generous because a busy machine can be very slow. */
 export const MAX_WAIT_MS = 180_000;
@@ -74,7 +113,7 @@ export const clickWhenPresent = (page: Page, words: string): Promise<void> =>
  * Sets playback to a thousandth of real time, so that it cannot reach the end during a test, even on a slow machine.
  */
 export async function playSlowly(page: Page): Promise<void> {
-  await page.getByRole("slider", { name: "Speed" }).press("Home");
+  await setSpeed(page, -3);
 }
 
 /** Waits until the run is fully computed. Before that, navigation is limited to the computed part. */
@@ -88,7 +127,7 @@ export async function waitForRun(page: Page): Promise<void> {
 export async function waitForFingerprint(page: Page, not = ""): Promise<string> {
   const shown = await page.waitForFunction(
     (other) => {
-      const text = document.querySelector("[data-testid=fingerprint]")?.textContent ?? "";
+      const text = document.querySelector("[data-fingerprint]")?.getAttribute("data-fingerprint") ?? "";
       return /^[0-9a-f]{16}$/.test(text) && text !== other && text;
     },
     not,
@@ -169,7 +208,7 @@ export async function readShareDetails(page: Page): Promise<string> {
   return facts;
 }
 
-/** Selects an item from the header's menu. */
+/** Selects an item from the site's menu. */
 export async function selectFromMenu(page: Page, name: string): Promise<void> {
   await page.getByRole("button", { name: "Menu", exact: true }).click();
   await page.getByRole("button", { name, exact: true }).click();
@@ -177,7 +216,7 @@ export async function selectFromMenu(page: Page, name: string): Promise<void> {
 
 /** Opens the share dialog and waits until it shows a link or explains why there is none. */
 export async function openShare(page: Page): Promise<Locator> {
-  await page.getByRole("button", { name: "Share" }).click();
+  await openTab(page, "Share");
   const dialog = page.getByRole("dialog", { name: "Share and save this run" });
   await dialog.getByText("Reproduce this run").waitFor();
   return dialog;

@@ -34,16 +34,21 @@ export function testRunPage(name: string, page: () => DrivenPage): void {
     page()
       .evaluate(`document.querySelector(${JSON.stringify(selector)})?.textContent ?? ""`)
       .then((found) => String(found));
-  const clock = async (): Promise<number> =>
-    Number((await text("[data-testid=clock]")).replaceAll(/[^0-9.]/g, ""));
+  const attribute = async (selector: string, name: string): Promise<string> =>
+    String(await page().evaluate(`document.querySelector("${selector}")?.getAttribute("${name}") ?? ""`));
+  const clock = async (): Promise<number> => Number(await attribute(".timeline", "aria-valuenow")) / 1e6;
+  const fingerprint = (): Promise<string> => attribute(".run-page", "data-fingerprint");
+  const openOptions = async (): Promise<void> => {
+    await page().click(".speed-now");
+    await until("the options are open", async () => (await text(".playback-options")) !== "");
+  };
 
   test("plays automatically and renders", async () => {
-    await until("a run is computed", async () =>
-      /^[0-9a-f]{16}$/.test(await text("[data-testid=fingerprint]")),
-    );
+    await until("a run is computed", async () => /^[0-9a-f]{16}$/.test(await fingerprint()));
     await until("the clock advances", async () => (await clock()) > 0.02);
     expect(await page().evaluate("document.querySelectorAll('.topology .node').length")).toBe(5);
     await page().click(".opening-skip");
+    await page().click(".workspace-bar nav > :nth-child(2)");
     await until("the diagram is there", async () => (await text(".space-time")) !== "");
     await until("the diagram has colors", async () => (await page().evaluate(inksOfDiagram)) as boolean);
     if (isThorough) mkdirSync("dist/screenshots", { recursive: true });
@@ -51,8 +56,10 @@ export function testRunPage(name: string, page: () => DrivenPage): void {
   });
 
   test("pauses, steps and resumes on click", async () => {
+    await openOptions();
     await page().click("[aria-label='To the start']");
     await page().evaluate(slowest);
+    await page().click(".speed-now");
     await page().click("[aria-label=Play]");
     await until("it plays", async () => (await clock()) > 0);
     await page().click("[aria-label=Pause]");
@@ -62,13 +69,15 @@ export function testRunPage(name: string, page: () => DrivenPage): void {
     const stepped = await clock();
     await page().click("[aria-label=Play]");
     await until("it plays on", async () => (await clock()) > stepped);
-    expect(await text("[data-testid=clock]")).toMatch(/^\d/);
+    expect(await text(".playback-time")).toMatch(/^\d/);
   });
 
   test("injects a fault", async () => {
     // This also pauses playback.
+    await openOptions();
     await page().click("[aria-label='To the next key event']");
-    const before = await text("[data-testid=fingerprint]");
+    await page().click(".speed-now");
+    const before = await fingerprint();
     // The first click selects the node, unless it is selected already.
     const isSelected = "document.querySelector('.topology .node').getAttribute('aria-haspopup') === 'menu'";
     if (!(await page().evaluate(isSelected))) {
@@ -82,7 +91,7 @@ export function testRunPage(name: string, page: () => DrivenPage): void {
     );
     await page().click("#crash");
     await until("another run", async () => {
-      const now = await text("[data-testid=fingerprint]");
+      const now = await fingerprint();
       return /^[0-9a-f]{16}$/.test(now) && now !== before;
     });
     expect(await page().evaluate("document.querySelector('.topology [aria-label*=crashed]') !== null")).toBe(
@@ -98,7 +107,11 @@ export function testRunPage(name: string, page: () => DrivenPage): void {
     });
     const address = await hash();
     const shown = async (): Promise<string[]> =>
-      Promise.all(["[data-testid=fingerprint]", "[data-testid=clock]", "[data-testid=count]"].map(text));
+      Promise.all([
+        fingerprint(),
+        attribute(".timeline", "aria-valuenow"),
+        attribute(".timeline", "data-event"),
+      ]);
     const before = await shown();
     await page().evaluate("void (location.hash = '#/learn')");
     await until("the Learn page", async () => (await text(".site-page h2")) !== "");
@@ -128,7 +141,7 @@ export function testRunPage(name: string, page: () => DrivenPage): void {
 
 /** Script that selects the slowest playback speed, so that no run ends during a test. */
 const slowest = `(() => {
-  const slider = document.querySelector("[aria-label=Speed]");
+  const slider = document.querySelector(".playback-options [type=range]");
   // React passes over what is set by its own property.
   Object.getOwnPropertyDescriptor(HTMLInputElement.prototype, "value").set.call(slider, slider.min);
   slider.dispatchEvent(new Event("input", { bubbles: true }));

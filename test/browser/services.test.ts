@@ -16,6 +16,7 @@ import {
   scrubTo,
   waitForClock,
   timeline,
+  openInspector,
 } from "./run-page-steps.ts";
 
 /**
@@ -158,6 +159,7 @@ browserTest("reducing the load adds a fault on a new branch, and the service rec
   const { page, problems } = await openServices(visit);
   await scrubTo(page, 0.4);
   const before = await waitForFingerprint(page);
+  await openInspector(page, "Selection");
   const load = inspector(page).getByRole("slider", { name: "Load of people" });
   expect(await load.getAttribute("aria-valuetext")).toBe("42 requests per second");
   await load.focus();

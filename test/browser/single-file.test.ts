@@ -9,6 +9,9 @@ import {
   waitForRun,
   openShare,
   until,
+  openTab,
+  openYaml,
+  openInspector,
 } from "./run-page-steps.ts";
 import { fingerprintInNode, singleFileAppUrl } from "./single-file-app.ts";
 
@@ -20,8 +23,10 @@ browserTest(
     await waitForRun(page);
     await page.getByRole("button", { name: "Skip" }).click();
     expect(await waitForFingerprint(page)).toBe(fingerprintInNode());
-    await page.getByRole("button", { name: "To the end of what is computed" }).click();
+    await page.locator(".timeline").press("End");
     await until("the lesson is at its end", async () => (await clock(page)) === 10);
+    await openTab(page, "Run");
+    await openInspector(page, "Results");
     await page.locator(".strongest", { hasText: "Strongest model" }).waitFor();
 
     const dialog = await openShare(page);
@@ -31,7 +36,7 @@ browserTest(
     const forClass = await (await download).path();
     await escape(page);
 
-    await page.getByRole("tab", { name: "Scenario" }).click();
+    await openYaml(page);
     await page.getByRole("textbox", { name: "Scenario as YAML" }).waitFor();
     await placeCursorAfter(page, "faults:");
     await page.keyboard.press("Enter");

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { scenarioUrl } from "./scenario-url.ts";
-import { selectFromMenu, clock, waitForRun } from "./run-page-steps.ts";
+import { clock, waitForRun, openInspector, selectFromMenu } from "./run-page-steps.ts";
 
 /** A scenario whose runs take a few milliseconds. */
 const text = `lightcone: 2
@@ -20,11 +20,12 @@ browserTest(
   async ({ visit }) => {
     const { page, problems } = await visit(await scenarioUrl("small-cluster.yaml", text));
     await waitForRun(page);
+    await openInspector(page, "Settings");
     await page.getByRole("button", { name: "Vary latency" }).click();
     await page.getByText("Vary another setting").click();
     await page.getByRole("spinbutton", { name: "Seeds per combination" }).fill("3");
     await page.getByText(/^5 × 3 × 3 = 45 runs, (about|less)/).waitFor();
-    await page.getByRole("button", { name: "Run", exact: true }).click();
+    await page.locator(".sweep-form").getByRole("button", { name: "Run", exact: true }).click();
     await page.getByText(/^45 runs in/).waitFor();
 
     await page
@@ -55,9 +56,10 @@ browserTest(
 browserTest("a sweep summary formats counts with a thousands separator", async ({ visit }) => {
   const { page } = await visit(await scenarioUrl("small-cluster.yaml", text));
   await waitForRun(page);
+  await openInspector(page, "Settings");
   await page.getByRole("button", { name: "Vary nodes" }).click();
   await page.getByRole("spinbutton", { name: "Seeds per combination" }).fill("1001");
-  await page.getByRole("button", { name: "Run", exact: true }).click();
+  await page.locator(".sweep-form").getByRole("button", { name: "Run", exact: true }).click();
   await page.getByText("1 to 1,001", { exact: true }).waitFor();
 });
 
@@ -74,9 +76,12 @@ metrics: [latency mean]
 `;
   const { page, problems } = await visit(await scenarioUrl("one-service.yaml", service));
   await waitForRun(page);
+  await openInspector(page, "Settings");
   await page.getByRole("button", { name: "Vary serviceTime" }).click();
   await page.getByText("Vary another setting").click();
-  await page.getByRole("button", { name: "Sensitivity analysis" }).click();
+  await page.getByRole("link", { name: "Sensitivity analysis" }).click();
+  await page.getByText(/^Ranks the settings/).waitFor();
+  await page.locator(".sweep-form").getByRole("button", { name: "Run", exact: true }).click();
   await page.getByRole("button", { name: "Repeat with 4 × the runs" }).waitFor();
   expect(await page.getByRole("row", { name: /^serviceTime/ }).textContent()).toContain("8 ms");
   expect(await page.getByRole("row", { name: /^concurrency/ }).textContent()).toMatch(

@@ -2,7 +2,7 @@ import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot, type OpenedPage, type Visit } from "./browser.ts";
 import { scenarioUrl } from "./scenario-url.ts";
-import { nodeButton, scrubTo, until } from "./run-page-steps.ts";
+import { nodeButton, scrubTo, until, openTab, openInspector } from "./run-page-steps.ts";
 
 /** A scenario with a three-node Raft cluster and a primary-backup pair, each with its own clients. */
 
@@ -60,10 +60,11 @@ browserTest("injects a fault into one system and adds a node to it", async ({ vi
   await page.getByRole("button", { name: "store: faults" }).click();
   await page.getByRole("menuitem", { name: "Partition from backup" }).click();
   await page.locator(".wall-edge").waitFor();
-  await page.getByRole("button", { name: "Edit cluster" }).click();
+  await openTab(page, "Edit");
   await page.getByRole("button", { name: "Add: select a node" }).waitFor();
-  await nodeButton(page, "store 1").click();
+  await page.getByRole("button", { name: /^store1: arrow/ }).press("Enter");
   await page.getByRole("button", { name: "Add to store" }).click();
+  await openTab(page, "Run");
   await until("store has four nodes", async () => (await nodeButton(page, "store 4").count()) === 1);
   expect(problems).toEqual([]);
 });
@@ -72,7 +73,7 @@ browserTest(
   "the consistency map explains why it does not apply to a run with several systems",
   async ({ visit }) => {
     const { page, problems } = await openSystems(visit);
-    await page.getByRole("button", { name: "Models" }).click();
+    await openInspector(page, "Results");
     await page.getByText("the clients of this run call several").waitFor();
     expect(problems).toEqual([]);
   },

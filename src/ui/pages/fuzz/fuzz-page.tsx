@@ -11,10 +11,11 @@ import {
   type FuzzTarget,
 } from "../../../experiments/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
-import { SiteHeader } from "../../views/site/site-header.tsx";
+import { ExperimentHeader } from "../../views/experiments/experiment-header.tsx";
+import { useSweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { goTo } from "../../shared/navigation/url.ts";
-import { parseFuzzUrl } from "../../views/experiments/experiment-urls.ts";
+import { fuzzHash, parseFuzzUrl } from "../../views/experiments/experiment-urls.ts";
 import { DEFAULT_SAVED_VIEW } from "../../run/link/link-state.ts";
 import { linkHash } from "../../run/link/write-link.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
@@ -30,10 +31,14 @@ export function FuzzPage({ of, query }: { readonly of: string; readonly query: s
   const search = useFailures(urlParams);
   const { document, found, phase, error } = search;
   const hasNoProperties = document !== undefined && checkedProperties(document.target).length === 0;
+  const scenario = useSweepScenario(urlParams);
+  const header = (
+    <ExperimentHeader kind="fuzz" hash={fuzzHash(urlParams)} urlParams={urlParams} document={scenario} />
+  );
   if (phase === "failed")
     return (
       <>
-        <SiteHeader place="analyze" />
+        {header}
         <main className="threshold-error">
           <p className="threshold-result">There is nothing to fuzz.</p>
           <p role="alert">{error}</p>
@@ -42,7 +47,7 @@ export function FuzzPage({ of, query }: { readonly of: string; readonly query: s
     );
   return (
     <>
-      <SiteHeader place="analyze" />
+      {header}
       <div className="threshold-page">
         <aside className="threshold-facts" aria-label="Fuzzing details">
           <SearchDetails search={search} seed={String(search.round)} />
@@ -108,11 +113,7 @@ function SearchDetails({
   const command = `npx lightcone fuzz ${shellQuote(from.source.file)}${settings} --seed ${seed} --time-limit 60s --keep-going`;
   return (
     <>
-      <h2>
-        <button type="button" className="textual" onClick={() => void from.hashOf([]).then(goTo)}>
-          {document.title}
-        </button>
-      </h2>
+      <h2>Fuzz</h2>
       {properties.length > 0 && <h3>Checked in every run</h3>}
       <ul>
         {properties.map((name) => (
@@ -233,10 +234,7 @@ interface FailureSearch {
 
 const INITIAL_SEARCH: FailureSearch = { phase: "running", elapsedMs: 0 };
 
-/**
- * The last search that found a failure. It is cached so that the results are still there when the user opens a failure
- * and then navigates back.
- */
+/** The last search. It is cached so that the results are still there when the user leaves the page and returns. */
 let cachedSearch: { readonly of: string; readonly round: number; readonly search: FailureSearch } | undefined;
 
 interface Failures extends FailureSearch {
@@ -262,7 +260,7 @@ function useFailures(urlParams: ScenarioRef): Failures {
   const [search, setSearch] = useState(cached?.search ?? INITIAL_SEARCH);
   const stop = useRef<() => void>(() => undefined);
   useEffect(() => {
-    if ((search.found?.failures.length ?? 0) > 0)
+    if (search.found !== undefined && search.phase !== "failed")
       cachedSearch = { of, round, search: { ...search, phase: "done" } };
   }, [of, round, search]);
   useEffect(() => {

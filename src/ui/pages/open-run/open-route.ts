@@ -130,6 +130,8 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
 function initialView(route: RunRoute, { position, urlParams, lesson }: OpenRequest): RunPosition["view"] {
   const view = position?.view ?? viewOf(urlParams ?? {});
   if (route.page === "new") return { ...view, workspace: "edit" };
+  if (route.page === "file" && openedFile()?.isCorrected === true)
+    return { ...view, workspace: "edit", editor: "yaml" };
   if (position === undefined && lesson !== undefined) return { ...view, workspace: "lesson" };
   const { workspace } = viewOf("workspace" in route ? { workspace: route.workspace } : {});
   return workspace === undefined ? view : { ...view, workspace };

@@ -1,7 +1,8 @@
 import type { ReactNode } from "react";
-import { openRun } from "../../run/engine/run-controller.ts";
+import { openRun, restartEngine } from "../../run/engine/run-controller.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
+import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import "./trouble.css";
 
@@ -33,9 +34,24 @@ export function EngineStopped(): ReactNode {
         </dl>
       )}
       {source !== undefined && (
-        <button type="button" className="outline" onClick={() => void openRun(source)}>
-          Restart the engine
-        </button>
+        <>
+          <p>
+            Your work is kept. If the engine stops again, download the scenario or restart without your edits.
+          </p>
+          <p className="error-panel-actions">
+            <button type="button" className="primary" onClick={() => void restartEngine()}>
+              Restart the engine
+            </button>
+            <DownloadButton text={info?.text ?? source.text} fileName={info?.fileName ?? "scenario.yaml"}>
+              Download the scenario
+            </DownloadButton>
+            {info !== undefined && info.branches.length > 1 && (
+              <button type="button" className="textual" onClick={() => void openRun(source)}>
+                Restart without my edits
+              </button>
+            )}
+          </p>
+        </>
       )}
     </section>
   );

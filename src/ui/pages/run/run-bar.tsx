@@ -6,7 +6,7 @@ import { scenarioName } from "../../shared/catalog/scenarios.ts";
 import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import { closeMap } from "../../views/consistency-map/open-map.ts";
-import { openExperiments } from "../../views/experiments/open-experiment.ts";
+import { openExperiment } from "../../views/experiments/open-experiment.ts";
 import { setShareOpen } from "../../views/share/share-store.ts";
 import { WorkspaceBar, type BarTab } from "../../views/workspace/workspace-bar.tsx";
 
@@ -63,7 +63,7 @@ export function RunBar(): ReactNode {
 }
 
 function selectTab(tab: BarTab): void {
-  if (tab === "experiments") return openExperiments();
+  if (tab === "experiments") return openExperiment();
   // The map of consistency models covers the Run tab. Leaving it for another tab must not go back in the history,
   // because that would also restore the previous URL.
   if (tab === "run") closeMap();

@@ -10,7 +10,7 @@ import {
 } from "../../../experiments/index.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { saveFile } from "../../shared/browser/save-file.ts";
-import type { SweepScenario } from "./use-sweep-scenario.ts";
+import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
 import type { Sweep } from "./use-sweep.ts";
 
 interface Props {

@@ -40,21 +40,31 @@ interface ExperimentState<Found> {
   readonly cancel: () => void;
 }
 
+/** Finished experiments, so that their results are still there when the user leaves the page and returns. */
+const finished = new Map<string, unknown>();
+
 /**
  * Runs `work` on a worker pool. `work` reports partial results through its callback and resolves to an error message on
  * failure.
+ *
+ * @param inputs - Everything that determines the results.
  */
 export function useExperiment<Found>(
+  inputs: readonly unknown[],
   initial: Found,
   work: (pool: WorkerPool, onProgress: (patch: Partial<Found>) => void) => Promise<string | undefined>,
 ): ExperimentState<Found> {
-  const [state, setState] = useState<Omit<ExperimentState<Found>, "cancel">>({
-    phase: "running",
-    results: initial,
-    elapsedMs: 0,
-  });
+  type State = Omit<ExperimentState<Found>, "cancel">;
+  const key = JSON.stringify(inputs);
+  const [state, setState] = useState(
+    (finished.get(key) as State | undefined) ?? { phase: "running" as const, results: initial, elapsedMs: 0 },
+  );
+  useEffect(() => {
+    if (state.phase === "done") finished.set(key, state);
+  }, [key, state]);
   const end = useRef<(phase: ExperimentState<Found>["phase"], error?: string) => void>(() => undefined);
   useEffect(() => {
+    if (state.phase === "done") return undefined;
     const pool = startWorkerPool();
     const startMs = performance.now();
     let isStopped = false;

@@ -28,7 +28,7 @@ import type { SweepRuns } from "./sweep-runs.ts";
 import { isNumericAxis } from "./charts/layout.ts";
 import { TradeOff } from "./charts/trade-off.tsx";
 import { toValuesForm } from "./form/values-form.ts";
-import type { SweepScenario } from "./use-sweep-scenario.ts";
+import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
 import { Warnings } from "./warnings.tsx";
 
 interface ResultsProps {

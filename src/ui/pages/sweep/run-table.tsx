@@ -22,7 +22,7 @@ import {
 import type { SweepRuns } from "./sweep-runs.ts";
 import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
 import { goTo } from "../../shared/navigation/url.ts";
-import type { SweepScenario } from "./use-sweep-scenario.ts";
+import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
 
 interface Props extends SweepRunContext {
   readonly runs: SweepRuns;

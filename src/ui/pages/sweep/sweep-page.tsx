@@ -8,16 +8,17 @@ import {
   type ReactNode,
   type SetStateAction,
 } from "react";
-import { SiteHeader } from "../../views/site/site-header.tsx";
-import { goTo, historyEntryState, linkTo, replaceUrl } from "../../shared/navigation/url.ts";
+import { ExperimentHeader } from "../../views/experiments/experiment-header.tsx";
+import { recall, remember, type Draft } from "../../views/experiments/experiment-memory.ts";
+import { historyEntryState, linkTo, replaceUrl } from "../../shared/navigation/url.ts";
 import { OptimizeView } from "./optimize/optimize-view.tsx";
 import { SensitivityView } from "./sensitivity/sensitivity-view.tsx";
 import { parseSamplePlan, parseSweepPlan } from "./form/parse-plan.ts";
 import { Results } from "./results.tsx";
 import { useVariations } from "./sample/use-variations.ts";
 import { parseSweepUrl, sweepHash, type SweepUrl } from "../../views/experiments/experiment-urls.ts";
-import { metricsOf, SweepForm, type Draft } from "./form/sweep-form.tsx";
-import { useSweepScenario, type SweepScenario } from "./use-sweep-scenario.ts";
+import { metricsOf, SweepForm } from "./form/sweep-form.tsx";
+import { useSweepScenario, type SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
 import { useSweep, type Sweep } from "./use-sweep.ts";
 import { initialParamValues, toFactorTexts } from "./form/values-form.ts";
 import { formatTime } from "../../../base/index.ts";
@@ -32,13 +33,17 @@ import { sweepCommand, sweepRecord } from "./sweep-command.ts";
 import "./sweep.css";
 import { findParam } from "../../../scenario/migrate/v1-params.ts";
 
-/** Runs a parameter sweep: every combination of values, each with many seeds. */
+/** Runs a sweep (every combination of values, each with many seeds), a sensitivity analysis, or an optimization. */
 export function SweepPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
-  const [urlParams] = useState(() => parseSweepUrl(of, query));
+  const [urlParams, setUrlParams] = useState(() => parseSweepUrl(of, query));
   const document = useSweepScenario(urlParams);
+  const hash = sweepHash(urlParams);
+  useEffect(() => replaceUrl(hash, historyEntryState()), [hash]);
+  const { form = "sweep", sensitivity, constraint } = urlParams;
+  const kind = constraint === undefined ? (sensitivity === true ? "sensitivity" : form) : "optimize";
   return (
     <>
-      <SiteHeader place="analyze" />
+      <ExperimentHeader {...{ kind, urlParams, hash, document }} />
       {typeof document === "string" ? (
         <main className="sweep-error">
           <p className="sweep-result">There is nothing to sweep.</p>
@@ -49,7 +54,7 @@ export function SweepPage({ of, query }: { readonly of: string; readonly query: 
           <p className="quiet">Reading the scenario…</p>
         </main>
       ) : (
-        <Experiment document={document} initialUrl={urlParams} />
+        <Experiment {...{ document, urlParams, setUrlParams }} />
       )}
     </>
   );
@@ -60,59 +65,60 @@ const DEFAULT_SEEDS = 20;
 
 interface ExperimentProps {
   readonly document: SweepScenario;
-  readonly initialUrl: SweepUrl;
+  readonly urlParams: SweepUrl;
+  readonly setUrlParams: Dispatch<SetStateAction<SweepUrl>>;
 }
 
-function Experiment({ document, initialUrl }: ExperimentProps): ReactNode {
-  const [urlParams, setUrlParams] = useState<SweepUrl>(() =>
-    // A sensitivity analysis ranks all of the scenario's parameters unless the URL names some.
-    initialUrl.sensitivity === true && initialUrl.vary.length === 0
-      ? { ...initialUrl, vary: document.params.map((param) => [param.name, initialParamValues(param)]) }
-      : initialUrl,
-  );
-  /** The previous optimization constraint and cost, used to prefill the form. */
-  const [query, setQuery] = useState<OptimizeQuery>({});
-  useEffect(() => replaceUrl(sweepHash(urlParams), historyEntryState()), [urlParams]);
-  const { seeds: _, sensitivity, constraint, cost, ...rest } = urlParams;
+function Experiment({ document, urlParams, setUrlParams }: ExperimentProps): ReactNode {
+  const { seeds: _, sensitivity, constraint, cost = "", ...rest } = urlParams;
   const plan = constraint === undefined ? undefined : parseSweepPlan(urlParams.vary, 1);
-  if (plan !== undefined)
-    return (
-      <div className="sweep-page">
+  // A sensitivity analysis ranks all of the scenario's parameters unless the URL names some.
+  const factors = rest.vary.length > 0 ? rest.vary : initialVary(document.params);
+  return (
+    <div className="sweep-page">
+      {plan !== undefined ? (
         <OptimizeView
           {...{ document, urlParams }}
           vary={plan}
           onChange={() => {
-            setQuery({
-              ...(constraint === undefined ? {} : { constraint }),
-              ...(cost === undefined ? {} : { cost }),
-            });
-            setUrlParams(rest);
+            remember(urlParams, { goal: { constraint: constraint ?? "", cost } });
+            setUrlParams({ ...rest, form: "optimize" });
           }}
         />
-      </div>
-    );
-  return (
-    <div className="sweep-page">
-      {sensitivity === true ? (
-        <SensitivityView {...{ document, urlParams }} onVary={(vary) => setUrlParams({ ...rest, vary })} />
+      ) : sensitivity === true ? (
+        <SensitivityView
+          document={document}
+          urlParams={{ ...urlParams, vary: factors }}
+          onVary={(vary) => setUrlParams({ ...rest, vary })}
+          onChange={() => setUrlParams({ ...rest, vary: factors, form: "sensitivity" })}
+        />
       ) : (
-        <SweepView {...{ document, urlParams, query, setUrlParams }} />
+        <SweepView {...{ document, urlParams, setUrlParams }} />
       )}
     </div>
   );
 }
 
-type OptimizeQuery = Pick<SweepUrl, "constraint" | "cost">;
+const FORMS = {
+  sweep: [
+    "Sweep",
+    "Every combination of values is run with every seed. You can open each run behind a result at the relevant time.",
+  ],
+  sensitivity: [
+    "Sensitivity analysis",
+    "Ranks the settings by their effect on each metric. Use it when there are too many settings to sweep.",
+  ],
+  optimize: [
+    "Optimization",
+    "Finds the cheapest combination of values that meets a constraint in 95% of runs.",
+  ],
+} as const;
 
-interface SweepProps {
-  readonly query: OptimizeQuery;
-  readonly document: SweepScenario;
-  readonly urlParams: SweepUrl;
-  readonly setUrlParams: Dispatch<SetStateAction<SweepUrl>>;
-}
-
-function SweepView({ document, urlParams, query, setUrlParams }: SweepProps): ReactNode {
-  const [draft, setDraft] = useState<Draft>(() => initialDraft(document, urlParams));
+function SweepView({ document, urlParams, setUrlParams }: ExperimentProps): ReactNode {
+  const { form } = urlParams;
+  const [title, explanation] = FORMS[form ?? "sweep"];
+  const [draft, setDraft] = useState(() => initialDraft(document, urlParams));
+  const [goal, setGoal] = useState(() => recall(urlParams).goal ?? { constraint: "", cost: "" });
   const { vary, seeds, metrics, sample } = urlParams;
   const { variations, isPending, accept } = useVariations(document.from.source, vary, seeds ?? 1, sample);
   const plan = useMemo(() => {
@@ -124,13 +130,13 @@ function SweepView({ document, urlParams, query, setUrlParams }: SweepProps): Re
   );
   const sweep = useSweep(document, plan);
   const begin = (patch: Partial<SweepUrl>): void => {
-    const { cell: _, sample: __, ...rest } = urlParams;
+    const { cell: _, sample: __, form: ___, ...rest } = urlParams;
     const extraMetrics = metricsOf(draft);
     setUrlParams({
       ...rest,
       vary: draft.vary,
       metrics: extraMetrics,
-      ...(draft.sample === undefined ? {} : { sample: draft.sample }),
+      ...(draft.sample === undefined || form !== undefined ? {} : { sample: draft.sample }),
       ...(extraMetrics.length === 0 ? {} : { show: extraMetrics[0]! }),
       ...patch,
     });
@@ -140,27 +146,32 @@ function SweepView({ document, urlParams, query, setUrlParams }: SweepProps): Re
     (patch: Partial<SweepUrl>) => setUrlParams((before) => ({ ...before, ...patch })),
     [setUrlParams],
   );
-  const openDocument = (): void => void document.from.hashOf([]).then(goTo);
   return (
     <>
       <aside aria-label={isEditing ? "What to run" : "What was run"}>
-        <h2>
-          <button type="button" className="textual" onClick={openDocument}>
-            {document.title}
-          </button>
-        </h2>
+        <h2>{title}</h2>
         {isPending && !isEditing ? (
           <p className="quiet">Reading the combinations…</p>
         ) : isEditing || sweep === undefined || sweep.phase === "refused" ? (
           <SweepForm
-            {...{ document, draft, query }}
-            onChange={setDraft}
+            {...{ document, draft, form, goal }}
+            onChange={(next) => {
+              setDraft(next);
+              remember(urlParams, { draft: next });
+              // Once the form differs from the URL, a reload has to restore the form instead.
+              if (seeds === undefined && vary.length > 0) setUrlParams({ ...urlParams, vary: [] });
+            }}
+            onGoalChange={(next) => {
+              setGoal(next);
+              remember(urlParams, { goal: next });
+            }}
             onRun={(planned) => {
-              accept(draft.vary, draft.sample, planned);
+              if (form === "sensitivity") return begin({ sensitivity: true });
+              if (form === "optimize")
+                return begin({ constraint: goal.constraint.trim(), cost: goal.cost.trim() });
+              accept(draft.vary, draft.sample, planned!);
               begin({ seeds: draft.seeds });
             }}
-            onSensitivityAnalysis={() => begin({ sensitivity: true })}
-            onOptimize={begin}
             onLeave={sweep?.runs === undefined ? undefined : () => setEditing(false)}
           />
         ) : (
@@ -175,10 +186,7 @@ function SweepView({ document, urlParams, query, setUrlParams }: SweepProps): Re
       </aside>
       <main>
         {plan === undefined || sweep?.runs === undefined || sweep.prepared === undefined ? (
-          <p className="sweep-empty">
-            Every combination of values is run with every seed. You can open each run behind a result at the
-            relevant time.
-          </p>
+          <p className="sweep-empty">{explanation}</p>
         ) : (
           <Results
             {...{ document, urlParams }}
@@ -194,13 +202,17 @@ function SweepView({ document, urlParams, query, setUrlParams }: SweepProps): Re
   );
 }
 
-/** Initializes the form from the URL, or from the scenario's first parameter if the URL varies none. */
+function initialVary(params: SweepScenario["params"]): Settings {
+  return params.map((param) => [param.name, initialParamValues(param)]);
+}
+
+/** Initializes the form from the URL. If the URL varies nothing, uses the last draft or the scenario's parameters. */
 function initialDraft({ params }: SweepScenario, urlParams: SweepUrl): Draft {
   const { vary, seeds = DEFAULT_SEEDS, metrics = [], sample } = urlParams;
   const rest = { seeds, metrics: metrics.join(", "), ...(sample === undefined ? {} : { sample }) };
-  const [param] = params;
-  if (vary.length > 0 || param === undefined) return { vary: vary.map(withValues), ...rest };
-  return { vary: [[param.name, initialParamValues(param)]], ...rest };
+  if (vary.length > 0) return { vary: vary.map(withValues), ...rest };
+  const defaults = initialVary(urlParams.form === "sensitivity" ? params : params.slice(0, 1));
+  return recall(urlParams).draft ?? { vary: defaults, ...rest };
 
   /** Fills in default values, since a link from a slider specifies only the parameter name. */
   function withValues([name, text]: Draft["vary"][number]): Draft["vary"][number] {

@@ -11,7 +11,7 @@ import {
 } from "../../../experiments/index.ts";
 import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
 import { SweepRuns, type SweepPlan } from "./sweep-runs.ts";
-import type { SweepScenario } from "./use-sweep-scenario.ts";
+import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
 
 /** State of a sweep that has started. */
 export interface Sweep {

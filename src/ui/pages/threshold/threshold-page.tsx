@@ -8,7 +8,8 @@ import {
 } from "../../../experiments/index.ts";
 import { pluralize } from "../../../base/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
-import { SiteHeader } from "../../views/site/site-header.tsx";
+import { ExperimentHeader } from "../../views/experiments/experiment-header.tsx";
+import { useSweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
 import { goTo } from "../../shared/navigation/url.ts";
 import {
   parseThresholdUrl,
@@ -30,24 +31,19 @@ import "./threshold.css";
  * concentrate near the threshold.
  */
 export function ThresholdPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
-  const urlParams = parseThresholdUrl(of, query);
+  const [urlParams] = useState(() => parseThresholdUrl(of, query));
+  const document = useSweepScenario(urlParams);
   const search = useThresholdSearch(urlParams);
   const { from, plan, error } = search;
   const openDocument = (): void => void from?.hashOf([]).then(goTo);
   const cannotSearch = plan === undefined && error !== undefined;
   return (
     <>
-      <SiteHeader place="analyze" />
+      <ExperimentHeader kind="threshold" hash={thresholdHash(urlParams)} {...{ urlParams, document }} />
       <div className="threshold-page">
         {!cannotSearch && (
           <aside className="threshold-facts" aria-label="What was run">
-            {plan !== undefined && (
-              <h2>
-                <button type="button" className="textual" onClick={openDocument}>
-                  {plan.title}
-                </button>
-              </h2>
-            )}
+            <h2>Recovery threshold</h2>
             <ThresholdDetails search={search} />
           </aside>
         )}

@@ -62,20 +62,37 @@ export async function openRun(source: ScenarioSource, atUs = 0): Promise<boolean
 /** Opens a saved run with its branches and seeks to `atUs`. */
 export async function openSaved(saved: SavedRun, atUs = 0): Promise<boolean> {
   const { file, text, seed, set } = saved;
-  return whileOpening(() => begin({ file, text, seed, set }, atUs, (api) => api.restore(saved)));
+  return whileOpening(() => begin({ file, text, seed, set }, atUs, (api) => api.restore(saved), saved));
 }
 
 /** Serializes the open run and its branches. Returns undefined if no run is open. */
-export function saveRun(): Promise<SavedRun | undefined> {
-  if (runNow().info === undefined) return Promise.resolve(undefined);
-  return queryEngine((api) => api.save());
+export async function saveRun(): Promise<SavedRun | undefined> {
+  if (runNow().info === undefined) return undefined;
+  const generation = currentGeneration();
+  const saved = await queryEngine((api) => api.save());
+  if (saved !== undefined && isCurrent(generation)) lastSaved = saved;
+  return saved;
+}
+
+/** The last serialization of the open run. The branches live in the worker, so this is what survives a crash. */
+let lastSaved: SavedRun | undefined;
+
+/** Starts a new engine after a crash, with the user's branches, edits, and playhead position. */
+export async function restartEngine(): Promise<void> {
+  const { source, info } = runNow();
+  const { timeUs } = playheadNow();
+  if (source === undefined) return;
+  const isOpen = lastSaved === undefined ? await openRun(source, timeUs) : await openSaved(lastSaved, timeUs);
+  // The crash may have come between an edit and its serialization.
+  if (isOpen && info !== undefined && info.text !== runNow().info?.text)
+    await edit({ do: "text", text: info.text });
 }
 
 type OpenFn = (
   api: Parameters<Parameters<typeof queryEngine>[0]>[0],
 ) => Promise<Result<RunInfo, readonly InputError[]>>;
 
-async function begin(source: ScenarioSource, atUs: number, open: OpenFn): Promise<boolean> {
+async function begin(source: ScenarioSource, atUs: number, open: OpenFn, saved?: SavedRun): Promise<boolean> {
   if (runNow().phase === "bug") stopEngine();
   if (runNow().info === undefined || runNow().phase === "bug") useRun.setState({ ...emptyRun, source });
   const opened = await whileChanging(() => sendToEngine(open));
@@ -83,6 +100,7 @@ async function begin(source: ScenarioSource, atUs: number, open: OpenFn): Promis
   if (opened.ok) {
     nextGeneration();
     clearBranchCache();
+    lastSaved = saved;
     useCompared.setState(emptyRun);
     useRun.setState({ ...emptyRun, source, opened: opened.value });
     showRun(opened.value, newRun(opened.value));
@@ -101,6 +119,7 @@ export function closeRun(): void {
   pause();
   stopEngine();
   clearBranchCache();
+  lastSaved = undefined;
   useRun.setState(emptyRun);
   useCompared.setState(emptyRun);
 }

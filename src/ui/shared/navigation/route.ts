@@ -206,6 +206,14 @@ export function decodeExamQuestion({ question, ...params }: FindUrlParams): Find
   return { family, holds, broken };
 }
 
+/** Returns the URL fragment of a run, changed to open the given workspace tab. */
+export function withWorkspaceTab(hash: string, workspace: string): string {
+  const route = parseRoute(hash, "");
+  return route.page === "run"
+    ? runHash({ ...route, workspace })
+    : `${hash.split("?", 1)[0]!}?workspace=${workspace}`;
+}
+
 export const storedRunHash = (id: string): string => `#/saved/${id}`;
 
 export function parseRunUrlParams(name: string, query: string): RunUrlParams {

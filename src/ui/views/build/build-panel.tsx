@@ -1,10 +1,11 @@
 import { useEffect, useState, type ReactNode } from "react";
-import { runNow } from "../../run/state/run-store.ts";
+import { dataOf } from "../../../session/index.ts";
+import { runNow, useRun } from "../../run/state/run-store.ts";
 import { selectionNow } from "../../run/state/selection-store.ts";
 import { addComponent, connect } from "./wiring.ts";
 import { applyBuilderEdit, EditError } from "./edits.tsx";
 import { Trial } from "./trial.tsx";
-import type { Kind } from "./systems.ts";
+import { componentsOf, type Data, type Kind } from "./systems.ts";
 import "./build.css";
 
 const COMPONENT_TYPES: readonly {
@@ -22,39 +23,61 @@ const COMPONENT_TYPES: readonly {
 
 /** Lists the available components. Clicking one adds it to the running scenario, wired to the selected component. */
 export function BuildPanel(): ReactNode {
+  const [previewed, setPreviewed] = useState<Kind>();
   return (
     <section className="build" aria-label="Build">
-      <h2>Add</h2>
-      <ul className="pieces">
-        {COMPONENT_TYPES.map(({ kind, title, description }) => (
-          <li key={kind}>
-            <button type="button" onClick={() => void add(kind)}>
-              <ComponentIcon kind={kind} />
-              <span>
-                <b>{title}</b>
-                <span className="piece-label">{description}</span>
-              </span>
-            </button>
-          </li>
-        ))}
-      </ul>
-      <EditError at="add" />
+      <div>
+        <h2 className="label">
+          {previewed === undefined ? (
+            "Add a component, or drag from one to another to connect them"
+          ) : (
+            <Preview kind={previewed} />
+          )}
+        </h2>
+        <ul className="pieces">
+          {COMPONENT_TYPES.map(({ kind, title, description }) => (
+            <li key={kind}>
+              <button
+                type="button"
+                title={`${title}: ${description}`}
+                onClick={() => void applyBuilderEdit("add", (data) => add(data, kind), `${title} added`)}
+                onPointerEnter={() => setPreviewed(kind)}
+                onFocus={() => setPreviewed(kind)}
+                onPointerLeave={() => setPreviewed(undefined)}
+                onBlur={() => setPreviewed(undefined)}
+              >
+                <ComponentIcon kind={kind} />
+                {title}
+              </button>
+            </li>
+          ))}
+        </ul>
+        <EditError at="add" />
+      </div>
       <Trial />
       <DragWire />
-      <p className="build-foot">
-        <a href="#/build">Start from another template</a>
-      </p>
     </section>
   );
 }
 
-function add(kind: Kind): Promise<boolean> {
+function add(data: Data, kind: Kind): Data {
   const selection = selectionNow();
   const selected = selection.kind === "group" ? selection.name : undefined;
-  const { title } = COMPONENT_TYPES.find((piece) => piece.kind === kind)!;
   const nodes = runNow().info?.nodes ?? [];
   const stores = nodes.flatMap(({ displayKind, group }) => (displayKind === "store" ? (group ?? []) : []));
-  return applyBuilderEdit("add", (data) => addComponent(data, kind, selected, stores).data, `${title} added`);
+  return addComponent(data, kind, selected, stores).data;
+}
+
+/** Shows where a new component would go, such as `Adds orders → cache → store`. */
+function Preview({ kind }: { readonly kind: Kind }): ReactNode {
+  const before = dataOf(useRun((state) => state.info?.text ?? ""));
+  const known = new Set(componentsOf(before).map(({ name }) => name));
+  const all = componentsOf(add(before, kind));
+  const added = all.find((component) => component.kind === kind && !known.has(component.name));
+  if (added === undefined) return "Add a component";
+  const callers = all.filter(({ calls }) => calls.includes(added.name)).map(({ name }) => name);
+  const path = [callers.join(", "), added.name, added.calls.join(", ")].filter((part) => part !== "");
+  return `Adds ${path.join(" → ")}. The position follows the selection.`;
 }
 
 const RING = [0, 1, 2, 3, 4].map((index) => {

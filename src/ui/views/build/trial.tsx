@@ -26,7 +26,7 @@ export function Trial(): ReactNode {
     );
   return (
     <section className="trial" aria-label="Trial">
-      <h2>Try</h2>
+      <h2 className="label">Test recovery</h2>
       {target !== undefined && (
         <button type="button" className="outline" onClick={() => begin(target.name)}>
           Pause {target.name} for 3 s
@@ -34,7 +34,6 @@ export function Trial(): ReactNode {
       )}
       {trial !== undefined && (
         <>
-          <Result text={text} faultDescription={describeTrial(data)} />
           <button
             type="button"
             className="textual xs"
@@ -42,6 +41,7 @@ export function Trial(): ReactNode {
           >
             End the trial
           </button>
+          <Result text={text} faultDescription={describeTrial(data)} />
         </>
       )}
       <EditError at="trial" />

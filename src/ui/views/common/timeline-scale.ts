@@ -40,9 +40,9 @@ export function timelineRows(branchRows: number, isPhone: boolean, textSize: num
       branches: 0,
       pitch: 0,
     };
-  const faultLabels = FOCUS_RING_PX + textSize - 2;
+  const faultLabels = FOCUS_RING_PX + textSize - 1;
   const bars = faultLabels + 4;
-  const line = bars + 13;
+  const line = bars + 12;
   const labels = line + textSize + 5;
   const pitch = textSize + 12;
   return {

@@ -1,5 +1,6 @@
 import { create } from "zustand";
-import type { InputError } from "../../../base/index.ts";
+import { hashValue, type InputError } from "../../../base/index.ts";
+import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 import { checkText, edit } from "../../run/engine/run-controller.ts";
 import { openCorrected } from "../file-import/opened-file.ts";
 import { announce } from "../../shared/components/announcer.tsx";
@@ -52,7 +53,27 @@ let applyTimer: ReturnType<typeof setTimeout> | undefined;
  */
 let sent: string | undefined;
 
-if (runNow().rejectedSource === undefined) follow(runNow().info?.text);
+const MAX_STORED_DRAFTS = 5;
+
+/**
+ * Text that has not been applied, with the hash of the scenario it is based on. Applied edits are part of the URL, but
+ * without this store, invalid text would be lost on navigation or reload.
+ */
+const storedDrafts = createPersistedStore<{
+  readonly drafts: readonly (readonly [base: string, text: string])[];
+}>("lightcone-drafts", { drafts: [] });
+/** Whether the draft is being replaced because another scenario has opened. The stored draft then stays as it is. */
+let isSwitching = false;
+
+useDraft.subscribe(({ text, base }, before) => {
+  if (isSwitching || base === "" || (text === before.text && base === before.base)) return;
+  const keys = [hashValue(base), hashValue(before.base)];
+  const others = storedDrafts.getState().drafts.filter(([key]) => !keys.includes(key));
+  const own = text === base ? [] : [[keys[0]!, text] as const];
+  storedDrafts.setState({ drafts: [...own, ...others].slice(0, MAX_STORED_DRAFTS) });
+});
+
+if (runNow().rejectedSource === undefined) switchTo(runNow().info?.text);
 else loadRejectedScenario(runNow());
 // Validate once now and ignore the result. The first validation is slow because the engine has to load modules, and the
 // user should not have to wait for that to see an error.
@@ -61,7 +82,7 @@ useRun.subscribe((run, before) => {
   const { info, rejectedSource } = run;
   if (rejectedSource !== undefined) {
     if (rejectedSource !== before.rejectedSource) loadRejectedScenario(run);
-  } else if (before.rejectedSource !== undefined) adopt(info?.text ?? currentDraft().text);
+  } else if (before.rejectedSource !== undefined || before.info === undefined) switchTo(info?.text);
   else if (info?.text !== before.info?.text) follow(info?.text);
 });
 
@@ -93,6 +114,17 @@ export function keepMine(): void {
   const { theirs, base } = currentDraft();
   useDraft.setState({ base: theirs ?? base, theirs: undefined });
   void apply();
+}
+
+/** Loads the text of a newly opened scenario, or the user's unfinished edit of it. */
+function switchTo(text: string | undefined): void {
+  if (text === undefined) return;
+  const key = hashValue(text);
+  const [, unfinished = text] = storedDrafts.getState().drafts.find(([base]) => base === key) ?? [];
+  isSwitching = true;
+  adopt(text);
+  isSwitching = false;
+  write(unfinished);
 }
 
 function follow(text: string | undefined): void {

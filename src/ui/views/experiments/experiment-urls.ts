@@ -40,6 +40,8 @@ export interface SweepUrl extends ScenarioRef {
   readonly cost?: string;
   /** Whether to run a sensitivity analysis instead of a sweep. */
   readonly sensitivity?: true;
+  /** The experiment that the form sets up, before it has started. Default: a sweep. */
+  readonly form?: "sensitivity" | "optimize";
 }
 
 export function sweepHash({ of, seed, set = [], vary, metrics = [], ...rest }: SweepUrl): string {
@@ -67,6 +69,7 @@ export function parseSweepUrl(of: string, query: string): SweepUrl {
     return at > 0 ? [[text.slice(0, at), text.slice(at + 1)]] : [];
   });
   const metrics = fields.getAll("metric");
+  const form = fields.get("form");
   const [seeds, cell] = [countOf(fields.get("seeds")), countOf(fields.get("cell"))];
   const textFields = (["sample", "show", "against", "constraint", "cost"] as const).flatMap((name) => {
     const text = fields.get(name);
@@ -81,6 +84,7 @@ export function parseSweepUrl(of: string, query: string): SweepUrl {
     ...(seeds === undefined || seeds === 0 ? {} : { seeds }),
     ...(cell === undefined ? {} : { cell }),
     ...Object.fromEntries(textFields),
+    ...(form === "sensitivity" || form === "optimize" ? { form } : {}),
     ...(fields.has("sensitivity") ? { sensitivity: true } : {}),
   };
 }

@@ -1,30 +1,16 @@
 import { notify } from "../../shared/notice/notice-store.ts";
-
-/** Loads and opens an experiment page. Notifies the user if loading fails. */
-export function openExperiment(open: () => Promise<void>): void {
-  open().catch(() =>
-    notify({
-      subject: "link",
-      text: "This page could not be loaded. Try again when the network is back.",
-    }),
-  );
-}
+import type { ExperimentKind } from "./experiment-memory.ts";
 
 /**
- * Opens a sweep of the current run.
+ * Opens an experiment on the current run, including its edits.
  *
- * @param name - Parameter or path to vary. Default: the first parameter.
+ * @param kind - Default: the experiment that was open last, or a sweep.
+ * @param setting - Parameter or path that a sweep varies.
  */
-export function openSweep(name?: string): void {
-  openExperiment(async () => (await import("./open-sweep.ts")).openSweep(name));
-}
-
-/** Opens the fuzzer, which searches for faults that violate the current run's checks. */
-export function openFuzzer(): void {
-  openExperiment(async () => (await import("./open-fuzz.ts")).openFuzzPage());
-}
-
-/** Opens the Experiments tab for the current run. */
-export function openExperiments(): void {
-  openSweep();
+export function openExperiment(kind?: ExperimentKind, setting?: string): void {
+  import("./leave-run.ts")
+    .then(({ leaveRunFor }) => leaveRunFor(kind, setting))
+    .catch(() =>
+      notify({ subject: "link", text: "This page could not be loaded. Try again when the network is back." }),
+    );
 }

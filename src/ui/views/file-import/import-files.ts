@@ -10,6 +10,8 @@ export interface OpenedFile {
   readonly file: string;
   readonly text: string;
   readonly lesson: string | undefined;
+  /** Whether the text comes from the editor, which then stays open. */
+  readonly isCorrected?: boolean;
 }
 
 /**

@@ -21,7 +21,7 @@ export function openFiles(files: readonly File[]): void {
 
 /** Opens a scenario that was fixed in the editor, keeping the lesson that was opened with it. */
 export function openCorrected(file: string, text: string): void {
-  openFile({ file, text, lesson: opened?.file === file ? opened.lesson : undefined });
+  openFile({ file, text, lesson: opened?.file === file ? opened.lesson : undefined, isCorrected: true });
 }
 
 /** Opens a scenario or saved run from its text. */

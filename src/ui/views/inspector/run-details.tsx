@@ -24,9 +24,7 @@ export function RunDetails(): ReactNode {
         <div className="long">
           <dt>Fingerprint</dt>
           <dd>
-            <code data-testid="fingerprint">
-              {fingerprint ?? (isStopped ? "none, run not finished" : "computing")}
-            </code>
+            <code>{fingerprint ?? (isStopped ? "none, run not finished" : "computing")}</code>
             {fingerprint !== undefined && <CopyButton text={fingerprint} itemName="fingerprint" />}
           </dd>
         </div>

@@ -11,7 +11,7 @@ import {
 } from "../../../session/index.ts";
 import { formatWordList } from "../../shared/format/list.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
-import { openFuzzer } from "../experiments/open-experiment.ts";
+import { openExperiment } from "../experiments/open-experiment.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
 import { ResultMark } from "../../shared/components/verdict-mark.tsx";
@@ -139,7 +139,7 @@ function SearchButton(): ReactNode {
   const isRestricted = useView((state) => state.hide !== undefined);
   if (isEmbedded || isRestricted) return null;
   return (
-    <button type="button" className="textual" onClick={openFuzzer}>
+    <button type="button" className="textual" onClick={() => openExperiment("fuzz")}>
       Fuzz for failures
     </button>
   );

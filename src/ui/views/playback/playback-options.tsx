@@ -12,6 +12,7 @@ import { setPace, setSpeed, toEnd, toStart } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { formatSpeed, roundSpeed, sliderToSpeed, speedToSlider } from "../../shared/format/speed.ts";
 import { formatClock, formatInteger } from "../../shared/format/time.ts";
+import { handlePageKeys } from "./keys.ts";
 import { stepKeyEventAndAnnounce, toggleReversePlayback } from "./play-actions.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 
@@ -40,7 +41,15 @@ export function PlaybackOptions(): ReactNode {
       <SpeedSlider />
       <div className="playback-moves">
         {MOVES.map(([label, Icon, move]) => (
-          <button key={label} type="button" className="icon" title={label} aria-label={label} onClick={move}>
+          <button
+            key={label}
+            type="button"
+            className="icon"
+            title={label}
+            aria-label={label}
+            onClick={move}
+            onKeyDown={handlePageKeys}
+          >
             <Icon />
           </button>
         ))}
@@ -67,6 +76,7 @@ function SpeedSlider(): ReactNode {
         min={-3}
         max={3}
         step="any"
+        onKeyDown={handlePageKeys}
         value={speedToSlider(speed)}
         onChange={(event) => setSpeed(sliderToSpeed(event.currentTarget.valueAsNumber))}
       />

@@ -98,6 +98,7 @@ interface ScrubberProps {
 /** An SVG that acts as a slider over virtual time. */
 function Scrubber({ untilUs, scrub, children }: ScrubberProps): ReactNode {
   const timeUs = usePlayhead((state) => Math.round(state.timeUs));
+  const event = usePlayhead((state) => state.event);
   // Once the user has pressed any key, browsers show the focus ring after clicks too. Suppress the ring for clicks,
   // because the moving playhead already gives feedback.
   const [isByPointer, setByPointer] = useState(false);
@@ -109,6 +110,7 @@ function Scrubber({ untilUs, scrub, children }: ScrubberProps): ReactNode {
       role="slider"
       tabIndex={0}
       data-keys=""
+      data-event={event}
       aria-label="Time in the run"
       aria-valuemin={0}
       aria-valuemax={untilUs}
@@ -116,9 +118,9 @@ function Scrubber({ untilUs, scrub, children }: ScrubberProps): ReactNode {
       aria-valuetext={`${formatSeconds(timeUs)} of ${formatSeconds(untilUs, 0)} seconds`}
       onKeyDown={() => setByPointer(false)}
       onBlur={() => setByPointer(false)}
-      onPointerDown={(event) => {
+      onPointerDown={(press) => {
         setByPointer(true);
-        scrub.onPointerDown(event);
+        scrub.onPointerDown(press);
       }}
       onPointerMove={scrub.onPointerMove}
       onPointerUp={scrub.onPointerUp}

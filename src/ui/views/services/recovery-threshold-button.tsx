@@ -13,9 +13,7 @@ export function RecoveryThresholdButton(): ReactNode {
       type="button"
       className="textual"
       title="What is the highest load at which it recovers on its own?"
-      onClick={() =>
-        openExperiment(async () => (await import("../experiments/open-threshold.ts")).openThresholdSearch())
-      }
+      onClick={() => openExperiment("threshold")}
     >
       Recovery threshold
     </button>

@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import { parseRoute, runHash } from "../../../../src/ui/shared/navigation/route.ts";
 
 test("routes an empty URL to the first scenario", () => {
-  expect(parseRoute("", "a/b")).toEqual({ page: "run", isFirst: true, name: "a/b" });
-  expect(parseRoute("#/", "a/b")).toEqual({ page: "run", isFirst: true, name: "a/b" });
+  expect(parseRoute("", "a/b")).toEqual({ page: "run", isFirst: true, workspace: "lesson", name: "a/b" });
+  expect(parseRoute("#/", "a/b")).toEqual({ page: "run", isFirst: true, workspace: "lesson", name: "a/b" });
 });
 
 test("round-trips a run URL with special characters", () => {

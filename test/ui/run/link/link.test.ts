@@ -34,7 +34,7 @@ const start: LinkState = {
     event: -1,
     timeUs: 0,
     selection: { kind: "none" },
-    view: { tab: "", isLessonOpen: true, isFollowing: true, fromUs: 0, spanUs: 0 },
+    view: { tab: "", isFollowing: true, fromUs: 0, spanUs: 0 },
   },
 };
 
@@ -93,7 +93,7 @@ const someState: fc.Arbitrary<LinkState> = fc.record({
       ),
       view: fc.record({
         tab: someText,
-        isLessonOpen: fc.boolean(),
+        workspace: fc.constantFrom("lesson", "run", "edit", "compare"),
         isFollowing: fc.boolean(),
         fromUs: fc.integer(),
         spanUs: someCount,

@@ -7,7 +7,7 @@ import { parseRoute, runHash } from "../../../../src/ui/shared/navigation/route.
 
 const nodes = ["n1", "n2", "event", "c1"];
 const known: ReadableUrlContext = { name: "a/b", seed: "42", selection: { kind: "node", node: 1 }, nodes };
-const view = { tab: "", isLessonOpen: true, isFollowing: true, fromUs: 0, spanUs: 0 };
+const view = { tab: "", isFollowing: true, fromUs: 0, spanUs: 0 };
 const start: RunPosition = { event: -1, timeUs: 0, selection: known.selection, view };
 
 function stateAt(position: RunPosition, seed = "42"): LinkState {

@@ -8,8 +8,10 @@ import {
   removeComponent,
   renameComponent,
 } from "../../../../src/ui/views/build/wiring.ts";
-import { START } from "../../../../src/ui/views/build/start.ts";
+import { TEMPLATES } from "../../../../src/ui/views/build/templates.ts";
 import { componentsOf, type Change, type Data, type Kind } from "../../../../src/ui/views/build/systems.ts";
+
+const START = TEMPLATES.find(({ name }) => name === "single-service")!.text;
 
 /** Applies edits to the text and returns the result. Throws if an edit produces an invalid scenario. */
 function after(text: string, ...moves: readonly Change[]): string {

@@ -17,13 +17,12 @@ const mark = (label: string, fromUs: number, toUs = fromUs, isManual = false): F
 /** Maps 10 s to 1,000 pixels. */
 const xOf = (us: number): number => us / 10_000;
 const wordsOf = (marks: readonly FaultMark[]): (string | undefined)[] => {
-  const { of } = faultLabels(marks, xOf, 12);
+  const of = faultLabels(marks, xOf, 12);
   return marks.map((one) => of.get(one)?.text);
 };
 
-test("uses one row if all labels fit", () => {
+test("shows the full labels if they fit", () => {
   const marks = [mark("crash n1", 0, 1e6), mark("heal all", 5e6)];
-  expect(faultLabels(marks, xOf, 12).rows).toBe(1);
   expect(wordsOf(marks)).toEqual(["crash n1", "heal all"]);
 });
 
@@ -37,23 +36,14 @@ test("keeps the label of a long partition when faults are injected right after i
   expect(wordsOf([partition, ...others])[0]).toBe(partition.label);
 });
 
-test("labels at least three of five faults within a second, without overlap", () => {
+test("labels as many of five faults within a second as fit without overlap", () => {
+  // The faults are 20 px apart, and "crash" with its gap takes 42 px, so every third one has room.
   const marks = [0, 1, 2, 3, 4].map((place) => mark(`crash n${place}`, 1e6 + place * 2e5, 4e6));
-  const { of, rows } = faultLabels(marks, xOf, 12);
-  expect(rows).toBe(2);
-  expect(of.size).toBeGreaterThanOrEqual(3);
-  const all = [...of.values()].sort((a, b) => a.x - b.x);
-  for (const row of [0, 1]) {
-    const inRow = all.filter((label) => label.row === row);
-    inRow.slice(1).forEach((label, index) => {
-      const before = inRow[index]!;
-      expect(label.x).toBeGreaterThan(before.x + before.text.length * 12 * 0.56);
-    });
-  }
+  expect(wordsOf(marks)).toEqual(["crash", undefined, undefined, "crash n3", undefined]);
 });
 
 test("keeps a label at the end of the run within bounds", () => {
   const late = mark("partition n1 n2 | n3 n4 n5", 9.9e6, 10e6);
-  const { x, text } = faultLabels([late], xOf, 12, 1_030).of.get(late)!;
+  const { x, text } = faultLabels([late], xOf, 12, 1_030).get(late)!;
   expect(x + text.length * 12 * 0.56).toBeLessThanOrEqual(1_030);
 });

@@ -19,21 +19,19 @@ test("rounds a timeline position to the precision of a pixel", () => {
   expect(roundedTimeAt(short, 101)).toBe(1);
 });
 
-test("puts branch rows between the labels and the axis, each tall enough for a touch target", () => {
-  const none = timelineRows(0, false, 12, 1);
-  const three = timelineRows(3, false, 12, 1);
+test("puts branch rows below the labels, each tall enough for a touch target", () => {
+  const none = timelineRows(0, false, 12);
+  const three = timelineRows(3, false, 12);
   expect(three.height - none.height).toBe(3 * three.pitch);
   expect(three.pitch).toBeGreaterThanOrEqual(24);
   expect(three.branches).toBeGreaterThan(three.labels);
-  expect(three.branches + 2 * three.pitch).toBeLessThan(three.axis - 8);
-  expect(timelineRows(3, true, 12, 1).height).toBe(timelineRows(0, true, 12, 1).height);
+  expect(three.branches + 2 * three.pitch).toBeLessThan(three.height - 8);
+  expect(timelineRows(3, true, 12).height).toBe(timelineRows(0, true, 12).height);
 });
 
-test("keeps the top labels clear of the focus ring, and shifts the rest down for a second row", () => {
-  const one = timelineRows(0, false, 12, 1);
-  const two = timelineRows(0, false, 12, 2);
+test("keeps the top labels clear of the focus ring, within the 52 px bar and its border", () => {
+  const one = timelineRows(0, false, 12);
   // Letters rise about three quarters of the font size above the baseline, and brackets the full size.
   expect(one.faultLabels - 11).toBeGreaterThanOrEqual(3);
-  expect(two.faultLabels - two.labelPitch).toBe(one.faultLabels);
-  expect(two.line - one.line).toBe(two.labelPitch);
+  expect(one.height).toBe(51);
 });

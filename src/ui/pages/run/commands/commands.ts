@@ -3,7 +3,7 @@ import { setCompareChooser } from "../../../views/compare/compare-store.ts";
 import { fit, follow, zoomBy } from "../../../views/diagram/view.ts";
 import { compareWith, redo, showBranch, undo } from "../../../run/engine/run-controller.ts";
 import { beginPartition } from "../../../views/inject/partition-store.ts";
-import { openFuzzer, openSweep } from "../../../views/experiments/open-experiment.ts";
+import { openExperiment } from "../../../views/experiments/open-experiment.ts";
 import { openMap } from "../../../views/consistency-map/open-map.ts";
 import { bookmarkAndAnnounce } from "../../../views/bookmarks/bookmark-actions.ts";
 import { setShareOpen } from "../../../views/share/share-store.ts";
@@ -82,8 +82,8 @@ export function commandItems(isPhone: boolean): SearchItem[] {
     ...(info === undefined
       ? []
       : ([
-          ["Sweep: vary settings over many runs", () => openSweep()],
-          ["Fuzz: search for failures", openFuzzer],
+          ["Sweep: vary settings over many runs", () => openExperiment("sweep")],
+          ["Fuzz: search for failures", () => openExperiment("fuzz")],
         ] as const)),
     ["Show the verdicts", goToVerdicts],
     ["Light or dark", toggleDark],

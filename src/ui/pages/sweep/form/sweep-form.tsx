@@ -10,9 +10,8 @@ import {
 } from "../../../../experiments/index.ts";
 import { startWorkerPool, workerPoolSize, type WorkerPool } from "../../../run/worker-pool/worker-pool.ts";
 import { formatInteger } from "../../../shared/format/time.ts";
-import type { Settings } from "../../../shared/navigation/route.ts";
 import { formatTimeEstimate } from "../experiment-progress.tsx";
-import { OptimizeForm } from "../optimize/optimize-form.tsx";
+import { OptimizeForm, type Goal } from "../optimize/optimize-form.tsx";
 import {
   canVaryMore,
   MAX_SWEEP_RUNS,
@@ -25,22 +24,13 @@ import {
 import { ChooseSample } from "../sample/choose-sample.tsx";
 import { useVariations } from "../sample/use-variations.ts";
 import type { SweepUrl } from "../../../views/experiments/experiment-urls.ts";
+import type { Draft } from "../../../views/experiments/experiment-memory.ts";
 import { sweepCommand } from "../sweep-command.ts";
-import type { SweepScenario } from "../use-sweep-scenario.ts";
+import type { SweepScenario } from "../../../views/experiments/use-sweep-scenario.ts";
 import { initialParamValues } from "./values-form.ts";
 import { VaryField } from "./vary-field.tsx";
 import { InvalidInputError, type Result } from "../../../../base/index.ts";
 import { findParam } from "../../../../scenario/migrate/v1-params.ts";
-
-/** State of the sweep form before the runs start. */
-export interface Draft {
-  readonly vary: Settings;
-  readonly seeds: number;
-  /** Sampling plan. Absent to run every combination. */
-  readonly sample?: string;
-  /** Comma-separated metric names, as typed. */
-  readonly metrics: string;
-}
 
 /** Returns the metrics to measure in addition to the scenario's own. */
 export function metricsOf({ metrics }: Pick<Draft, "metrics">): readonly string[] {
@@ -50,13 +40,12 @@ export function metricsOf({ metrics }: Pick<Draft, "metrics">): readonly string[
 interface Props {
   readonly document: SweepScenario;
   readonly draft: Draft;
-  /** The constraint and cost of the previous optimization, used to prefill the optimization form. */
-  readonly query: Pick<SweepUrl, "constraint" | "cost">;
+  readonly form: SweepUrl["form"];
+  readonly goal: Goal;
   readonly onChange: (draft: Draft) => void;
-  readonly onRun: (variations: Variations) => void;
-  /** Starts a sensitivity analysis. */
-  readonly onSensitivityAnalysis: () => void;
-  readonly onOptimize: (question: { readonly constraint: string; readonly cost: string }) => void;
+  readonly onGoalChange: (goal: Goal) => void;
+  /** Starts the experiment. A sensitivity analysis chooses its own combinations, so it has no `variations`. */
+  readonly onRun: (variations?: Variations) => void;
   /** Returns to the existing results. */
   readonly onLeave?: (() => void) | undefined;
 }
@@ -65,22 +54,30 @@ interface Props {
 export function SweepForm({
   document,
   draft,
-  query,
+  form,
+  goal,
   onChange,
+  onGoalChange,
   onRun,
-  onSensitivityAnalysis,
-  onOptimize,
   onLeave,
 }: Props): ReactNode {
   const id = useId();
-  const { vary, seeds, sample } = draft;
+  const { vary, seeds } = draft;
+  const sample = form === undefined ? draft.sample : undefined;
   const { params, paths, metrics } = document;
   const parsed =
-    sample === undefined ? parseVariedValues(vary) : parseVariedFactors(vary).map(valuesOfFactor);
+    sample === undefined && form !== "sensitivity"
+      ? parseVariedValues(vary)
+      : parseVariedFactors(vary).map(valuesOfFactor);
   const { variations: plan, error } = useVariations(document.from.source, vary, seeds, sample);
   const preview = usePreview(document.from.source, plan, metricsOf(draft));
   const unvariedParam = params.find((param) => !vary.some(([name]) => findParam(params, name) === param));
-  const isReady = plan !== undefined && preview?.prepared?.ok === true;
+  const hasGoal =
+    form !== "optimize" || (vary.length > 0 && goal.constraint.trim() !== "" && goal.cost.trim() !== "");
+  const isReady =
+    form === "sensitivity"
+      ? vary.length >= 2 && parsed.every(({ ok }) => ok)
+      : plan !== undefined && preview?.prepared?.ok === true && hasGoal;
   return (
     <form
       className="sweep-form"
@@ -107,7 +104,7 @@ export function SweepForm({
           {...{ name, text, params }}
           datalistId={`${id}-names`}
           values={parsed[index]!}
-          isSampled={sample !== undefined}
+          isSampled={sample !== undefined || form === "sensitivity"}
           onChange={(entry) => onChange({ ...draft, vary: vary.with(index, entry) })}
           onRemove={() => onChange({ ...draft, vary: vary.toSpliced(index, 1) })}
         />
@@ -127,7 +124,7 @@ export function SweepForm({
           {vary.length === 0 ? "Vary a setting" : "Vary another setting"}
         </button>
       )}
-      {vary.length >= 2 && (
+      {vary.length >= 2 && form === undefined && (
         <ChooseSample
           sample={sample}
           onChange={(next) => {
@@ -136,69 +133,62 @@ export function SweepForm({
           }}
         />
       )}
-      <label className="sweep-seeds">
-        Seeds per combination
-        <input
-          type="number"
-          min={1}
-          max={MAX_SWEEP_RUNS}
-          required
-          value={seeds === 0 ? "" : seeds}
-          onChange={(event) =>
-            onChange({ ...draft, seeds: Math.floor(event.currentTarget.valueAsNumber) || 0 })
-          }
-        />
-      </label>
+      {form === undefined && (
+        <label className="sweep-seeds">
+          Seeds per combination
+          <input
+            type="number"
+            min={1}
+            max={MAX_SWEEP_RUNS}
+            required
+            value={seeds === 0 ? "" : seeds}
+            onChange={(event) =>
+              onChange({ ...draft, seeds: Math.floor(event.currentTarget.valueAsNumber) || 0 })
+            }
+          />
+        </label>
+      )}
       <datalist id={`${id}-metrics`}>
         {metrics.map((name) => (
           <option key={name}>{name}</option>
         ))}
       </datalist>
-      <label className="sweep-metrics">
-        Extra metrics
-        <input
-          type="text"
-          list={`${id}-metrics`}
-          spellCheck={false}
-          autoComplete="off"
-          placeholder="such as time-to-leader"
-          value={draft.metrics}
-          onChange={(event) => onChange({ ...draft, metrics: event.currentTarget.value })}
+      {form !== "optimize" && (
+        <label className="sweep-metrics">
+          Extra metrics
+          <input
+            type="text"
+            list={`${id}-metrics`}
+            spellCheck={false}
+            autoComplete="off"
+            placeholder="such as time-to-leader"
+            value={draft.metrics}
+            onChange={(event) => onChange({ ...draft, metrics: event.currentTarget.value })}
+          />
+        </label>
+      )}
+      {form === "optimize" && (
+        <OptimizeForm goal={goal} example={vary[0]?.[0] ?? "a setting"} onChange={onGoalChange} />
+      )}
+      {form === "sensitivity" && vary.length < 2 && <p className="second">Vary at least two settings.</p>}
+      {(form === undefined ||
+        (form === "optimize" && (error !== undefined || preview?.prepared?.ok === false))) && (
+        <Forecast
+          {...{ document, draft, plan }}
+          preview={error === undefined ? preview : { error }}
+          isValid={parsed.every(({ ok }) => ok)}
         />
-      </label>
-      <Forecast
-        {...{ document, draft, plan }}
-        preview={error === undefined ? preview : { error }}
-        isValid={parsed.every(({ ok }) => ok)}
-      />
+      )}
       <p className="sweep-actions">
         <button type="submit" className="primary" disabled={!isReady}>
           Run
         </button>
-        {vary.length >= 2 && (
-          <button
-            type="button"
-            className="outline"
-            disabled={!parsed.every(({ ok }) => ok)}
-            onClick={onSensitivityAnalysis}
-          >
-            Sensitivity analysis
-          </button>
-        )}
         {onLeave !== undefined && (
           <button type="button" className="outline" onClick={onLeave}>
             Back to the results
           </button>
         )}
       </p>
-      {vary.length > 0 && (
-        <OptimizeForm
-          {...query}
-          example={vary[0]![0]}
-          isReady={isReady && sample === undefined}
-          onSubmit={onOptimize}
-        />
-      )}
     </form>
   );
 }

@@ -1,24 +1,25 @@
-import { useState, type ReactNode } from "react";
-import type { SweepUrl } from "../../../views/experiments/experiment-urls.ts";
+import type { ReactNode } from "react";
 
-interface Props extends Pick<SweepUrl, "constraint" | "cost"> {
+export interface Goal {
+  readonly constraint: string;
+  readonly cost: string;
+}
+
+interface Props {
+  readonly goal: Goal;
   /**
    * The name of a varied parameter. It appears in the placeholder of the "Minimize" field, as an example of what to
    * enter.
    */
   readonly example: string;
-  readonly isReady: boolean;
-  readonly onSubmit: (question: { readonly constraint: string; readonly cost: string }) => void;
+  readonly onChange: (goal: Goal) => void;
 }
 
-/** Form for finding the lowest-cost combination that meets a constraint. */
-export function OptimizeForm({ example, isReady, onSubmit, ...first }: Props): ReactNode {
-  const [constraint, setConstraint] = useState(first.constraint ?? "");
-  const [cost, setCost] = useState(first.cost ?? "");
-  const isComplete = constraint.trim() !== "" && cost.trim() !== "";
+/** Fields for the constraint that a combination must meet, and the cost to minimize. */
+export function OptimizeForm({ goal, example, onChange }: Props): ReactNode {
+  const { constraint, cost } = goal;
   return (
-    <details className="sweep-optimize" open={first.constraint !== undefined}>
-      <summary>Optimize cost under a constraint</summary>
+    <div className="sweep-optimize">
       <label>
         Constraint
         <input
@@ -27,7 +28,7 @@ export function OptimizeForm({ example, isReady, onSubmit, ...first }: Props): R
           autoComplete="off"
           placeholder="metric(latency p50) < 50ms"
           value={constraint}
-          onChange={(event) => setConstraint(event.currentTarget.value)}
+          onChange={(event) => onChange({ cost, constraint: event.currentTarget.value })}
         />
       </label>
       <label>
@@ -38,17 +39,9 @@ export function OptimizeForm({ example, isReady, onSubmit, ...first }: Props): R
           autoComplete="off"
           placeholder={`${example}, or a metric`}
           value={cost}
-          onChange={(event) => setCost(event.currentTarget.value)}
+          onChange={(event) => onChange({ constraint, cost: event.currentTarget.value })}
         />
       </label>
-      <button
-        type="button"
-        className="outline"
-        disabled={!isReady || !isComplete}
-        onClick={() => onSubmit({ constraint: constraint.trim(), cost: cost.trim() })}
-      >
-        Optimize
-      </button>
-    </details>
+    </div>
   );
 }

@@ -16,7 +16,7 @@ import { goTo } from "../../../shared/navigation/url.ts";
 import { formatCombination } from "../measure.ts";
 import type { SweepUrl } from "../../../views/experiments/experiment-urls.ts";
 import { sweepCommand } from "../sweep-command.ts";
-import type { SweepScenario } from "../use-sweep-scenario.ts";
+import type { SweepScenario } from "../../../views/experiments/use-sweep-scenario.ts";
 import { ExperimentProgress, useExperiment } from "../experiment-progress.tsx";
 import { Warnings } from "../warnings.tsx";
 import {
@@ -38,8 +38,10 @@ interface Props {
 export function OptimizeView({ document, urlParams, vary, onChange }: Props): ReactNode {
   const { constraint = "", cost = "" } = urlParams;
   const { source } = document.from;
-  const experiment = useExperiment(INITIAL_OPTIMIZATION_STATE, (pool, onProgress) =>
-    runOptimization(pool, source, { vary, constraint, cost }, onProgress),
+  const experiment = useExperiment(
+    ["optimize", source, vary, constraint, cost],
+    INITIAL_OPTIMIZATION_STATE,
+    (pool, onProgress) => runOptimization(pool, source, { vary, constraint, cost }, onProgress),
   );
   const { result } = experiment.results;
   const flags = [
@@ -52,7 +54,7 @@ export function OptimizeView({ document, urlParams, vary, onChange }: Props): Re
   return (
     <>
       <aside aria-label="What was run">
-        <h2>{document.title}</h2>
+        <h2>Optimization</h2>
         <h3>Constraint, in 95% of runs</h3>
         <p>{constraint}</p>
         <h3>Minimize</h3>

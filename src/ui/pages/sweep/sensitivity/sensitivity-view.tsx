@@ -13,7 +13,7 @@ import { CopyButton } from "../../../shared/components/copy-button.tsx";
 import type { Settings } from "../../../shared/navigation/route.ts";
 import { RunLength } from "../form/run-length.tsx";
 import type { SweepUrl } from "../../../views/experiments/experiment-urls.ts";
-import type { SweepScenario } from "../use-sweep-scenario.ts";
+import type { SweepScenario } from "../../../views/experiments/use-sweep-scenario.ts";
 import { ExperimentProgress, useExperiment } from "../experiment-progress.tsx";
 import { Warnings } from "../warnings.tsx";
 import { toFactorTexts } from "../form/values-form.ts";
@@ -30,8 +30,10 @@ import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
 interface SensitivityViewProps {
   readonly document: SweepScenario;
   readonly urlParams: SweepUrl;
-  /** Opens the form with these parameters to vary. */
+  /** Opens the sweep form with these parameters to vary. */
   readonly onVary: (vary: Settings) => void;
+  /** Returns to the form of this analysis. */
+  readonly onChange: () => void;
 }
 
 /** Number of top-ranked parameters suggested for a sweep. Two are easy to chart. */
@@ -63,12 +65,23 @@ interface AnalysisProps extends SensitivityViewProps {
   readonly onMore: () => void;
 }
 
-function Analysis({ document, urlParams, onVary, effort, shown, onShow, onMore }: AnalysisProps): ReactNode {
+function Analysis({
+  document,
+  urlParams,
+  onVary,
+  onChange,
+  effort,
+  shown,
+  onShow,
+  onMore,
+}: AnalysisProps): ReactNode {
   const id = useId();
   const { vary, metrics = [] } = urlParams;
   const { source } = document.from;
-  const experiment = useExperiment(INITIAL_SENSITIVITY_STATE, (pool, onProgress) =>
-    runSensitivityAnalysis(pool, source, vary, metrics, effort, onProgress),
+  const experiment = useExperiment(
+    ["sensitivity", source, vary, metrics, effort],
+    INITIAL_SENSITIVITY_STATE,
+    (pool, onProgress) => runSensitivityAnalysis(pool, source, vary, metrics, effort, onProgress),
   );
   const { result, factors, units } = experiment.results;
   const names = Object.keys(result?.metrics ?? {});
@@ -82,7 +95,7 @@ function Analysis({ document, urlParams, onVary, effort, shown, onShow, onMore }
   return (
     <>
       <aside aria-label="What was run">
-        <h2>{document.title}</h2>
+        <h2>Sensitivity analysis</h2>
         <h3>Varied together</h3>
         <dl>
           {toFactorTexts(vary).map(([name, text]) => (
@@ -95,7 +108,7 @@ function Analysis({ document, urlParams, onVary, effort, shown, onShow, onMore }
         <RunLength {...{ document, vary }} />
         <ExperimentProgress experiment={experiment} />
         <p className="sweep-actions">
-          <button type="button" className="outline" onClick={() => onVary(vary)}>
+          <button type="button" className="outline" onClick={onChange}>
             Change
           </button>
         </p>

@@ -1,7 +1,7 @@
 import { useId, useState, type ReactNode } from "react";
 import type { InputError } from "../../../../base/index.ts";
 import { edit } from "../../../run/engine/run-controller.ts";
-import { openSweep } from "../../experiments/open-experiment.ts";
+import { openExperiment } from "../../experiments/open-experiment.ts";
 import { announce } from "../../../shared/components/announcer.tsx";
 import { useIsHidden } from "../../../run/state/view-store.ts";
 import { listChoices } from "./parameter-choices.ts";
@@ -50,7 +50,7 @@ export function ParameterField({ setting }: { readonly setting: Setting }): Reac
           className="small parameter-vary"
           aria-label={`Vary ${label}`}
           title={`What does ${label} change? Runs over many values and seeds`}
-          onClick={() => openSweep(path)}
+          onClick={() => openExperiment("sweep", path)}
         >
           vary
         </button>

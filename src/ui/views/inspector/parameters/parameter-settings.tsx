@@ -5,7 +5,7 @@ import { loadScenarioSchema, useScenarioSchema } from "../../editor/scenario-sch
 import { REVEALING_SETTINGS, useIsUnsolvedExercise } from "../../common/exercise-state.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { baselineOf } from "../user-changes.ts";
-import { ParameterField } from "./parameter-field.tsx";
+import { ParameterField, type Setting } from "./parameter-field.tsx";
 import { countOmittedGroups, settingGroups } from "./parameter-groups.ts";
 
 /** Form for editing the scenario, generated from the schema. `component` limits it to one system or client group. */
@@ -38,10 +38,12 @@ export function ParameterSettings({ component }: { readonly component?: string }
     [root, data, text, source, params, isUnsolved, component],
   );
   if (root === undefined) return <p className="quiet">Loading the schema…</p>;
-  const omitted = component === undefined ? countOmittedGroups(data) : 0;
+  if (component !== undefined)
+    return <ComponentSettings settings={groups.flatMap(({ settings }) => settings)} />;
+  const omitted = countOmittedGroups(data);
   const sections = groups.map(({ title, settings }) => (
     <section key={title} aria-label={title}>
-      {title !== component && <h3>{title}</h3>}
+      <h3>{title}</h3>
       {settings.map((setting) => (
         <ParameterField key={setting.path} setting={setting} />
       ))}
@@ -55,6 +57,32 @@ export function ParameterSettings({ component }: { readonly component?: string }
         </p>
       )}
       {sections}
+    </>
+  );
+}
+
+/** The settings that size a component. The others are collapsed. */
+const MAIN_SETTINGS = new Set(
+  "replicas nodes count rate keys concurrency serviceTime maxInFlight queueSize algorithm ttl capacity prefetch partitions".split(
+    " ",
+  ),
+);
+
+function ComponentSettings({ settings }: { readonly settings: readonly Setting[] }): ReactNode {
+  const fields = (isMain: boolean): ReactNode[] =>
+    settings
+      .filter(({ label }) => MAIN_SETTINGS.has(label) === isMain)
+      .map((setting) => <ParameterField key={setting.path} setting={setting} />);
+  const others = fields(false);
+  return (
+    <>
+      {fields(true)}
+      {others.length > 0 && (
+        <details className="all-settings">
+          <summary>More settings</summary>
+          {others}
+        </details>
+      )}
     </>
   );
 }
