@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { gzipSync } from "node:zlib";
 import type { Plugin, PluginOption } from "vite";
 import { viteSingleFile } from "vite-plugin-singlefile";
 
@@ -34,9 +35,11 @@ function inlineAssets(): Plugin {
     transform: {
       filter: { id: /\/src\/ui\/views\/editor\/scenario-schema\.ts$/ },
       handler(code) {
-        const schema: unknown = JSON.parse(readFileSync("public/scenario.schema.json", "utf8"));
-        const url = JSON.stringify(toDataUrl("application/json", JSON.stringify(schema)));
-        return { code: code.replace('"scenario.schema.json"', () => url), map: null };
+        // The schema is repetitive, and compression saves half a megabyte.
+        const schema = gzipSync(readFileSync("public/scenario.schema.json")).toString("base64");
+        const response = `fetch("data:application/gzip;base64,${schema}")
+          .then(({ body }) => new Response(body.pipeThrough(new DecompressionStream("gzip"))))`;
+        return { code: code.replace('fetch("scenario.schema.json")', () => response), map: null };
       },
     },
     transformIndexHtml: {
