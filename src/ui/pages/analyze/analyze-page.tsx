@@ -31,7 +31,7 @@ export function AnalyzePage(): ReactNode {
 function Tools({ title, tools }: { readonly title: string; readonly tools: readonly Tool[] }): ReactNode {
   return (
     <SiteSection title={title}>
-      <ul className="site-cards">
+      <ul className="site-cards one-row">
         {tools.map(({ title: name, description, example, scenarios }) => (
           <SiteCard key={name} title={name} description={description} href={example}>
             {scenarios !== undefined && (

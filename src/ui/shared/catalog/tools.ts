@@ -12,21 +12,32 @@ export interface Tool {
   readonly scenarios?: { readonly experiment: ExperimentName; readonly hashOf: (name: string) => string };
 }
 
+/** A leader is elected in every run of this sweep, so no result is censored. */
+const ELECTION_SWEEP =
+  "#/sweep/consensus/split-vote?vary=electionTimeout=150ms..200ms,150ms..250ms,150ms..300ms&vary=latency=1ms,2ms,10ms,20ms";
+
 export const EXPERIMENT_TOOLS: readonly Tool[] = [
   {
     title: "Sweep",
     description: "Vary settings over many seeds, and plot the results as curves and heat maps.",
-    keywords: ["parameter sweep", "grid search", "heat map", "experiment", "optimize", "optimization"],
-    example:
-      "#/sweep/consensus/split-vote?vary=electionTimeout=150ms..152ms,150ms..170ms,150ms..300ms&vary=latency=1ms,2ms,10ms,20ms&seeds=20",
+    keywords: ["parameter sweep", "grid search", "heat map", "experiment"],
+    example: `${ELECTION_SWEEP}&seeds=20`,
     scenarios: { experiment: "sweep", hashOf: (name) => `#/sweep/${name}` },
   },
   {
     title: "Sensitivity analysis",
     description: "Rank a scenario's settings by their effect on each metric.",
     keywords: ["Sobol indices", "Morris screening", "experiment"],
-    example: "#/sweep/consensus/split-vote?sensitivity=true",
+    example: `${ELECTION_SWEEP}&sensitivity=true`,
     scenarios: { experiment: "sensitivity", hashOf: (name) => `#/sweep/${name}?sensitivity=true` },
+  },
+  {
+    title: "Optimization",
+    description: "Find the cheapest settings that meet a constraint, such as a latency target.",
+    keywords: ["optimize", "minimize cost", "tuning", "experiment"],
+    example:
+      "#/sweep/consensus/split-vote?vary=electionTimeout=150ms..170ms,150ms..300ms,150ms..600ms&constraint=metric(time-to-leader)<500ms&cost=time-to-leader&lightcone=2",
+    scenarios: { experiment: "sweep", hashOf: (name) => `#/sweep/${name}?form=optimize` },
   },
   {
     title: "Recovery threshold",

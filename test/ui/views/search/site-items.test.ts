@@ -20,6 +20,7 @@ test.each(
 
 test.each([
   ["sweep", "Sweep"],
+  ["optimize", "Optimization"],
   ["fuzz", "Fuzz"],
   ["fuzzer", "Fuzz"],
   ["exam", "Exam sheet"],
