@@ -29,7 +29,7 @@ export function BuildPanel(): ReactNode {
       <div>
         <h2 className="label">
           {previewed === undefined ? (
-            "Add a component, or drag from one to another to connect them"
+            "Add a component, or drag between two to connect"
           ) : (
             <Preview kind={previewed} />
           )}
