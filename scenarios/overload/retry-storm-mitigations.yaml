@@ -2,7 +2,7 @@ lightcone: 2
 title: Retry storm mitigations
 concept: overload
 summary: Ten changes are tried on the same retry storm, each at 14 s and with the same seed. Eight end the storm. Two popular ones do not.
-keywords: [retry budget, load shedding, LIFO queue, request cancellation, backoff, circuit breaker]
+keywords: [retry storm, retry budget, load shedding, LIFO queue, request cancellation, backoff, circuit breaker]
 services:
   gateway: { program: load-balancer, calls: orders, algorithm: least-connections }
   orders: { replicas: 3, concurrency: 4, serviceTime: "lognormal(41ms, 0.5)", maxInFlight: 130, calls: store }

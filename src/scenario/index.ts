@@ -144,3 +144,4 @@ export {
   type CustomProgram,
 } from "./programs.ts";
 export type { ProgramRegistry } from "../runtime/index.ts";
+export { isQueueingCluster } from "./compile/recording.ts";

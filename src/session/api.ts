@@ -1,3 +1,4 @@
+import type { Value } from "../history/index.ts";
 import type {
   ClientLoadPlan,
   Coverage,
@@ -203,6 +204,7 @@ export interface RunInfo {
    * periodic records per second.
    */
   readonly isCounted: boolean;
+  readonly keywords: readonly string[];
   /** The per-node time series. Empty if no system is a service. */
   readonly measures: readonly MeasureInfo[];
   /** Node positions from the scenario, by name, as fractions of the topology view's width and height. */
@@ -333,6 +335,10 @@ export interface NodeInfo {
   readonly hasRate?: true;
   /** For a client, its availability SLO as a fraction of operations, if it has one. */
   readonly slo?: number;
+  /** For a client, the initial timeout of one attempt and the limit on attempts. Each is very large if it is unlimited. */
+  readonly policy?: { readonly timeoutUs: number; readonly maxAttempts: number };
+  /** The CPU time that the node spends on each event, if any. */
+  readonly cpuPerEventUs?: number;
   /** For a client, its configured load. */
   readonly load?: ClientLoadPlan;
   /**
@@ -587,6 +593,19 @@ export interface Frame {
   readonly stateHash?: string;
 }
 
+/** The part of a replica's data that the topology view shows. */
+export interface ReplicaValues {
+  readonly shown: readonly {
+    readonly key: string;
+    /** Null if the replica has no value for the key. */
+    readonly value: Value;
+    /** Whether a replica that has applied more updates has a different value. */
+    readonly isBehind: boolean;
+  }[];
+  /** Number of other keys that the replica stores. */
+  readonly otherKeys: number;
+}
+
 export interface NodeFrame {
   readonly status: "up" | "down" | "paused";
   readonly role?: string;
@@ -596,6 +615,8 @@ export interface NodeFrame {
   readonly brief?: string;
   /** Number of messages per sender that are queued because the node is busy or paused. Absent if there are none. */
   readonly queuedFrom?: Readonly<Record<number, number>>;
+  /** For a replica of a store, its values. */
+  readonly values?: ReplicaValues;
   /** For a stream, its partitions. */
   readonly partitions?: readonly PartitionView[];
   /** For a service, its pools and locks. */

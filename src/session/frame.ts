@@ -16,6 +16,7 @@ import { NO_CAUSE, type Trace } from "../kernel/index.ts";
 import { callTotalsOf } from "../scenario/index.ts";
 import type { Frame, InFlight, LinkFrame, NodeFrame } from "./api.ts";
 import { formatDiskCell, formatMessagePayload } from "./event-labels.ts";
+import { replicaValuesOf } from "./replica-values.ts";
 
 /**
  * Builds a frame from the cluster's current state. `trace` is the run's trace, which supplies the send times of
@@ -26,12 +27,14 @@ export function frameOf(cluster: Cluster, trace: Trace | undefined, hash: boolea
   const timers = armedTimers(cluster);
   const queued = queuedMessages(cluster);
   const released = releasedRequests(cluster);
+  const values = replicaValuesOf(cluster);
   return {
     event,
     timeUs: event < 0 ? 0 : cluster.nowUs,
-    nodes: cluster.nodes.map((_, id) =>
-      nodeFrame(cluster, id, timers.get(id) ?? [], queued.get(id), released.get(id) ?? 0),
-    ),
+    nodes: cluster.nodes.map((_, id) => ({
+      ...nodeFrame(cluster, id, timers.get(id) ?? [], queued.get(id), released.get(id) ?? 0),
+      ...(values.has(id) && { values: values.get(id)! }),
+    })),
     messages: trace === undefined ? [] : messagesInFlight(cluster, trace),
     partitions: cluster.network.conditions.flatMap((condition) =>
       condition.groups === undefined ? [] : [condition.groups],

@@ -12,6 +12,7 @@ import {
   clientGroupsOf,
   historyMismatchOf,
   historyModelOf,
+  isQueueingCluster,
   loadPlansOf,
   plannedFaults,
   programs,
@@ -65,21 +66,23 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
       nodeInfo(node, groupOf.get(node.name), changesOf(node), loadPlansOf(cluster)[node.id]!, limited),
     ),
     calls,
-    // List the run's time series only if it has services. A run without services may still have sampled its clients in
+    // List the run's time series only if it models load. Another run may still have sampled its clients in
     // order to compute a metric, but those series are not exposed.
-    measures: hasServices(cluster.nodes)
-      ? [
-          ...cluster.samples.columns,
-          ...cluster.samples.gauges!.probes.map(({ node, measure, range }) => ({
-            node: node.id,
-            name: `${range ? "time until" : "peak"} ${measure}`,
-          })),
-        ]
-      : [],
+    measures:
+      hasServices(cluster.nodes) || isQueueingCluster(scenario)
+        ? [
+            ...cluster.samples.columns,
+            ...cluster.samples.gauges!.probes.map(({ node, measure, range }) => ({
+              node: node.id,
+              name: `${range ? "time until" : "peak"} ${measure}`,
+            })),
+          ]
+        : [],
     positions: scenario.document.view?.positions ?? {},
     tags: tagsOf(cluster),
     faults: faultsOf(branch),
     isCounted: scenario.document.run.record === "metrics",
+    keywords: scenario.document.keywords ?? [],
     params: scenario.params,
     claimsElsewhere: scenario.variantClaims,
     ...(isLessonDetached(main.scenario, scenario) ? { isLessonDetached: true } : {}),
@@ -190,7 +193,7 @@ function nodeInfo(
         program.server?.hasOtherBottleneck?.({ ...(options as object), ...one, ...other }),
       ),
     );
-  const { slo } = (kind === "client" ? options : {}) as { slo?: number };
+  const { slo, policy } = (kind === "client" ? options : {}) as { slo?: number; policy?: CallPolicy };
   return {
     name,
     kind,
@@ -203,6 +206,13 @@ function nodeInfo(
     ...(clients !== undefined && "rate" in clients.workload ? { hasRate: true } : {}),
     ...(slo === undefined ? {} : { slo }),
     ...(kind === "client" ? { load } : {}),
+    ...(policy && {
+      policy: {
+        timeoutUs: Math.min(policy.timeoutUs, policy.deadlineUs),
+        maxAttempts: policy.retry?.maxAttempts ?? 1,
+      },
+    }),
+    ...(costUs > 0 && { cpuPerEventUs: costUs }),
     ...(program.replication?.needsMajority?.(options) === true ? { needsMajority: true } : {}),
     ...(hasOtherBottleneck ? { hasOtherBottleneck: true } : {}),
     ...(termLabel === undefined ? {} : { termLabel }),

@@ -256,7 +256,10 @@ browserTest("issues a manual operation from a client", async ({ visit }) => {
   await waitForFingerprint(page, first);
   await page.getByRole("button", { name: /^Manual operation: c1/ }).waitFor();
   await page.getByRole("button", { name: "Step one event" }).click();
-  await page.locator(".topology-drawing").getByText("write x 77").waitFor();
+  await page
+    .locator(".topology-drawing")
+    .getByText(/writes? x = 77/i)
+    .waitFor();
   expect(problems).toEqual([]);
 });
 

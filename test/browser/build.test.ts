@@ -48,12 +48,12 @@ browserTest("two edits cause a retry storm, and a third ends it", async ({ visit
   await scrubTo(page, 0.3);
   await turnLoad(page, 50);
   await scrubTo(page, 0.95);
-  await page.locator(".outcome").getByText("No recovery within").waitFor();
+  await page.locator(".run-result").getByText("No recovery within").waitFor();
   await openTab(page, "Edit");
   await settings(page).getByLabel("Policy preset").selectOption("aws-sdk");
   await expectInYaml(page, "preset: aws-sdk");
   await page
-    .locator(".outcome")
+    .locator(".run-result")
     .getByText(/^Recovered/)
     .waitFor();
   expect(await axeFindings(page)).toEqual([]);

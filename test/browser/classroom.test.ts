@@ -233,20 +233,17 @@ browserTest(
 
 const OVERLOAD = "#/run/overload/metastable-failure";
 
-browserTest(
-  "a class link that hides details shows no recovery verdict in the topology view",
-  async ({ visit }) => {
-    const { page } = await visit(`${OVERLOAD}?hide=details`);
-    await predict(page);
-    await waitForFingerprint(page);
-    await scrubTo(page, 0.95);
-    expect(await page.locator(".outcome").textContent()).toBe("");
-    await page.getByRole("button", { name: "Show all" }).click();
-    await page.locator(".outcome b").waitFor();
-    // The scenario does not check linearizability by default, so no consistency model is reported next to the verdict.
-    await page.locator(".strongest", { hasText: "does not count toward this verdict" }).waitFor();
-  },
-);
+browserTest("a class link that hides details shows no recovery verdict", async ({ visit }) => {
+  const { page } = await visit(`${OVERLOAD}?hide=details`);
+  await predict(page);
+  await waitForFingerprint(page);
+  await scrubTo(page, 0.95);
+  expect(await page.locator(".run-result").count()).toBe(0);
+  await page.getByRole("button", { name: "Show all" }).click();
+  await page.locator(".run-result").waitFor();
+  // The scenario does not check linearizability by default, so no consistency model is reported next to the verdict.
+  await page.locator(".strongest", { hasText: "does not count toward this verdict" }).waitFor();
+});
 
 browserTest("a read-only class link disables the load slider and the parameters", async ({ visit }) => {
   const { page } = await visit(`${OVERLOAD}?hide=changes&workspace=run&inspector=selection`);

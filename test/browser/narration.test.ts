@@ -30,7 +30,7 @@ browserTest(
     const stage = page.locator(".topology-drawing");
     await until("each side has its own text", async () => {
       const words = (await stage.textContent()) ?? "";
-      return words.includes('"Hello my dear!"') && words.includes('"Hello old');
+      return words.includes("Hello my dear!") && words.includes("Hello old");
     });
     await predict(page);
     const state = page

@@ -170,7 +170,7 @@ browserTest(
     const bar = page.locator(".view-bar");
     expect(await bar.evaluate((element) => element.scrollWidth - element.clientWidth)).toBe(0);
     await until("clients' words", async () =>
-      /write x|read x/.test((await page.locator(".topology-drawing").textContent()) ?? ""),
+      /(write|read)s? x/i.test((await page.locator(".topology-drawing").textContent()) ?? ""),
     );
     await openShare(page);
   },

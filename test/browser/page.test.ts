@@ -29,7 +29,7 @@ browserTest(
     expect(await panels.count()).toBe(0);
     // With reduced motion, the tagline is shown next to the question.
     expect(await opening.textContent()).toContain("See what happens when the network splits");
-    await until("two lead", async () => (await page.locator(".node-leader").count()) === 2);
+    await until("two lead", async () => (await page.locator(".node-disc").count()) === 2);
     await page.locator(".wall-edge").first().waitFor();
     expect(await page.locator(".topology").textContent()).not.toContain("majority");
     expect(await axeFindings(page)).toEqual([]);
@@ -90,8 +90,8 @@ browserTest("crashes a node at the playhead from its menu, and undoes the crash"
   const { page, problems } = await visit(landing);
   await waitForRun(page);
   await scrubTo(page, 0.1);
-  await until("a leader is elected", async () => (await page.locator(".node-leader").count()) > 0);
-  const leader = page.locator(".node:has(.node-leader)").first();
+  await until("a leader is elected", async () => (await page.locator(".node-disc").count()) > 0);
+  const leader = page.locator(".node:has(.node-disc)").first();
   const name = await leader.locator(".node-name").textContent();
   const fingerprint = await waitForFingerprint(page);
   await openFaults(leader);

@@ -204,7 +204,7 @@ browserTest(
     await waitForRun(page);
     await predict(page);
     await scrubTo(page, 0.3);
-    const caption = page.locator(".walls > text").first();
+    const caption = page.locator(".side-caption").first();
     await caption.waitFor();
     // Drop all further requests to the worker, so that the frame stays stale.
     await page.evaluate(() => void (Worker.prototype.postMessage = () => undefined));

@@ -206,8 +206,8 @@ browserTest(
     }
     await page
       .locator(".call-drawing")
-      .getByText(/counts: sampled at 1[67]\.\d00 s/)
-      .waitFor();
+      .locator("title", { hasText: /^db, .*sampled at 1[67]\.\d00 s/ })
+      .waitFor({ state: "attached" });
     await screenshot(page, "sample-time");
     await scrubTo(page, 0.8825);
     const stale = timers.filter({ hasText: /at 1\d\./ });

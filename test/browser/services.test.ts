@@ -55,8 +55,8 @@ faults: [{ at: 1s, crash: api2 }]
 run: { until: 2s }
 `;
   const { page, problems } = await visit(await scenarioUrl("crash.yaml", source, 1_500_000));
-  await page.locator(".call-drawing").getByText("1 of 3 down").waitFor();
-  expect(await page.locator(".replica-down").count()).toBe(1);
+  await page.locator(".call-drawing").getByText("1 of 3 down", { exact: true }).waitFor();
+  expect(await page.locator(".replica-pip.down, .call-group .cross").count()).toBe(1);
   await inspector(page).getByRole("row", { name: "api2 down" }).waitFor();
   expect(problems).toEqual([]);
 });
@@ -71,8 +71,8 @@ run: { until: 61s }
 `;
   const { page, problems } = await visit(await scenarioUrl("crashes.yaml", source, 22_430_000));
   await waitForFingerprint(page);
-  await page.locator(".call-drawing").getByText("no current counts").waitFor();
-  expect(await page.locator(".replica-down").count()).toBe(0);
+  await page.locator(".call-drawing").getByText("no current counts", { exact: true }).waitFor();
+  expect(await page.locator(".replica-pip.down, .call-group .cross").count()).toBe(0);
   expect(await page.locator("body").innerText()).not.toMatch(/0 of 0|0 queued/);
   expect(await inspector(page).locator("p.look-fault").count()).toBe(0);
   expect(await inspector(page).locator(".story li").first().innerText()).toContain("crash api1: ended");
@@ -105,11 +105,9 @@ metrics: [recovery-time]
 
 browserTest("reports that a run with services does not recover, and why", async ({ visit }) => {
   const { page, problems } = await openServices(visit);
-  await scrubTo(page, 0.15);
-  expect(await page.locator(".outcome").getByText("No recovery within").count()).toBe(0);
   await scrubTo(page, 0.8);
-  await page.locator(".outcome").getByText("No recovery within").waitFor();
-  await page.getByRole("button", { name: /^orders, .*queued, 4 of 4 active/ }).waitFor();
+  await page.locator(".run-result").getByText("No recovery within").waitFor();
+  await page.getByRole("button", { name: /^orders, .*utilization \d+%, [\d,]+ queued/ }).waitFor();
   expect(await axeFindings(page)).toEqual([]);
   await screenshot(page, "services");
   await page.emulateMedia({ colorScheme: "dark" });
@@ -147,9 +145,9 @@ browserTest("navigates the charts by keyboard and expands a store", async ({ vis
   expect(await axeFindings(inspector(page))).toEqual([]);
   expect(await axeFindings(page.locator(".load-charts"))).toEqual([]);
   await page.getByRole("button", { name: "Show nodes of store" }).click();
-  await page.getByRole("button", { name: "All systems" }).waitFor();
+  await page.getByRole("button", { name: "Hide nodes of store" }).waitFor();
   expect(await page.locator(".topology .node").count()).toBe(3);
-  await page.getByRole("button", { name: "All systems" }).click();
+  await page.getByRole("button", { name: "Hide nodes of store" }).click();
   await mark(page, "store").click();
   await nodeButton(page, "store 2").waitFor();
   expect(problems).toEqual([]);
@@ -170,7 +168,7 @@ browserTest("reducing the load adds a fault on a new branch, and the service rec
   await waitForFingerprint(page, before);
   await scrubTo(page, 0.95);
   await page
-    .locator(".outcome")
+    .locator(".run-result")
     .getByText(/^Recovered/)
     .waitFor();
   expect(problems).toEqual([]);
@@ -184,18 +182,18 @@ browserTest("opens a scenario that sets policy options", async ({ visit }) => {
 
 browserTest("shows the queue of each service in a call chain in the topology view", async ({ visit }) => {
   const { page, problems } = await visit("#/run/overload/deadline-propagation?at=12s");
-  await page.getByRole("button", { name: /^stock, \d+ queued, 5 of 5 active/ }).waitFor();
+  await page.getByRole("button", { name: /^stock, .*utilization (9\d|100)%, \d+ queued/ }).waitFor();
   await mark(page, "orders").waitFor();
   expect(await axeFindings(page.locator(".call-drawing"))).toEqual([]);
   await page.getByRole("button", { name: "Show nodes of stock" }).click();
-  await page.getByRole("button", { name: "All systems" }).waitFor();
+  await page.getByRole("button", { name: "Hide nodes of stock" }).waitFor();
   expect(problems).toEqual([]);
 });
 
 browserTest("shows the same topology view on a phone without horizontal overflow", async ({ visit }) => {
   const { page, problems } = await openServices(visit, { viewport: { width: 390, height: 844 } });
   await scrubTo(page, 0.8);
-  await page.locator(".outcome").getByText("No recovery within").waitFor();
+  await page.locator(".run-result").getByText("No recovery within").waitFor();
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
   await screenshot(page, "services-phone");
   expect(problems).toEqual([]);
@@ -255,10 +253,10 @@ browserTest("abridges a scenario with many groups, and shows any group on reques
     run: { until: "2s" },
   });
   const { page, problems } = await visit(await scenarioUrl("groups.json", source));
-  await page.getByText("60 of 150 groups shown").waitFor();
+  await mark(page, "s49x").waitFor();
   await page.getByText("This form omits 102 groups.").waitFor();
   await page.getByText("and 39 more; select a client group").waitFor();
-  expect(await page.locator(".call-drawing .group-name").count()).toBe(60);
+  expect(await page.locator(".call-drawing .group-name").count()).toBe(150);
   expect(await page.locator(".group-names button").count()).toBe(60);
   expect(await page.locator(".load-dial").count()).toBe(12);
   await page.getByRole("combobox", { name: "Group", exact: true }).selectOption("c49x");

@@ -22,7 +22,7 @@ faults:
 
 async function openSystems(visit: Visit): Promise<OpenedPage> {
   const opened = await visit(await scenarioUrl("systems.yaml", text));
-  await opened.page.getByRole("button", { name: "store: faults" }).waitFor();
+  await opened.page.locator('[data-group="store"]').waitFor();
   return opened;
 }
 
@@ -38,7 +38,7 @@ browserTest(
   async ({ visit }) => {
     const { page, problems } = await openSystems(visit);
     await scrubTo(page, 0.6);
-    const edge = page.locator(".wall-edge");
+    const edge = page.locator(".wall");
     await edge.waitFor();
     const wall = (await edge.boundingBox())!.x;
     for (const group of ["store", "people"]) {
@@ -57,9 +57,10 @@ browserTest(
 browserTest("injects a fault into one system and adds a node to it", async ({ visit }) => {
   const { page, problems } = await openSystems(visit);
   await scrubTo(page, 0.4);
-  await page.getByRole("button", { name: "store: faults" }).click();
+  await page.getByRole("button", { name: /^store, / }).press("Enter");
+  await page.getByRole("button", { name: /^store, .*: faults$/ }).press("Enter");
   await page.getByRole("menuitem", { name: "Partition from backup" }).click();
-  await page.locator(".wall-edge").waitFor();
+  await page.locator(".wall").waitFor();
   await openTab(page, "Edit");
   await page.getByRole("button", { name: "Add: select a node" }).waitFor();
   await page.getByRole("button", { name: /^store1: arrow/ }).press("Enter");

@@ -24,7 +24,10 @@ browserTest(
   async ({ visit }) => {
     const { page, problems } = await visit(await scenarioUrl("small-shop.yaml", text, 13_000_000));
     await waitForRun(page);
-    await page.locator(".outcome").getByRole("button", { name: "Recovery threshold" }).click();
+    await page
+      .getByRole("button", { name: /recovery threshold/i })
+      .first()
+      .click();
     await page.getByText(/^Safe load: up to [345]\d requests per second, for runs of /).waitFor();
     await page.getByRole("progressbar").waitFor({ state: "detached" });
     expect(await page.getByText(/^The point lies|with 95% confidence/).count()).toBe(1);
@@ -46,7 +49,10 @@ browserTest("warns about runs in which a fault had no effect", async ({ visit })
   const idle = text.replace("run: {", "  - { at: 1s, disk-stall: shop1, for: 1s }\nrun: {");
   const { page, problems } = await visit(await scenarioUrl("small-shop.yaml", idle, 13_000_000));
   await waitForRun(page);
-  await page.locator(".outcome").getByRole("button", { name: "Recovery threshold" }).click();
+  await page
+    .getByRole("button", { name: /recovery threshold/i })
+    .first()
+    .click();
   await page.getByText(/^Warning: a fault had no effect in (\d+) of \1 runs, such as "/).waitFor();
   expect(problems).toEqual([]);
 });

@@ -84,12 +84,19 @@ export function requiresSamples(scenario: Scenario): boolean {
 }
 
 /**
- * Returns `all` (sample every counter and gauge of every node) if any requested metric is computed from samples.
+ * Returns `all` (sample every counter and gauge of every node) if a requested metric or the view needs the samples.
  * Otherwise, returns undefined to select the default. The default would not be enough for such a metric: a run without
  * services samples only what the recovery analysis needs.
  */
 export function samplingOf(scenario: Scenario): "all" | undefined {
-  return requiresSamples(scenario) ? "all" : undefined;
+  return requiresSamples(scenario) || isQueueingCluster(scenario) ? "all" : undefined;
+}
+
+/** Returns whether open-loop clients call a single node that has a limited CPU. Its load is shown like a service's. */
+export function isQueueingCluster({ document: { cluster, workload } }: Scenario): boolean {
+  return (
+    cluster?.nodes === 1 && cluster.cpuPerEvent !== undefined && workload !== undefined && "rate" in workload
+  );
 }
 
 /**

@@ -45,6 +45,16 @@ export {
   type QueueLoad,
   type StreamLoad,
 } from "./load/component-load.ts";
+export { exchangeOf, type Exchange } from "./load/exchange.ts";
+export {
+  callRate,
+  nodeRate,
+  retryChainOf,
+  retryLoopAt,
+  utilizationOf,
+  type RetryChain,
+  type RetryLoop,
+} from "./load/flows.ts";
 export { findOverloadOnset, latestIncidentFaults } from "./load/incident.ts";
 export { BIN_US } from "./load/latencies.ts";
 export { clientLatencyBreakdown, residenceTimeBreakdown } from "./load/latency-breakdown.ts";
@@ -72,6 +82,8 @@ export {
 } from "./trace/find-record.ts";
 export { EventClasses, type EventClass } from "./trace/event-classes.ts";
 export { flightOf, flightsAt, progressOf, type Flight } from "./trace/in-flight.ts";
+export { isStaleRead, isStaleReplica } from "./trace/staleness.ts";
+export { contactOf, isBackground, usualContactOf } from "./trace/traffic.ts";
 export { LinkRecords } from "./trace/link-records.ts";
 export { type NodePhase, type NodeStatus, isActiveLeader, phaseAt } from "./trace/node-history.ts";
 export {

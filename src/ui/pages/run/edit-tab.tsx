@@ -20,7 +20,7 @@ const Parameters = onDemandWithoutSuspense(
 export function EditTab(): ReactNode {
   const editor = useView((state) => state.editor);
   const info = useRun((state) => state.info);
-  const hasServices = useRun((state) => state.data?.samples !== undefined);
+  const hasServices = useRun((state) => state.data?.samples !== undefined && state.info?.calls.length !== 0);
   const isDiagram = editor === "diagram";
   return (
     <div className="run-tab">

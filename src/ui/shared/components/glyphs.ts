@@ -1,5 +1,10 @@
 import type { TagInfo } from "../../../session/index.ts";
 
+export interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
 export type Family = TagInfo["family"];
 
 /**

@@ -1,11 +1,12 @@
-import { useEffect, useState, type ReactNode } from "react";
+import { useEffect, useMemo, useState, type ReactNode } from "react";
 import { dataOf } from "../../../session/index.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { selectionNow } from "../../run/state/selection-store.ts";
 import { addComponent, connect } from "./wiring.ts";
 import { applyBuilderEdit, EditError } from "./edits.tsx";
 import { Trial } from "./trial.tsx";
-import { componentsOf, type Data, type Kind } from "./systems.ts";
+import { setPreview } from "../topology/editing/edit-store.ts";
+import { componentsOf, hasEditableCalls, type Data, type Kind } from "./systems.ts";
 import "./build.css";
 
 const COMPONENT_TYPES: readonly {
@@ -40,7 +41,10 @@ export function BuildPanel(): ReactNode {
               <button
                 type="button"
                 title={`${title}: ${description}`}
-                onClick={() => void applyBuilderEdit("add", (data) => add(data, kind), `${title} added`)}
+                onClick={() => {
+                  setPreviewed(undefined);
+                  void applyBuilderEdit("add", (data) => add(data, kind), `${title} added`);
+                }}
                 onPointerEnter={() => setPreviewed(kind)}
                 onFocus={() => setPreviewed(kind)}
                 onPointerLeave={() => setPreviewed(undefined)}
@@ -68,11 +72,29 @@ function add(data: Data, kind: Kind): Data {
   return addComponent(data, kind, selected, stores).data;
 }
 
-/** Shows where a new component would go, such as `Adds orders → cache → store`. */
+/** Shows where a new component would go: in the topology view, and in words such as `Adds orders → cache → store`. */
 function Preview({ kind }: { readonly kind: Kind }): ReactNode {
-  const before = dataOf(useRun((state) => state.info?.text ?? ""));
-  const known = new Set(componentsOf(before).map(({ name }) => name));
-  const all = componentsOf(add(before, kind));
+  const info = useRun((state) => state.info);
+  const { known, all } = useMemo(() => {
+    const before = dataOf(info?.text ?? "");
+    return {
+      known: new Set(componentsOf(before).map(({ name }) => name)),
+      all: componentsOf(add(before, kind)),
+    };
+  }, [info, kind]);
+  useEffect(() => {
+    // The builder does not know the calls of every program, so keep those of the others.
+    const fixed = info?.calls.filter(({ from }) =>
+      all.some((one) => one.name === from && !hasEditableCalls(one.kind)),
+    );
+    setPreview({
+      added: all.flatMap((one) =>
+        known.has(one.name) || one.kind === "other" ? [] : [{ name: one.name, kind: one.kind }],
+      ),
+      calls: [...(fixed ?? []), ...all.flatMap(({ name, calls }) => calls.map((to) => ({ from: name, to })))],
+    });
+    return () => setPreview(undefined);
+  }, [info, known, all]);
   const added = all.find((component) => component.kind === kind && !known.has(component.name));
   if (added === undefined) return "Add a component";
   const callers = all.filter(({ calls }) => calls.includes(added.name)).map(({ name }) => name);

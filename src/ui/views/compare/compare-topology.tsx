@@ -5,7 +5,7 @@ import { formatSeconds } from "../../shared/format/time.ts";
 import { RunResult } from "../common/run-result.tsx";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { announce } from "../../shared/components/announcer.tsx";
-import { TopologyDrawing } from "../topology/topology-view.tsx";
+import { TopologyView } from "../topology/topology-view.tsx";
 import { TopologyHeader } from "../topology/topology-header.tsx";
 import { comparedEvent, noDifference, useDifference } from "../../run/state/difference-store.ts";
 import { pause, seekEvent } from "../../run/state/player.ts";
@@ -53,8 +53,6 @@ interface RunTopologyProps {
 }
 
 function RunTopology({ side, children }: RunTopologyProps): ReactNode {
-  const info = useRun((state) => state.info);
-  const data = useRun((state) => state.data);
   return (
     <figure className="compare-stage">
       <figcaption>
@@ -64,7 +62,7 @@ function RunTopology({ side, children }: RunTopologyProps): ReactNode {
           <RunResult />
         </p>
       </figcaption>
-      {info !== undefined && data !== undefined && <TopologyDrawing info={info} data={data} />}
+      <TopologyView bare />
     </figure>
   );
 }

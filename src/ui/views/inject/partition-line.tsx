@@ -3,7 +3,7 @@ import { inject } from "../../run/engine/run-controller.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { suppressTextSelection } from "../../shared/browser/suppress-selection.ts";
 import type { NodeGroup } from "../../run/data/groups.ts";
-import type { Point } from "../topology/layout/topology-layout.ts";
+import type { Point } from "../../shared/components/glyphs.ts";
 import {
   extendLine,
   isLine,

@@ -1,5 +1,5 @@
 import type { NodeGroup } from "../../run/data/groups.ts";
-import type { Point } from "../topology/layout/topology-layout.ts";
+import type { Point } from "../../shared/components/glyphs.ts";
 
 /** A dragged line segment. Its infinite extension divides the nodes. */
 export interface DrawnLine {

@@ -1,5 +1,5 @@
 import { create } from "zustand";
-import type { Point } from "../topology/layout/topology-layout.ts";
+import type { Point } from "../../shared/components/glyphs.ts";
 
 interface Partitioning {
   /**

@@ -19,7 +19,7 @@ export function OperationPanel({ index }: { readonly index: number }): ReactNode
   const hasSeveral = useRun(
     (state) => operation && state.data?.operations.hasMultipleProcesses(operation.node),
   );
-  const hasServices = useRun((state) => state.data?.samples !== undefined);
+  const hasServices = useRun((state) => state.data?.samples !== undefined && state.info?.calls.length !== 0);
   const seenEvent = usePlayhead((state) => state.seenEvent);
   if (operation === undefined) return null;
   const outcome = outcomeAt(operation, seenEvent);

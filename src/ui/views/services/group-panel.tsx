@@ -15,7 +15,6 @@ import {
   type RunLoad,
 } from "../../../session/index.ts";
 import { CallTables, Resources } from "./data/call-tables.tsx";
-import { MAX_SHOWN_GROUPS } from "./data/shown-groups.ts";
 import { groupFacts } from "./group-facts.ts";
 import { LoadDial } from "./load-dial.tsx";
 import { IncidentList } from "./incident-list.tsx";
@@ -32,7 +31,7 @@ import "./group-panel.css";
 export function GroupPanel(): ReactNode {
   const now = useLoad();
   const selected = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
-  const group = now?.load.group(selected) ?? now?.load.groups.find(isMeasured);
+  const group = now?.load.group(selected) ?? now?.load.groups.find(isMeasured) ?? now?.load.groups[0];
   if (now === undefined || group === undefined) return null;
   const { load, row, timeUs } = now;
   const facts = groupFacts(load, group, timeUs);
@@ -59,7 +58,10 @@ export function GroupPanel(): ReactNode {
   );
 }
 
-/** Dropdown of all groups, including those omitted from the topology view and the lists. */
+/** With more groups than this, one is easier to find by name than in the topology view. */
+const MAX_SHOWN_GROUPS = 30;
+
+/** Dropdown of all groups. */
 function GroupSelect({
   groups,
   selected,

@@ -1,142 +1,161 @@
-import { memo, type MouseEvent, type ReactNode } from "react";
+import { memo, type ReactNode } from "react";
 import type { LinkFrame } from "../../../session/index.ts";
-import { crossPath } from "../../shared/components/glyphs.ts";
-import { pointAlongLink } from "./link-geometry.ts";
-import type { Point } from "./layout/topology-layout.ts";
-import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { crossPath, type Point } from "../../shared/components/glyphs.ts";
+import { fractionAtWall, pointBetween, WALL_WIDTH, type Scene } from "./scene.ts";
+import { usePress } from "./use-press.ts";
 
-interface Props {
-  readonly replicas: readonly number[];
-  readonly points: readonly Point[];
-  readonly radius: number;
-  readonly conditions: readonly LinkFrame[];
-  /**
-   * Messages in flight. With more than `MAX_FULL_MESH_REPLICAS` replicas, only links that have a fault or carry one of
-   * these messages are drawn. With fewer replicas, all links are drawn and this is unused.
-   */
-  readonly messages: readonly Endpoints[] | undefined;
-  /**
-   * Returns the index of the side of the network partition that a node is on, or -1 if the node is not confined to one
-   * side.
-   *
-   * The result determines each link's style. A link whose two nodes are on different sides is dashed. Any other link is
-   * solid, with a cross for each blocked direction.
-   */
-  readonly sideOf: (node: number) => number;
-  readonly selected: string;
-  readonly onOpen: (from: number, to: number, target: Element) => void;
-}
-
-/** The endpoints of a link. */
-type Endpoints = Pick<LinkFrame, "from" | "to">;
-
-/** Above this many replicas, a full mesh is unreadable, so only active or faulty links are drawn. */
-export const MAX_FULL_MESH_REPLICAS = 12;
-const MAX_BUSY_LINKS = 200;
-
-/** Draws a thin line between each pair of replicas. Partitioned links are dashed, and faulty links are marked. */
-export const Links = memo(function Links(props: Props): ReactNode {
-  const { replicas, points, radius, conditions, messages, sideOf, selected, onOpen } = props;
-  const pairs =
-    replicas.length > MAX_FULL_MESH_REPLICAS
-      ? busyPairs(replicas, [...conditions, ...(messages ?? [])])
-      : replicas.flatMap((a, index) => replicas.slice(index + 1).map((b) => [a, b] as const));
+/** Draws the links between replicas, and the walls of a partition across them. */
+export const Links = memo(function Links({ scene }: { readonly scene: Scene }): ReactNode {
   return (
-    <g className="links">
-      {pairs.map(([a, b]) => {
-        const from = points[a];
-        const to = points[b];
-        if (from === undefined || to === undefined) return null;
-        const faults = conditions.filter(
-          (one) => (one.from === a && one.to === b) || (one.from === b && one.to === a),
-        );
-        const [sideA, sideB] = [sideOf(a), sideOf(b)];
-        const isPartitioned = sideA !== sideB && sideA !== -1 && sideB !== -1;
-        const open = (event: MouseEvent): void => onOpen(a, b, event.currentTarget);
-        const line = { x1: from.x, y1: from.y, x2: to.x, y2: to.y };
-        return (
-          <g key={`${a}-${b}`}>
-            <line
-              {...line}
-              className={`link ${isPartitioned ? "partitioned" : ""} ${selected === `${a}-${b}` ? "selected" : ""}`}
-            />
-            {!isPartitioned && <LinkFaults faults={faults} points={points} radius={radius} />}
-            {/* Keyboard users reach the same menu through "Inject a fault". */}
-            <line {...line} className="link-hit" onClick={open} />
-          </g>
-        );
-      })}
-    </g>
+    <>
+      <g className="links">
+        {scene.links.map(([from, to]) => (
+          <Link key={`${from}-${to}`} from={from} to={to} scene={scene} />
+        ))}
+      </g>
+      {scene.walls.length > 0 && (
+        <g className="walls">
+          {scene.walls.map(({ x, y0, y1 }) => (
+            <g key={`${x} ${y0}`} transform={`translate(${x - WALL_WIDTH / 2} ${y0})`}>
+              <rect className="wall" width={WALL_WIDTH} height={y1 - y0} />
+              <rect width={WALL_WIDTH} height={y1 - y0} fill="url(#hatch)" />
+              <text className="mid tf halo" x={WALL_WIDTH / 2} y="-5">
+                Partition
+              </text>
+            </g>
+          ))}
+        </g>
+      )}
+    </>
   );
 });
 
-/**
- * Returns the distinct pairs of replicas that the links in `wanted` connect, in order of first appearance. Each pair
- * has the lower node ID first. Returns at most `MAX_BUSY_LINKS` pairs.
- */
-export function busyPairs(
-  replicas: readonly number[],
-  wanted: readonly Endpoints[],
-): (readonly [number, number])[] {
-  const known = new Set(replicas);
-  const pairs = new Map<string, readonly [number, number]>();
-  for (const { from, to } of wanted) {
-    if (pairs.size >= MAX_BUSY_LINKS) break;
-    if (from === to || !known.has(from) || !known.has(to)) continue;
-    const pair = [Math.min(from, to), Math.max(from, to)] as const;
-    pairs.set(pair.join("-"), pair);
+/** Draws the links that carry a message, for a cluster that is too large for a full mesh. */
+export function BusyLinks({
+  scene,
+  replicas,
+}: {
+  readonly scene: Scene;
+  readonly replicas: readonly number[];
+}): ReactNode {
+  const messages = useRun((state) => state.frame?.messages) ?? [];
+  const pairs = messages
+    .filter(({ from, to }) => from !== to && replicas.includes(from) && replicas.includes(to))
+    .map(({ from, to }) => ({ from: Math.min(from, to), to: Math.max(from, to) }));
+  const distinct = new Map(pairs.map((pair) => [`${pair.from}-${pair.to}`, pair]));
+  return [...distinct].slice(0, MAX_LINKS).map(([key, pair]) => <Link key={key} {...pair} scene={scene} />);
+}
+
+function Link({
+  from,
+  to,
+  scene,
+}: {
+  readonly from: number;
+  readonly to: number;
+  readonly scene: Scene;
+}): ReactNode {
+  const { isSelected, onPress } = usePress({ kind: "link", from, to }, { kind: "link", from, to });
+  const [a, b] = [scene.places[from]!, scene.places[to]!];
+  const line = { x1: a.x, y1: a.y, x2: b.x, y2: b.y };
+  const isCut = fractionAtWall(a, b, scene.walls) !== undefined;
+  // In a row, one link crosses each wall. Mark where it ends on each side.
+  const isOnly =
+    isCut &&
+    scene.links.length > 0 &&
+    scene.links.every(([one, other]) => scene.places[one]!.y === scene.places[other]!.y);
+  return (
+    <>
+      <line {...line} className={`link ${isCut ? "partitioned" : ""} ${isSelected ? "selected" : ""}`} />
+      {isOnly &&
+        [a, b].map((end) => {
+          const other = end === a ? b : a;
+          const at = pointBetween(end, other, fractionAtWall(end, other, scene.walls)!);
+          return (
+            <g key={end.x}>
+              <line className="link" x1={end.x} y1={end.y} x2={at.x} y2={at.y} />
+              <Cross at={at} />
+            </g>
+          );
+        })}
+      {/* Keyboard users reach the same menu through "Inject fault". */}
+      <line {...line} className="link-hit" onClick={(event) => onPress(event.currentTarget)} />
+    </>
+  );
+}
+
+/** Only this many busy or faulty links are drawn. */
+const MAX_LINKS = 200;
+
+/** Returns the faults that no wall shows. Those between the same two places, such as two groups, count once. */
+export function visibleFaults({ places, walls }: Scene, links: readonly LinkFrame[]): LinkFrame[] {
+  const found = new Map<string, LinkFrame>();
+  for (const link of links) {
+    const [a, b] = [places[link.from]!, places[link.to]!];
+    const isWalled = link.kind === "partition" && fractionAtWall(a, b, walls) !== undefined;
+    if (!isWalled && (a.x !== b.x || a.y !== b.y))
+      found.set(`${a.x} ${a.y} ${b.x} ${b.y} ${link.kind}`, link);
+    if (found.size >= MAX_LINKS) break;
   }
-  return [...pairs.values()];
+  return [...found.values()];
 }
 
-interface FaultsProps {
-  readonly faults: readonly LinkFrame[];
-  readonly points: readonly Point[];
-  readonly radius: number;
+/**
+ * Marks each faulty direction of a link with a line from the sender. It ends in a cross if the fault blocks all
+ * messages, and otherwise in the name of the fault.
+ *
+ * @param isShown - Returns false for a fault that another mark already shows.
+ */
+export function LinkFaults({
+  scene,
+  isShown,
+}: {
+  readonly scene: Scene;
+  readonly isShown?: ((link: LinkFrame) => boolean) | undefined;
+}): ReactNode {
+  const links = useRun(({ frame }) => (frame?.links.length === 0 ? undefined : frame?.links)) ?? [];
+  return visibleFaults(scene, isShown === undefined ? links : links.filter(isShown)).map(
+    ({ from, to, kind }) => {
+      const [a, b] = [scene.places[from]!, scene.places[to]!];
+      const isCut = kind === "cut" || kind === "partition";
+      const [start, end] = [pointBetween(a, b, 0), pointBetween(a, b, isCut ? 0.78 : 0.66)];
+      return (
+        <g key={`${from} ${to} ${kind}`} className="link-fault">
+          <line x1={start.x} y1={start.y} x2={end.x} y2={end.y} />
+          {isCut ? (
+            <Cross at={end} />
+          ) : (
+            <text className="mid tf halo" x={end.x} y={end.y + (from < to ? -3 : 11)}>
+              {kind}
+            </text>
+          )}
+        </g>
+      );
+    },
+  );
 }
 
-function LinkFaults({ faults, points, radius }: FaultsProps): ReactNode {
-  const uniqueKey = createUniqueKeys();
-  return faults.map(({ from, to, kind }) => {
-    const a = points[from];
-    const b = points[to];
-    if (a === undefined || b === undefined) return null;
-    return (
-      <LinkFault
-        key={uniqueKey(`${from}-${to}-${kind}`)}
-        kind={kind}
-        from={pointAlongLink(a, b, 0, radius, radius)}
-        to={pointAlongLink(a, b, 1, radius, radius)}
-      />
-    );
-  });
+export function Cross({ at }: { readonly at: Point }): ReactNode {
+  return <path className="cross" d={crossPath(4.5)} transform={`translate(${at.x} ${at.y})`} />;
 }
 
-interface FaultProps {
-  readonly kind: LinkFrame["kind"];
+/** Draws the tip of an arrow that ends at `to`. */
+export function Arrowhead({
+  from,
+  to,
+  size = 4.5,
+}: {
   readonly from: Point;
   readonly to: Point;
-  /** Label position, as a fraction of the link's length. */
-  readonly fraction?: number | undefined;
-}
-
-/**
- * Marks a fault in one direction of a link, with a line from the sender that stops short of the receiver. If the fault
- * blocks all messages (a cut or a partition), the line ends in a cross. Otherwise, it ends in the name of the fault.
- */
-export function LinkFault({ kind, from, to, fraction = 0.62 }: FaultProps): ReactNode {
-  const isCut = kind === "cut" || kind === "partition";
-  const at = pointAlongLink(from, to, isCut ? 0.78 : fraction, 0, 0);
+  readonly size?: number;
+}): ReactNode {
+  const degrees = (Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI;
   return (
-    <g className="link-fault">
-      <line x1={from.x} y1={from.y} x2={at.x} y2={at.y} />
-      {isCut ? (
-        <path d={crossPath(5)} transform={`translate(${at.x} ${at.y})`} />
-      ) : (
-        <text className="mid tf halo" x={at.x} y={at.y + 4}>
-          {kind}
-        </text>
-      )}
-    </g>
+    <path
+      className="arrowhead"
+      d={`M2 0l${-size * 1.8} ${-size}v${2 * size}z`}
+      transform={`translate(${to.x} ${to.y}) rotate(${degrees})`}
+    />
   );
 }

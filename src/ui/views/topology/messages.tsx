@@ -1,134 +1,119 @@
-import type { ReactNode } from "react";
-import { formatInteger } from "../../shared/format/time.ts";
-import { crossPath, glyphPath } from "../../shared/components/glyphs.ts";
-import { EventKind, isDrop, flightsAt, progressOf, type Flight } from "../../../session/index.ts";
+import { memo, type ReactNode } from "react";
+import { create } from "zustand";
+import {
+  EventKind,
+  flightsAt,
+  isBackground,
+  isDrop,
+  progressOf,
+  type Flight,
+  type RunData,
+  type RunInfo,
+} from "../../../session/index.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
-import { openFaultMenu } from "../inject/fault-menu-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
 import { useSide } from "../../run/state/sides.ts";
-import { useRun } from "../../run/state/run-store.ts";
-import { pointAlongLink, fractionAtWall } from "./link-geometry.ts";
-import type { Point, TopologyLayout } from "./layout/topology-layout.ts";
+import { glyphPath, type Point } from "../../shared/components/glyphs.ts";
+import { formatInteger } from "../../shared/format/time.ts";
+import { openFaultMenu } from "../inject/fault-menu-store.ts";
+import { Cross } from "./links.tsx";
+import { fractionAtWall, pointBetween, type Scene } from "./scene.ts";
+
+/** Whether background traffic, such as heartbeats, is drawn. */
+export const useBackgroundTraffic = create<{ readonly isShown: boolean }>(() => ({ isShown: false }));
 
 interface Props {
-  readonly layout: TopologyLayout;
-  readonly points: readonly Point[];
-  readonly isClient: (node: number) => boolean;
-  readonly isPhone: boolean;
-  readonly textSize: number;
-  /** Size of the topology view, in pixels. */
-  readonly width: number;
-  readonly height: number;
+  readonly info: RunInfo;
+  readonly data: RunData;
+  readonly scene: Scene;
+  /** Whether to omit the messages of collapsed groups, whose edges show their rates instead. */
+  readonly onlyBetweenNodes: boolean;
 }
 
 /** Only this many of the newest messages are drawn. The rest are counted. */
 const MAX_MESSAGES = 160;
-/** Length of the trail behind a message, in pixels. */
-const TAIL = 30;
-/** Sideways offset that separates the two directions of a link, in pixels. */
-const LANE_OFFSET_PX = 4;
+const TAIL_LENGTH = 30;
+/** Sideways offset that separates the two directions of a link. */
+const LANE_OFFSET = 4;
 
 /** Draws the messages in flight at the playhead's exact time. Rerenders on every animation frame. */
-export function Messages(props: Props): ReactNode {
-  const { layout, points, isClient, isPhone, textSize, width, height } = props;
+export const Messages = memo(function Messages({ info, data, scene, onlyBetweenNodes }: Props): ReactNode {
   const timeUs = usePlayhead((state) => state.timeUs);
   const event = usePlayhead((state) => state.event);
   const { isMain } = useSide();
-  const data = useRun((state) => state.data);
-  const tags = useRun((state) => state.info?.tags);
+  // Without clients, the protocol's own traffic is all that there is to see.
+  const showsAll = useBackgroundTraffic((state) => state.isShown) || data.operations.all.length === 0;
   const selected = useSelection(({ selection }) =>
     selection.kind === "event" ? selection.event : undefined,
   );
-  if (data === undefined || tags === undefined) return null;
-  const { all, newest: flights } = flightsAt(data, event, MAX_MESSAGES);
-  const radiusOf = (node: number): number => (isClient(node) ? layout.clientSide / 2 + 2 : layout.radius + 3);
+  const isDrawn = (flight: Flight): boolean =>
+    flight.from !== flight.to &&
+    // The receiver's label counts the messages that wait there.
+    (timeUs <= flight.arrivalUs || flight.record === selected) &&
+    !(
+      onlyBetweenNodes &&
+      (scene.places[flight.from]?.isHidden === true || scene.places[flight.to]?.isHidden === true)
+    ) &&
+    (showsAll || flight.record === selected || !isBackground(info, data, flight));
+  const { all, newest } = flightsAt(data, event, MAX_MESSAGES, isDrawn);
   return (
     <g className="messages">
-      {all > flights.length && (
-        // Center the caption, because with this many messages the clients fill the left and right edges from top to
-        // bottom.
-        <text className="t3 mid halo" x={width / 2} y={height - 4} style={{ fontSize: textSize - 1 }}>
-          {flights.length} newest of {formatInteger(all)} messages
+      {all > newest.length && (
+        <text className="t3 halo" x="8" y="12">
+          {newest.length} newest of {formatInteger(all)} messages
         </text>
       )}
-      {flights.map((flight) => {
-        const a = points[flight.from];
-        const b = points[flight.to];
-        const tag = tags[flight.tag];
-        if (a === undefined || b === undefined || tag === undefined || flight.from === flight.to) return null;
-        const position = positionOf(flight, timeUs, offsetRight(a, b), layout, radiusOf);
-        const size = isPhone ? 4.5 : Math.max(5, layout.radius * 0.22);
-        const { x, y } = position.head;
+      {newest.map((flight) => {
+        const tag = info.tags[flight.tag];
+        if (tag === undefined || scene.places[flight.from] === undefined) return null;
+        const { head, tail, isDropped } = positionOf(flight, timeUs, scene);
         return (
-          // A message can be clicked but cannot receive keyboard focus. Keyboard users can drop or delay it through
-          // "Inject a fault", and can see its details in the events table.
+          // Keyboard users can drop or delay a message through "Inject fault", and find it in the events table.
           <g
             key={flight.record}
-            className={`message ${tag.family} ${position.isDropped ? "dead" : ""}`}
+            className={`message ${tag.family} ${isDropped ? "dead" : ""}`}
             onClick={({ currentTarget }) => {
               if (flight.record < 0) select({ kind: "event", event: flight.cause });
               else if (flight.record !== selected) select({ kind: "event", event: flight.record });
-              else if (isMain && !position.isDropped)
-                openFaultMenu({ kind: "message", ...flight }, currentTarget);
+              else if (isMain && !isDropped) openFaultMenu({ kind: "message", ...flight }, currentTarget);
             }}
           >
-            <line className="message-tail" x1={position.tail.x} y1={position.tail.y} x2={x} y2={y} />
-            <g transform={`translate(${x} ${y})`}>
-              {flight.record === selected && <circle className="node-selected" r={size + 5} />}
-              <path className={tag.reply ? "glyph reply" : "glyph"} d={glyphPath(tag.family, size)} />
-              {position.isDropped && <path className="message-cross" d={crossPath(size)} />}
+            <line className="message-tail" x1={tail.x} y1={tail.y} x2={head.x} y2={head.y} />
+            <g transform={`translate(${head.x} ${head.y})`}>
+              {flight.record === selected && <circle className="node-selected" r="10" />}
+              <path className={tag.reply ? "glyph reply" : "glyph"} d={glyphPath(tag.family, 5.5)} />
             </g>
+            {isDropped && <Cross at={head} />}
           </g>
         );
       })}
     </g>
   );
-}
-
-interface MessagePosition {
-  readonly head: Point;
-  readonly tail: Point;
-  readonly isDropped: boolean;
-}
+});
 
 function positionOf(
   flight: Flight,
   timeUs: number,
-  [a, b]: readonly [Point, Point],
-  layout: TopologyLayout,
-  radiusOf: (node: number) => number,
-): MessagePosition {
-  const radii = [radiusOf(flight.from), radiusOf(flight.to)] as const;
-  const wanted = progressOf(flight, timeUs);
-  const end = dropFraction(flight, a, b, layout);
-  const fraction = Math.min(wanted, end);
-  const head = pointAlongLink(a, b, fraction, ...radii);
+  { places, walls }: Scene,
+): { head: Point; tail: Point; isDropped: boolean } {
+  const [a, b] = [places[flight.from]!, places[flight.to]!];
   const length = Math.hypot(b.x - a.x, b.y - a.y) || 1;
-  // A message queued at its receiver is not moving, so it has no trail.
-  const tail =
-    timeUs > flight.arrivalUs && fraction === 1
-      ? head
-      : pointAlongLink(a, b, Math.max(0, fraction - TAIL / length), ...radii);
-  return { head, tail, isDropped: wanted > end };
-}
-
-/**
- * Returns the fraction of its path at which a dropped message stops: just before a partition wall, or partway along a
- * lossy link.
- */
-function dropFraction(flight: Flight, a: Point, b: Point, layout: TopologyLayout): number {
-  if (!isDrop(flight.endKind) || flight.endKind === EventKind.dropDown) return 1;
-  if (flight.endKind === EventKind.dropCut) return fractionAtWall(a, b, layout.walls, 9) ?? 0.72;
-  return 0.6;
-}
-
-/** Offsets a path to its right, so that messages traveling in opposite directions do not collide. */
-function offsetRight(a: Point, b: Point): readonly [Point, Point] {
-  const length = Math.hypot(b.x - a.x, b.y - a.y) || 1;
-  const dx = (-(b.y - a.y) / length) * LANE_OFFSET_PX;
-  const dy = ((b.x - a.x) / length) * LANE_OFFSET_PX;
-  return [
-    { x: a.x + dx, y: a.y + dy },
-    { x: b.x + dx, y: b.y + dy },
-  ];
+  // In a row, a message passes below the nodes between its ends.
+  const isDetour = a.y === b.y && places.some(({ x, y }) => y === a.y && (x - a.x) * (x - b.x) < 0);
+  const pointAt = (fraction: number): Point => {
+    const { x, y } = pointBetween(a, b, fraction);
+    const dip = isDetour ? (a.r + 12) * Math.sqrt(Math.max(0, Math.sin(fraction * Math.PI))) : 0;
+    return { x: x - ((b.y - a.y) / length) * LANE_OFFSET, y: y + dip + ((b.x - a.x) / length) * LANE_OFFSET };
+  };
+  // A dropped message stops just before a wall, or partway along a lossy link.
+  const isLost = isDrop(flight.endKind) && flight.endKind !== EventKind.dropDown;
+  const end = !isLost
+    ? 1
+    : flight.endKind === EventKind.dropCut
+      ? (fractionAtWall(a, b, walls) ?? 0.72)
+      : 0.6;
+  const progress = progressOf(flight, timeUs);
+  const fraction = Math.min(progress, end);
+  const tail = Math.max(0, fraction - TAIL_LENGTH / length);
+  return { head: pointAt(fraction), tail: pointAt(tail), isDropped: progress > end };
 }

@@ -1,8 +1,8 @@
 import { addToGroup } from "../../../base/index.ts";
-import type { TopologyInput } from "./layout/topology-layout.ts";
+import { textWidth } from "./scene.ts";
 
 /** The sides of one active partition. A node on none of the sides can reach all of them. */
-type Partition = readonly (readonly number[])[];
+export type Partition = readonly (readonly number[])[];
 
 export interface PartitionSides {
   /**
@@ -62,23 +62,19 @@ export function bridgesOf(
 }
 
 /**
- * Splits clients into those on the first side of the network partition and those on its other sides. If several active
- * partitions name a client, the first of them decides.
+ * Returns the replica next to which a client is drawn: the one that it contacts first, unless a partition separates
+ * them. It is then one that the client can reach.
  */
-export function clientSides(
-  clients: readonly number[],
-  sides: readonly (readonly number[])[],
+export function homeOf(
+  client: number,
+  contact: number,
+  sides: PartitionSides["sides"],
   partitions: readonly Partition[],
-): TopologyInput["clientsOf"] {
-  const first = new Set<number>();
-  const others = new Set<number>();
-  for (const client of clients) {
-    const side = partitions.flat().find((nodes) => nodes.includes(client));
-    if (side === undefined) continue;
-    if (sides[0]?.some((replica) => side.includes(replica)) === true) first.add(client);
-    else others.add(client);
-  }
-  return { first, others };
+): number {
+  const replicas = sides.flat();
+  const reached = replicas.filter((node) => !isCut(client, node, partitions));
+  const candidates = reached.length > 0 ? reached : replicas;
+  return candidates.includes(contact) ? contact : candidates[client % candidates.length]!;
 }
 
 /**
@@ -108,8 +104,6 @@ export interface SideCount {
   readonly needsMajority: boolean;
 }
 
-export const NO_MAJORITY = "no majority";
-
 /** Maximum number of bridges that a caption names. Any more are shown as a count. */
 const MAX_NAMED_BRIDGES = 2;
 
@@ -118,27 +112,14 @@ export function formatSideCaption({ own, ownUp, bridges, total, needsMajority }:
   const named = bridges.length > MAX_NAMED_BRIDGES ? `${bridges.length} bridge nodes` : bridges.join(" ");
   return {
     count: `${reached} of ${total}${ownUp < own ? " up" : ""}${named === "" ? "" : ` with ${named}`}`,
-    verdict: !needsMajority ? "" : reached * 2 > total ? "a majority" : NO_MAJORITY,
+    verdict: !needsMajority ? "" : reached * 2 > total ? "a majority" : "no majority",
   };
 }
 
-/**
- * Splits the caption under one side of a network partition, such as `2 of 5, no majority`, into lines that fit in
- * `width`. Uses two lines only if `maxLines` allows. If the whole caption does not fit, returns only its first part
- * (`2 of 5`), or nothing if even that is too wide.
- */
-export function fitCaptionLines(
-  { count, verdict }: SideCaption,
-  maxLines: number,
-  width: number,
-  textSize: number,
-): string[] {
-  const fits = (text: string): boolean => text.length * textSize * CHAR_WIDTH <= width;
-  if (verdict === "") return fits(count) ? [count] : [];
-  if (fits(`${count}, ${verdict}`)) return [`${count}, ${verdict}`];
-  if (maxLines > 1 && fits(count) && fits(verdict)) return [`${count},`, verdict];
-  return fits(count) ? [count] : [];
+/** Returns as much of a caption, such as `2 of 5, no majority`, as fits in `width`. */
+export function fitCaption({ count, verdict }: SideCaption, width: number): string {
+  return (
+    [...(verdict === "" ? [] : [`${count}, ${verdict}`]), count].find((text) => textWidth(text) <= width) ??
+    ""
+  );
 }
-
-/** Average character width, as a fraction of the font size. */
-const CHAR_WIDTH = 0.56;

@@ -1,6 +1,5 @@
 import { Suspense, useRef, type ReactNode } from "react";
 import { formatSeconds, formatTimestamp } from "../../shared/format/time.ts";
-import { groupsOf } from "../../run/data/groups.ts";
 import { faultsAt, NARRATED_KINDS } from "../../../session/index.ts";
 import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
@@ -8,7 +7,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import { EditTools } from "./editing/edit-on-demand.tsx";
 import { useTopologyEdit } from "./editing/edit-store.ts";
-import { useGroupTopology } from "./use-group-topology.ts";
+import { RivalLeaders } from "./rival-leaders.tsx";
 import { formatFaultLabel } from "../../../base/index.ts";
 import { fitNames } from "../../shared/components/fit-text.ts";
 import { Popover } from "../../shared/components/popover.tsx";
@@ -16,7 +15,13 @@ import { useSize } from "../../shared/browser/use-size.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 
 /** Header of the topology view, with the latest key event and the active faults. */
-export function TopologyHeader({ children }: { readonly children?: ReactNode }): ReactNode {
+export function TopologyHeader({
+  children,
+  tools,
+}: {
+  readonly children?: ReactNode;
+  readonly tools?: ReactNode;
+}): ReactNode {
   const { isMain } = useSide();
   const isEditing = useTopologyEdit((state) => state.isEditing) && isMain;
   return (
@@ -31,6 +36,7 @@ export function TopologyHeader({ children }: { readonly children?: ReactNode }):
           ))}
       </div>
       <Suspense fallback={null}>{isEditing && <EditTools />}</Suspense>
+      {tools}
     </div>
   );
 }
@@ -55,7 +61,6 @@ function LatestKeyEvent(): ReactNode {
   const data = useRun((state) => state.data);
   useRun((state) => state.version);
   usePlayhead((state) => data?.keyEvents.countUntil(state.event, NARRATED_KINDS));
-  const groupTopology = useGroupTopology(useRun((state) => groupsOf(state.info?.nodes ?? []).length > 0));
   const { run, playhead } = useSide();
   const keyEvent = data?.keyEvents.last(playhead.getState().event, NARRATED_KINDS);
   if (keyEvent === undefined) return null;
@@ -69,7 +74,7 @@ function LatestKeyEvent(): ReactNode {
   const isPage = run.getState === useRun.getState;
   return (
     <p className={`last-key-event ${keyEvent.kind === "violation" ? "broken" : ""}`}>
-      {groupTopology !== undefined && <groupTopology.RivalLeaders />}
+      <RivalLeaders />
       {isPage ? (
         <button type="button" title="Go to this event" onClick={() => goToEvent(keyEvent.event)}>
           {content}
@@ -81,7 +86,7 @@ function LatestKeyEvent(): ReactNode {
   );
 }
 
-/** Lists the faults active at the playhead, newest first. Those that do not fit in two lines go in a popover. */
+/** Lists the faults active at the playhead, newest first. Those that do not fit in one line go in a popover. */
 function ActiveFaults(): ReactNode {
   const data = useRun((state) => state.data);
   useRun((state) => state.version);
@@ -101,7 +106,7 @@ function ActiveFaults(): ReactNode {
   const names = spans.map(({ text, groups }) =>
     groups === undefined ? formatFaultLabel(text) : "partition",
   );
-  const shown = fitNames(names, width / letterWidth, 2);
+  const shown = fitNames(names, width / letterWidth, 1);
   const hidden = spans.length - shown;
   return (
     <div className="topology-faults" ref={line}>

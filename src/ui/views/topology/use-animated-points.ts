@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from "react";
 import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
-import type { Point } from "./layout/topology-layout.ts";
+import type { Point } from "../../shared/components/glyphs.ts";
 
 const DURATION_MS = 320;
 
@@ -8,7 +8,7 @@ const DURATION_MS = 320;
  * Animates points to a new layout when `layoutKey` changes. They move immediately on a resize or if the user prefers
  * reduced motion.
  */
-export function useAnimatedPoints(target: readonly Point[], layoutKey: string): readonly Point[] {
+export function useAnimatedPoints<T extends Point>(target: readonly T[], layoutKey: string): readonly T[] {
   const [points, setPoints] = useState(target);
   const shown = useRef(target);
   const key = useRef(layoutKey);
@@ -36,10 +36,10 @@ export function useAnimatedPoints(target: readonly Point[], layoutKey: string): 
   return points.length === target.length ? points : target;
 }
 
-function mix(from: readonly Point[], to: readonly Point[], progress: number): Point[] {
+function mix<T extends Point>(from: readonly T[], to: readonly T[], progress: number): T[] {
   return to.map((end, index) => {
     const start = from[index] ?? end;
-    return { x: start.x + (end.x - start.x) * progress, y: start.y + (end.y - start.y) * progress };
+    return { ...end, x: start.x + (end.x - start.x) * progress, y: start.y + (end.y - start.y) * progress };
   });
 }
 

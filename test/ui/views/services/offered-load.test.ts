@@ -2,16 +2,10 @@ import { expect, test } from "vitest";
 import { EventKind } from "../../../../src/runtime/index.ts";
 import { createSession, type RunInfo, type SessionApi } from "../../../../src/session/index.ts";
 import { RunData } from "../../../../src/session/analysis/run-data.ts";
-import { CallLoop } from "../../../../src/ui/views/services/graph/call-loop.tsx";
+import { exchangeOf, type Exchange } from "../../../../src/session/analysis/load/exchange.ts";
+import { callRate } from "../../../../src/session/analysis/load/flows.ts";
 import { createLoadChart } from "../../../../src/ui/views/services/charts/binned-chart.ts";
-import {
-  exchangeOf,
-  formatGoodput,
-  formatSent,
-  rejectionCause,
-  roundAttempts,
-  type Exchange,
-} from "../../../../src/ui/views/services/exchange.ts";
+import { formatSent, rejectionCause, roundAttempts } from "../../../../src/ui/views/services/exchange.ts";
 import { groupFacts } from "../../../../src/ui/views/services/group-facts.ts";
 import {
   limitApplies,
@@ -23,8 +17,6 @@ import {
   incidentTimeline,
 } from "../../../../src/ui/views/services/incident-timeline.ts";
 import { loadOf, type RunLoad } from "../../../../src/session/analysis/load/run-load.ts";
-import { scaleTop } from "../../../../src/ui/views/services/charts/scale-top.ts";
-import { layoutCallLoop } from "../../../../src/ui/views/services/graph/graph-layout.ts";
 import { describeStopped } from "../../../../src/ui/views/services/data/load-labels.ts";
 
 interface Run {
@@ -568,7 +560,7 @@ test.each(["policy: {}", "policy: { timeout: 1s }", "policy: { deadline: 1s }", 
   async (policy) => {
     const healthy = await run("", undefined, `p: { calls: s, rate: 100/s, arrivals: constant, ${policy} }`);
     const { load } = healthy;
-    expect(formatGoodput(exchangeOf(load, load.groups.at(-1)!, load.rowAt(9e6)))).toBe("goodput 100/s");
+    expect(exchangeOf(load, load.groups.at(-1)!, load.rowAt(9e6)).inTime).toBeCloseTo(100, 0);
     expect(valuesAt(healthy, 9e6).get("served")![0]).toBe("goodput 100/s");
   },
 );
@@ -642,7 +634,7 @@ test.each([
     "{ at: 2s, pause: db, for: 8s }",
   ],
 ])("matches the trace's call rate on the edge to a store with %s %s", async (calls, fault) => {
-  const { load, data } = await run(
+  const { load, data, info } = await run(
     fault,
     `s: { concurrency: 500, serviceTime: 1ms, ${calls} }, db: { program: single-node, nodes: 1 }`,
     steady("p", "rate: 20/s, policy: {}"),
@@ -654,12 +646,7 @@ test.each([
     .filter((event) => kind[event] === EventKind.deliver && peer[event] === service && node[event] === store)
     .map((event) => timeUs[cause[event]!]!)
     .filter((atUs) => atUs > 6e6 && atUs <= 9e6).length;
-  const space = { width: 1200, height: 400, textSize: 12 };
-  const layout = layoutCallLoop(load.groups, space)!;
-  const drawing = CallLoop({ load, row: load.rowAt(9e6), timeUs: 9e6, layout, ...space });
-  const width = (sent / 3) * (layout.maxFlowWidth / scaleTop(load.peak));
-  expect(drawing).toHaveProperty("props.children.0.1.props.width", expect.closeTo(width));
-  expect(width).toBeLessThanOrEqual(layout.maxFlowWidth);
+  expect(callRate(info, data, "s", "db", load.rowAt(9e6))!.sent).toBeCloseTo(sent / 3);
 });
 
 /** Returns the values that are drawn in a row of the chart of `s`. */

@@ -3,11 +3,8 @@ import { RunData } from "../../../../src/session/analysis/run-data.ts";
 import {
   formatSystemLabels,
   formatWholePercent,
-  queueFullScale,
 } from "../../../../src/ui/views/services/data/system-labels.ts";
 import { createLoadChart } from "../../../../src/ui/views/services/charts/binned-chart.ts";
-import { formatForScreenReader } from "../../../../src/ui/views/services/graph/pack-labels.ts";
-import { queueLoad } from "../../../../src/session/analysis/load/component-load.ts";
 import { RunLoad } from "../../../../src/session/analysis/load/run-load.ts";
 import { loadInfo, samplesOf } from "../../../session/analysis/load/load-info.ts";
 
@@ -35,7 +32,9 @@ function loadWith(
 }
 
 const wordsOf = (load: RunLoad): string =>
-  formatForScreenReader(formatSystemLabels(load, load.groups[0]!, ROWS - 1)!);
+  formatSystemLabels(load, load.groups[0]!, ROWS - 1)!
+    .flatMap(([longest]) => longest ?? [])
+    .join(", ");
 
 test("shows a cache's hit ratio, including stale hits", () => {
   const load = loadWith("cache", { hits: 80, stale: 10, misses: 10 }, { entries: 5, limit: 10 });
@@ -66,11 +65,6 @@ test("shows a queue's length, oldest message age and dead letters", () => {
   };
   const load = loadWith("queue", { offered: 20, redelivered: 4 }, levels);
   expect(wordsOf(load)).toBe("12 queued, oldest: 2.5 s, 3 in flight, 1 dead-lettered, 4/s redelivered");
-  const now = queueLoad(load, load.groups[0]!, ROWS - 1);
-  expect(queueFullScale(now, 12)).toEqual({ full: 50, isBound: true });
-  // A maximum length of one million is not a useful scale for twelve messages.
-  expect(queueFullScale({ ...now, capacity: 1_000_000 }, 12)).toEqual({ full: 15, isBound: false });
-  expect(queueFullScale({ ...now, capacity: 0 }, 12)).toEqual({ full: 15, isBound: false });
 });
 
 test("shows the lag of a stream's slowest consumer group and charts each bin once", () => {

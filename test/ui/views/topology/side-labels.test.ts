@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import {
-  fitCaptionLines,
+  fitCaption,
   formatSideCaption,
   type SideCount,
 } from "../../../../src/ui/views/topology/partition-sides.ts";
@@ -31,17 +31,13 @@ test("does not count a down node toward a majority", () => {
   });
 });
 
-test("wraps a caption, and shortens or omits it if it does not fit", () => {
+test("shortens or omits a caption that does not fit", () => {
   const words = formatSideCaption(side(2, [], 5));
-  expect(fitCaptionLines(words, 2, 200, 13)).toEqual(["2 of 5, no majority"]);
-  expect(fitCaptionLines(words, 2, 100, 13)).toEqual(["2 of 5,", "no majority"]);
-  expect(fitCaptionLines(words, 1, 100, 13)).toEqual(["2 of 5"]);
-  expect(fitCaptionLines(words, 2, 60, 13)).toEqual(["2 of 5"]);
-  expect(fitCaptionLines(words, 2, 20, 13)).toEqual([]);
+  expect(fitCaption(words, 200)).toBe("2 of 5, no majority");
+  expect(fitCaption(words, 100)).toBe("2 of 5");
+  expect(fitCaption(words, 20)).toBe("");
 });
 
 test("shows only the count if the protocol does not need a majority", () => {
-  const words = formatSideCaption(side(3, [], 5, false));
-  expect(fitCaptionLines(words, 2, 200, 13)).toEqual(["3 of 5"]);
-  expect(fitCaptionLines(words, 2, 20, 13)).toEqual([]);
+  expect(fitCaption(formatSideCaption(side(3, [], 5, false)), 200)).toBe("3 of 5");
 });

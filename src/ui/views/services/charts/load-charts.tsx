@@ -9,7 +9,6 @@ import { createLoadChart, type RowValues } from "./binned-chart.ts";
 import { LatencyChart } from "./latency-chart.tsx";
 import { LoadPlot } from "./load-plot.tsx";
 import { useLoad } from "../data/use-load.ts";
-import "../services.css";
 import "./load-charts.css";
 
 /** Shows a system's load and performance over time as stacked charts with a shared time axis. */

@@ -3,9 +3,6 @@ import { RunLoad } from "../../../../session/index.ts";
 import type { Firing } from "../../../../metrics/index.ts";
 import { toPercent } from "../../../../base/index.ts";
 
-/** Text shown instead of the counts when a metrics sample is stale (see `RunLoad.isStale`), longest variant first. */
-export const NO_COUNTS = ["no current counts", "no counts"] as const;
-
 export interface SampledFact extends Fact {
   /** Whether this is a gauge reading rather than a rate or a total. */
   readonly isGauge?: boolean;
@@ -20,11 +17,6 @@ export function describeStopped(load: RunLoad, nodes: readonly number[], timeUs:
     const count = nodes.filter((node) => load.statusOf(node, timeUs) === status).length;
     return count === 0 ? [] : count === nodes.length ? status : `${count} of ${nodes.length} ${status}`;
   });
-}
-
-/** Shortens the text of `describeStopped`: `1 of 3 down` becomes `1 down`. */
-export function withoutTotals(text: string): string {
-  return text.replaceAll(/ of \d+/g, "");
 }
 
 /** Formats an alert, such as `alert: 14.4× over 1 h`. */

@@ -9,11 +9,13 @@ import {
   type RunLoad,
   type StreamLoad,
 } from "../../../../session/index.ts";
-import type { LabelVariants } from "../graph/pack-labels.ts";
 import { formatTime, pluralize, toPercent } from "../../../../base/index.ts";
 import { formatInteger, formatMean, formatRate } from "../../../shared/format/time.ts";
 import type { SampledFact } from "./load-labels.ts";
 import { scaleTop } from "../charts/scale-top.ts";
+
+/** Variants of a label, from longest to shortest. */
+type LabelVariants = readonly string[];
 
 /**
  * Returns the labels of a cache, queue, or stream at the metrics sample with index `row`, most important first. Returns

@@ -3,7 +3,8 @@ import { addNode, removeNode, resetNodePositions, setNodePosition } from "../../
 import { edit } from "../../../run/engine/run-controller.ts";
 import { announce } from "../../../shared/components/announcer.tsx";
 import { runNow } from "../../../run/state/run-store.ts";
-import { useTopologyEdit, type RelativePosition } from "./edit-store.ts";
+import type { RelativePosition } from "../scene.ts";
+import { useTopologyEdit } from "./edit-store.ts";
 import { yamlLocationAt, type YamlLocation } from "../../common/yaml-location.ts";
 import { formatWordList } from "../../../shared/format/list.ts";
 

@@ -1,49 +1,29 @@
 import { useEffect, useRef, type KeyboardEvent, type PointerEvent, type ReactNode } from "react";
-import { select } from "../../../run/state/selection-store.ts";
+import { select, useSelection } from "../../../run/state/selection-store.ts";
 import { saveNodePosition, removeClusterNode } from "./edit-cluster.ts";
-import { toRelativePosition } from "./edit-positions.ts";
 import { moveTo, setEditing, useTopologyEdit } from "./edit-store.ts";
-import type { Point, TopologyInput, TopologyLayout } from "../layout/topology-layout.ts";
+import type { RunInfo } from "../../../../session/index.ts";
+import type { Point } from "../../../shared/components/glyphs.ts";
+import { toRelativePosition, type Scene } from "../scene.ts";
 
 interface Props {
-  readonly names: readonly string[];
-  readonly layout: TopologyLayout;
-  readonly input: TopologyInput;
-  readonly selected: number;
+  readonly info: RunInfo;
+  readonly scene: Scene;
+  /** Pixels per unit of the scene. */
+  readonly scale: number;
 }
 
 /**
  * Overlays handles for cluster editing. Nodes can be dragged or moved with the arrow keys, and replicas can be deleted.
  */
-export function EditNodes({ names, layout, input, selected }: Props): ReactNode {
-  const { replicas, clients, width, height } = input;
+export function EditNodes({ nodes, ...props }: Props & { readonly nodes: readonly number[] }): ReactNode {
   return (
     <g className="edit-nodes">
-      <rect className="edit-ground" width={width} height={height} />
-      {[...replicas, ...clients].map((node) => (
-        <Handle
-          key={names[node]}
-          node={node}
-          name={names[node]!}
-          isReplica={replicas.includes(node)}
-          isSelected={node === selected}
-          point={layout.points[node] ?? { x: 0, y: 0 }}
-          layout={layout}
-          input={input}
-        />
+      {nodes.map((node) => (
+        <Handle key={props.info.nodes[node]!.name} node={node} {...props} />
       ))}
     </g>
   );
-}
-
-interface HandleProps {
-  readonly node: number;
-  readonly name: string;
-  readonly isReplica: boolean;
-  readonly isSelected: boolean;
-  readonly point: Point;
-  readonly layout: TopologyLayout;
-  readonly input: TopologyInput;
 }
 
 /** Pixels moved per arrow key press, without and with Shift. */
@@ -61,20 +41,28 @@ const DIRECTIONS: Readonly<Record<string, readonly [number, number]>> = {
   ArrowDown: [0, 1],
 };
 
-function Handle({ node, name, isReplica, isSelected, point, layout, input }: HandleProps): ReactNode {
+function Handle({ node, info, scene, scale }: Props & { readonly node: number }): ReactNode {
+  const { name, kind } = info.nodes[node]!;
+  const isReplica = kind === "replica";
+  const point = scene.places[node]!;
+  const isSelected = useSelection(({ selection }) => selection.kind === "node" && selection.node === node);
   const grip = useRef<{ readonly dx: number; readonly dy: number; isDrag: boolean } | undefined>(undefined);
   const timer = useRef<ReturnType<typeof setTimeout>>(undefined);
   useEffect(() => () => clearTimeout(timer.current), []);
-  const move = (to: Point): void => moveTo(name, toRelativePosition(to, node, layout, input));
+  const move = (to: Point): void => moveTo(name, toRelativePosition(to, scene));
 
   const onPointerDown = (event: PointerEvent<SVGGElement>): void => {
     event.currentTarget.setPointerCapture(event.pointerId);
     select({ kind: "node", node });
-    grip.current = { dx: point.x - event.clientX, dy: point.y - event.clientY, isDrag: false };
+    grip.current = {
+      dx: point.x - event.clientX / scale,
+      dy: point.y - event.clientY / scale,
+      isDrag: false,
+    };
   };
   const onPointerMove = (event: PointerEvent): void => {
     if (grip.current === undefined) return;
-    const to = { x: event.clientX + grip.current.dx, y: event.clientY + grip.current.dy };
+    const to = { x: event.clientX / scale + grip.current.dx, y: event.clientY / scale + grip.current.dy };
     grip.current.isDrag ||= Math.hypot(to.x - point.x, to.y - point.y) > DRAG_THRESHOLD_PX;
     if (grip.current.isDrag) move(to);
   };
@@ -114,7 +102,7 @@ function Handle({ node, name, isReplica, isSelected, point, layout, input }: Han
       onPointerCancel={onPointerUp}
       onKeyDown={onKeyDown}
     >
-      <circle r={(isReplica ? layout.radius : layout.clientSide / 2) + 9} />
+      <circle r={point.r + (isReplica ? 6 : 10)} />
     </g>
   );
 }

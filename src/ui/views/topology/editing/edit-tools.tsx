@@ -9,7 +9,13 @@ import { dismissEditError, setEditing, useTopologyEdit } from "./edit-store.ts";
 /** Toolbar for adding and removing nodes. It replaces the fault tools in edit mode. */
 export function EditTools(): ReactNode {
   const info = useRun((state) => state.info);
-  const selected = useSelection(({ selection }) => (selection.kind === "node" ? selection.node : -1));
+  const selected = useSelection(({ selection }) =>
+    selection.kind === "node"
+      ? selection.node
+      : selection.kind === "group"
+        ? (info?.nodes.findIndex(({ group }) => group === selection.name) ?? -1)
+        : -1,
+  );
   const error = useTopologyEdit((state) => state.error);
   if (info === undefined) return null;
   const { nodes, positions } = info;

@@ -1,0 +1,148 @@
+import { clamp, sum } from "../../../base/index.ts";
+import type { RunInfo } from "../../api.ts";
+import type { RunData } from "../run-data.ts";
+import { countRequests } from "../trace/traffic.ts";
+import type { CallGroup } from "./call-graph.ts";
+import { exchangeOf, type Exchange } from "./exchange.ts";
+import { loadOf, RATE_WINDOW_US, type RunLoad } from "./run-load.ts";
+
+/** The attempts per second on one edge of the call graph. */
+interface CallRate {
+  readonly sent: number;
+  /** The part of `sent` that is known to be retries. */
+  readonly retries: number;
+}
+
+/**
+ * Returns the recent rate of calls from one group to another at the sample with index `row`, or undefined if the run
+ * did not record it. Samples count calls per node and not per edge, so they decide the rate only if the edge is the
+ * only one at either end. Otherwise, the requests are counted in the trace.
+ */
+export function callRate(
+  info: RunInfo,
+  data: RunData,
+  from: string,
+  to: string,
+  row: number,
+): CallRate | undefined {
+  const load = loadOf(info, data);
+  const [caller, callee] = [load.group(from), load.group(to)];
+  if (caller === undefined || callee === undefined) return undefined;
+  if (caller.kind === "clients") {
+    const { sent, repeated } = load.clients(from, row);
+    return { sent, retries: repeated };
+  }
+  const [offered, retries = 0] = [load.rate(to, "offered", row), load.rate(to, "offered-retries", row)];
+  if (offered !== undefined && info.calls.every((call) => call.to !== to || call.from === from))
+    return { sent: offered, retries };
+  const sent = load.rate(from, "sent", row);
+  if (sent !== undefined && info.calls.every((call) => call.from !== from || call.to === to))
+    return { sent, retries: 0 };
+  if (info.isCounted) return undefined;
+  const [fromUs, toUs] = [load.timeAt(load.rowAt(load.timeAt(row) - RATE_WINDOW_US)), load.timeAt(row)];
+  const count = countRequests(info, data, [caller.nodes, callee.nodes], [fromUs, toUs]);
+  return { sent: toUs > fromUs ? (count * 1e6) / (toUs - fromUs) : 0, retries: 0 };
+}
+
+/** Returns the recent rate of one node's counter, or undefined if the node has no such counter. */
+export function nodeRate(load: RunLoad, node: number, measure: string, row: number): number | undefined {
+  const from = load.rowAt(load.timeAt(row) - RATE_WINDOW_US);
+  const [[before = 0], [now]] = [load.levels(measure, [node], from), load.levels(measure, [node], row)];
+  return now === undefined || row <= from
+    ? undefined
+    : ((now - before) * 1e6) / (load.timeAt(row) - load.timeAt(from));
+}
+
+/** Fractions of a service's capacity. The remainder is idle. */
+interface Utilization {
+  readonly working: number;
+  /** Occupied by requests that wait for a call, a pool, a lock or the end of a pause. */
+  readonly blocked: number;
+}
+
+/** Returns a service's mean utilization over the `meanUs` microseconds up to the sample with index `row`. */
+export function utilizationOf(
+  load: RunLoad,
+  service: string,
+  row: number,
+  meanUs = RATE_WINDOW_US,
+): Utilization {
+  const rate = (measure: string): number => load.rate(service, measure, row, meanUs) ?? 0;
+  const [slots, cores] = [rate("available-slot-time"), rate("available-core-time")];
+  if (slots === 0 || cores === 0) return { working: 0, blocked: 0 };
+  const working = Math.min(1, rate("busy-core-time") / cores);
+  const blocked = (rate("busy-slot-time") - rate("busy-core-time")) / slots;
+  return { working, blocked: clamp(blocked, 0, 1 - working) };
+}
+
+/** A system in which one group of clients calls one server, possibly through a load balancer. */
+export interface RetryChain {
+  readonly clients: CallGroup;
+  readonly server: CallGroup;
+  /** The store that the server calls. */
+  readonly store: CallGroup | undefined;
+}
+
+/** Returns the run's chain, or undefined if it has another shape, or if its clients have no rate or no timeout. */
+export function retryChainOf({ nodes }: RunInfo, groups: readonly CallGroup[]): RetryChain | undefined {
+  const [clients, ...otherClients] = groups.filter(({ kind }) => kind === "clients");
+  const server = groups.find(({ name }) => name === clients?.calls[0]);
+  if (clients === undefined || server === undefined || otherClients.length > 0) return undefined;
+  const [store, ...others] = groups.filter(
+    (one) => one !== clients && one !== server && one.kind !== "load-balancer",
+  );
+  const { hasRate, policy } = nodes[clients.nodes[0]!]!;
+  const isServer =
+    server.kind === "service" ||
+    (server.kind === "store" &&
+      server.nodes.length === 1 &&
+      nodes[server.nodes[0]!]!.cpuPerEventUs !== undefined);
+  const isChain = isServer && others.length === 0 && (store === undefined || store.kind === "store");
+  return isChain && hasRate && Number.isFinite(policy?.timeoutUs) ? { clients, server, store } : undefined;
+}
+
+/** The flows through a {@link RetryChain}, per second, and the state of its queue. */
+export interface RetryLoop extends Exchange {
+  /** Attempts that time out. */
+  readonly timeouts: number;
+  readonly queued: number;
+  /** The change of `queued` per second. */
+  readonly growth: number;
+  /** The fraction of the queued requests whose attempt has timed out. It is a lower bound unless the queue is FIFO. */
+  readonly timedOut: number;
+  /** The fraction of the server's capacity that requests occupy. */
+  readonly utilization: number;
+}
+
+/** A retry storm builds up within a second or two, which the usual window would blur. */
+const LOOP_WINDOW_US = 1_000_000;
+
+export function retryLoopAt(
+  info: RunInfo,
+  load: RunLoad,
+  { clients, server }: RetryChain,
+  row: number,
+): RetryLoop {
+  const exchange = exchangeOf(load, clients, row, LOOP_WINDOW_US);
+  const rowBefore = (spanUs: number): number => load.rowAt(load.timeAt(row) - spanUs);
+  const queuedAt = (at: number): number => (at < 0 ? 0 : sum(load.levels("queued", server.nodes, at)));
+  const queued = queuedAt(row);
+  const timeouts = load.rate(clients.name, "timeouts", row, LOOP_WINDOW_US) ?? 0;
+  // Only the requests that were sent within the last timeout can still have a client waiting for them.
+  const from = rowBefore(info.nodes[clients.nodes[0]!]!.policy!.timeoutUs);
+  const recent =
+    load.series(clients.name).between("attempts", from, row) -
+    (exchange.rejected * (load.timeAt(row) - load.timeAt(from))) / 1e6;
+  const { working, blocked } = utilizationOf(load, server.name, row, LOOP_WINDOW_US);
+  // A store has no slots. Each response has cost it the CPU time of one event.
+  const responses = (load.rate(clients.name, "timely", row, LOOP_WINDOW_US) ?? 0) + exchange.late;
+  const cpu = (responses * (info.nodes[server.nodes[0]!]!.cpuPerEventUs ?? 0)) / 1e6;
+  return {
+    ...exchange,
+    timeouts,
+    queued,
+    growth: queued - queuedAt(rowBefore(LOOP_WINDOW_US)),
+    timedOut: queued === 0 || timeouts === 0 ? 0 : clamp(1 - recent / queued, 0, 1),
+    utilization: Math.min(1, server.kind === "service" ? working + blocked : cpu),
+  };
+}

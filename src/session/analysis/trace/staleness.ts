@@ -1,0 +1,64 @@
+import { toCanonicalJson, type Value } from "../../../history/index.ts";
+import type { ReplicaValues, RunInfo } from "../../api.ts";
+import type { RunData } from "../run-data.ts";
+import { Operations, outcomeAt, type Operation } from "./operations.ts";
+
+/** Number of operations that are searched for writes. It bounds the cost per frame. */
+const RECENT_OPERATIONS = 300;
+
+/**
+ * Returns whether a replica lacks an acknowledged write just after `event`. If the recent history does not decide that,
+ * as for sets and counters, the replica is stale if another one has applied more updates and has a different value.
+ */
+export function isStaleReplica(
+  { nodes }: RunInfo,
+  { operations }: RunData,
+  node: number,
+  { shown }: ReplicaValues,
+  event: number,
+): boolean {
+  const isOwn = (write: Operation): boolean => nodes[write.node]!.calls === nodes[node]!.group;
+  return shown.some(
+    ({ key, value, isBehind }) =>
+      isOverwritten(operations, (write) => write.key === key && isOwn(write), value, event, event) ??
+      isBehind,
+  );
+}
+
+/** Returns whether a successful read missed a write that was acknowledged before the read began. */
+export function isStaleRead({ nodes }: RunInfo, { operations }: RunData, read: Operation): boolean {
+  if (read.f !== "read" || read.outcome !== "ok" || read.isOpaque === true) return false;
+  const isSameKey = ({ key, node }: Operation): boolean =>
+    key === read.key && nodes[node]!.calls === nodes[read.node]!.calls;
+  const value = (read.output ?? null) as Value;
+  return isOverwritten(operations, isSameKey, value, read.invokeEvent, read.completeEvent) === true;
+}
+
+/**
+ * Returns whether a register's `value` had been overwritten by `fromEvent`: it is neither the value of the latest write
+ * acknowledged by then, nor that of a concurrent or later write up to `toEvent`. Returns undefined if no write was
+ * acknowledged recently, or if the key is not a register.
+ */
+function isOverwritten(
+  { all }: Operations,
+  isSameKey: (operation: Operation) => boolean,
+  value: Value,
+  fromEvent: number,
+  toEvent: number,
+): boolean | undefined {
+  // A list may hold the siblings of concurrent writes.
+  const texts = [value, ...(Array.isArray(value) ? (value as readonly Value[]) : [])].map(toCanonicalJson);
+  const end = Operations.countUntil(all, toEvent);
+  let latest: Operation | undefined;
+  for (let index = end - 1; index >= Math.max(0, end - RECENT_OPERATIONS); index--) {
+    const operation = all[index]!;
+    const { f, input, completeEvent } = operation;
+    if (f === "read" || !isSameKey(operation) || outcomeAt(operation, toEvent) === "fail") continue;
+    if ((f !== "write" && f !== "cas") || operation.isOpaque === true) return undefined;
+    if (latest !== undefined && completeEvent < latest.invokeEvent) continue;
+    const written = (f === "cas" ? (input as readonly Value[])[1] : input) ?? null;
+    if (texts.includes(toCanonicalJson(written as Value))) return false;
+    if (outcomeAt(operation, fromEvent) === "ok") latest ??= operation;
+  }
+  return latest === undefined ? undefined : true;
+}

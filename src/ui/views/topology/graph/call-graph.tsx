@@ -1,0 +1,281 @@
+import { memo, useContext, useMemo, useState, type ReactNode } from "react";
+import {
+  callGraphOf,
+  callRate,
+  type CallGroup,
+  type LinkFrame,
+  type RunData,
+  type RunInfo,
+} from "../../../../session/index.ts";
+import { isWithheld, useLesson } from "../../../run/state/lesson-store.ts";
+import { useRun } from "../../../run/state/run-store.ts";
+import { useSide } from "../../../run/state/sides.ts";
+import type { Size } from "../../../shared/browser/use-size.ts";
+import type { Point } from "../../../shared/components/glyphs.ts";
+import { formatMean } from "../../../shared/format/time.ts";
+import { useLoad } from "../../services/data/use-load.ts";
+import { Canvas, type DrawingProps } from "../canvas.tsx";
+import { useTopologyEdit } from "../editing/edit-store.ts";
+import { Arrowhead, Cross } from "../links.tsx";
+import type { Partition } from "../partition-sides.ts";
+import { IsFigure } from "../pressable.tsx";
+import { graphLayouts, type Call, type GraphGroup, type GraphLayout, type Route } from "./graph-layout.ts";
+import { GroupMark, QUEUE_WIDTH } from "./group-mark.tsx";
+import { groupState, type GroupState } from "./group-state.ts";
+import "./graph.css";
+
+/** Draws the systems and client groups of a run and the calls between them. A group can be expanded to its nodes. */
+export function CallGraph(props: DrawingProps & { readonly partitions: readonly Partition[] }): ReactNode {
+  const { info, data, width, height, partitions } = props;
+  const isFigure = useContext(IsFigure);
+  const { isMain } = useSide();
+  const isEditing = useTopologyEdit((state) => state.isEditing) && isMain;
+  const preview = useTopologyEdit((state) => (isMain ? state.preview : undefined));
+  const [toggled, setToggled] = useState<readonly string[]>([]);
+  const { fit, calls } = useMemo(() => {
+    const all = callGraphOf(info);
+    const groups = all.map((group): GraphGroup => ({
+      ...group,
+      title:
+        info.nodes[group.nodes[0]!]!.group === undefined && group.nodes.length === 1
+          ? info.nodes[group.nodes[0]!]!.name
+          : group.name,
+      isExpanded: startsExpanded(info, group, all, isFigure, isEditing) !== toggled.includes(group.name),
+    }));
+    const added = (preview?.added ?? []).map((one) => ({
+      ...one,
+      title: one.name,
+      nodes: [],
+      isExpanded: false,
+    }));
+    const direct =
+      preview?.calls ??
+      (info.calls.length > 0
+        ? info.calls
+        : all.flatMap(({ name, calls: to }) => to.map((one) => ({ from: name, to: one }))));
+    const names = new Set([...groups, ...added].map(({ name }) => name));
+    const edges = direct.filter(({ from, to }) => from !== to && names.has(from) && names.has(to));
+    const distinct: Call[] = [...new Map(edges.map((call) => [`${call.from} ${call.to}`, call])).values()];
+    return { fit: graphLayouts([...groups, ...added], distinct), calls: distinct };
+  }, [info, preview, toggled, isFigure, isEditing]);
+  const layout = useMemo(() => fit(width, height, partitions), [fit, width, height, partitions]);
+  const groups = useMemo(() => {
+    const toggle = (name: string): void =>
+      setToggled((names) => (names.includes(name) ? names.filter((one) => one !== name) : [...names, name]));
+    return <Groups {...{ info, data, layout }} onToggle={toggle} />;
+  }, [info, data, layout]);
+  // A fault between groups that call each other is marked on their edge.
+  const isFaultShown = (link: LinkFrame): boolean => !calls.some((call) => isOn(info, call, link));
+  const hasMessages = data.samples === undefined || layout.groups.some(({ group }) => group.isExpanded);
+  return (
+    <Canvas {...props} scene={layout} isGraph {...{ hasMessages, isFaultShown }}>
+      {groups}
+      {data.samples !== undefined && !isScripted(info) && <Legend layout={layout} view={{ width, height }} />}
+    </Canvas>
+  );
+}
+
+const MAX_EXPANDED_NODES = 6;
+
+/** Returns whether a few clients follow a script. Their operations then matter, and rates do not. */
+function isScripted({ nodes }: RunInfo): boolean {
+  const clients = nodes.filter(({ kind }) => kind === "client");
+  return clients.length <= 4 && clients.every(({ hasRate }) => hasRate !== true);
+}
+
+function startsExpanded(
+  info: RunInfo,
+  { name, kind, nodes }: CallGroup,
+  all: readonly CallGroup[],
+  isFigure: boolean,
+  isEditing: boolean,
+): boolean {
+  if (kind === "store" && isEditing) return true;
+  if (nodes.length > MAX_EXPANDED_NODES || all.length > 5) return false;
+  if (kind === "clients") return isScripted(info);
+  if (kind === "store") return isScripted(info) || info.measures.length === 0;
+  // A lesson with a load balancer is about how its backends differ.
+  return isFigure && nodes.length > 1 && all.length <= 3 && all.some(({ through }) => through.has(name));
+}
+
+function isOn({ nodes }: RunInfo, { from, to }: Call, link: LinkFrame): boolean {
+  const [a, b] = [nodes[link.from]!.group ?? from, nodes[link.to]!.group ?? to];
+  return (a === from && b === to) || (a === to && b === from);
+}
+
+interface GroupsProps {
+  readonly info: RunInfo;
+  readonly data: RunData;
+  readonly layout: GraphLayout;
+  readonly onToggle: (name: string) => void;
+}
+
+/** Draws the groups and edges. It rerenders once per metrics sample, and not on every animation frame. */
+const Groups = memo(function Groups({ info, data, layout, onToggle }: GroupsProps): ReactNode {
+  const now = useLoad();
+  const isQuestionPending = useLesson(isWithheld);
+  const diagnosis = useRun((state) => state.report?.diagnosis);
+  const links = useRun(({ frame }) => (frame?.links.length === 0 ? undefined : frame?.links)) ?? [];
+  if (now === undefined) return null;
+  const states = new Map(
+    layout.groups.map(({ group }) => [group.name, groupState(info, data, now, group.name)]),
+  );
+  const isDiagnosed = (nodes: readonly number[]): boolean =>
+    nodes.some((node) => diagnosis?.bottleneck?.nodes.includes(info.nodes[node]!.name));
+  // The diagnosis describes one time span. At other times, its bottleneck is marked only while it is saturated.
+  const isCurrent = diagnosis !== undefined && now.timeUs >= diagnosis.fromUs && now.timeUs <= diagnosis.toUs;
+  const bottleneck = layout.groups.find(
+    ({ group }) =>
+      !isQuestionPending && isDiagnosed(group.nodes) && (isCurrent || states.get(group.name)!.isSaturated),
+  )?.group.name;
+  // The path to the bottleneck leads through the services that are blocked on it.
+  const path = new Set(bottleneck === undefined ? [] : [bottleneck]);
+  for (const name of path)
+    for (const { from, to } of layout.routes)
+      if (to === name && states.get(from)!.blocked > 0.5) path.add(from);
+  const hasRates = data.samples !== undefined && !isScripted(info);
+  return (
+    <>
+      {layout.routes.map((route) => {
+        const { from, to, source } = route;
+        // The clients of an expanded group have their own lines.
+        if (source.group.kind === "clients" && source.group.isExpanded && links.length === 0) return null;
+        const isNew = source.group.nodes.length === 0 || route.target.group.nodes.length === 0;
+        return (
+          <Edge
+            key={`${from} ${to}`}
+            route={route}
+            rate={hasRates && !isNew ? callRate(info, data, from, to, now.row) : undefined}
+            peak={now.load.peak}
+            target={states.get(to)!}
+            isOnlyCaller={layout.routes.every((other) => other.to !== to || other === route)}
+            className={isNew ? "new" : path.has(from) && path.has(to) ? "to-bottleneck" : ""}
+            fault={links.find((link) => isOn(info, route, link))?.kind}
+          />
+        );
+      })}
+      {layout.groups.map((place) => (
+        <GroupMark
+          key={place.group.name}
+          place={place}
+          state={states.get(place.group.name)!}
+          isBottleneck={place.group.name === bottleneck}
+          onToggle={onToggle}
+        />
+      ))}
+    </>
+  );
+});
+
+interface EdgeProps {
+  readonly route: Route;
+  readonly rate: ReturnType<typeof callRate>;
+  /** The rate that gets the widest line. */
+  readonly peak: number;
+  readonly target: GroupState;
+  readonly isOnlyCaller: boolean;
+  readonly className: string;
+  readonly fault: LinkFrame["kind"] | undefined;
+}
+
+const MAX_EDGE_WIDTH = 7;
+
+/** Draws a call. Its width shows its rate, and its amber part the retries. */
+function Edge({ route, rate, peak, target, isOnlyCaller, className, fault }: EdgeProps): ReactNode {
+  const direction = Math.sign(route.target.x - route.source.x);
+  const last = route.points.at(-1)!;
+  const hasQueue = target.queued > 0 && direction > 0 && !route.target.group.isExpanded;
+  const tip = { x: last.x - (hasQueue ? QUEUE_WIDTH + 2 : 0), y: last.y };
+  const width =
+    rate === undefined ? 1.5 : 1.25 + (MAX_EDGE_WIDTH - 1.25) * Math.min(1, rate.sent / (peak || 1));
+  const head = 3.5 + width / 2;
+  const end = tip.x - direction * head * 1.4;
+  const points = route.points.map(({ x, y }) => ({
+    x: direction > 0 ? Math.min(x, end) : Math.max(x, end),
+    y,
+  }));
+  const d = `M${points[0]!.x} ${points[0]!.y}${points
+    .slice(1)
+    .map((to, index) => curve(points[index]!, to))
+    .join("")}`;
+  // The label goes where the edge passes a column, or else in its bend, or else halfway.
+  const isBent = points.length === 4 && Math.abs(points[2]!.y - points[1]!.y) >= 24;
+  const [a, b] =
+    points.length > 4
+      ? [points[2]!, points[3]!]
+      : isBent
+        ? [points[1]!, points[2]!]
+        : [points[0]!, points[3]!];
+  const at = { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 };
+  const label = !isBent
+    ? { x: at.x, y: at.y - width / 2 - 6, className: "mid halo" }
+    : isOnlyCaller
+      ? { x: at.x + 2, y: b.y + (b.y < a.y ? -3 : 12), className: "end halo" }
+      : { x: at.x + 8, y: at.y + (b.y < a.y ? 10 : 0), className: "halo" };
+  const retryWidth =
+    rate === undefined || rate.sent === 0 ? 0 : width * Math.min(1, rate.retries / rate.sent);
+  const hasUnit = route.source.group.kind === "clients" && Math.abs(b.x - a.x) > 66;
+  return (
+    <g
+      className={`call ${className} ${rate?.sent === 0 ? "idle" : ""}`}
+      data-call={`${route.from} ${route.to}`}
+    >
+      <path className="call-line" d={d} strokeWidth={width} />
+      {retryWidth > 0.3 && (
+        <path
+          className="call-retries"
+          d={d}
+          strokeWidth={retryWidth}
+          transform={`translate(0 ${(width - retryWidth) / 2})`}
+        />
+      )}
+      <Arrowhead from={{ x: end, y: tip.y }} to={tip} size={head} />
+      {rate !== undefined && (
+        <text {...label}>
+          {formatMean(rate.sent)}
+          {hasUnit && " req/s"}
+        </text>
+      )}
+      {(fault === "cut" || fault === "partition") && <Cross at={at} />}
+      {fault !== undefined && (
+        <text className="mid tf halo" x={at.x} y={at.y + 19}>
+          {fault}
+        </text>
+      )}
+    </g>
+  );
+}
+
+function curve(from: Point, to: Point): string {
+  const middle = (from.x + to.x) / 2;
+  return `C${middle} ${from.y} ${middle} ${to.y} ${to.x} ${to.y}`;
+}
+
+const LEGEND = { width: 250, height: 38 };
+
+/** Explains the marks in the lower left corner, if that is free. */
+function Legend({ layout, view }: { readonly layout: GraphLayout; readonly view: Size }): ReactNode {
+  // The scene is centered in the view, so the corner may be outside of it.
+  const x = Math.min(0, (layout.width - view.width) / 2) + 24;
+  const y = Math.max(layout.height, (layout.height + view.height) / 2) - LEGEND.height;
+  const isCovered = layout.groups.some(
+    (one) =>
+      one.x - one.width / 2 < x + LEGEND.width &&
+      one.y + one.height - (one.group.isExpanded ? one.height / 2 : one.r) > y,
+  );
+  if (isCovered || !layout.groups.some(({ group }) => group.kind === "service" && !group.isExpanded))
+    return null;
+  return (
+    <g className="graph-legend" transform={`translate(${x} ${y + 12})`} aria-hidden="true">
+      <path className="ring-working" d="M0 -4h16" strokeWidth="6" />
+      <path className="legend-blocked" d="M104 -4h16" />
+      <path className="call-line" d="M0 14h16" strokeWidth="3" />
+      <path className="call-retries" d="M104 14h16" strokeWidth="3" />
+      {["Utilization", "Blocked on a call", "Calls (req/s)", "Retries"].map((text, index) => (
+        <text key={text} className="t3" x={22 + (index % 2) * 104} y={index < 2 ? 0 : 18}>
+          {text}
+        </text>
+      ))}
+    </g>
+  );
+}

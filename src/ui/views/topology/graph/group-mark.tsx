@@ -1,0 +1,251 @@
+import { useContext, type ReactNode } from "react";
+import { pluralize } from "../../../../base/index.ts";
+import { sumResources, type CallGroup } from "../../../../session/index.ts";
+import { useRun } from "../../../run/state/run-store.ts";
+import { crossPath } from "../../../shared/components/glyphs.ts";
+import { formatInteger, formatSeconds } from "../../../shared/format/time.ts";
+import { ClientStack } from "../clients.tsx";
+import { Lines, type Line } from "../label.tsx";
+import { IsFigure, Pressable } from "../pressable.tsx";
+import { LINE_HEIGHT } from "../scene.ts";
+import { usePress } from "../use-press.ts";
+import { TITLE_HEIGHT, type GroupPlace } from "./graph-layout.ts";
+import type { GroupState } from "./group-state.ts";
+
+interface Props {
+  readonly place: GroupPlace;
+  readonly state: GroupState;
+  readonly isBottleneck: boolean;
+  readonly onToggle: (name: string) => void;
+}
+
+/** Width of the queue in front of a group. */
+export const QUEUE_WIDTH = 24;
+/** More nodes are counted instead of drawn. */
+const MAX_DRAWN_NODES = 9;
+
+/** Draws a system or a client group: a mark with its name and captions, or the frame around its nodes. */
+export function GroupMark({ place, state, isBottleneck, onToggle }: Props): ReactNode {
+  const { group, x, y, r, width, height } = place;
+  const { name, title, kind, nodes, isExpanded } = group;
+  const isFigure = useContext(IsFigure);
+  const { isSelected, ...press } = usePress(
+    { kind: "group", name },
+    kind === "clients" ? undefined : { kind: "system", name },
+  );
+  const resources = useRun(({ frame }) =>
+    sumResources(nodes.flatMap((node) => frame?.nodes[node]?.resources ?? []))
+      .filter(({ waiting }) => waiting > 0)
+      .map((one) => `${one.name}: ${formatInteger(one.waiting)} waiting`)
+      .join("\n"),
+  );
+  const captions = [
+    ...resources
+      .split("\n")
+      .filter(Boolean)
+      .map((text): Line => [text, "tf"]),
+    ...state.captions,
+  ];
+  const description = [
+    title,
+    isBottleneck && "bottleneck",
+    kind === "service" && `utilization ${Math.round(state.working * 100)}%`,
+    state.queued > 0 && `${formatInteger(state.queued)} queued`,
+    ...captions.map(([text]) => text),
+  ].filter(Boolean);
+  const badges = isBottleneck ? Math.min(1, place.captions) : 0;
+  const lines = captions.slice(0, place.captions - badges);
+  const hasReplicas = kind === "service" && nodes.length > 1 && badges + lines.length < place.captions;
+  const top = r + TITLE_HEIGHT;
+  const corner = isExpanded ? { x: width / 2 - 13, y: 13 - height / 2 } : { x: r * 0.8 + 4, y: -r * 0.8 };
+  const className = [
+    "call-group",
+    isSelected && "selected",
+    isBottleneck && "bottleneck",
+    nodes.length === 0 && "new",
+    isExpanded && "expanded",
+  ];
+  return (
+    <g className={className.filter(Boolean).join(" ")} data-group={name} transform={`translate(${x} ${y})`}>
+      <Pressable
+        className="call-press"
+        label={description.join(", ") + (press.hasMenu ? ": faults" : "")}
+        {...press}
+      >
+        <title>
+          {description.join(", ") +
+            (state.sampledUs === undefined ? "" : ` (sampled at ${formatSeconds(state.sampledUs)} s)`)}
+        </title>
+        {isExpanded ? (
+          <>
+            <rect
+              className="group-frame"
+              x={-width / 2}
+              y={-height / 2}
+              width={width}
+              height={height}
+              rx="8"
+            />
+            <rect className="hit" x={-width / 2} y={-height / 2} width={width - 26} height="26" rx="6" />
+            <text className="tb group-name" x={10 - width / 2} y={18 - height / 2}>
+              {title}
+            </text>
+          </>
+        ) : (
+          <>
+            <circle className="hit" r={r + 4} />
+            {isSelected && <circle className="node-selected" r={r + (kind === "clients" ? 8 : 5)} />}
+            <Shape kind={kind} state={state} r={r} />
+            <text className="mid tb halo group-name" y={top - 3}>
+              {title}
+            </text>
+          </>
+        )}
+      </Pressable>
+      {!isExpanded && (
+        <g aria-hidden="true">
+          {state.queued > 0 && (
+            <Queue length={state.queued} r={r} label={kind === "stream" ? "Lag" : "Queue"} />
+          )}
+          {badges > 0 && (
+            <g className="bottleneck-badge" transform={`translate(0 ${top + 1})`}>
+              <rect x="-38" width="76" height="16" rx="3" />
+              <text className="mid tb" y="12">
+                Bottleneck
+              </text>
+            </g>
+          )}
+          <Lines lines={lines} y={top + 12 + badges * (LINE_HEIGHT + 2)} />
+          {hasReplicas && (
+            <Replicas nodes={state.nodes} y={top + 3 + (badges + lines.length) * LINE_HEIGHT} />
+          )}
+        </g>
+      )}
+      {!isFigure && nodes.length > 0 && (kind !== "clients" || nodes.length <= MAX_DRAWN_NODES) && (
+        <g transform={`translate(${corner.x} ${corner.y})`}>
+          <Pressable
+            className="call-open"
+            label={`${isExpanded ? "Hide" : "Show"} nodes of ${title}`}
+            onPress={() => onToggle(name)}
+          >
+            <title>{isExpanded ? "Hide nodes" : "Show nodes"}</title>
+            <circle className="hit" r="12" />
+            <circle className="call-open-disc" r="8" />
+            <path d={isExpanded ? "M-4 0h8" : "M-4 0h8M0 -4v8"} />
+          </Pressable>
+        </g>
+      )}
+    </g>
+  );
+}
+
+/** Icons in a box of 24 by 24 around the origin. */
+const ICONS: Partial<Record<CallGroup["kind"], string>> = {
+  "load-balancer": "M-11 0H11M11 -7H3L-3 0L3 7H11",
+  cache: "M2 -11L-7 2H0L-2 11L7 -2H0Z",
+  queue: "M-11 -7H11V7H-11M6 -7V7M1 -7V7M-4 -7V7",
+  stream: "M-11 -7H11M-11 0H11M-11 7H11M5 -10V-4M-3 -3V3M2 4V10",
+  store: "M-9 -7a9 4 0 0 0 18 0a9 4 0 0 0 -18 0V7a9 4 0 0 0 18 0V-7",
+};
+
+function Shape({
+  kind,
+  state,
+  r,
+}: {
+  readonly kind: CallGroup["kind"];
+  readonly state: GroupState;
+  readonly r: number;
+}): ReactNode {
+  const { nodes, working, blocked } = state;
+  if (kind === "clients") return <ClientStack count={nodes.length} r={r * 0.8} />;
+  const isAll = (status: string): boolean => nodes.length > 0 && nodes.every((one) => one === status);
+  const thickness = r > 24 ? 6 : 4;
+  const ring = r - thickness / 2;
+  return (
+    <>
+      <circle className={kind === "service" ? "ring-face" : "group-disc"} r={r} />
+      {isAll("paused") && <circle r={r} fill="url(#hatch)" opacity="0.6" />}
+      {isAll("down") ? (
+        <path className="cross" d={crossPath(r * 0.6)} />
+      ) : kind === "service" ? (
+        <>
+          <circle className="ring-idle" r={ring} strokeWidth={thickness} />
+          <path className="ring-working" d={arc(ring, 0, working)} strokeWidth={thickness} />
+          <path className="ring-blocked" d={arc(ring, working, working + blocked)} strokeWidth={thickness} />
+          <text className="mid tb ring-text" y="4">
+            {Math.round(working * 100)}
+            {r >= 20 && "%"}
+          </text>
+        </>
+      ) : kind === "store" && nodes.length > 1 && nodes.length <= MAX_DRAWN_NODES ? (
+        nodes.map((status, index) => {
+          const angle = (index / nodes.length) * 2 * Math.PI;
+          // The order of the nodes never changes.
+          // oxlint-disable-next-line react/no-array-index-key
+          return (
+            <circle
+              key={index}
+              className={`pip ${status}`}
+              cx={r * 0.56 * Math.sin(angle)}
+              cy={-r * 0.56 * Math.cos(angle)}
+              r={r * 0.17}
+            />
+          );
+        })
+      ) : (
+        <path className="group-icon" d={ICONS[kind]} />
+      )}
+    </>
+  );
+}
+
+/** Returns the path of an arc between two fractions of a circle, clockwise from the top. */
+function arc(r: number, from: number, to: number): string {
+  if (to - from < 0.005) return "";
+  const at = (fraction: number): string =>
+    `${r * Math.sin(fraction * 2 * Math.PI)} ${-r * Math.cos(fraction * 2 * Math.PI)}`;
+  // Two halves, because one arc cannot describe a full circle.
+  return `M${at(from)}A${r} ${r} 0 0 1 ${at((from + to) / 2)}A${r} ${r} 0 0 1 ${at(to)}`;
+}
+
+function Queue({
+  length,
+  r,
+  label,
+}: {
+  readonly length: number;
+  readonly r: number;
+  readonly label: string;
+}): ReactNode {
+  const x = -r - 4 - QUEUE_WIDTH / 2;
+  const lines: Line[] = [
+    [label, "tf"],
+    [formatInteger(length), "tf tb"],
+  ];
+  return (
+    <>
+      <path className="queue-cells" d={`M${-r - 4} 0h${-QUEUE_WIDTH}`} />
+      <Lines lines={r > 24 ? lines : lines.slice(1)} x={x - 4} y={r > 24 ? -30 : -15} />
+    </>
+  );
+}
+
+/** Draws a small square per replica of a service. */
+function Replicas({ nodes, y }: { readonly nodes: GroupState["nodes"]; readonly y: number }): ReactNode {
+  if (nodes.length > MAX_DRAWN_NODES)
+    return <Lines lines={[[pluralize(nodes.length, "replica"), "t2"]]} y={y + 9} />;
+  return nodes.map((status, index) => (
+    // The order of the nodes never changes.
+    // oxlint-disable-next-line react/no-array-index-key
+    <rect
+      key={index}
+      className={`pip replica-pip ${status}`}
+      x={(index - nodes.length / 2) * 12 + 1.5}
+      y={y}
+      width="9"
+      height="9"
+      rx="2"
+    />
+  ));
+}

@@ -1,0 +1,131 @@
+import { pluralize } from "../../../../base/index.ts";
+import {
+  exchangeOf,
+  isActiveLeader,
+  phaseAt,
+  queueLoad,
+  streamLoad,
+  utilizationOf,
+  type CallGroup,
+  type RunData,
+  type RunInfo,
+} from "../../../../session/index.ts";
+import { formatMean, formatRate } from "../../../shared/format/time.ts";
+import { describeStopped } from "../../services/data/load-labels.ts";
+import { formatSystemLabels, formatWholePercent } from "../../services/data/system-labels.ts";
+import { systemAt } from "../../services/data/system-state.ts";
+import type { LoadNow } from "../../services/data/use-load.ts";
+import type { Line } from "../label.tsx";
+
+/** What the mark of a group shows at one metrics sample. */
+export interface GroupState {
+  /** Fractions of a service's capacity. */
+  readonly working: number;
+  readonly blocked: number;
+  /** Whether the group has a backlog because of its own work. */
+  readonly isSaturated: boolean;
+  /** The length of its queue, if that is worth showing. */
+  readonly queued: number;
+  readonly nodes: readonly ("up" | "down" | "paused" | "ejected" | "leader")[];
+  /** Most important first. */
+  readonly captions: readonly Line[];
+  /** The time of the sample, which explains why a count can differ from the exact one in the inspector. */
+  readonly sampledUs?: number;
+}
+
+/** A shorter queue is omitted, so that the mark does not flicker under normal load. */
+const MIN_QUEUE = 5;
+const SATURATED = 0.9;
+
+export function groupState(info: RunInfo, data: RunData, now: LoadNow, name: string): GroupState {
+  const { load, row, timeUs } = now;
+  const group = load.group(name);
+  if (group === undefined)
+    return {
+      working: 0,
+      blocked: 0,
+      isSaturated: false,
+      queued: 0,
+      nodes: [],
+      captions: [["Click to add", "ta"]],
+    };
+  const nodes = group.nodes.map((node) => {
+    const status = load.statusOf(node, timeUs);
+    if (status !== "up") return status;
+    return load.isEjected(node, row)
+      ? "ejected"
+      : isActiveLeader(phaseAt(data, node, timeUs))
+        ? "leader"
+        : "up";
+  });
+  const stopped = describeStopped(load, group.nodes, timeUs).map((text): Line => [text, "tf tb"]);
+  // The last sample does not describe a node that has stopped or resumed since.
+  const isStale = data.samples !== undefined && load.isStale(group.nodes, timeUs);
+  const isDown = nodes.every((status) => status === "down");
+  const backlog =
+    group.kind === "queue"
+      ? queueLoad(load, group, row).waiting
+      : group.kind === "stream"
+        ? streamLoad(load, group, row).lag
+        : (load.series(name).at("queued", row) ?? 0);
+  const { working, blocked } = utilizationOf(load, name, row);
+  const isBusy =
+    group.kind === "service"
+      ? working >= SATURATED
+      : info.nodes[group.nodes[0]!]!.cpuPerEventUs !== undefined && backlog >= 4 * MIN_QUEUE;
+  return {
+    working,
+    blocked,
+    ...(data.samples !== undefined && { sampledUs: load.timeAt(row) }),
+    isSaturated: isBusy && stopped.length === 0,
+    queued: isStale || backlog < MIN_QUEUE ? 0 : backlog,
+    nodes,
+    captions: isDown
+      ? stopped
+      : [
+          ...stopped,
+          ...(isStale ? [["no current counts", "t3"] as const] : captionsOf(info, data, now, group)),
+        ],
+  };
+}
+
+function captionsOf(info: RunInfo, data: RunData, { load, row, timeUs }: LoadNow, group: CallGroup): Line[] {
+  const { name, kind, nodes } = group;
+  const when = (rate: number, text: string, className = "tf"): Line[] =>
+    rate > 0 ? [[text, className]] : [];
+  if (kind === "store") {
+    const { status, leader } = systemAt(data, nodes, info.nodes, timeUs);
+    const leaders = nodes.filter((node) => isActiveLeader(phaseAt(data, node, timeUs))).length;
+    if (nodes.length === 1) return [["Store", "t2"]];
+    const lead: Line =
+      leaders > 1 ? [`${leaders} leaders`, "tf tb"] : [status, leader === undefined ? "tf" : "tl"];
+    return [...(status === "" ? [] : [lead]), [pluralize(nodes.length, "node"), "t2"]];
+  }
+  if (data.samples === undefined) return [];
+  if (kind === "clients") {
+    const { retries, sent, inTime, errors } = exchangeOf(load, group, row);
+    return [
+      ...when(retries, `${formatWholePercent(retries / sent)} retries`, "tc tb"),
+      [`Goodput ${formatRate(inTime)}`, inTime > 0 || errors === 0 ? "t2" : "tf tb"],
+      ...when(errors, `${formatMean(errors)} errors/s`),
+    ];
+  }
+  if (kind === "load-balancer") {
+    const backend = load.group(info.calls.find(({ from }) => from === name)?.to ?? "");
+    const [healthy, all] = [load.serversInUse(name, row), backend?.nodes.length ?? 0];
+    return [...when(row < 0 ? 0 : all - healthy, `${healthy} of ${all} healthy`), ["Load balancer", "t2"]];
+  }
+  if (kind !== "service")
+    return formatSystemLabels(load, group, row)!.flatMap((variants): Line[] => {
+      const text = variants.find(({ length }) => length <= 18) ?? variants.at(-1);
+      return text === undefined ? [] : [[text, "t2"]];
+    });
+  const { rejected, failed, capacity } = load.service(name, row);
+  const degraded = load.rate(name, "degraded", row) ?? 0;
+  return [
+    ...when(rejected, `${formatRate(rejected)} rejected`),
+    ...when(failed, `${formatMean(failed)} errors/s`),
+    ...when(degraded, `${formatRate(degraded)} degraded`, "tc"),
+    ...(capacity === undefined ? [] : [[`Capacity ${formatRate(capacity)}`, "t2"] as const]),
+  ];
+}

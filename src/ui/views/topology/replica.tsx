@@ -1,0 +1,195 @@
+import { memo, useContext, type ReactNode } from "react";
+import { sum } from "../../../base/index.ts";
+import {
+  isStaleReplica,
+  loadOf,
+  nodeRate,
+  type NodeFrame,
+  type NodePhase,
+  type RunData,
+  type RunInfo,
+} from "../../../session/index.ts";
+import { nameInGroup, spokenName } from "../../run/data/groups.ts";
+import { useDifference } from "../../run/state/difference-store.ts";
+import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { shortName, wrapWords } from "../../shared/components/fit-text.ts";
+import { crossPath } from "../../shared/components/glyphs.ts";
+import { termColor } from "../../shared/components/term-color.ts";
+import { formatInteger, formatMean } from "../../shared/format/time.ts";
+import { formatPhase, phaseTextClass, styleOfRole } from "../common/role-style.ts";
+import { Lines, type Line } from "./label.tsx";
+import { IsFigure, Pressable } from "./pressable.tsx";
+import { LINE_HEIGHT, textWidth, type Place } from "./scene.ts";
+import { usePress } from "./use-press.ts";
+import { formatValues } from "./value-labels.ts";
+
+interface Props {
+  readonly info: RunInfo;
+  readonly data: RunData;
+  readonly node: number;
+  readonly place: Place;
+  /** Whether the node is drawn under the name of its group, so that its number identifies it. */
+  readonly isInGroup: boolean;
+}
+
+/** Height of the row of log entries in a label. */
+export const LOG_HEIGHT = 12;
+/** Longer values go in the label instead of the circle. */
+export const MAX_INSIDE_CHARS = 8;
+/** A running node shows its queue only from this length, so that the label does not flicker under normal load. */
+const MIN_BUSY_QUEUE = 10;
+
+/**
+ * Draws a replica with its values. A leader is a disc in a ring, a candidate is dashed, a stale replica is dashed and
+ * tinted, and a crashed node is crossed out.
+ */
+export const Replica = memo(function Replica({ info, data, node, place, isInGroup }: Props): ReactNode {
+  const isFigure = useContext(IsFigure);
+  const phase = usePlayhead(({ event }) => data.nodes.at(node, event));
+  const frame = useRun((state) => state.frame?.nodes[node]);
+  const frameEvent = useRun((state) => state.frame?.event ?? -1);
+  const frameUs = useRun((state) => state.frame?.timeUs ?? 0);
+  const isQuestionPending = useLesson(isWithheld);
+  const isDifferent = useDifference((state) => state.nodes.includes(node)) && !isFigure;
+  const { isSelected, ...press } = usePress({ kind: "node", node }, { kind: "node", node });
+  const { x, y, r, labelWidth } = place;
+  const { name } = info.nodes[node]!;
+  const values = phase.status === "down" ? undefined : frame?.values;
+  const isStale =
+    !isQuestionPending && values !== undefined && isStaleReplica(info, data, node, values, frameEvent);
+  const style = phase.status === "down" ? "down" : styleOfRole(phase.role);
+
+  const mark = isInGroup && textWidth(name) > r * 1.5 ? nameInGroup(info.nodes[node]!) : name;
+  const hasName = textWidth(mark, mark.length <= 3 ? 9 : 12) <= r * 1.75;
+  const all = values === undefined ? [] : formatValues(values, 40, 3);
+  const fits = all.every((text) => textWidth(text) <= r * 1.85 && text.length <= MAX_INSIDE_CHARS);
+  const inside = fits && r >= (all.length > 1 ? 30 : 21) && all.length <= 2 ? all : [];
+  const outside = values === undefined || inside.length > 0 ? [] : formatValues(values, labelWidth / 6.6, 2);
+  const valueSize = inside.length > 1 ? 12 : Math.min(20, (r * 1.5) / textWidth(inside[0] ?? "", 0.95));
+
+  const load = data.samples === undefined ? undefined : loadOf(info, data);
+  const offered = load && nodeRate(load, node, "offered", load.rowAt(frameUs));
+  const lines: Line[] = [
+    ...(hasName ? [] : [[shortName(name, Math.max(12, labelWidth / 7)), "tb"] as const]),
+    ...(offered === undefined ? [] : [[`${formatMean(offered)} req/s`, "tb"] as const]),
+    ...statusLines(phase, frame, isStale, isFigure, labelWidth),
+    ...(load?.isEjected(node, load.rowAt(frameUs)) === true ? [["ejected", "tf tb"] as const] : []),
+    ...outside.map((text): Line => [text, isStale ? "tf tb" : "tb"]),
+  ];
+  const log = isFigure ? [] : (frame?.log?.slice(-Math.min(9, Math.floor(labelWidth / 10))) ?? []);
+  const logHeight = log.length > 0 ? LOG_HEIGHT : 0;
+  const isAbove = place.label !== "below";
+  const top = isAbove ? -r - 7 - logHeight - lines.length * LINE_HEIGHT : r + 6;
+  const description = [
+    spokenName(name, mark),
+    formatPhase(phase),
+    ...all,
+    isStale && "stale",
+    isDifferent && "differs",
+  ];
+  return (
+    <g
+      transform={`translate(${x} ${y})`}
+      className={`replica ${style} ${phase.status} ${isStale ? "is-stale" : ""}`}
+    >
+      {(place.label !== undefined || (!hasName && (isSelected || style === "leader"))) && (
+        <g className="node-label">
+          <Lines lines={place.label === undefined ? lines.slice(0, 1) : lines} y={top + 12} />
+          {place.label !== undefined && <LogStrip log={log} y={top + lines.length * LINE_HEIGHT + 3} />}
+        </g>
+      )}
+      <Pressable
+        className="node"
+        label={description.filter(Boolean).join(", ") + (press.hasMenu ? ": faults" : "")}
+        {...press}
+      >
+        <title>{name}</title>
+        <circle className="hit" r={r + 4} />
+        {isSelected && <circle className="node-selected" r={r + 5} />}
+        {isDifferent && <circle className="node-differs" r={r + 8} />}
+        <circle className="node-ring" r={r} />
+        {style === "leader" && <circle className="node-disc" r={r > 12 ? r - 4 : r} />}
+        {phase.status === "paused" && <circle r={r} fill="url(#hatch)" opacity="0.5" />}
+        {style === "down" && <path className="cross" d={crossPath(r * 0.7)} />}
+        {hasName && (
+          <text
+            className={inside.length === 0 ? "node-name mid tb" : "node-name mid"}
+            y={inside.length === 0 ? 4 : inside.length === 1 ? -r * 0.27 : -r * 0.42}
+            style={r < 12 ? { fontSize: 9 } : undefined}
+          >
+            {mark}
+          </text>
+        )}
+        {inside.map((text, index) => (
+          <text
+            key={text}
+            className="node-value mid tb"
+            y={(inside.length > 1 ? 3 + index * 14 : r * 0.2 + valueSize * 0.36) - (hasName ? 0 : r * 0.2)}
+            style={{ fontSize: Math.max(12, valueSize) }}
+          >
+            {text}
+          </text>
+        ))}
+      </Pressable>
+    </g>
+  );
+});
+
+/** Returns the node's role and state. A figure names only the roles that stand out. */
+function statusLines(
+  phase: NodePhase,
+  frame: NodeFrame | undefined,
+  isStale: boolean,
+  isFigure: boolean,
+  width: number,
+): Line[] {
+  const isPlain =
+    isFigure &&
+    phase.status === "up" &&
+    (phase.role === "follower" || (isStale && styleOfRole(phase.role) === "follower"));
+  const variants = isPlain
+    ? [""]
+    : [
+        formatPhase(phase),
+        ...(isFigure ? [] : [formatPhase(phase, true)]),
+        formatPhase({ ...phase, term: 0 }, true),
+      ];
+  const texts = variants.map((role) => [role, isStale && "stale"].filter(Boolean).join(", "));
+  const text = texts.find((one) => textWidth(one) <= width) ?? (isStale ? "stale" : texts.at(-1)!);
+  const queued = sum(Object.values(frame?.queuedFrom ?? {}));
+  const isQueued = phase.status !== "down" && queued >= (phase.status === "paused" ? 1 : MIN_BUSY_QUEUE);
+  const brief =
+    text === "" && frame?.values === undefined
+      ? wrapWords(frame?.brief ?? "", Math.max(12, width / 6.6), 2)
+      : [];
+  return [
+    ...(text === ""
+      ? []
+      : [[text.charAt(0).toUpperCase() + text.slice(1), isStale ? "tf tb" : phaseTextClass(phase)] as const]),
+    ...brief.filter(Boolean).map((line): Line => [line, "t2"]),
+    ...(isQueued ? [[`${formatInteger(queued)} queued`, "tf"] as const] : []),
+  ];
+}
+
+/** Draws a square for each recent log entry, colored by term. Uncommitted entries are dashed. */
+function LogStrip({
+  log,
+  y,
+}: {
+  readonly log: NonNullable<NodeFrame["log"]>;
+  readonly y: number;
+}): ReactNode {
+  return log.map(({ index, term, committed }, position) => (
+    <rect
+      key={index}
+      className={committed ? "log-cell" : "log-cell open"}
+      x={(position - log.length / 2) * 10 + 1}
+      y={y}
+      width="8"
+      height="8"
+      style={{ fill: termColor(term).fill }}
+    />
+  ));
+}

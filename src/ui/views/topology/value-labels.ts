@@ -1,0 +1,62 @@
+import type { Value } from "../../../history/index.ts";
+import {
+  formatClientOperation,
+  outcomeAt,
+  type Operation,
+  type ReplicaValues,
+} from "../../../session/index.ts";
+import { shortName } from "../../shared/components/fit-text.ts";
+
+/** Formats a replica's values, such as `x = 2` or `cart = {milk, +2}`, in lines of at most `maxChars` characters. */
+export function formatValues(
+  { shown, otherKeys }: ReplicaValues,
+  maxChars: number,
+  maxLines: number,
+): string[] {
+  const visible = shown.slice(0, shown.length > maxLines ? Math.max(1, maxLines - 1) : maxLines);
+  const lines = visible.map(({ key, value }) => {
+    const text = formatValue(value, maxChars - key.length - 3);
+    return shortName(`${key} = ${text}`, maxChars);
+  });
+  const more = otherKeys + shown.length - visible.length;
+  return more > 0 && lines.length < maxLines ? [...lines, `+${more} ${more === 1 ? "key" : "keys"}`] : lines;
+}
+
+function formatValue(value: Value, maxChars: number): string {
+  if (value === null) return "∅";
+  if (!Array.isArray(value)) return typeof value === "string" ? value : JSON.stringify(value);
+  const items = (value as readonly Value[]).map((item) => formatValue(item, maxChars));
+  for (let count = items.length; ; count--) {
+    const rest = items.length - count;
+    const text = `{${[...items.slice(0, count), ...(rest > 0 ? [`+${rest}`] : [])].join(", ")}}`;
+    if (text.length <= maxChars) return text;
+    if (count <= 1) return items.length <= 1 ? text : `${items.length} items`;
+  }
+}
+
+/** What a client shows of its latest operation. */
+export interface ClientResult {
+  readonly headline: string;
+  readonly detail: string;
+  readonly tone: "pending" | "ok" | "stale" | "timeout" | "failed";
+}
+
+const TIMEOUTS = ["timeout", "deadline-exceeded"];
+
+export function describeResult(operation: Operation, event: number, isStale: boolean): ClientResult {
+  const outcome = outcomeAt(operation, event);
+  const { f, key, input, endpoint, error } = operation;
+  const text =
+    f === "write" && input !== null && endpoint === undefined
+      ? `write ${key} = ${formatValue(input as Value, 20)}`
+      : formatClientOperation(operation, outcome).replace(/ = null$/, " = ∅");
+  if (outcome === "open") return { headline: text, detail: "pending", tone: "pending" };
+  if (outcome === "ok") {
+    const headline = text.replace(/^read /, "Reads ").replace(/^write /, "Writes ");
+    if (isStale) return { headline, detail: "stale read", tone: "stale" };
+    return { headline, detail: f === "read" ? "" : "acknowledged", tone: "ok" };
+  }
+  if (TIMEOUTS.includes(error ?? "")) return { headline: "Times out", detail: text, tone: "timeout" };
+  if (outcome === "info") return { headline: "Outcome unknown", detail: text, tone: "timeout" };
+  return { headline: "Fails", detail: error === undefined ? text : `${text}: ${error}`, tone: "failed" };
+}

@@ -1,0 +1,106 @@
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import {
+  callRate,
+  contactOf,
+  createSession,
+  flightsAt,
+  isBackground,
+  isStaleRead,
+  isStaleReplica,
+  loadOf,
+  retryChainOf,
+  retryLoopAt,
+  RunData,
+  utilizationOf,
+} from "../../../src/session/index.ts";
+
+async function run(text: string) {
+  const session = createSession(() => performance.now());
+  const opened = await session.open({ file: "facts.yaml", text });
+  if (!opened.ok) throw new Error(opened.error[0]!.problem);
+  const info = opened.value;
+  const data = new RunData(info);
+  for (let done = false; !done;) {
+    const progress = await session.advance(50);
+    data.append(progress);
+    done = progress.done;
+  }
+  data.samples?.append(await session.samples(0));
+  return { session, info, data };
+}
+
+const gallery = (name: string) => run(readFileSync(`scenarios/${name}.yaml`, "utf8"));
+
+test("marks the replicas and the read that miss the latest acknowledged write", async () => {
+  // n1 and n2 have c1's write of 2. On the other side of the partition, c2 has since written 3.
+  const { session, info, data } = await gallery("consistency/ap-partition");
+  const at = async (timeUs: number): Promise<string[]> => {
+    const { nodes, event } = await session.frame({ event: data.columns.lastAt(timeUs) });
+    return nodes.flatMap(({ values }, node) =>
+      values === undefined
+        ? []
+        : `${JSON.stringify(values.shown[0]!.value)}${isStaleReplica(info, data, node, values, event) ? " stale" : ""}`,
+    );
+  };
+  expect(await at(3.3e6)).toEqual(["2", "2", "1 stale", "1 stale", "1 stale"]);
+  expect(await at(5e6)).toEqual(["2 stale", "2 stale", "3", "3", "3"]);
+  expect(await at(9e6)).toEqual(["3", "3", "3", "3", "3"]);
+  const stale = data.operations.all.filter((operation) => isStaleRead(info, data, operation));
+  expect(stale.map(({ invokeUs }) => invokeUs)).toEqual([4.5e6]);
+  expect(info.nodes[contactOf(data, stale[0]!, data.columns.lastAt(5e6))]!.name).toBe("n1");
+});
+
+test("tells heartbeats from the replication of a write", async () => {
+  const { info, data } = await gallery("consistency/cp-partition");
+  const kindsAt = (timeUs: number): boolean[] =>
+    flightsAt(data, data.columns.lastAt(timeUs), 100).newest.map((flight) =>
+      isBackground(info, data, flight),
+    );
+  // Nothing but heartbeats is sent before the first write, which reaches the leader at 1.005 s.
+  const idle = Array.from({ length: 100 }, (_, index) => kindsAt(0.5e6 + index * 2_000)).flat();
+  expect(new Set(idle)).toEqual(new Set([true]));
+  expect(kindsAt(1.009e6).filter((one) => !one)).toHaveLength(4);
+});
+
+test("measures the retry loop of a single node", async () => {
+  const { info, data } = await gallery("overload/retry-storm");
+  const load = loadOf(info, data);
+  const loopAt = (timeUs: number) =>
+    retryLoopAt(info, load, retryChainOf(info, load.groups)!, load.rowAt(timeUs));
+  // Each request takes 2 ms of CPU time.
+  const before = loopAt(1.9e6);
+  expect(before).toMatchObject({ retries: 0, late: 0, timedOut: 0 });
+  expect(before.utilization).toBeCloseTo(before.first * 0.002, 1);
+  const storm = loopAt(9e6);
+  expect(storm.inTime).toBe(0);
+  expect(storm.late).toBeCloseTo(500, -1);
+  expect(storm.utilization).toBeCloseTo(1, 1);
+  expect(storm.growth).toBeCloseTo(storm.sent - 500, -1);
+  const queued = flightsAt(data, data.columns.lastAt(9e6), Infinity, ({ to }) => to === 0).newest;
+  expect(storm.timedOut).toBeCloseTo(
+    queued.filter(({ sentUs }) => sentUs < 9e6 - 200_000).length / queued.length,
+    2,
+  );
+});
+
+test("measures each edge, and separates work from waiting for a call", async () => {
+  const { info, data } = await run(`lightcone: 2
+title: Diamond
+clients: { p: { calls: a, count: 1, rate: 100/s, arrivals: constant } }
+services:
+  a: { concurrency: 10, serviceTime: constant(10ms), calls: [b, c] }
+  b: { concurrency: 10, serviceTime: constant(10ms), calls: c }
+  c: { concurrency: 10, serviceTime: constant(10ms) }
+network: { latency: 1ms }
+run: { until: 5s }`);
+  const load = loadOf(info, data);
+  const row = load.rowAt(4e6);
+  for (const { from, to } of info.calls)
+    expect(callRate(info, data, from, to, row)!.sent).toBeCloseTo(100, 0);
+  // A request works for 10 ms at a, and waits for three service times and six messages.
+  expect(utilizationOf(load, "a", row)).toEqual({
+    working: expect.closeTo(0.1),
+    blocked: expect.closeTo(0.36),
+  });
+});
