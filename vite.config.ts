@@ -1,6 +1,6 @@
 // `vite build`                  builds the web app into dist/page.
 // `vite build --mode one-file`  builds the web app as a single HTML file.
-// `vite build --mode complete`  builds the web app and includes that file as a download.
+// `vite build --mode complete`  builds the web app and includes that file as a download. It and `one-file` also draw the thumbnails.
 // `vite build --ssr`            builds the CLI, the library and their workers into dist/node.
 import { resolve } from "node:path";
 import react from "@vitejs/plugin-react";
@@ -14,6 +14,7 @@ import { makeExecutable, nodeWorkerEntries } from "./scripts/vite/node.ts";
 import { offline, SERVICE_WORKER_PACKAGES } from "./scripts/vite/offline.ts";
 import { report } from "./scripts/vite/report.ts";
 import { copySingleFile, singleFile } from "./scripts/vite/single-file.ts";
+import { isThumbnail, thumbnails } from "./scripts/vite/thumbnails.ts";
 
 export default defineConfig(({ isSsrBuild, mode }) => ({
   ...(isSsrBuild ? nodeConfig() : mode === "one-file" ? singleFileConfig() : webAppConfig(mode)),
@@ -36,6 +37,7 @@ function webAppConfig(mode: string): UserConfig {
       concepts(),
       docs(),
       report(),
+      thumbnails({ simulates: mode === "complete" }),
       offline(),
       licenseNotices(SERVICE_WORKER_PACKAGES),
       mode === "complete" && copySingleFile(),
@@ -47,6 +49,8 @@ function webAppConfig(mode: string): UserConfig {
     },
     build: {
       outDir: "dist/page",
+      // As files, thumbnails load only when they are shown.
+      assetsInlineLimit: (file) => (isThumbnail(file) ? false : undefined),
       target: "es2022",
       modulePreload: {
         polyfill: false,
@@ -61,7 +65,15 @@ function webAppConfig(mode: string): UserConfig {
 /** One HTML file that works without a server. A `file:` page cannot fetch or import other files, so everything is inlined. */
 function singleFileConfig(): UserConfig {
   return {
-    plugins: [react(), gallery(), concepts(), docs(), report(), singleFile()],
+    plugins: [
+      react(),
+      gallery(),
+      concepts(),
+      docs(),
+      report(),
+      thumbnails({ simulates: true }),
+      singleFile(),
+    ],
     worker: {
       format: "iife",
       rolldownOptions: { treeshake, output: { comments } },

@@ -27,3 +27,8 @@ claims:
   - { description: "No request fails, and the latency is back to normal after about 14 s.", with: { singleFlight: true }, expect: "metric(operations-fail) == 0 and metric(recovery-time) > 13s and metric(recovery-time) < 15s" }
 lesson: ./cold-cache.md
 next: caches/synchronized-expiry
+view:
+  figure:
+    kind: time-series
+    title: Database load and goodput
+    series: [offered-load of database as Database load, capacity of database, goodput]

@@ -23,4 +23,9 @@ claims:
   - { description: "With a fifth cache, the first one still serves more than 1,050 requests per second, and the p99 latency is above 0.2 s.", with: { services.cache.replicas: 5 }, expect: "metric(cache-hits of cache1, from=5s) > 5250 and metric(latency p99, from=5s) > 200ms" }
 lesson: ./hot-key.md
 next: caches/stale-set
-view: { selected: gateway1 }
+view:
+  selected: gateway1
+  figure:
+    kind: time-series
+    title: Requests per cache
+    series: [throughput of cache by node, capacity of cache1 as Capacity]

@@ -29,3 +29,8 @@ claims:
   - { description: "The p99 latency then exceeds 0.2 s.", expect: "metric(latency p99, from=22s, to=24s) > 200ms" }
 lesson: ./purge-storm.md
 next: caches/scan-resistance
+view:
+  figure:
+    kind: time-series
+    title: Backend fetches
+    series: [cache-fetches of edge as Edge to shield, cache-fetches of shield as Shield to origin, capacity of origin as Origin capacity]

@@ -22,3 +22,5 @@ claims:
   - { description: "FIFO is worse than LRU.", with: { eviction: fifo }, expect: "metric(latency mean of people, from=11s, to=20s) > 14ms" }
 lesson: ./scan-resistance.md
 next: caches/hot-key
+view:
+  figure: { kind: time-series, title: Mean latency, series: [latency-mean of people as Other clients] }

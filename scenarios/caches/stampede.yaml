@@ -22,3 +22,5 @@ claims:
   - { description: "If only two pages can be rendered concurrently, no request succeeds after 30 s.", with: { services.pages.concurrency: 2 }, expect: "metric(operations-ok, from=30s) == 0" }
 lesson: ./stampede.md
 next: caches/cold-cache
+view:
+  figure: { kind: time-series, series: [cache-fetches of cache], interval: 500ms }

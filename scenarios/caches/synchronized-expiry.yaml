@@ -21,3 +21,9 @@ claims:
   - { description: "With TTL jitter, there is no latency spike.", with: { ttlJitter: 50% }, expect: "metric(latency p99 of checkout, from=20s, to=25s) < 40ms" }
 lesson: ./synchronized-expiry.md
 next: caches/purge-storm
+view:
+  figure:
+    kind: time-series
+    title: Database load
+    series: [offered-load of database as Database load, capacity of database]
+    interval: 500ms

@@ -26,4 +26,4 @@ claims:
   - { description: "Timestamps also impose an order on concurrent events.", expect: "count(ordered) > 0" }
 lesson: ./clock-skew.md
 next: clocks/lamport-and-vector
-view: { selected: n1 }
+view: { selected: n1, figure: { kind: history, title: Timestamps, to: 700ms } }

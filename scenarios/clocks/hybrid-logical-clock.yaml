@@ -29,4 +29,4 @@ claims:
   - { description: "Like a Lamport clock, it does not show which events are concurrent.", expect: "count(ordered) > 0 and count(concurrent) == 0" }
 lesson: ./hybrid-logical-clock.md
 next: transactions/lost-update
-view: { selected: n1 }
+view: { selected: n1, figure: { kind: history, title: Timestamps, from: 1200ms, to: 2s } }

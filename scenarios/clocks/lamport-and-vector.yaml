@@ -26,4 +26,4 @@ claims:
   - { description: "The timestamps show none of these pairs as concurrent. They order every pair.", expect: "count(concurrent) == 0" }
 lesson: ./lamport-and-vector.md
 next: clocks/hybrid-logical-clock
-view: { selected: n1 }
+view: { selected: n1, figure: { kind: history, title: Timestamps, to: 700ms } }

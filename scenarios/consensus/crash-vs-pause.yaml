@@ -39,3 +39,4 @@ claims:
   - { description: "No acknowledged write is lost.", expect: "check(linearizable) == valid" }
 lesson: ./crash-vs-pause.md
 next: consensus/lease-read
+view: { figure: { kind: history, title: Roles, lanes: [replicas] } }

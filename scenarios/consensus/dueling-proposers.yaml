@@ -40,4 +40,8 @@ claims:
   - { description: "Safety holds: no slot has two values.", expect: "check(multi-paxos/agreement) == valid" }
 lesson: ./dueling-proposers.md
 next: consensus/random-nemesis
-view: { selected: n1, from: 90ms, to: 400ms }
+view:
+  selected: n1
+  from: 90ms
+  to: 400ms
+  figure: { kind: history, title: Proposals, lanes: [n1, n5], from: 90ms, to: 400ms }

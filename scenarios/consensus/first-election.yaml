@@ -29,3 +29,4 @@ claims:
   - { description: "With a latency of about 40 ms, three nodes become candidates, and one wins term 1.", with: { latency: "lognormal(40ms, 0.3)" }, expect: "candidates(1) == 3 and leaders() == 1 and metric(max-term) == 1" }
 lesson: ./first-election.md
 next: consensus/split-vote
+view: { figure: { kind: history, title: Roles, from: 0s, to: 400ms } }

@@ -26,3 +26,4 @@ claims:
   - { description: "Without PreVote, n5 forces nearly 30 elections.", with: { preVote: false }, expect: "metric(elections) > 25 and metric(elections) < 30" }
 lesson: ./flapping-link-with-prevote.md
 next: consensus/crash-vs-pause
+view: { figure: { kind: history, title: Roles, lanes: [replicas] } }

@@ -26,3 +26,4 @@ claims:
   - { description: "The cluster recovers after the last cut.", expect: "metric(recovered) == 1" }
 lesson: ./flapping-link.md
 next: consensus/flapping-link-with-prevote
+view: { figure: { kind: history, title: Roles, lanes: [replicas] } }

@@ -50,4 +50,9 @@ claims:
   - { description: "The history is linearizable.", expect: "check(linearizable) == valid" }
 lesson: ./leader-partition.md
 next: consensus/first-election
-view: { opening: Five servers replicate one value. See what happens when the network splits., from: 1.97s, speed: 0.04, selected: n4 }
+view:
+  opening: Five servers replicate one value. See what happens when the network splits.
+  from: 1.97s
+  speed: 0.04
+  selected: n4
+  figure: { kind: history }

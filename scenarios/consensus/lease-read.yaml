@@ -41,3 +41,4 @@ claims:
   - { description: "Raft's own safety properties hold. The read did not use the log.", expect: "check(raft/state-machine-safety) == valid and check(raft/leader-completeness) == valid" }
 lesson: ./lease-read.md
 next: consensus/dueling-proposers
+view: { figure: { kind: history } }

@@ -35,3 +35,5 @@ claims:
   - { description: "With local reads, every read succeeds, and some are stale.", with: { reads: local }, expect: "metric(reads-ok) == metric(reads) and metric(stale-reads) > 0" }
 lesson: ./minority-partition.md
 next: consensus/flapping-link
+view:
+  figure: { kind: time-series, title: Goodput per client, series: [goodput by node], interval: 500ms }

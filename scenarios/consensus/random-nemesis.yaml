@@ -32,3 +32,4 @@ claims:
   - { description: "After the faults end, every operation gets a response.", expect: "metric(operations-info, from=50s) == 0" }
 lesson: ./random-nemesis.md
 next: replication/single-point-of-failure
+view: { figure: { kind: time-series, title: Goodput and errors, series: [goodput, errors] } }

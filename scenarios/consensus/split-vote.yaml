@@ -25,3 +25,4 @@ claims:
   - { description: "No term ever has two leaders.", expect: "check(raft/election-safety) == valid" }
 lesson: ./split-vote.md
 next: consensus/unsynced-entries
+view: { figure: { kind: history, title: Roles, from: 0s, to: 1500ms } }

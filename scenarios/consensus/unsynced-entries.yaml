@@ -41,3 +41,4 @@ claims:
   - { description: "No acknowledged write is lost.", expect: "check(linearizable) == valid" }
 lesson: ./unsynced-entries.md
 next: consensus/minority-partition
+view: { figure: { kind: history } }

@@ -49,4 +49,4 @@ claims:
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
 lesson: ./ap-partition.md
 next: consistency/follower-reads
-view: { selected: n1 }
+view: { selected: n1, figure: { kind: history } }

@@ -39,3 +39,4 @@ claims:
   - { description: "After the faults end, all replicas converge.", expect: "check(convergence) == valid" }
 lesson: ./causal-availability.md
 next: clocks/clock-skew
+view: { figure: { kind: time-series, title: Goodput and errors, series: [goodput, errors] } }

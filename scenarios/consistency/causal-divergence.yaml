@@ -43,4 +43,4 @@ claims:
   - { description: "If bob writes at 150 ms, all replicas keep his value.", with: { writeTime: 150ms }, expect: 'result(ann, 3) == "hill" and result(bob, 3) == "hill" and check(convergence) == valid' }
 lesson: ./causal-divergence.md
 next: consistency/lww-clock-skew
-view: { selected: n1 }
+view: { selected: n1, figure: { kind: history } }

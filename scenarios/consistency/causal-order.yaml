@@ -44,4 +44,4 @@ claims:
   - { description: "Causal consistency holds, and replicas that have seen the same writes agree.", expect: "check(causal) == valid and check(causal-convergence) == valid" }
 lesson: ./causal-order.md
 next: consistency/causal-divergence
-view: { selected: n3 }
+view: { selected: n3, figure: { kind: history } }

@@ -46,4 +46,4 @@ claims:
   - { description: "The store's internal invariant detects the violation when it occurs.", expect: "violated(causal/causal-order)" }
 lesson: ./causality-violation.md
 next: consistency/causal-order
-view: { selected: n3 }
+view: { selected: n3, figure: { kind: history } }

@@ -47,4 +47,4 @@ claims:
   - { description: "The history is linearizable.", expect: "check(linearizable) == valid" }
 lesson: ./cp-partition.md
 next: consistency/ap-partition
-view: { selected: n1 }
+view: { selected: n1, figure: { kind: history } }

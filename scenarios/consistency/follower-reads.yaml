@@ -41,4 +41,4 @@ claims:
   - { description: "The history is not linearizable, but it is sequentially consistent.", expect: "check(linearizable) == invalid and check(sequential) == valid" }
 lesson: ./follower-reads.md
 next: consistency/read-your-writes
-view: { selected: n3 }
+view: { selected: n3, figure: { kind: history } }

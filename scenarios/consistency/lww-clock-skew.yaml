@@ -46,3 +46,4 @@ claims:
   - { description: "All replicas agree on milk and eggs, so nothing looks wrong.", expect: 'check(convergence) == valid and result(c3, 1) == "milk, eggs"' }
 lesson: ./lww-clock-skew.md
 next: consistency/or-set
+view: { figure: { kind: history } }

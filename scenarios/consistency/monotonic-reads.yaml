@@ -53,4 +53,4 @@ claims:
     expect: 'result(eve, 2) == "evening" and metric(read-latency max) == 1130ms'
 lesson: ./monotonic-reads.md
 next: consistency/causality-violation
-view: { selected: n2 }
+view: { selected: n2, figure: { kind: history } }

@@ -47,3 +47,4 @@ claims:
   - { description: "Every operation succeeds immediately, even during the partition.", expect: "metric(operations-ok) == 9 and metric(latency max) < 15ms" }
 lesson: ./or-set.md
 next: consistency/causal-availability
+view: { figure: { kind: history } }

@@ -46,4 +46,4 @@ claims:
   - { description: "The store's own guarantee, causal order, holds.", expect: "check(causal/causal-order) == valid" }
 lesson: ./read-your-writes.md
 next: consistency/session-token
-view: { selected: n2 }
+view: { selected: n2, figure: { kind: history } }

@@ -47,4 +47,4 @@ claims:
     expect: 'result(c1, 2) == "beach" and check(read-your-writes) == valid'
 lesson: ./session-token.md
 next: consistency/monotonic-reads
-view: { selected: n2 }
+view: { selected: n2, figure: { kind: history } }

@@ -30,3 +30,4 @@ claims:
   - { description: "The queues have drained 2.6 s after the slowdown ends.", expect: "metric(recovery-time) == 2.6s" }
 lesson: ./backpressure.md
 next: messages/poison-message
+view: { figure: { kind: time-series, series: [queue-length of parsed, queue-length of incoming] } }

@@ -43,3 +43,4 @@ claims:
     expect: metric(rebalances, from=35s) == 0 and metric(consumer-lag max, from=70s) < 20
 lesson: ./consumer-lag.md
 next: messages/dual-write
+view: { figure: { kind: time-series, series: [consumer-lag of orders] } }

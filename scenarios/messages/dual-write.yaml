@@ -23,3 +23,8 @@ claims:
   - { description: "With the two calls swapped, six orders reach the warehouse and are not in the database.", with: { services.shop.calls: [events, database] }, expect: "metric(updates-undelivered of database) == 6 and metric(updates-undelivered of warehouse) == 0" }
 lesson: ./dual-write.md
 next: messages/outbox
+view:
+  figure:
+    kind: time-series
+    title: Writes and events
+    series: [offered-load of database as Database writes, offered-load of events as Events published]

@@ -25,3 +25,9 @@ claims:
   - { description: "Storing them for 500 ms is not enough.", with: { idempotency: 500ms }, expect: "metric(updates-duplicated) == 1" }
 lesson: ./duplicate-delivery.md
 next: messages/consumer-lag
+view:
+  figure:
+    kind: time-series
+    title: Payments delivered twice
+    series: [redeliveries of payments]
+    cumulative: true

@@ -28,3 +28,9 @@ claims:
   - { description: "Without deduplication, the warehouse processes some orders twice.", with: { idempotency: 1ms }, expect: "metric(updates-duplicated of warehouse) > 0" }
 lesson: ./outbox.md
 next: messages/projection-lag
+view:
+  figure:
+    kind: time-series
+    title: Orders and events
+    series: [goodput as Orders accepted, throughput of events as Events processed]
+    cumulative: true

@@ -24,3 +24,4 @@ claims:
   - { description: "But it is still in the queue at the end, 12 s after it arrived.", with: { requeue: tail }, expect: "metric(queue-age max) > 11.9s" }
 lesson: ./poison-message.md
 next: messages/retry-reordering
+view: { figure: { kind: time-series, series: [queue-length of orders] } }

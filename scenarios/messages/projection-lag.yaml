@@ -22,3 +22,4 @@ claims:
   - { description: "With a 1 ms poll interval, read-your-writes holds in this run.", with: { pollInterval: 1ms }, expect: "check(read-your-writes) == valid" }
 lesson: ./projection-lag.md
 next: services/n-plus-one-calls
+view: { figure: { kind: history, from: 1s, to: 1600ms } }

@@ -25,3 +25,5 @@ claims:
   - { description: "With one message at a time per account, no payment is reordered.", with: { orderByKey: true }, expect: "metric(updates-reordered) == 0" }
 lesson: ./retry-reordering.md
 next: messages/duplicate-delivery
+view:
+  figure: { kind: time-series, title: Messages requeued, series: [redeliveries of events], cumulative: true }

@@ -20,3 +20,4 @@ claims:
   - { description: "With cancellation, less than 1% of the searches fail at 80 ms.", with: { timeout: 80ms, services.search.cancellable: true, clients.people.policy.propagateCancellation: true }, expect: "metric(operations-fail) < metric(operations) * 0.01" }
 lesson: ./aggressive-timeouts.md
 next: overload/thundering-herd
+view: { figure: { kind: curve, vary: { timeout: [60ms, 80ms, 100ms, 150ms, 200ms] }, metrics: [goodput] } }

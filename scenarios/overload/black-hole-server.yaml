@@ -21,4 +21,6 @@ claims:
   - { description: "With a passive health check that ejects the broken server, fewer than 20 requests fail.", with: { passiveHealthCheck: { on: [throttled] } }, expect: "metric(operations-fail) < 20" }
 lesson: ./black-hole-server.md
 next: overload/thread-pool-exhaustion
-view: { selected: shop5 }
+view:
+  selected: shop5
+  figure: { kind: time-series, title: Requests per server, series: [offered-load of shop by node] }

@@ -25,4 +25,11 @@ claims:
   - { description: "With a minimum of 250 calls, the breaker stays closed.", with: { clients.page.policy.circuitBreaker.minCalls: 250 }, expect: "metric(operations-fail, from=11s) == 0" }
 lesson: ./circuit-breaker-false-trip.md
 next: overload/circuit-breaker-with-retries
-view: { selected: web, from: 8s }
+view:
+  selected: web
+  from: 8s
+  figure:
+    kind: time-series
+    title: Requests so far
+    series: [goodput, rejected as Rejected by the client]
+    cumulative: true

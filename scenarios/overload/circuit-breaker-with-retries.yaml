@@ -29,3 +29,9 @@ claims:
   - { description: "If the page does not retry calls that the breaker rejected, fewer than 300 are sent.", with: { retryOn: [timeout, error] }, expect: "metric(attempts, from=44s, to=54s) < 300" }
 lesson: ./circuit-breaker-with-retries.md
 next: overload/lifo-under-overload
+view:
+  figure:
+    kind: time-series
+    title: Load on the shop
+    series: [offered-load of shop as Sent to the shop, goodput]
+    interval: 1s

@@ -25,3 +25,8 @@ claims:
   - { description: "If even one service does not propagate the deadline, the benefit is lost.", with: { site: true }, expect: "metric(recovery-time) > 8s" }
 lesson: ./deadline-propagation.md
 next: overload/noisy-neighbor
+view:
+  figure:
+    kind: time-series
+    title: Throughput and goodput
+    series: [throughput of stock as Work done by stock, goodput]

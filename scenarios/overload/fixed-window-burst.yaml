@@ -20,4 +20,13 @@ claims:
   - { description: "A token bucket admits 100 requests, plus one for each token refilled during the burst.", with: { algorithm: token-bucket }, expect: "metric(requests-served, from=1800ms, to=2500ms) > 160 and metric(requests-served, from=1800ms, to=2500ms) < 175" }
 lesson: ./fixed-window-burst.md
 next: overload/health-check-cascade
-view: { from: 1.5s, speed: 0.25 }
+view:
+  from: 1.5s
+  speed: 0.25
+  figure:
+    kind: time-series
+    title: Offered and admitted load
+    series: [offered-load, goodput as Admitted]
+    from: 1s
+    to: 4s
+    limits: { Rate limit: 100 }

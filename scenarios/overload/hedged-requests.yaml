@@ -22,3 +22,9 @@ claims:
   - { description: "So does a hedge after 140 ms, the 95th percentile at peak load.", with: { load: 2000/s, hedging: { delay: 140ms } }, expect: "metric(latency p50, from=10s, to=11s) > 1s" }
 lesson: ./hedged-requests.md
 next: overload/power-of-two-choices
+view:
+  figure:
+    kind: curve
+    title: Latency by hedging delay
+    vary: { hedging: ["{ delay: 1s }", "{ delay: 200ms }", "{ delay: 50ms }", "{ delay: 5ms }"] }
+    metrics: [latency p99, latency p50]

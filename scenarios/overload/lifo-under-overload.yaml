@@ -19,3 +19,4 @@ claims:
   - { description: "With CoDel load shedding, about three in four are also served in time.", with: { loadShedding: codel }, expect: "metric(operations-ok, from=20s, to=39s) > metric(operations, from=20s, to=39s) * 0.65" }
 lesson: ./lifo-under-overload.md
 next: overload/deadline-propagation
+view: { figure: { kind: time-series } }

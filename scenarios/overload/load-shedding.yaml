@@ -28,3 +28,4 @@ claims:
   - { description: "9. A rate limit equal to the capacity does not help: the first burst fills the queue, which does not drain.", with: { rateLimit: 400/s }, expect: "metric(goodput, from=5s, to=19s) < 1/s" }
 lesson: ./load-shedding.md
 next: caches/stampede
+view: { figure: { kind: time-series } }

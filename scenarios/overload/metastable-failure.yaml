@@ -23,3 +23,4 @@ claims:
   - { description: "At two thirds of the load, the shop recovers.", with: { load: 100/s }, expect: "metric(recovered) == 1" }
 lesson: ./metastable-failure.md
 next: overload/retry-storm-mitigations
+view: { figure: { kind: time-series } }

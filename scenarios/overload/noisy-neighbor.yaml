@@ -25,4 +25,9 @@ claims:
   - { description: "The burn rate alert fires at 37 s, 27 s into the incident.", expect: "metric(time-to-detect 1h) == 27s" }
 lesson: ./noisy-neighbor.md
 next: overload/fixed-window-burst
-view: { from: 8s }
+view:
+  from: 8s
+  figure:
+    kind: time-series
+    title: Goodput per tenant
+    series: [goodput of small as Small tenant, goodput of big as Big tenant]

@@ -36,3 +36,4 @@ claims:
     expect: metric(operations-fail, from=6.2s, to=19s) == 0
 lesson: ./outlier-ejection.md
 next: overload/load-shedding
+view: { figure: { kind: time-series, title: Goodput and errors, series: [goodput, errors] } }

@@ -22,3 +22,10 @@ claims:
   - { description: "With ten balancers and least connections, it is also about 200 ms.", with: { algorithm: least-connections, services.gateway.replicas: 10, clients.people.target: random }, expect: "metric(latency mean, from=30s, to=145s) > 180ms and metric(latency mean, from=30s, to=145s) < 220ms" }
 lesson: ./power-of-two-choices.md
 next: overload/black-hole-server
+view:
+  figure:
+    kind: curve
+    title: Latency by algorithm
+    vary: { algorithm: [random, round-robin, power-of-two-choices, least-connections] }
+    metrics: [latency mean from 30s to 145s]
+    seeds: 3

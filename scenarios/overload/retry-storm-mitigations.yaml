@@ -31,3 +31,4 @@ claims:
   - { description: "Raising concurrency by 25% does not help either.", with: { mitigation: { at: 14s, reconfigure: orders, to: { concurrency: 5 } } }, expect: "metric(recovered) == 0" }
 lesson: ./retry-storm-mitigations.md
 next: overload/aggressive-timeouts
+view: { figure: { kind: time-series } }

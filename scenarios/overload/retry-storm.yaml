@@ -32,4 +32,4 @@ claims:
   - { description: "Starting two seconds after the pause, no request succeeds.", expect: "metric(operations-ok, from=4.5s, to=10s) == 0" }
 lesson: ./retry-storm.md
 next: overload/stall-tolerance
-view: { selected: n1 }
+view: { selected: n1, figure: { kind: time-series } }

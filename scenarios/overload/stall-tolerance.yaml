@@ -22,3 +22,9 @@ claims:
   - { description: "At 80 requests per second, it does not recover from a 1 s stall.", with: { stall: 1s, load: 80/s }, expect: "metric(recovered) == 0" }
 lesson: ./stall-tolerance.md
 next: overload/metastable-failure
+view:
+  figure:
+    kind: heat-map
+    title: Runs that recover
+    vary: { load: [50/s, 70/s, 90/s, 120/s, 160/s], stall: [400ms, 600ms, 800ms, 1s, 2s] }
+    metrics: [recovered]

@@ -24,3 +24,8 @@ claims:
   - { description: "No page is served from 1.5 s after the reviews service pauses until it resumes.", expect: "metric(goodput, from=6.5s, to=20s) == 0/s" }
 lesson: ./thread-pool-exhaustion.md
 next: overload/circuit-breaker-false-trip
+view:
+  figure:
+    kind: time-series
+    title: Threads of the site
+    series: [active of site as Busy threads, concurrency of site as Pool size]

@@ -27,3 +27,10 @@ claims:
   - { description: "With a random backoff of up to two seconds, the service is about 80% utilized during the sale.", with: { jitter: 0%..200% }, expect: "metric(utilization, from=1s, to=3s) > 0.75 and metric(utilization, from=1s, to=3s) < 0.85" }
 lesson: ./thundering-herd.md
 next: overload/hedged-requests
+view:
+  figure:
+    kind: time-series
+    title: Offered load and goodput
+    series: [offered-load, goodput]
+    interval: 100ms
+    to: 20s

@@ -20,3 +20,10 @@ claims:
   - { description: "When the load exceeds the capacity, the queue grows without bound.", with: { load: 110/s }, expect: "metric(latency mean, from=100s, to=120s) > metric(latency mean, from=40s, to=60s) * 1.5" }
 lesson: ./utilization-and-latency.md
 next: overload/retry-storm
+view:
+  figure:
+    kind: curve
+    title: Mean latency
+    vary: { load: [10/s, 30/s, 50/s, 60/s, 70/s, 80/s, 85/s, 90/s, 95/s] }
+    metrics: [latency mean]
+    seeds: 5

@@ -48,4 +48,4 @@ claims:
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
 lesson: ./async-failover.md
 next: replication/stale-primary
-view: { selected: n1 }
+view: { selected: n1, figure: { kind: history } }

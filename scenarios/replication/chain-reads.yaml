@@ -39,5 +39,6 @@ claims:
 lesson: ./chain-reads.md
 next: replication/chain-tail-fails
 view:
+  figure: { kind: time-series, series: [latency-p99, latency-p50] }
   selected: n5
   positions: { n1: [0.5, 0.18], n2: [0.27, 0.68], n3: [0.42, 0.68], n4: [0.57, 0.68], n5: [0.72, 0.68] }

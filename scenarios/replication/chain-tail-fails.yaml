@@ -46,5 +46,6 @@ claims:
 lesson: ./chain-tail-fails.md
 next: replication/quorum-overlap
 view:
+  figure: { kind: history }
   selected: n3
   positions: { n1: [0.5, 0.18], n2: [0.32, 0.68], n3: [0.5, 0.68], n4: [0.68, 0.68] }

@@ -46,4 +46,4 @@ claims:
   - { description: "The history is linearizable.", expect: "check(linearizable) == valid" }
 lesson: ./fencing.md
 next: replication/chain-reads
-view: { selected: n3 }
+view: { selected: n3, figure: { kind: history } }

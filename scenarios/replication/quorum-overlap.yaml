@@ -45,4 +45,4 @@ claims:
   - { description: "No read is stale.", expect: "metric(stale-reads) == 0 and check(linearizable) == valid" }
 lesson: ./quorum-overlap.md
 next: replication/quorum-too-small
-view: { selected: n3 }
+view: { selected: n3, figure: { kind: history } }

@@ -34,4 +34,10 @@ claims:
   - { description: "The client reads values older than its own writes.", expect: "check(linearizable) == invalid" }
 lesson: ./quorum-too-small.md
 next: replication/sloppy-quorum
-view: { selected: n1 }
+view:
+  selected: n1
+  figure:
+    kind: time-series
+    title: Stale reads
+    series: [goodput as Operations, stale-reads]
+    cumulative: true

@@ -40,4 +40,9 @@ claims:
     expect: "metric(discarded-writes of job) > 0 and metric(discarded-writes of job) < 100"
 lesson: ./sentinel-discovery.md
 next: replication/split-brain
-view: { selected: store1 }
+view:
+  selected: store1
+  figure:
+    kind: time-series
+    title: Goodput
+    series: [goodput of shop as Shop (discovery), goodput of job as Job (fixed address)]

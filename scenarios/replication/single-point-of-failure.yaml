@@ -46,4 +46,4 @@ claims:
   - { description: "The history is linearizable.", expect: "check(linearizable) == valid" }
 lesson: ./single-point-of-failure.md
 next: replication/synchronous-replication
-view: { selected: n1 }
+view: { selected: n1, figure: { kind: history } }

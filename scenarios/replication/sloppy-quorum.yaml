@@ -44,4 +44,4 @@ claims:
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
 lesson: ./sloppy-quorum.md
 next: replication/tombstone-resurrection
-view: { selected: n4 }
+view: { selected: n4, figure: { kind: history } }

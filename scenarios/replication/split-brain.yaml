@@ -48,4 +48,4 @@ claims:
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
 lesson: ./split-brain.md
 next: replication/fencing
-view: { selected: n3 }
+view: { selected: n3, figure: { kind: history } }

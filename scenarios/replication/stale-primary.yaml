@@ -56,4 +56,4 @@ claims:
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
 lesson: ./stale-primary.md
 next: replication/sentinel-discovery
-view: { selected: n1 }
+view: { selected: n1, figure: { kind: history, title: Roles, lanes: [replicas] } }

@@ -43,4 +43,4 @@ claims:
   - { description: "A write that is redelivered before the deletion is harmless.", with: { visibilityTimeout: 500ms }, expect: "outcome(reader1, 2) == ok and result(reader1, 2) == none" }
 lesson: ./stale-redelivery.md
 next: replication/text-merge
-view: { selected: search1 }
+view: { selected: search1, figure: { kind: history } }

@@ -41,4 +41,4 @@ claims:
   - { description: "No write takes 200 ms or more, and no acknowledged write is lost.", expect: "metric(write-latency max) < 200ms and check(primary-backup/durability) == valid" }
 lesson: ./synchronous-replication.md
 next: replication/async-failover
-view: { selected: n1 }
+view: { selected: n1, figure: { kind: time-series, title: Write latency, series: [latency-p99, latency-p50] } }

@@ -49,3 +49,4 @@ claims:
   - { description: "The result is the same if the deletion and the insertion are concurrent.", with: { "workload.script[10].at": 3.2s }, expect: 'result(c3, 2) == "Ahoy,  my dear old friend!" and check(convergence) == valid' }
 lesson: ./text-merge.md
 next: consistency/cp-partition
+view: { figure: { kind: history } }

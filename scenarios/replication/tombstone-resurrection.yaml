@@ -43,4 +43,4 @@ claims:
   - { description: "With a tombstone TTL of six seconds, all three replicas have purged the tombstone by 9 s.", with: { tombstoneTtl: 6s }, expect: "count(forget, to=9s) == 3 and metric(resurrected-keys) == 0" }
 lesson: ./tombstone-resurrection.md
 next: replication/stale-redelivery
-view: { selected: n3 }
+view: { selected: n3, figure: { kind: history } }

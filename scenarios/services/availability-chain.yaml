@@ -35,3 +35,4 @@ claims:
   - { description: "If the tax service is down, no checkout succeeds, even with retries.", with: { attempts: 2, tax: 100%, run.until: 15s }, expect: "metric(operations-ok) == 0" }
 lesson: ./availability-chain.md
 next: services/graceful-degradation
+view: { figure: { kind: time-series, series: [availability], interval: 2s, limits: { One service: 98 } } }

@@ -26,3 +26,10 @@ claims:
   - { description: "With ten times the load and 64 workers, fewer than 5% of requests wait, and utilization is above 75%.", with: { workers: 64, rate: 1000/s, run.until: 8s }, expect: "metric(requests-queued) < 0.05 * metric(requests) and metric(utilization) > 0.75" }
 lesson: ./capacity-estimation.md
 next: services/availability-chain
+view:
+  figure:
+    kind: curve
+    title: Mean queueing delay
+    vary: { workers: [6, 7, 8, 9, 10, 12] }
+    metrics: [queue-time]
+    seeds: 3

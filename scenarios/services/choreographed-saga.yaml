@@ -39,3 +39,9 @@ claims:
   - { description: "Without lost acknowledgments, no order is charged twice, and declined orders are canceled.", with: { loss: 0% }, expect: "check(saga-atomicity) == valid and metric(compensations) > 0" }
 lesson: ./choreographed-saga.md
 next: services/snapshots-and-replay
+view:
+  figure:
+    kind: time-series
+    title: Orders and charges
+    series: [new-requests as Orders, offered-load of bank as Charges]
+    cumulative: true

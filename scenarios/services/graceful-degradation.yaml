@@ -38,3 +38,5 @@ claims:
   - { description: "If the call is still required, every page fails during the outage even with a 100 ms timeout.", with: { timeout: 100ms }, expect: "metric(operations-ok from 5s to 13s) == 0" }
 lesson: ./graceful-degradation.md
 next: services/retry-amplification
+view:
+  figure: { kind: time-series, title: Goodput and errors, series: [goodput as Pages served, errors] }

@@ -34,3 +34,10 @@ claims:
   - { description: "With 16 threads, throughput is about 980 requests per second and latency is about 16 ms.", with: { threads: 16 }, expect: "metric(goodput) > 940/s and metric(goodput) < 1030/s and metric(latency mean) > 15ms and metric(latency mean) < 17ms" }
 lesson: ./lock-contention.md
 next: services/lock-order-deadlock
+view:
+  figure:
+    kind: curve
+    title: Throughput
+    vary: { threads: [1, 2, 4, 8, 12, 16, 24, 32] }
+    metrics: [goodput]
+    limits: { One global lock: 1000 }

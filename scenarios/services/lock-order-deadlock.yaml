@@ -34,3 +34,8 @@ claims:
   - { description: "A 200 ms lock timeout breaks each deadlock, and about 2% of requests fail.", with: { timeout: 200ms }, expect: "violated(no-deadlock) and metric(error-rate) > 0.01 and metric(error-rate) < 0.03" }
 lesson: ./lock-order-deadlock.md
 next: services/pool-deadlock
+view:
+  figure:
+    kind: time-series
+    title: Lock holders and waiters
+    series: [resource-holders of bank, resource-waiters of bank]

@@ -39,3 +39,10 @@ claims:
   - { description: "A 10 s lease outlasts this pause, but the second request waits for more than four seconds.", with: { ttl: 10s }, expect: "check(no-lost-updates) == valid and metric(latency min) > 4s" }
 lesson: ./lock-without-fencing.md
 next: services/orchestrated-saga
+view:
+  figure:
+    kind: time-series
+    title: Workers that hold the lease
+    series: [resource-holders of workers]
+    interval: 100ms
+    limits: { Mutual exclusion: 1 }

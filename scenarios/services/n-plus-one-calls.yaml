@@ -36,3 +36,9 @@ claims:
   - { description: "With one batch, a page takes 40 ms and needs two calls.", with: { batch: 50 }, expect: "metric(latency max) == 40ms and metric(requests of catalog) == 2 * metric(operations)" }
 lesson: ./n-plus-one-calls.md
 next: services/join-or-fan-out
+view:
+  figure:
+    kind: curve
+    title: Page latency
+    vary: { batch: [1, 2, 5, 10, 25, 50] }
+    metrics: [latency p50]

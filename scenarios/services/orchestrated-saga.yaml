@@ -53,3 +53,8 @@ claims:
   - { description: "With a durable log but without idempotent charges, some customers pay twice.", with: { durable: true, idempotent: false }, expect: "violated(saga-atomicity) and metric(server-requests of payments endpoint charge) > metric(sagas-completed) + metric(sagas-compensated)" }
 lesson: ./orchestrated-saga.md
 next: services/choreographed-saga
+view:
+  figure:
+    kind: time-series
+    title: Saga outcomes
+    series: [sagas-completed of orders, sagas-compensated of orders, sagas-unfinished of orders]

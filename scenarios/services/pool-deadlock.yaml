@@ -41,3 +41,8 @@ claims:
   - { description: "With an acquire timeout of 250 ms, the service recovers.", with: { services.orders.pools.connections.acquireTimeout: 250ms }, expect: "metric(acquire-timeouts) > 0 and metric(availability from 10s) == 1" }
 lesson: ./pool-deadlock.md
 next: services/lock-without-fencing
+view:
+  figure:
+    kind: time-series
+    title: Connection pool
+    series: [resource-holders of orders, resource-waiters of orders, pool-size of orders]

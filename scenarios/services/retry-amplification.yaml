@@ -29,3 +29,9 @@ claims:
   - { description: "If only the orders service retries and it has a retry budget, the database receives 110 requests.", with: { client: 1, gateway: 1, budget: 50 }, expect: "metric(requests of db) == 110" }
 lesson: ./retry-amplification.md
 next: services/token-lifetime
+view:
+  figure:
+    kind: time-series
+    title: Calls per tier
+    series: [new-requests as Users, offered-load of gateway as Gateway, offered-load of orders as Orders, offered-load of db as Database]
+    interval: 500ms

@@ -38,3 +38,4 @@ claims:
   - { description: "Without refreshing ahead, the provider issues about four tokens per minute.", expect: "metric(requests of identity from 22min) > 55 and metric(requests of identity from 22min) < 65" }
 lesson: ./token-lifetime.md
 next: services/lock-contention
+view: { figure: { kind: time-series, series: [availability], from: 10min, to: 25min } }

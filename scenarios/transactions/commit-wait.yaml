@@ -40,4 +40,4 @@ claims:
   - { description: "Timestamp order matches real-time order.", expect: "check(strict-serializable) == valid" }
 lesson: ./commit-wait.md
 next: transactions/two-phase-commit-blocking
-view: { selected: n1 }
+view: { selected: n1, figure: { kind: history } }

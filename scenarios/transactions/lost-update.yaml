@@ -38,4 +38,4 @@ claims:
   - { description: "An update is lost, which snapshot isolation and serializability do not allow.", expect: "check(snapshot-isolation) == invalid and check(serializable) == invalid" }
 lesson: ./lost-update.md
 next: transactions/write-skew
-view: { selected: n1 }
+view: { selected: n1, figure: { kind: history } }

@@ -33,4 +33,4 @@ claims:
     expect: role(n2, at=200ms) == committed and role(n3, at=200ms) == committed and role(n4, at=200ms) == committed
 lesson: ./two-phase-commit-blocking.md
 next: overload/utilization-and-latency
-view: { selected: n1 }
+view: { selected: n1, figure: { kind: history, title: Participant states } }

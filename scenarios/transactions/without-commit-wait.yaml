@@ -41,4 +41,4 @@ claims:
   - { description: "Timestamp order differs from real-time order.", expect: "check(strict-serializable) == invalid" }
 lesson: ./without-commit-wait.md
 next: transactions/commit-wait
-view: { selected: n2 }
+view: { selected: n2, figure: { kind: history } }

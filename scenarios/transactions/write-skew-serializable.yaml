@@ -39,4 +39,4 @@ claims:
   - { description: "The history is strictly serializable.", expect: "check(strict-serializable) == valid" }
 lesson: ./write-skew-serializable.md
 next: transactions/without-commit-wait
-view: { selected: n1 }
+view: { selected: n1, figure: { kind: history } }

@@ -40,4 +40,4 @@ claims:
   - { description: "The history is not serializable: neither transaction can come first.", expect: "check(serializable) == invalid" }
 lesson: ./write-skew.md
 next: transactions/write-skew-serializable
-view: { selected: n1 }
+view: { selected: n1, figure: { kind: history } }

@@ -73,7 +73,8 @@ function indexEntry(file: string): Fields {
   return {
     name,
     title,
-    view,
+    // The figure is part of the run, so it need not load with the index.
+    view: view === undefined ? undefined : { ...asFields(view), figure: undefined },
     concept: concept === topic ? undefined : concept,
     lesson: lesson === `./${baseName}.md` ? 1 : lesson,
     seed: seedText === DEFAULT_SEED ? undefined : seedText,
@@ -81,9 +82,8 @@ function indexEntry(file: string): Fields {
 }
 
 function detailsEntry(file: string): Fields {
-  const { summary, keywords, next, predict, cluster, services, run, faults } = readYaml(file);
+  const { summary, keywords, next, predict, cluster, services, run } = readYaml(file);
   const { program, nodes = 3 } = asFields(cluster);
-  const faultTimes = Array.isArray(faults) ? faults.map((fault) => asFields(fault)["at"]) : [];
   return {
     summary,
     keywords,
@@ -94,7 +94,6 @@ function detailsEntry(file: string): Fields {
       ? { nodes: Array.isArray(nodes) ? nodes.length : nodes }
       : { systems: Object.keys(asFields(services)).length }),
     until: asFields(run)["until"],
-    firstFault: faultTimes.find((at) => typeof at === "string"),
     experiments: experimentsFor(readYaml(file)),
   };
 }
@@ -130,7 +129,7 @@ function experimentsFor({
 }
 
 /** Returns the sorted paths of all YAML files in a folder and its subfolders, with forward slashes. */
-function listYamlFiles(folder: string): string[] {
+export function listYamlFiles(folder: string): string[] {
   return readdirSync(folder, { recursive: true, encoding: "utf8" })
     .filter((file) => file.endsWith(".yaml"))
     .map((file) => `${folder}/${file.replaceAll("\\", "/")}`)
@@ -138,7 +137,7 @@ function listYamlFiles(folder: string): string[] {
 }
 
 /** Returns `consensus/split-vote` for `scenarios/consensus/split-vote.yaml`. */
-function nameOf(file: string): string {
+export function nameOf(file: string): string {
   return file.slice(file.indexOf("/") + 1, -".yaml".length);
 }
 

@@ -10,6 +10,7 @@ export * from "./threshold/trials.ts";
 export { safeProbability } from "./threshold/safe-value.ts";
 export * from "./sweep/cell.ts";
 export * from "./sweep/cell-sweep.ts";
+export * from "./sweep/figure-sweep.ts";
 export * from "./optimize/optimize.ts";
 export * from "./optimize/plan-optimization.ts";
 export * from "./sampling/factor.ts";

@@ -145,3 +145,5 @@ export {
 } from "./programs.ts";
 export type { ProgramRegistry } from "../runtime/index.ts";
 export { isQueueingCluster } from "./compile/recording.ts";
+export type { Figure } from "./figure/figure-schema.ts";
+export { parseSeries, RATE_UNIT, SERIES, type SeriesName } from "./figure/series.ts";

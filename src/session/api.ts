@@ -4,6 +4,7 @@ import type {
   Coverage,
   EdgeTotals,
   EndpointTotals,
+  Figure,
   Recovery,
   Diagnosis,
   Summary,
@@ -209,6 +210,8 @@ export interface RunInfo {
   readonly measures: readonly MeasureInfo[];
   /** Node positions from the scenario, by name, as fractions of the topology view's width and height. */
   readonly positions: Readonly<Record<string, readonly [x: number, y: number]>>;
+  /** The key figure, if the scenario declares one. See `figureOf`. */
+  readonly figure?: Figure | undefined;
   /** Message and timer names, indexed by `TraceColumns.tag` for deliveries, drops and timers. */
   readonly tags: readonly TagInfo[];
   /** The fault plan: the scenario's entries in order, followed by those that a nemesis generated. */
@@ -331,6 +334,10 @@ export interface NodeInfo {
   readonly calls?: string;
   /** For a client, its workload kind. */
   readonly workload?: string;
+  /** Whether the client generates operations, instead of only following a script. */
+  readonly hasLoad?: true;
+  /** For a client, the latency threshold of its SLO, if it has one. */
+  readonly sloLatencyUs?: number;
   /** Whether the client is open-loop, with a rate that the `load` fault can change. */
   readonly hasRate?: true;
   /** For a client, its availability SLO as a fraction of operations, if it has one. */

@@ -6,7 +6,7 @@ export { editedFileName, runName } from "./run-name.ts";
 export { scenarioOf } from "./scenario-of.ts";
 export { storyOf } from "./story.ts";
 export { createSession } from "./session.ts";
-export { ENGINE, type Conclusion, type Diagnosis, type Summary } from "../scenario/index.ts";
+export { ENGINE, type Conclusion, type Diagnosis, type Figure, type Summary } from "../scenario/index.ts";
 export {
   EXPORT_FORMATS,
   exportParts,

@@ -78,6 +78,7 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
             })),
           ]
         : [],
+    figure: scenario.document.view?.figure,
     positions: scenario.document.view?.positions ?? {},
     tags: tagsOf(cluster),
     faults: faultsOf(branch),
@@ -179,6 +180,7 @@ function nodeInfo(
   const { name, spec, program, costUs } = node;
   const { kind, group, calls, options } = spec;
   const termLabel = program.replication?.termLabel;
+  const own = (kind === "client" ? options : {}) as { load?: object; sloLatencyUs?: number };
   // The load analysis estimates a node's capacity from its `concurrency`, so it needs to know if anything else can
   // limit the node's throughput. Check the initial settings and the settings after each `reconfigure` fault.
   //
@@ -200,6 +202,8 @@ function nodeInfo(
     program: program.name,
     displayKind: kind === "client" ? "clients" : (program.display.kind ?? "store"),
     ...(program.forwarding?.isAsync === true ? { isAsync: true } : {}),
+    ...(own.load !== undefined && { hasLoad: true }),
+    ...(own.sloLatencyUs !== undefined && { sloLatencyUs: own.sloLatencyUs }),
     ...(group === undefined ? {} : { group }),
     ...(calls === undefined ? {} : { calls }),
     ...(clients === undefined ? {} : { workload: clients.kind }),

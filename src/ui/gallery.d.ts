@@ -42,8 +42,6 @@ declare module "virtual:gallery-details" {
     /** Number of systems. Replaces `nodes` if the scenario has more than one system. */
     readonly systems?: number;
     readonly until?: string;
-    /** Time of the first fault, such as `2s`. */
-    readonly firstFault?: string;
     readonly predict?: Prediction;
     /** The experiments that apply to a lesson's scenario. */
     readonly experiments?: readonly ExperimentName[];
@@ -85,4 +83,9 @@ declare module "virtual:gallery-details" {
   ): Promise<{ readonly text: string; readonly data: unknown }> | undefined;
   /** Loads the text of a lesson by its path under `scenarios/`. Returns undefined if there is no such file. */
   export function readGalleryLesson(file: string): Promise<string> | undefined;
+}
+
+/** The URL of each lesson's thumbnail, by scenario name. A plain build has only those that an earlier build has cached. */
+declare module "virtual:thumbnails" {
+  export const thumbnails: Readonly<Record<string, string>>;
 }

@@ -136,8 +136,9 @@ async function walkViews(walk: Walk, panel: (page: Page) => Locator): Promise<vo
   await walk.tab("History");
   await walk.stop("history", view(page));
   await walk.tab("Charts");
-  await page.locator(".chart").first().waitFor();
+  await page.locator(".charts .plot").first().waitFor();
   await walk.stop("charts", view(page));
+  await page.getByRole("button", { name: "More charts" }).click();
   await page.getByRole("button", { name: "As a table" }).click();
   await walk.stop("charts as a table", view(page));
 }

@@ -139,7 +139,7 @@ browserTest(
     await page.getByRole("checkbox", { name: "With answers" }).check();
     await summary.first().waitFor();
     await page.locator(".prose").waitFor();
-    await page.locator("canvas.drawn").waitFor();
+    await page.locator(".sheet .plot svg text").first().waitFor();
     await selectFromMenu(page, "Dark theme");
     const themes = await page.evaluate(() =>
       ["beforeprint", "afterprint"].map((event) => {

@@ -44,7 +44,7 @@ browserTest("clicking a term in a lesson shows its definition and an example run
     .or(definition.getByRole("link"))
     .first()
     .waitFor();
-  await definition.locator("canvas.drawn").waitFor();
+  await definition.getByText("See it in").waitFor();
   expect(await axeFindings(definition)).toEqual([]);
   await escape(page);
   await definition.waitFor({ state: "hidden" });

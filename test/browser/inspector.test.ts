@@ -122,8 +122,9 @@ browserTest(
 
     // Use the keyboard to reach the bin with the slowest operation, then open that operation.
     await page.getByRole("tab", { name: "Charts" }).click();
-    const latency = page.getByRole("slider", { name: "Latency of operations: events" });
+    const latency = page.getByRole("slider", { name: "Latency of all completed operations over time" });
     await latency.focus();
+    await page.keyboard.press("Home");
     const slow = async (): Promise<boolean> =>
       /p99 [1-9][\d.]* s/.test((await latency.getAttribute("aria-valuetext")) ?? "");
     for (let press = 0; press < 100 && !(await slow()); press++) await page.keyboard.press("ArrowRight");
@@ -135,12 +136,17 @@ browserTest(
     // Repeat with the pointer, and with the table view.
     const at = await clock(page);
     await page
-      .locator(".chart-plot")
+      .locator(".plot-body")
       .nth(2)
       .click({ position: { x: 120, y: 40 } });
     await until("it goes there", async () => (await clock(page)) !== at);
+    await button(page, "More charts").click();
     await button(page, "As a table").click();
-    await page.getByRole("table", { name: "Metrics over time" }).getByRole("button").first().click();
+    await page
+      .getByRole("table", { name: /^Operations completed/ })
+      .getByRole("button")
+      .first()
+      .click();
     await until("and back", async () => (await clock(page)) < 0.5);
     expect(problems).toEqual([]);
   },

@@ -151,7 +151,7 @@ browserTest(
       .getByRole("heading", { name: /^write x 5/ })
       .waitFor();
     await find("charts");
-    await page.locator(".chart").first().waitFor();
+    await page.locator(".charts .plot").first().waitFor();
     await page.keyboard.press("Control+k");
     await searchField(page).fill("zzzzz");
     await page.getByText("Nothing found in this run or on this page.").waitFor();

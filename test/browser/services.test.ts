@@ -123,27 +123,23 @@ browserTest("reports that a run with services does not recover, and why", async 
 browserTest("navigates the charts by keyboard and expands a store", async ({ visit }) => {
   const { page, problems } = await openServices(visit);
   await scrubTo(page, 0.9);
-  const charts = page.getByRole("slider", { name: "orders over time" });
+  const charts = page.getByRole("slider", { name: "Load and goodput over time" });
   await charts.focus();
-  for (let count = 0; count < 3; count++) await page.keyboard.press("PageUp");
-  expect(await charts.getAttribute("aria-valuetext")).toMatch(
-    /^\d+\.\d s: offered load \d+\/s, retries \d+\/s; served /,
-  );
   const before = await timeline(page).getAttribute("aria-valuenow");
-  await page.keyboard.press("Enter");
+  for (let count = 0; count < 3; count++) await page.keyboard.press("ArrowLeft");
   expect(await timeline(page).getAttribute("aria-valuenow")).not.toBe(before);
-  await page.getByRole("button", { name: "Latencies" }).click();
-  const latencies = page.getByRole("slider", { name: "Latencies of orders" });
-  await latencies.focus();
-  for (let count = 0; count < 20; count++) await page.keyboard.press("PageUp");
-  await page.keyboard.press("PageDown");
-  expect(await latencies.getAttribute("aria-valuetext")).toMatch(
-    / s: p50 .+, p99 .+, \d+% of completed, \d+ without a response$/,
+  expect(await charts.getAttribute("aria-valuetext")).toMatch(
+    /^[\d.]+ s: Offered load \d+ req\/s, .*Goodput \d+ req/,
   );
+  await page.getByRole("button", { name: "More charts" }).click();
+  await page
+    .getByRole("button", { name: /^[\d.]+ s, Failed: \d+ operation/ })
+    .first()
+    .focus();
   await page.keyboard.press("Enter");
   await inspector(page).getByRole("list", { name: "Attempts" }).getByRole("button").first().waitFor();
   expect(await axeFindings(inspector(page))).toEqual([]);
-  expect(await axeFindings(page.locator(".load-charts"))).toEqual([]);
+  expect(await axeFindings(page.locator(".charts"))).toEqual([]);
   await page.getByRole("button", { name: "Show nodes of store" }).click();
   await page.getByRole("button", { name: "Hide nodes of store" }).waitFor();
   expect(await page.locator(".topology .node").count()).toBe(3);
@@ -205,10 +201,10 @@ browserTest(
     const { page } = await openServices(visit, { viewport: { width: 390, height: 700 } });
     await page.getByRole("tab", { name: "Charts" }).click();
     await scrubTo(page, 0.9);
-    await page.locator(".load-plot text", { hasText: "error budget" }).waitFor({ state: "attached" });
-    const covered = await page.locator(".load-charts").evaluate((charts) => {
+    await page.locator(".charts .plot text", { hasText: "Goodput" }).waitFor({ state: "attached" });
+    const covered = await page.locator(".charts").evaluate((charts) => {
       const labels = Array.from(charts.querySelectorAll("text"));
-      const buttons = Array.from(charts.querySelectorAll(".load-more, .load-latency"));
+      const buttons = Array.from(charts.querySelectorAll("button, select"));
       return labels.flatMap((label) => {
         label.scrollIntoView({ block: "nearest" });
         const a = label.getBoundingClientRect();
@@ -232,12 +228,15 @@ clients: { users: { calls: api, count: 1, rate: 1/s, arrivals: constant, from: 5
 run: { until: 10s }
 `;
   const { page, problems } = await visit(await scenarioUrl("waves.yaml", source, 9_500_000));
-  const row = (title: string) => page.locator(".load-plot > svg > g", { hasText: title });
+  const points = (series: string) => page.locator(`.charts [data-series="${series}"] circle`);
   await waitForFingerprint(page);
-  await row("attempts").locator("circle").nth(7).waitFor();
-  expect(await row("attempts").locator("circle").count()).toBe(8);
-  // Each wave has one point for p50 and one for p99.
-  expect(await row("latency").locator("circle").count()).toBe(16);
+  await page.getByRole("button", { name: "More charts" }).click();
+  await points("Attempts").nth(7).waitFor();
+  expect(await points("Attempts").count()).toBe(8);
+  for (const series of ["p50", "p99"])
+    expect(
+      await page.locator(".charts .plot").nth(1).locator(`[data-series="${series}"] circle`).count(),
+    ).toBe(8);
   expect(problems).toEqual([]);
 });
 

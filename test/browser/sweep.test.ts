@@ -28,10 +28,7 @@ browserTest(
     await page.locator(".sweep-form").getByRole("button", { name: "Run", exact: true }).click();
     await page.getByText(/^45 runs in/).waitFor();
 
-    await page
-      .getByRole("cell")
-      .getByRole("button", { name: /^latency 9ms, nodes 5: \d/ })
-      .click();
+    await page.getByRole("button", { name: /^latency 9ms, nodes 5: \d/ }).click();
     await page.keyboard.press("ArrowLeft");
     await page.getByText("Runs with latency 7ms, nodes 5").waitFor();
     expect(await axeFindings(page)).toEqual([]);
@@ -135,7 +132,7 @@ metrics: [latency mean, service-time]
     })) {
       const { page, problems } = await openPage(`${address}?${query}`);
       await page.getByText(/^\d+ runs in/).waitFor();
-      await page.locator(".sweep-curve text", { hasText: "100,000" }).first().waitFor();
+      await page.locator(".plot-body text", { hasText: "100,000" }).first().waitFor();
       for (const mode of ["normal", "projector"]) {
         if (mode === "projector") await selectFromMenu(page, "Projector mode");
         await page.evaluate(async () => {
@@ -153,7 +150,7 @@ metrics: [latency mean, service-time]
 
 /** Runs in the page. Returns the chart labels that extend beyond their chart or overlap another label. */
 function unreadableLabels(): string[] {
-  return [...document.querySelectorAll(".sweep-curve svg")].flatMap((svg) => {
+  return [...document.querySelectorAll(".plot-body > svg")].flatMap((svg) => {
     const frame = svg.getBoundingClientRect();
     const labels = [...svg.querySelectorAll("text")];
     return labels.flatMap((label) => {

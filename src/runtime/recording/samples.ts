@@ -580,7 +580,7 @@ export function saveTotals(node: Node, nowUs: number): void {
  * Whether any replica reports load measures, as services, caches and queues do. Data stores do not count: they report
  * at most a backlog and the counters of an optional outbox.
  */
-export function hasServices(nodes: readonly Node[]): boolean {
+export function hasServices(nodes: readonly Pick<Node, "isReplica" | "program">[]): boolean {
   return nodes.some(
     ({ isReplica, program }) =>
       isReplica &&

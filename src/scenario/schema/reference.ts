@@ -2,6 +2,7 @@ import { ERROR_DESCRIPTIONS } from "./error-descriptions.ts";
 import { describeChecks } from "./describe-checks.ts";
 import { claimFunctions } from "../claims/functions.ts";
 import { ENGINE } from "../engine.ts";
+import { SERIES } from "../figure/series.ts";
 import { documentJsonSchema } from "./json-schema.ts";
 import { allMetrics } from "../metrics/registry.ts";
 import { STATISTICS } from "../metrics/summary-statistics.ts";
@@ -68,6 +69,7 @@ export function scenarioReference(): string {
     ...settingsPart(),
     ...checksPart(),
     ...metricsPart(),
+    ...seriesPart(),
     ...claimsPart(),
   ].join("\n");
 }
@@ -94,6 +96,22 @@ function head(): string[] {
     "",
     ...table(["quantity", "syntax"], QUANTITIES),
     ...table(["distribution", "description"], DISTRIBUTIONS),
+  ];
+}
+
+function seriesPart(): string[] {
+  const rows = Object.entries(SERIES).map(([name, { unit, scope, description }]) => [
+    code(name),
+    unit,
+    scope === "both" ? "clients or replicas" : scope,
+    description,
+  ]);
+  return [
+    "## Series",
+    "",
+    "The values of `view.figure.series`. `of` selects a system, a client group or a node. `by node` draws one line per node, and `as` sets the label. See [Key figures](web-app.md#key-figures).",
+    "",
+    ...table(["series", "unit", "of", "description"], rows),
   ];
 }
 

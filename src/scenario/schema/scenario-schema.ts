@@ -13,6 +13,7 @@ import {
   wholeNumber,
 } from "../../runtime/index.ts";
 import { NAME, name, workloads } from "../../workloads/index.ts";
+import { figureSchema } from "../figure/figure-schema.ts";
 import { modelCheckSchemaFor } from "./model-check-schema.ts";
 import { drift, faultEntryFor, nemesisSchema } from "./fault-schema.ts";
 import { programs } from "../programs.ts";
@@ -394,6 +395,9 @@ const view = z
   .strictObject({
     from: duration.describe("Time at which the web app opens the run. Default: the start of the run."),
     to: duration.describe("With `from`, the end of the time range that the diagram shows."),
+    figure: figureSchema.describe(
+      "The key figure, which lessons and thumbnails show. Default: load and goodput if the clients generate load, and otherwise the history.",
+    ),
     selected: name.describe("The node that the web app selects initially."),
     speed: z
       .number()

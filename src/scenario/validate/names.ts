@@ -2,6 +2,7 @@ import { formatDuration } from "../../base/index.ts";
 import { UNNAMED, type Program } from "../../runtime/index.ts";
 import { workloads, type EndpointMix, type WorkloadContext } from "../../workloads/index.ts";
 import { checkFaults } from "./faults.ts";
+import { checkFigure } from "./figure.ts";
 import { checkNetwork } from "./network.ts";
 import { checkNodeLists, checkNodeNames, checkOptions } from "./nodes.ts";
 import { checkProgram } from "./program.ts";
@@ -95,6 +96,7 @@ export function checkNames(
       ...checkTimes(sections),
       ...checkOpening(sections, yaml),
       ...checkParams(sections, yaml),
+      ...checkFigure(sections, nodes, names),
       ...checks.problems,
       ...metrics.problems,
       ...claims.problems,

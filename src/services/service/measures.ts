@@ -3,6 +3,7 @@ import { callerBurst } from "../../rpc/index.ts";
 import type { Measure } from "../../runtime/index.ts";
 import { areaUntil } from "../occupancy.ts";
 import { burstInUse } from "../rate-limit.ts";
+import { describeResources } from "./steps/resource-use.ts";
 import { inFlightLimit, type ServiceState } from "./state.ts";
 
 type Measured = Omit<Measure, "of"> & { of(state: ServiceState, nowUs: number): number };
@@ -73,6 +74,7 @@ export const serviceMeasures = {
     role: "dropped",
     canChange: hasEndpoints,
   },
+  "sagas-started": counter("sagas that started", ({ startedSagas }) => startedSagas),
   "sagas-completed": counter("sagas whose steps all succeeded", ({ completedSagas }) => completedSagas),
   "sagas-compensated": counter(
     "sagas that ended after a step failed",
@@ -125,6 +127,12 @@ export const serviceMeasures = {
     ),
     role: "burst",
   },
+  holders: gauge("steps that hold a pool, lock or lease", (state) =>
+    describeResources(state).reduce((sum, { held }) => sum + held, 0),
+  ),
+  "pool-size": gauge("total size of the pools", ({ options }) =>
+    Object.values(options.pools).reduce((sum, { size }) => sum + size, 0),
+  ),
   active: gauge("slots in use", ({ inUse }) => inUse.count),
   concurrency: gauge("requests that can run concurrently", ({ capacity }) => capacity.count),
   limit: gauge("limit on requests in flight, or 0 if unbounded", (state) => inFlightLimit(state) ?? 0),

@@ -185,6 +185,7 @@ const NO_STEP_COUNTS = {
   resourceWaiters: 0,
   resourceWaits: 0,
   acquireTimeoutCount: 0,
+  startedSagas: 0,
   completedSagas: 0,
   compensatedSagas: 0,
   compensations: 0,

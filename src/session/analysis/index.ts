@@ -30,8 +30,7 @@ export {
   limitApplies,
   type ThroughputLimit,
   clientsOf,
-  servicePoint,
-  type ServicePoint,
+  medianLatency,
 } from "./load/bottleneck.ts";
 export { sumResources } from "./load/resources.ts";
 export { callGraphOf, isMeasured, layersOf, type CallGroup } from "./load/call-graph.ts";
@@ -58,17 +57,8 @@ export {
 export { findOverloadOnset, latestIncidentFaults } from "./load/incident.ts";
 export { BIN_US } from "./load/latencies.ts";
 export { clientLatencyBreakdown, residenceTimeBreakdown } from "./load/latency-breakdown.ts";
-export { loadOf, RATE_WINDOW_US, RunLoad, type ChartedGauge, type ServiceLoad } from "./load/run-load.ts";
-export {
-  MESSAGE_FAMILIES,
-  RunBins,
-  type Completion,
-  type MessageFamily,
-  BinCounter,
-  binOf,
-  timeBins,
-  type TimeBins,
-} from "./run-bins.ts";
+export { loadOf, RATE_WINDOW_US, RunLoad, type ServiceLoad } from "./load/run-load.ts";
+export { MESSAGE_FAMILIES, RunBins, BinCounter } from "./run-bins.ts";
 export { RunData } from "./run-data.ts";
 export { faultsAt, isInstant, partitionsAt } from "./trace/active-faults.ts";
 export { Columns, rank } from "./trace/columns.ts";
@@ -104,3 +94,7 @@ export type {
   TimeSeries,
   Tone,
 } from "./figures/figure-data.ts";
+export { historyOf } from "./figures/history.ts";
+export { latencyGridOf } from "./figures/latency-grid.ts";
+export type { RunSoFar } from "./figures/run-series.ts";
+export { faultMarksOf, figureOf, hasLoad, standardCharts, timeSeriesOf } from "./figures/time-series.ts";

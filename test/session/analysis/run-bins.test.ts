@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { binOf, RunBins, timeBins } from "../../../src/session/analysis/run-bins.ts";
-import { isolatedBins } from "../../../src/ui/views/common/isolated-bins.ts";
+import { isolatedBins } from "../../../src/ui/views/charts/kit/isolated-bins.ts";
 import { EventKind, isDrop, isMessage } from "../../../src/runtime/index.ts";
 import { NO_CAUSE } from "../../../src/kernel/index.ts";
 import { RunData } from "../../../src/session/analysis/run-data.ts";

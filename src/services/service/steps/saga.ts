@@ -114,6 +114,7 @@ function begin(execution: Execution, task: Task, frame: Frame, step: StepOf<"sag
     isCompensating: false,
   };
   const handle = job.resumedSaga ?? slabInsert(state.sagas, record);
+  if (job.resumedSaga === undefined) state.startedSagas++;
   const spans = { ...frame };
   frame.data = { handle, wasShielded: task.isShielded, spans, effects: 0 } satisfies Progress;
   task.isShielded = true;

@@ -48,6 +48,8 @@ export interface TimeSeries {
   readonly timesUs: readonly number[];
   readonly series: readonly Series[];
   readonly limits?: readonly Limit[];
+  /** For latencies, the percentage of the completed requests that succeeded, which are the only ones measured. */
+  readonly coverage?: SeriesValues;
   /** The minimum extent of the y axis, such as 100 for percentages. */
   readonly top?: number;
   readonly isLogarithmic?: boolean;

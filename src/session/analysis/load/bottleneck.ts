@@ -1,4 +1,4 @@
-import { percentile } from "../../../base/index.ts";
+import { percentile, sum } from "../../../base/index.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { RATE_WINDOW_US, type RunLoad } from "./run-load.ts";
 import { BIN_US } from "./latencies.ts";
@@ -158,72 +158,28 @@ function reachableFrom(load: RunLoad, system: string): readonly CallGroup[] {
   return load.groups.filter(({ name }) => found.has(name));
 }
 
-/** Metrics of a service and its clients over one time span. Rates are per second. */
-export interface ServicePoint {
-  readonly offered: number;
-  readonly retries: number;
-  /** Estimated capacity, or undefined if there is no estimate. */
-  readonly capacity: number | undefined;
-  readonly done: number;
-  /**
-   * Goodput: the rate of requests that the service completed while their client was still waiting. It is derived from
-   * the clients' successes, so it is undefined if the service also has callers that are not clients.
-   */
-  readonly inTime: number | undefined;
-  readonly waiting: number;
-  readonly p50: number | undefined;
-  readonly p99: number | undefined;
-  /** Fraction of completed requests that succeeded. The percentiles cover only those. */
-  readonly coverage: number | undefined;
-  /**
-   * Mean time that departing requests spent in the service. It is a fallback for the latency percentiles, set only if
-   * the service completed requests but no client latency is known.
-   */
-  readonly residenceUs: number | undefined;
-  /** Mean number of attempts per completed request. It never exceeds the policy's limit. */
-  readonly attempts: number | undefined;
-  /** The clients' error budget burn rate, or undefined if no request completed. */
-  readonly burn: number | undefined;
-}
-
 /** Returns the client groups that call a service. The list is empty if only other services call it. */
 export function clientsOf(load: RunLoad, service: string): readonly CallGroup[] {
   return load.callersOf(service).filter(({ kind }) => kind === "clients");
 }
 
-/** Returns a service's metrics, averaged over a window of `meanUs` microseconds that ends at a sample row. */
-export function servicePoint(load: RunLoad, service: string, row: number, meanUs: number): ServicePoint {
+/**
+ * Returns the median latency of a service's clients over the `meanUs` microseconds that end at a sample row, and the
+ * fraction of the completed requests that it covers, which are those that succeeded.
+ */
+export function medianLatency(
+  load: RunLoad,
+  service: string,
+  row: number,
+  meanUs: number,
+): Record<"p50" | "coverage", number | undefined> {
   const groups = clientsOf(load, service);
-  const now = load.service(service, row, meanUs);
   const clients = groups.map(({ name }) => load.clients(name, row, meanUs));
-  const sumOf = (field: "ok" | "failed" | "completedAttempts"): number =>
-    clients.reduce((sum, one) => sum + one[field], 0);
-  const [ok, failed] = [sumOf("ok"), sumOf("failed")];
-  const { capacity } = load.service(service, row);
+  const [ok, failed] = [sum(clients.map((one) => one.ok)), sum(clients.map((one) => one.failed))];
   const endUs = load.timeAt(row);
-  const [from, to] = [
-    Math.round(load.timeAt(load.rowAt(endUs - meanUs)) / BIN_US),
-    Math.round(endUs / BIN_US),
-  ];
-  const latencyAt = (fraction: number): number | undefined =>
-    load.latencyQuantile(groups, fraction, from, to);
-  const p50 = latencyAt(0.5);
-  const burnRates = clients.map((one, index) => {
-    const bad = one.failed + (load.rate(groups[index]!.name, "slow", row, meanUs) ?? 0);
-    return bad === 0 ? 0 : bad / (one.ok + one.failed) / (1 - load.objectiveOf(groups[index]!));
-  });
+  const from = Math.round(load.timeAt(load.rowAt(endUs - meanUs)) / BIN_US);
   return {
-    offered: now.offered,
-    retries: now.repeated,
-    capacity,
-    done: now.served,
-    inTime: load.callersOf(service).length === groups.length ? Math.min(now.served, ok) : undefined,
-    waiting: now.waiting,
-    p50,
-    p99: latencyAt(0.99),
+    p50: load.latencyQuantile(groups, 0.5, from, Math.round(endUs / BIN_US)),
     coverage: ok + failed > 0 ? ok / (ok + failed) : undefined,
-    residenceUs: p50 === undefined && now.served + now.failed > 0 ? now.residenceUs : undefined,
-    attempts: ok + failed > 0 ? sumOf("completedAttempts") / (ok + failed) : undefined,
-    burn: ok + failed > 0 ? Math.max(...burnRates) : undefined,
   };
 }

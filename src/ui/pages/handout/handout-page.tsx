@@ -1,8 +1,8 @@
-import { useCallback, useEffect, useState, type ReactNode } from "react";
-import type { Summary } from "../../../session/index.ts";
+import { useEffect, useState, type ReactNode } from "react";
+import { figureOf } from "../../../session/index.ts";
+import { askedAtUs } from "../../run/state/lesson-store.ts";
 import { entryOf, type GalleryEntry } from "../../views/scenario-list/entries.ts";
-import { acquirePreviewEngine, summaryOf } from "../../views/scenario-list/preview-engine.ts";
-import { Preview } from "../../views/scenario-list/preview.tsx";
+import { RunFigure } from "../../views/charts/run-figure.tsx";
 import { findScenario, readLesson } from "../../shared/catalog/scenarios.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
 import { Markdown } from "../../views/lesson/markdown.tsx";
@@ -12,6 +12,7 @@ import { isFile } from "../../shared/navigation/url.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { toAbsoluteUrl } from "../../views/share/use-shared.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { useSheetRuns, type SheetRun } from "./use-sheet-runs.ts";
 import "../../views/lesson/lesson.css";
 import "./handout.css";
 
@@ -20,15 +21,12 @@ interface Props {
   readonly of: string;
 }
 
-/** Renders printable lessons, each with its text, a preview of the run, its question, and optionally the answer. */
+/** Renders printable lessons, each with its text, its key figure, its question, and optionally the answer. */
 export function HandoutPage({ of }: Props): ReactNode {
   const [hasAnswers, setAnswers] = useState(false);
   const [sheets] = useState(() => sheetsOf(of));
-  const [drawnCount, setDrawnCount] = useState(0);
-  const onReady = useCallback(() => setDrawnCount((before) => before + 1), []);
-  const previewCount = sheets.filter(({ entry }) => entry !== undefined).length;
-  const summaries = useSummaries(sheets, hasAnswers);
-  const isComputing = hasAnswers && summaries === undefined;
+  const runs = useSheetRuns(sheets);
+  const isComputing = runs.length < sheets.length;
   const uniqueKey = createUniqueKeys();
   return (
     <>
@@ -40,31 +38,18 @@ export function HandoutPage({ of }: Props): ReactNode {
             <input type="checkbox" checked={hasAnswers} onChange={() => setAnswers(!hasAnswers)} /> With
             answers
           </label>
-          <button
-            type="button"
-            className="primary"
-            disabled={drawnCount < previewCount || isComputing}
-            onClick={() => print()}
-          >
+          <button type="button" className="primary" disabled={isComputing} onClick={() => print()}>
             Print
           </button>
           <output className="quiet">
-            {drawnCount < previewCount
-              ? `Drawing figure ${drawnCount + 1} of ${previewCount}…`
-              : isComputing && "Computing the results…"}
+            {isComputing && `Drawing figure ${runs.length + 1} of ${sheets.length}…`}
           </output>
         </p>
         {sheets.map(({ name, entry }, index) =>
           entry === undefined ? (
             <p key={uniqueKey(name)}>There is no lesson “{name}” here.</p>
           ) : (
-            <Sheet
-              key={uniqueKey(name)}
-              entry={entry}
-              hasAnswers={hasAnswers}
-              summary={summaries?.[index]}
-              onReady={onReady}
-            />
+            <Sheet key={uniqueKey(name)} entry={entry} hasAnswers={hasAnswers} run={runs[index]} />
           ),
         )}
       </main>
@@ -80,43 +65,17 @@ function sheetsOf(of: string): readonly { readonly name: string; readonly entry?
   });
 }
 
-/**
- * If the handout includes answers, simulates the scenario of each lesson and returns its most important finding, such
- * as a violated check. Returns undefined until the findings for all lessons are available.
- */
-function useSummaries(
-  sheets: ReturnType<typeof sheetsOf>,
-  isEnabled: boolean,
-): readonly (Summary | undefined)[] | undefined {
-  const [summaries, setSummaries] = useState<readonly (Summary | undefined)[]>();
-  const isMissing = isEnabled && summaries === undefined;
-  useEffect(() => {
-    if (!isMissing) return;
-    let isCurrent = true;
-    const release = acquirePreviewEngine();
-    const all = sheets.map(async ({ entry }) => entry && summaryOf(entry, () => isCurrent));
-    void Promise.all(all).then((found) => isCurrent && setSummaries(found));
-    return () => {
-      isCurrent = false;
-      release();
-    };
-  }, [sheets, isMissing]);
-  return summaries;
-}
-
 interface SheetProps {
-  readonly summary: Summary | undefined;
+  readonly run: SheetRun | undefined;
   readonly entry: GalleryEntry;
   readonly hasAnswers: boolean;
-  /** Called when the preview has been drawn. */
-  readonly onReady: () => void;
 }
 
 /**
  * Renders one lesson. The scenario's summary and the lesson text would reveal the answer to the lesson's question, so
  * they are shown only if answers are included or there is no question.
  */
-function Sheet({ entry, hasAnswers, summary, onReady }: SheetProps): ReactNode {
+function Sheet({ entry, hasAnswers, run }: SheetProps): ReactNode {
   const { predict } = entry;
   const showsText = hasAnswers || predict === undefined;
   const text = useText(entry.name);
@@ -125,7 +84,7 @@ function Sheet({ entry, hasAnswers, summary, onReady }: SheetProps): ReactNode {
     <article className="sheet">
       <h1>{entry.title}</h1>
       {showsText && <p className="read">{entry.summary}</p>}
-      <Preview entry={entry} isLarge beforeQuestion onReady={onReady} />
+      {run && <SheetFigure run={run} questionUs={showsText ? undefined : askedAtUs(predict)} />}
       {predict !== undefined && (
         <section aria-label="Question">
           <p className="read">{predict.question}</p>
@@ -146,15 +105,24 @@ function Sheet({ entry, hasAnswers, summary, onReady }: SheetProps): ReactNode {
           )}
         </section>
       )}
-      {hasAnswers && summary !== undefined && (
+      {hasAnswers && run !== undefined && (
         <p className="sheet-result">
-          Result: <ResultMark conclusion={summary} />
+          Result: <ResultMark conclusion={run.report.summary} />
         </p>
       )}
       {showsText && text !== undefined && <Markdown text={withoutTitle(text)} />}
       {!isFile() && <p className="xs quiet">{toAbsoluteUrl(runHash({ name: entry.name }))}</p>}
     </article>
   );
+}
+
+/** Draws the key figure, which ends at an unanswered question. A sweep is replaced by the default figure of its run. */
+function SheetFigure({ run, questionUs }: { run: SheetRun; questionUs: number | undefined }): ReactNode {
+  const figure = figureOf(
+    run.info.figure?.vary === undefined ? run.info : { ...run.info, figure: undefined },
+  );
+  const checks = questionUs === undefined ? run.report.checks : undefined;
+  return <RunFigure {...{ run, figure, checks }} seenUs={questionUs ?? run.info.untilUs} height={240} />;
 }
 
 function withoutTitle(text: string): string {

@@ -14,10 +14,7 @@ import {
   formatCellEstimate,
   formatCombination,
   getCellEstimate,
-  isPartial,
-  isProportionMeasure,
   measureTitle,
-  shortPaths,
   worstCell,
   type Measure,
 } from "./measure.ts";
@@ -25,7 +22,6 @@ import { RunTable } from "./run-table.tsx";
 import { Scatters } from "./sample/scatter.tsx";
 import type { SweepUrl } from "../../views/experiments/experiment-urls.ts";
 import type { SweepRuns } from "./sweep-runs.ts";
-import { isNumericAxis } from "./charts/layout.ts";
 import { TradeOff } from "./charts/trade-off.tsx";
 import { toValuesForm } from "./form/values-form.ts";
 import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
@@ -77,7 +73,6 @@ export function Results({
   const summary = summaries[selected]!;
   const stoppedEarly = summaries.reduce((sum, one) => sum + one.stoppedEarly, 0);
   const censored = summaries.filter(({ metrics }) => metrics[measure.name]?.isCensored).length;
-  const hasDeciles = measure.kind === "metric" && !isProportionMeasure(measure, units) && runs.seeds >= 10;
   return (
     <>
       <MeasureChoice {...{ results, measure, against, onViewChange }} hasSeveral={runs.points.length > 1} />
@@ -108,21 +103,7 @@ export function Results({
         )}
         {vary.length >= 2 && !isSample && <HeatMaps {...common} />}
         {against !== undefined && <TradeOff {...common} against={against} />}
-        {vary.length >= 1 && against === undefined && !isSample && (
-          <figure>
-            <figcaption>
-              <b>{vary.length === 1 ? measureTitle(measure, units) : curveTitle(vary, runs, selected)}</b>
-              <span>
-                {`${isNumericAxis(vary[0]![1]) ? "Band" : "Line"}: 95% confidence.`}
-                {hasDeciles &&
-                  isNumericAxis(vary[0]![1]) &&
-                  " Dashed: at most one run in ten is worse or has no value."}
-                {summaries.some((one) => isPartial(one, measure)) && " Hollow: some runs have no value."}
-              </span>
-            </figcaption>
-            <Curve {...common} axis={0} height={280} />
-          </figure>
-        )}
+        {vary.length >= 1 && against === undefined && !isSample && <Curve {...common} />}
       </div>
       <p className="sweep-estimate" aria-live="polite">
         <b>{formatCombination(runs.points[selected]!) || measureTitle(measure, units)}</b>{" "}
@@ -158,11 +139,6 @@ function LowestCoverage({
       {formatCoverage(coverages[lowest])}.
     </p>
   );
-}
-
-function curveTitle(vary: Variations, runs: SweepRuns, selected: number): string {
-  const [name] = shortPaths(vary.map(([path]) => path));
-  return `With ${formatCombination(runs.points[selected]!.slice(1))}, by ${name!}`;
 }
 
 interface MeasureChoiceProps {

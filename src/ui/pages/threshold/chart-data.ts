@@ -65,18 +65,6 @@ function rank({ didHold, seed }: ThresholdRun): number {
 }
 
 /**
- * Returns the position of a load as a fractional column index: 0 is the center of the first column, and 0.5 is halfway
- * to the second. Returns undefined if the load is out of range.
- */
-export function columnPosition(columns: readonly Pick<RunColumn, "at">[], load: number): number | undefined {
-  const next = columns.findIndex(({ at }) => at >= load);
-  if (next < 0 || (next === 0 && columns[0]!.at > load)) return undefined;
-  if (next === 0) return 0;
-  const [below, above] = [columns[next - 1]!.at, columns[next]!.at];
-  return next - 1 + (load - below) / (above - below);
-}
-
-/**
  * A range of loads with the same outcome.
  *
  * - `unknown`: the runs say nothing about these loads.

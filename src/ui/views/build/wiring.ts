@@ -54,10 +54,18 @@ export function removeComponent(data: Data, name: string): Data | string {
   if (dependent !== undefined)
     return `${dependent.name} calls ${name}; remove those calls in the scenario text first`;
   const rewired = callers.reduce((all, caller) => rewire(all, caller, name, removed.calls[0]), data);
-  const { faults, ...rest } = withSettings(rewired, removed, undefined);
+  const { faults, ...rest } = withoutFigureOf(withSettings(rewired, removed, undefined), name);
   if (!Array.isArray(faults)) return rest;
   const others = faults.filter((fault) => isSame(replaceName(fault, name, `${name}-gone`), fault));
   return others.length === 0 ? rest : { ...rest, faults: others };
+}
+
+/** Removes the key figure if it refers to a component, so that the default figure takes its place. */
+function withoutFigureOf(data: Data, name: string): Data {
+  const { figure, ...view } = mapAt(data, "view");
+  return figure === undefined || isSame(replaceName(figure, name, `${name}-gone`), figure)
+    ? data
+    : { ...data, view };
 }
 
 /** Top-level scenario sections, other than `clients` and `services`, that can refer to a component by name. */

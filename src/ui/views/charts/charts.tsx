@@ -1,175 +1,188 @@
-import { useEffect, useMemo, useState, type ReactNode } from "react";
-import { formatPercent } from "../../../base/index.ts";
-import { ChartView } from "./chart-view.tsx";
-import { chartsOf, type Chart } from "./chart.ts";
-import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
-import { runNow, useRun } from "../../run/state/run-store.ts";
-import { playheadNow } from "../../run/state/playhead-store.ts";
-import { RunBins, type TimeBins } from "../../../session/index.ts";
-import { formatSeconds } from "../../shared/format/time.ts";
+import { useState, type ReactNode } from "react";
+import { formatTime, pluralize } from "../../../base/index.ts";
+import {
+  BIN_US,
+  faultMarksOf,
+  hasLoad,
+  isMeasured,
+  latencyGridOf,
+  loadOf,
+  standardCharts,
+  timeSeriesOf,
+  type RunSoFar,
+} from "../../../session/index.ts";
+import { goToEvent } from "../../run/state/player.ts";
+import { select, useSelection } from "../../run/state/selection-store.ts";
+import { useSide } from "../../run/state/sides.ts";
+import { HeatMap } from "./kit/heat-map.tsx";
+import { heatScale } from "./kit/heat-scale.ts";
+import { formatValue } from "./kit/labels.ts";
+import { TimeSeriesChart } from "./kit/time-series-chart.tsx";
+import { useTraceCharts, type Chart } from "./trace-charts.ts";
+import { pauseAt, useRunSoFar, useSeenUs } from "./use-run-so-far.ts";
 import "./charts.css";
 
-const LoadCharts = onDemandWithoutSuspense(
-  async () => (await import("../services/charts/load-charts.tsx")).LoadCharts,
-);
+const DEFAULT_CHARTS = 3;
 
-/** Shows a run's metrics over time. A run with services shows the load charts first. */
+/** Shows three charts of the run, and the others on request. They describe the selected system, if there is one. */
 export function Charts(): ReactNode {
-  const hasServices = useRun((state) => state.data?.samples !== undefined);
-  const [isLoad, setLoad] = useState(true);
-  if (!hasServices) return <RunCharts />;
-  return isLoad ? (
-    <LoadCharts onMore={() => setLoad(false)} />
-  ) : (
-    <RunCharts>
-      <button type="button" className="small" onClick={() => setLoad(true)}>
-        Back to load charts
-      </button>
-    </RunCharts>
-  );
+  const run = useRunSoFar();
+  return run && <RunCharts run={run} />;
 }
 
-/** Shows the charts as small multiples with a common time axis, or as one table. */
-function RunCharts({ children }: { readonly children?: ReactNode }): ReactNode {
-  const binned = useRunBins();
-  const charts = useMemo(() => (binned === undefined ? [] : chartsOf(binned.bins)), [binned]);
+function RunCharts({ run }: { readonly run: RunSoFar }): ReactNode {
+  const { info, data } = run;
+  const [isExpanded, setExpanded] = useState(false);
   const [isTable, setTable] = useState(false);
-  if (binned === undefined) return <p className="table-empty">Counting…</p>;
-  const { bins, shown, progress } = binned;
-  if (progress < 1)
-    return <p className="table-empty">Counting the run: {formatPercent(progress, 0, Math.floor)}</p>;
-  if (charts.length === 0) return <p className="table-empty">No messages and no operations yet.</p>;
+  const { playhead } = useSide();
+  const seenUs = useSeenUs(BIN_US);
+  const systems = loadOf(info, data).groups.filter(isMeasured);
+  const selection = useSelection((state) => state.selection);
+  const selected = systems.find(({ name, nodes }) =>
+    selection.kind === "group"
+      ? name === selection.name
+      : selection.kind === "node" && nodes.includes(selection.node),
+  );
+  const isLoad = systems.length > 0 || (hasLoad(info) && (data.samples !== undefined || !info.isCounted));
+  const traced = useTraceCharts(isExpanded || !isLoad);
+  const { main = [], more = [] } = isLoad ? standardCharts(run, selected) : {};
+  const all: readonly Chart[] = [
+    ...main.map((spec) => timeSeriesOf(run, spec, seenUs)),
+    // A further chart is left out if it stays at zero, such as that of the pools of a service without any.
+    ...(isExpanded ? more : [])
+      .filter((spec) => timeSeriesOf(run, spec, Infinity).series.some(({ values }) => values.some(Boolean)))
+      .map((spec) => timeSeriesOf(run, spec, seenUs)),
+    ...(traced ?? []),
+  ];
+  const charts = isExpanded ? all : all.slice(0, DEFAULT_CHARTS);
+  if (charts.length === 0)
+    return (
+      <p className="table-empty">
+        {traced ? "This run has recorded no messages or operations." : "Counting…"}
+      </p>
+    );
+  const common = { faults: faultMarksOf(run), untilUs: info.untilUs, playhead, onSeek: pauseAt };
   return (
-    <div className="charts">
+    <div className={isExpanded ? "charts expanded" : "charts"}>
       <div className="charts-tools">
-        {children}
-        <span className="quiet">
-          {shown === 0 ? "Play the run to fill the charts." : "Click a value to go to its event."}
-        </span>
-        <button type="button" className="small" aria-pressed={isTable} onClick={() => setTable(!isTable)}>
-          As a table
+        {systems.length > 0 && (
+          <select
+            aria-label="System to chart"
+            value={selected?.name ?? ""}
+            onChange={({ currentTarget: { value: name } }) =>
+              select(name === "" ? { kind: "none" } : { kind: "group", name })
+            }
+          >
+            <option value="">All clients</option>
+            {systems.map(({ name }) => (
+              <option key={name}>{name}</option>
+            ))}
+          </select>
+        )}
+        {isExpanded && (
+          <button type="button" className="small" aria-pressed={isTable} onClick={() => setTable(!isTable)}>
+            As a table
+          </button>
+        )}
+        <button
+          type="button"
+          className="small"
+          aria-expanded={isExpanded}
+          onClick={() => setExpanded(!isExpanded)}
+        >
+          {isExpanded ? "Fewer charts" : "More charts"}
         </button>
       </div>
-      {isTable ? (
-        <ChartTable charts={charts} bins={bins.bins} shown={shown} />
-      ) : (
-        <div className="charts-grid">
-          {charts.map((chart) => (
-            <ChartView key={chart.id} chart={chart} bins={bins.bins} shown={shown} />
-          ))}
-        </div>
-      )}
+      <div className="charts-grid">
+        {charts.map((chart) =>
+          isTable && isExpanded ? (
+            <ChartTable key={chart.title} {...chart} />
+          ) : (
+            <TimeSeriesChart key={chart.title} {...chart} {...common} />
+          ),
+        )}
+        {isExpanded && isLoad && !info.isCounted && !isTable && <LatencyDistribution {...{ run, seenUs }} />}
+      </div>
     </div>
   );
 }
 
-interface BinnedRun {
-  readonly bins: RunBins;
-  /** Number of time bins that playback has passed completely. Later bins are hidden. */
-  readonly shown: number;
-  /** Fraction of the available run data that has been processed, in [0, 1]. */
-  readonly progress: number;
-}
-
-/** Polling interval once the bins are up to date. */
-const POLL_INTERVAL_MS = 250;
-/** Time budget for one batch, so that binning does not block rendering. */
-const TIME_BUDGET_MS = 8;
-
-/** Returns the bins of the current run. Computes them incrementally and updates them as the run grows and plays. */
-function useRunBins(): BinnedRun | undefined {
-  const info = useRun((state) => state.info);
-  const data = useRun((state) => state.data);
-  const [binned, setBinned] = useState<BinnedRun>();
-  useEffect(() => {
-    if (info === undefined || data === undefined) return;
-    const bins = new RunBins(info, data);
-    let lastState = "";
-    let timer = 0;
-    const count = (): void => {
-      const endMs = performance.now() + TIME_BUDGET_MS;
-      const isDone = bins.extend(() => performance.now() > endMs);
-      const { progress } = bins;
-      const shown = shownBins(bins);
-      const state = `${shown} ${data.columns.length} ${data.pending.length} ${progress}`;
-      if (state !== lastState) setBinned({ bins, shown, progress });
-      lastState = state;
-      timer = window.setTimeout(count, isDone ? POLL_INTERVAL_MS : 0);
-    };
-    count();
-    return () => clearTimeout(timer);
-  }, [info, data]);
-  return binned;
-}
-
-function shownBins({ bins }: RunBins): number {
-  const { seenUs } = playheadNow();
-  return seenUs >= (runNow().info?.untilUs ?? Infinity) ? bins.count : Math.floor(seenUs / bins.widthUs);
-}
-
-interface Props {
-  readonly charts: readonly Chart[];
-  readonly bins: TimeBins;
-  readonly shown: number;
-}
-
-/** Shows the chart data as a table with one row per bin. Each value links to the same event as its chart point. */
-function ChartTable({ charts, bins, shown }: Props): ReactNode {
+/** Counts the operations by completion time and latency. Selecting a cell goes to its first operation. */
+function LatencyDistribution({
+  run,
+  seenUs,
+}: {
+  readonly run: RunSoFar;
+  readonly seenUs: number;
+}): ReactNode {
+  const [selected, setSelected] = useState<readonly [number, number]>();
+  const { timesUs, boundsUs, cells } = latencyGridOf(run, seenUs);
+  const times = timesUs.map((us) => String(us / 1e6));
+  const latencies = boundsUs.map((us) =>
+    us === Infinity ? "Failed" : formatTime(Number(us.toPrecision(2))),
+  );
+  const cellAt = (column: number, row: number) => {
+    const value = cells[column]?.[row]?.length ?? 0;
+    const description = `${times[column]} s, ${latencies[row]}: ${pluralize(value, "operation")}`;
+    return value === 0 ? undefined : { value, text: String(value), description };
+  };
+  const onSelect = (column: number, row: number): void => {
+    const { completeEvent, index } = cells[column]![row]![0]!;
+    setSelected([column, row]);
+    goToEvent(completeEvent, { kind: "operation", index });
+  };
+  const counts = cells.flat().flatMap(({ length }) => length || []);
   return (
-    // A scrollable region must be keyboard focusable.
-    // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex
-    <section className="table-scroll" aria-label="Charts as a table" tabIndex={0}>
-      <table aria-label="Metrics over time">
+    <HeatMap
+      title="Latency distribution"
+      unit="operations"
+      columns={{ title: "Time (s)", labels: times }}
+      rows={{ title: "Latency", labels: latencies }}
+      scale={heatScale(counts, false)}
+      format={formatValue}
+      selected={selected && cellAt(...selected) && selected}
+      {...{ cellAt, onSelect }}
+    />
+  );
+}
+
+/** Shows a chart's data with one row per point. The time seeks, as a click on the chart does. */
+function ChartTable({ title, unit, timesUs, series, onPick }: Chart): ReactNode {
+  const shown = timesUs.slice(0, Math.max(...series.map(({ values }) => values.length)));
+  const pick = (point: number): void => {
+    pauseAt(timesUs[point]!);
+    onPick?.(point);
+  };
+  return (
+    <div className="table-scroll">
+      <table>
+        <caption>{unit === "" ? title : `${title} (${unit})`}</caption>
         <thead>
           <tr>
-            <th className="number">from s</th>
-            {charts.flatMap((chart) =>
-              chart.series.map(({ label }) => (
-                <th key={`${chart.id} ${label}`} className="number" title={chart.title}>
-                  {HEADER_PREFIXES[chart.id]} {label}
-                </th>
-              )),
-            )}
+            {["Time (s)", ...series.map(({ label }) => label)].map((label) => (
+              <th key={label} className="number">
+                {label}
+              </th>
+            ))}
           </tr>
         </thead>
         <tbody>
-          {Array.from({ length: shown }, (_, bin) => (
-            <tr key={bin}>
-              <td className="number">{formatSeconds(bin * bins.widthUs, 2)}</td>
-              {charts.map((chart) => (
-                <Values key={chart.id} chart={chart} bin={bin} />
+          {shown.map((timeUs, point) => (
+            <tr key={timeUs}>
+              <td className="number">
+                <button type="button" className="row-button" onClick={() => pick(point)}>
+                  {timeUs / 1e6}
+                </button>
+              </td>
+              {series.map(({ label, values }) => (
+                <td key={label} className="number">
+                  {values[point] === undefined ? "–" : formatValue(values[point])}
+                </td>
               ))}
             </tr>
           ))}
         </tbody>
       </table>
-    </section>
+    </div>
   );
-}
-
-/** Column header prefixes, by chart ID. */
-const HEADER_PREFIXES: Readonly<Record<string, string>> = {
-  latency: "latency of all completed:",
-  completions: "completed",
-  messages: "sent",
-  "on-their-way": "in flight or queued:",
-  losses: "",
-  terms: "highest",
-};
-
-function Values({ chart, bin }: { readonly chart: Chart; readonly bin: number }): ReactNode {
-  return chart.series.map(({ label, values }) => {
-    const value = values[bin] ?? null;
-    return (
-      <td key={label} className="number">
-        {value === null || value === 0 ? (
-          <span className="quiet">{value === 0 ? "0" : "–"}</span>
-        ) : (
-          <button type="button" className="row-button" onClick={() => chart.goTo(bin)}>
-            {chart.formatValue(value)}
-          </button>
-        )}
-      </td>
-    );
-  });
 }

@@ -1,7 +1,6 @@
 import type { ReactNode } from "react";
 import { concepts } from "virtual:concepts";
-import { entryOf } from "../scenario-list/entries.ts";
-import { Preview } from "../scenario-list/preview.tsx";
+import { thumbnailUrl } from "../../shared/catalog/thumbnails.ts";
 import { findScenario } from "../../shared/catalog/scenarios.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import type { Term } from "./terms.ts";
@@ -10,6 +9,7 @@ import type { Term } from "./terms.ts";
 export function TermDefinition({ term: { names, description, lesson } }: { readonly term: Term }): ReactNode {
   const entry = findScenario(lesson);
   const concept = concepts.find(({ terms }) => terms.includes(names[0]));
+  const thumbnail = entry && thumbnailUrl(entry.name);
   return (
     <>
       <h2>{names[0]}</h2>
@@ -21,7 +21,7 @@ export function TermDefinition({ term: { names, description, lesson } }: { reado
       )}
       {entry !== undefined && (
         <>
-          <Preview entry={entryOf(entry)} beforeQuestion />
+          {thumbnail !== undefined && <img src={thumbnail} alt="" width="100%" />}
           <p className="xs">
             See it in <a href={runHash({ name: lesson })}>{entry.title}</a>
           </p>

@@ -2,7 +2,7 @@ import { formatFaultLabel, formatTime } from "../../../base/index.ts";
 import {
   isInstant,
   RATE_WINDOW_US,
-  servicePoint,
+  medianLatency,
   latestIncidentFaults,
   findOverloadOnset,
   type RunReport,
@@ -122,7 +122,7 @@ export function formatMedianLatencies(
   const firstUs =
     baselineEndUs ?? data.faults.spans.find(({ id }) => !skippedFaultIds?.includes(id))?.startUs ?? Infinity;
   const medianAt = (at: number): string | undefined => {
-    const { p50, coverage } = servicePoint(load, service, at, RATE_WINDOW_US);
+    const { p50, coverage } = medianLatency(load, service, at, RATE_WINDOW_US);
     const endUs = load.timeAt(at);
     const span = `from ${formatSeconds(load.timeAt(load.rowAt(endUs - RATE_WINDOW_US)), 1)} s to ${formatSeconds(endUs, 1)} s`;
     return p50 === undefined || coverage === undefined

@@ -15,7 +15,7 @@ import { runNow } from "../../run/state/run-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
 import { RecoveryThresholdButton } from "./recovery-threshold-button.tsx";
-import { scaleTop } from "./charts/scale-top.ts";
+import { scaleTop } from "./data/scale-top.ts";
 
 interface Props {
   readonly load: RunLoad;

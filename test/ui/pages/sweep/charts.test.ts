@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { CellSummary, SweepRow } from "../../../../src/experiments/index.ts";
-import { heatScale } from "../../../../src/ui/pages/sweep/charts/heat-scale.ts";
+import { heatScale } from "../../../../src/ui/views/charts/kit/heat-scale.ts";
 import {
   formatCellEstimate,
   measureTitle,
@@ -8,12 +8,8 @@ import {
   worstDecile,
   worstFirst,
 } from "../../../../src/ui/pages/sweep/measure.ts";
-import {
-  cellAt,
-  needsLogScale,
-  valueIndicesOf,
-  axisPositions,
-} from "../../../../src/ui/pages/sweep/charts/layout.ts";
+import { cellAt, valueIndicesOf } from "../../../../src/ui/pages/sweep/charts/layout.ts";
+import { axisPositions, needsLogScale } from "../../../../src/ui/views/charts/kit/parameter-axis.ts";
 
 it("uses geometric or linear steps in a heat map scale", () => {
   const scale = heatScale([53, 679, 100], false);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { columnsNear, columnPosition, runColumns } from "../../../../src/ui/pages/threshold/chart-data.ts";
+import { columnsNear, runColumns } from "../../../../src/ui/pages/threshold/chart-data.ts";
 
 const run = (at: number, seed: number, didHold: boolean | undefined) => ({ at, seed: String(seed), didHold });
 
@@ -29,16 +29,4 @@ test("selects the loads at which runs disagree, plus three on each side", () => 
   expect(near(48, 9)).toEqual([20, 30, 40, 50, 60, 70, 80, 90]);
   expect(near(48, 3)).toEqual([40, 50, 60]);
   expect(near(undefined, 3)).toEqual([10, 20, 30]);
-});
-
-test("interpolates a load between two columns and has no position beyond them", () => {
-  const columns = [{ at: 10 }, { at: 20 }, { at: 60 }];
-  expect([5, 10, 15, 30, 60, 61].map((load) => columnPosition(columns, load))).toEqual([
-    undefined,
-    0,
-    0.5,
-    1.25,
-    2,
-    undefined,
-  ]);
 });

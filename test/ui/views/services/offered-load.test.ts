@@ -4,7 +4,12 @@ import { createSession, type RunInfo, type SessionApi } from "../../../../src/se
 import { RunData } from "../../../../src/session/analysis/run-data.ts";
 import { exchangeOf, type Exchange } from "../../../../src/session/analysis/load/exchange.ts";
 import { callRate } from "../../../../src/session/analysis/load/flows.ts";
-import { createLoadChart } from "../../../../src/ui/views/services/charts/binned-chart.ts";
+import {
+  pointTimes,
+  seriesValues,
+  type Quantity,
+} from "../../../../src/session/analysis/figures/run-series.ts";
+import { nodesNamed } from "../../../../src/session/analysis/figures/time-series.ts";
 import { formatSent, rejectionCause, roundAttempts } from "../../../../src/ui/views/services/exchange.ts";
 import { groupFacts } from "../../../../src/ui/views/services/group-facts.ts";
 import {
@@ -57,9 +62,21 @@ run: { until: ${until} }`;
   return { session, info, data, load: loadOf(info, data) };
 }
 
-function valuesAt({ load }: Run, timeUs: number): ReadonlyMap<string, readonly string[]> {
-  const service = load.groups.find(({ name }) => name === "s")!;
-  return createLoadChart(load, service, 10e6, false).valuesAt(load.rowAt(timeUs));
+/** Returns the values that a chart draws, one per interval. */
+function drawn(
+  { info, data }: Run,
+  name: Quantity,
+  of = "s",
+  intervalUs = 100_000,
+): readonly (number | undefined)[] {
+  const whole = { info, data, computedUs: info.untilUs, done: true };
+  return seriesValues(whole, name, nodesNamed(info, of), intervalUs);
+}
+
+/** Returns the mean of a charted rate over the 3 s up to a whole second. */
+function meanAt(of: Run, name: Quantity, target: string, second: number): number {
+  const values = drawn(of, name, target, 1e6).slice(second - 3, second);
+  return values.reduce<number>((total, value) => total + value!, 0) / 3;
 }
 
 function limitAt(load: RunLoad, timeUs: number): ThroughputLimit | undefined {
@@ -74,9 +91,8 @@ test.each([PAUSE, "{ at: 4s, crash: s1, for: 4s }", "{ at: 4s, partition: [[s1],
     const outage = await run(fault);
     const { load, data } = outage;
     // In (4 s, 7 s], there are 300 first attempts, 201 second attempts from 5 s on, and 101 third attempts from 6 s on.
-    const values = valuesAt(outage, 7e6);
-    expect(values.get("offered")).toEqual(["201/s", "retries 101/s"]);
-    expect(values.get("attempts")![1]).toBe("2.0× first attempts");
+    expect(meanAt(outage, "offered-load", "s", 7)).toBeCloseTo(201, 0);
+    expect(meanAt(outage, "retries", "s", 7)).toBeCloseTo(101, 0);
     const retry = incidentTimeline(load, data, "s", 9e6).find(({ text }) => text === "retries begin");
     // The first retry follows the fault by one timeout, and appears in the next sample.
     expect([5e6, 5.1e6]).toContain(retry?.timeUs);
@@ -95,7 +111,12 @@ test("shows the requests that wait for a paused node, and no spike when it resum
 test("shows the fraction of completed requests that the percentiles cover", async () => {
   const outage = await run("{ at: 1s, crash: s1, for: 4s }");
   // Requests that start from 1 s to 3 s fail from 4 s to 6 s. Those from 3 s to 7 s succeed from 5 s to 7 s.
-  expect(valuesAt(outage, 7e6).get("latency")![1]).toMatch(/^6[67]% of completed$/);
+  // In the sixth second, 100 fail and the 300 from 3 s to 6 s succeed.
+  expect(
+    drawn(outage, "availability", "p", 1e6)
+      .slice(4, 7)
+      .map((value) => Math.round(value! / 5) * 5),
+  ).toEqual([0, 75, 100]);
 });
 
 test("applies consistency models only to a system that stores data", async () => {
@@ -156,22 +177,20 @@ test("does not apply Little's law while requests pile up at a paused node", asyn
 });
 
 test("charts the time in system of the requests that complete while a backlog drains", async () => {
-  const { load } = await run(
+  const draining = await run(
     "{ at: 1s, pause: s1, for: 4s }",
     "s: { concurrency: 1, serviceTime: constant(9ms) }",
     steady("p", "rate: 100/s, policy: { timeout: 100ms }"),
     "20s",
   );
-  const chart = createLoadChart(load, load.groups[0]!, 20e6, false);
-  chart.extend(20e6);
-  const { shapes } = chart.rows().find(({ id }) => id === "latency")!;
-  const { values } = shapes.find(({ variant }) => variant === "unheard")!;
-  const { widthUs } = chart.bins;
-  for (let bin = Math.ceil(5e6 / widthUs); bin < chart.length; bin++) {
+  const widthUs = 200_000;
+  const values = drawn(draining, "time-in-system", "s", widthUs);
+  expect(values).toHaveLength(100);
+  for (let bin = Math.ceil(5e6 / widthUs); bin < values.length; bin++) {
     // The nth queued request arrives at 1 s + n × 10 ms and completes at 5 s + n × 9 ms.
     const n = ((bin + 0.5) * widthUs - 5e6) / 9_000;
     // The phase of the arrivals shifts the result by up to one interarrival time.
-    expect(Math.abs(values[bin]! - (4e6 - n * 1_000))).toBeLessThan(10_000);
+    expect(Math.abs(1_000 * values[bin]! - (4e6 - n * 1_000))).toBeLessThan(10_000);
   }
 });
 
@@ -222,7 +241,8 @@ test("computes percentiles over the requests of all client groups", async () => 
     clients,
   );
   // Nine of ten requests take 3 ms. The others are slow.
-  expect(valuesAt(slow, 9e6).get("latency")![0]).toMatch(/^3 ms, [12]03 ms$/);
+  expect(drawn(slow, "latency-p50", "clients", 3e6)[2]).toBe(3);
+  expect([103, 203]).toContain(drawn(slow, "latency-p99", "clients", 3e6)[2]);
   expect(formatMedianLatencies(slow.load, slow.data, "s", slow.load.rowAt(9e6))?.now).toBe(
     "3 ms from 6.0 s to 9.0 s (covers 100% of completed requests)",
   );
@@ -447,12 +467,10 @@ test("does not show a capacity that a dependency cannot sustain", async () => {
 });
 
 test("charts a final partial bin at its own rate", async () => {
-  const { load, info } = await run("", undefined, steady("p", "rate: 20/s"), "15150ms");
-  const chart = createLoadChart(load, load.groups[0]!, info.untilUs, false);
-  chart.extend(info.untilUs);
+  const partial = await run("", undefined, steady("p", "rate: 20/s"), "15150ms");
   // 75 bins of 200 ms, and one that ends with the last sample, at 15.1 s.
-  expect(chart.length).toBe(76);
-  expect(chart.rows()[0]!.format(75)[0]).toBe("20/s");
+  expect(pointTimes(partial.info.untilUs, 200_000)).toHaveLength(76);
+  expect(drawn(partial, "offered-load", "s", 200_000)[75]).toBe(20);
 });
 
 test("shows the capacity of shared cores once the slots are saturated", async () => {
@@ -508,7 +526,7 @@ test("does not attribute another service's calls to the clients", async () => {
     `${steady("p", "rate: 20/s")}, q: { calls: a, count: 1, rate: 50/s, arrivals: constant, policy: {} }`,
   );
   expect(exchangeAt(shared, 9e6)).toMatchObject({ retries: 0, sent: 20, late: 0 });
-  expect(valuesAt(shared, 9e6).get("served")).toEqual(["170/s", ""]);
+  expect(meanAt(shared, "throughput", "s", 9)).toBeCloseTo(170, 0);
   expect(limitAt(shared.load, 9e6)).toBeUndefined();
 });
 
@@ -561,7 +579,7 @@ test.each(["policy: {}", "policy: { timeout: 1s }", "policy: { deadline: 1s }", 
     const healthy = await run("", undefined, `p: { calls: s, rate: 100/s, arrivals: constant, ${policy} }`);
     const { load } = healthy;
     expect(exchangeOf(load, load.groups.at(-1)!, load.rowAt(9e6)).inTime).toBeCloseTo(100, 0);
-    expect(valuesAt(healthy, 9e6).get("served")![0]).toBe("goodput 100/s");
+    expect(meanAt(healthy, "goodput", "p", 9)).toBeCloseTo(100, 0);
   },
 );
 
@@ -613,11 +631,11 @@ test.each(["concurrency: 4, serviceTime: 1ms", "program: single-node, nodes: 1"]
 );
 
 test("draws no time in system while a service completes no requests", async () => {
-  const { load } = await run("{ at: 5s, crash: s, for: 5s }");
-  const chart = createLoadChart(load, load.groups[0]!, 10e6, false);
-  chart.extend(10e6);
-  const { shapes } = chart.rows().find(({ id }) => id === "latency")!;
-  const afterCrash = shapes.flatMap(({ values }) => values.slice(Math.ceil(chart.length * 0.52)));
+  const crashed = await run("{ at: 5s, crash: s, for: 5s }");
+  const afterCrash = [
+    ...drawn(crashed, "time-in-system").slice(52),
+    ...drawn(crashed, "latency-p50", "p").slice(52),
+  ];
   expect(new Set(afterCrash)).toEqual(new Set([undefined]));
 });
 
@@ -649,49 +667,35 @@ test.each([
   expect(callRate(info, data, "s", "db", load.rowAt(9e6))!.sent).toBeCloseTo(sent / 3);
 });
 
-/** Returns the values that are drawn in a row of the chart of `s`. */
-function drawn({ load }: Run, id: string): readonly (number | undefined)[] {
-  const chart = createLoadChart(
-    load,
-    load.groups.find(({ name }) => name === "s")!,
-    10e6,
-    false,
-  );
-  chart.extend(10e6);
-  return chart.rows().find((row) => row.id === id)!.shapes[0]!.values;
-}
-
 /** Ten writes, 1 ms apart, between the samples at 1 s and 1.1 s. */
 const BURST =
   "p: { calls: s, count: 1, rate: 1000/s, arrivals: constant, from: 1010ms, maxOperations: 10, mix: { write: 100 } }";
 const BURST_PAUSE = "{ at: 1s, pause: s, for: 50ms }";
 
 test.each([
-  ["concurrency: 1, serviceTime: 1ms, calls: w", "queued", "0 queued"],
-  ["program: queue, consumer: w", "queued", "0 queued"],
-  ["program: stream, consumerGroups: { g: { consumer: w } }", "consumer-lag", "lag 0"],
-])("charts the peak of a burst that ends between two samples: %s", async (options, row, current) => {
+  ["concurrency: 1, serviceTime: 1ms, calls: w", "queue-length"],
+  ["program: queue, consumer: w", "queue-length"],
+  ["program: stream, consumerGroups: { g: { consumer: w } }", "consumer-lag"],
+] as const)("charts the peak of a burst that ends between two samples: %s", async (options, row) => {
   // The node is paused while all ten arrive, and has finished them by the next sample.
   const burst = await run(BURST_PAUSE, `s: { ${options} }, w: { serviceTime: 1ms }`, BURST);
   expect(burst.load.series("s").at("queued", burst.load.rowAt(1.1e6))).toBe(0);
   expect(drawn(burst, row)).toEqual(Array.from({ length: 100 }, (_, bin) => (bin === 10 ? 10 : 0)));
-  expect(valuesAt(burst, 2e6).get(row)).toEqual([current, "peak 10"]);
-  expect(valuesAt(burst, 5e6).get(row)![1]).toMatch(/^peak 0\b/);
 });
 
 test("charts the peak age of a message that is acknowledged between two samples", async () => {
   const clients = BURST.replace("maxOperations: 10", "maxOperations: 1");
   const burst = await run("", "s: { program: queue, consumer: w }, w: { serviceTime: 30ms }", clients);
   // The service time, plus 1 ms of network latency in each direction.
-  expect(drawn(burst, "age")[10]).toBe(32_000);
+  expect(drawn(burst, "message-age")[10]).toBe(32);
 });
 
-test("labels the peak of a replicated service as that of one replica", async () => {
+test("sums the peaks of the replicas of a service", async () => {
   const clients = BURST.replace("calls: s", "calls: b");
   const services =
     "b: { program: load-balancer, calls: s, algorithm: round-robin }, s: { replicas: 2, serviceTime: 1ms }";
   const burst = await run("{ at: 1s, pause: [s1, s2], for: 50ms }", services, clients);
-  expect(valuesAt(burst, 2e6).get("queued")).toEqual(["0 queued", "replica peak 5"]);
+  expect(["s", "s1"].map((of) => drawn(burst, "queue-length", of)[10])).toEqual([10, 5]);
 });
 
 test("fires an alert late in a run between two samples, at the same time as the metric", async () => {

@@ -4,7 +4,6 @@ import {
   formatSystemLabels,
   formatWholePercent,
 } from "../../../../src/ui/views/services/data/system-labels.ts";
-import { createLoadChart } from "../../../../src/ui/views/services/charts/binned-chart.ts";
 import { RunLoad } from "../../../../src/session/analysis/load/run-load.ts";
 import { loadInfo, samplesOf } from "../../../session/analysis/load/load-info.ts";
 
@@ -39,8 +38,6 @@ const wordsOf = (load: RunLoad): string =>
 test("shows a cache's hit ratio, including stale hits", () => {
   const load = loadWith("cache", { hits: 80, stale: 10, misses: 10 }, { entries: 5, limit: 10 });
   expect(wordsOf(load)).toBe("90% hit ratio, 10 misses/s, 10 stale hits/s");
-  const [ratio] = createLoadChart(load, load.groups[0]!, 10_000_000, false).rows();
-  expect(ratio!.format(0)[0]).toBe("–");
 });
 
 test("shows 100% and 0% only for exact values", () => {
@@ -67,18 +64,7 @@ test("shows a queue's length, oldest message age and dead letters", () => {
   expect(wordsOf(load)).toBe("12 queued, oldest: 2.5 s, 3 in flight, 1 dead-lettered, 4/s redelivered");
 });
 
-test("shows the lag of a stream's slowest consumer group and charts each bin once", () => {
+test("shows the lag of a stream's slowest consumer group", () => {
   const load = loadWith("stream", { offered: 100, rebalances: 1 }, { "consumer-lag": 700, age: 7_000_000 });
   expect(wordsOf(load)).toBe("consumer lag 700, oldest: 7 s");
-  const chart = createLoadChart(load, load.groups[0]!, 10_000_000, false);
-  chart.extend(5_000_000);
-  chart.extend(10_000_000);
-  expect(chart.length).toBe(chart.bins.count);
-  expect(chart.rows().map(({ title, format }) => [title, format(chart.length - 1)[0]])).toEqual([
-    ["arrivals", "100/s"],
-    ["consumer lag", "lag 700"],
-    ["message age", "oldest 7 s"],
-    ["redelivered", "0/s"],
-    ["rebalances", "10"],
-  ]);
 });

@@ -1,5 +1,5 @@
 import type { Param } from "../../../../scenario/index.ts";
-import { parseSliderQuantity } from "../../../views/inspector/parameters/parameter-scale.ts";
+import { parseSliderQuantity } from "../../../shared/format/quantity.ts";
 import type { Settings } from "../../../shared/navigation/route.ts";
 
 /** Form state for the values of a parameter. */

@@ -19,11 +19,14 @@ export interface Stepper {
   readonly index: number;
   readonly text: string;
   readonly onChange: (index: number) => void;
+  readonly onEnter?: () => void;
 }
 
 interface Props {
   readonly title: string;
   readonly unit?: string | undefined;
+  /** A short caveat about the values that are shown, next to the title. */
+  readonly remark?: string | undefined;
   /** Explains the marks, below the title. */
   readonly note?: string | undefined;
   /** The height of the drawing in pixels. Default: the height that the container leaves. */
@@ -48,14 +51,16 @@ export function ChartFrame(props: Props): ReactNode {
     <figure className="plot">
       <figcaption>
         <span className="plot-title">
-          <b>{title}</b> {unit !== "" && `(${unit})`}
-          {note !== undefined && <span className="plot-note">{note}</span>}
+          <b>{title}</b> {unit !== "" && `(${unit})`} {props.remark}
+          {Boolean(note) && <span className="plot-note">{note}</span>}
         </span>
         <Popover
           trigger={DOWNLOAD_ICON}
           triggerLabel={`Download ${title}`}
           triggerClass="small"
           label="Download"
+          align="end"
+          closesOnClick
         >
           <div className="plot-downloads">
             <button type="button" onClick={() => downloadSvg(heading, svg.current!)}>
@@ -83,6 +88,7 @@ export function ChartFrame(props: Props): ReactNode {
             max={Math.max(0, stepper.count - 1)}
             value={Math.max(0, stepper.index)}
             onChange={(event) => stepper.onChange(event.currentTarget.valueAsNumber)}
+            onKeyDown={(event) => event.key === "Enter" && stepper.onEnter?.()}
           />
         )}
         <svg ref={svg} aria-hidden={isInteractive !== true}>

@@ -2,6 +2,7 @@ import { area, curveLinear, curveStepAfter, line } from "d3";
 import type { ReactNode } from "react";
 import type { Series, SeriesValues } from "../../../../session/index.ts";
 import type { Plot, Scale } from "./axes.tsx";
+import { isolatedBins } from "./isolated-bins.ts";
 import { spread, textWidth } from "./labels.ts";
 import { lineClass, lineStyleOf, type LineStyle } from "./line-style.ts";
 
@@ -25,7 +26,6 @@ export function Lines({ series, xs, y }: LinesProps): ReactNode {
       .y0((_, at) => y(low?.[at] ?? floor))
       .y1((value) => y(value!))
       .digits(1)(high) ?? undefined;
-  // d3 closes the path of an isolated point, which the round line cap turns into a dot.
   const through = (one: Series, values: SeriesValues): string | undefined =>
     line<number | undefined>()
       .curve(curveOf(one))
@@ -43,8 +43,11 @@ export function Lines({ series, xs, y }: LinesProps): ReactNode {
         </g>
       ))}
       {styled.map(([one, style]) => (
-        <g key={one.label} data-series={one.label}>
+        <g key={one.label} className={`tone-${style.tone}`} data-series={one.label}>
           <path className={lineClass(style)} d={through(one, one.values)} />
+          {isolatedBins(one.isLimit === true ? [] : one.values, one.values.length).map((at) => (
+            <circle key={at} className="plot-point" cx={xs[at]} cy={y(one.values[at]!)} r="2" />
+          ))}
           {one.substitute && (
             <path className={lineClass({ ...style, dash: "dotted" })} d={through(one, substituted(one))} />
           )}
@@ -131,7 +134,11 @@ export function LineLabels({ labels, layout: { place, cells, right }, plot }: Li
   const size = LINE_HEIGHT_EM * textSize;
   const lift = place === "inside" ? 0.75 * textSize : 0;
   const overhang = place === "inside" ? 0 : size / 2;
-  const wishes = labels.map(({ y }) => ({ at: y - lift, size }));
+  // Inside the plot, a label goes above its line, or below it if the line runs along the top.
+  const wishes = labels.map(({ y }) => ({
+    at: y - lift - size / 2 < plot.top - overhang ? y + lift : y - lift,
+    size,
+  }));
   const centers = spread(wishes, plot.top - overhang, plot.bottom + overhang);
   return labels.map(({ name, value, style }, index) => {
     const [x, y] = cells[index] ?? [plot.right + 8, centers[index]! + textSize / 3];
@@ -157,4 +164,26 @@ export function LineLabels({ labels, layout: { place, cells, right }, plot }: Li
       </g>
     );
   });
+}
+
+/** Returns the largest value that a series draws. */
+export function peakOf({ values, high = [], substitute }: Series): number {
+  return [...values, ...high, ...(substitute?.values ?? [])].reduce<number>(
+    (max, one = 0) => Math.max(max, one),
+    0,
+  );
+}
+
+/** Returns the columns of a CSV file with all values of some series. */
+export function columnsOf(series: readonly Series[]): Pick<Series, "label" | "values">[] {
+  return series.flatMap(({ label, values, low, high, substitute }) => [
+    { label, values },
+    ...(low && high
+      ? [
+          { label: `${label}, lower bound`, values: low },
+          { label: `${label}, upper bound`, values: high },
+        ]
+      : []),
+    ...(substitute ? [substitute] : []),
+  ]);
 }

@@ -17,7 +17,7 @@ import { ChartFrame, pointOf, type Surface } from "./chart-frame.tsx";
 import type { Rows } from "./download.ts";
 import { formatValue } from "./labels.ts";
 import { lineStyleOf } from "./line-style.ts";
-import { layoutLabels, LineLabels, Lines } from "./lines.tsx";
+import { columnsOf, layoutLabels, LineLabels, Lines, peakOf } from "./lines.tsx";
 
 export interface TimeSeriesChartProps extends TimeSeries {
   /** The range of the time axis. Default: from 0 to the last of `timesUs`. */
@@ -29,9 +29,11 @@ export interface TimeSeriesChartProps extends TimeSeries {
   /** Explains the marks, below the title. */
   readonly note?: string | undefined;
   /** Draws a playhead. The labels then show the values at that time. */
-  readonly playhead?: Clock;
+  readonly playhead?: Clock | undefined;
   /** Called with the time of a point when the user clicks it or moves to it with the keyboard. */
-  readonly onSeek?: (timeUs: number, point: number) => void;
+  readonly onSeek?: ((timeUs: number) => void) | undefined;
+  /** Called with the index of a point when the user clicks it or presses Enter, after `onSeek`. */
+  readonly onPick?: ((point: number) => void) | undefined;
 }
 
 /** A limit above this multiple of the largest value is not drawn, because it would flatten the lines. */
@@ -47,7 +49,8 @@ export function TimeSeriesChart(props: TimeSeriesChartProps): ReactNode {
     (notify) => playhead?.subscribe(notify) ?? (() => {}),
     () => bisectRight(timesUs, playhead?.getState().timeUs ?? Infinity) - 1,
   );
-  const point = pointed ?? played;
+  const known = Math.max(0, ...props.series.map(({ values }) => values.length));
+  const point = pointed ?? Math.min(played, known - 1);
   const peak = Math.max(0, ...props.series.filter(({ isLimit }) => isLimit !== true).map(peakOf));
   const series = [
     ...props.series,
@@ -65,18 +68,22 @@ export function TimeSeriesChart(props: TimeSeriesChartProps): ReactNode {
     const { name, value } = readingOf(one, point);
     return value === undefined ? [] : `${name} ${format(value)} ${unit}`.trim();
   });
+  const coverage = props.coverage?.[point] ?? 100;
+  const remark = coverage > 0 && coverage < 100 ? `${Math.floor(coverage)}% of completed` : undefined;
+  if (remark !== undefined) readings.push(remark);
   const stepper = {
     label: `${title} over time`,
     count: timesUs.length,
-    index: point,
+    index: pointed ?? played,
     text: `${formatInstant(timesUs[point] ?? 0)}: ${readings.join(", ") || "no data"}`,
     onChange: (index: number): void => {
       setPointed(onSeek === undefined ? index : undefined);
-      onSeek?.(timesUs[index]!, index);
+      onSeek?.(timesUs[index]!);
     },
+    onEnter: () => props.onPick?.(Math.max(0, point)),
   };
   return (
-    <ChartFrame {...{ title, unit, note, height, stepper }} rows={() => rowsOf(props, series)}>
+    <ChartFrame {...{ title, unit, note, remark, height, stepper }} rows={() => rowsOf(props, series)}>
       {(surface) => (
         <Drawing
           {...props}
@@ -155,17 +162,14 @@ function Drawing(props: DrawingProps): ReactNode {
           height={height}
           onMouseMove={(event) => onPoint(pointAt(event))}
           onMouseLeave={() => onPoint(undefined)}
-          onClick={(event) => onSeek?.(timesUs[pointAt(event)]!, pointAt(event))}
+          onClick={(event) => {
+            const clicked = pointAt(event);
+            onSeek?.(timesUs[clicked]!);
+            props.onPick?.(clicked);
+          }}
         />
       )}
     </>
-  );
-}
-
-function peakOf({ values, high = [], substitute }: Series): number {
-  return [...values, ...high, ...(substitute?.values ?? [])].reduce<number>(
-    (max, one = 0) => Math.max(max, one),
-    0,
   );
 }
 
@@ -181,16 +185,7 @@ function readingOf(
 }
 
 function rowsOf({ timesUs, unit, series: measured }: TimeSeries, series: readonly Series[]): Rows {
-  const columns = series.flatMap(({ label, values, low, high, substitute }) => [
-    { label, values },
-    ...(low && high
-      ? [
-          { label: `${label}, lower bound`, values: low },
-          { label: `${label}, upper bound`, values: high },
-        ]
-      : []),
-    ...(substitute ? [substitute] : []),
-  ]);
+  const columns = columnsOf(series);
   const shown = timesUs.slice(0, Math.max(0, ...measured.map(({ values }) => values.length)));
   return [
     ["Time (s)", ...columns.map(({ label }) => (unit === "" ? label : `${label} (${unit})`))],

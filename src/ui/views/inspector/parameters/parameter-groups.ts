@@ -1,6 +1,6 @@
 import { replicasOf } from "../../editor/names.ts";
 import { declaredAt, schemasAt, type JsonSchema } from "../../../../session/index.ts";
-import { parseSliderQuantity } from "./parameter-scale.ts";
+import { parseSliderQuantity } from "../../../shared/format/quantity.ts";
 import type { Setting } from "./parameter-field.tsx";
 
 /** The scalar settings in one section of a scenario. */

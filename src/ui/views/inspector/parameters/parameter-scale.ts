@@ -1,5 +1,6 @@
 import type { ParamInfo } from "../../../../session/index.ts";
 import { clamp } from "../../../../base/index.ts";
+import { parseSliderQuantity, US_PER_UNIT, type Quantity } from "../../../shared/format/quantity.ts";
 
 /** Converts between a slider's position (a step number) and the text of a parameter value, such as `0.3` or `200ms`. */
 export interface ParameterSlider {
@@ -11,21 +12,6 @@ export interface ParameterSlider {
 const STEPS = 100;
 /** A slider is logarithmic if the ratio of its bounds exceeds this value. */
 const LOG_SCALE_THRESHOLD = 100;
-const QUANTITY = /^\s*([+-]?\d*\.?\d+)\s*([a-zµ%/]*)\s*$/i;
-const US_PER_UNIT: Readonly<Record<string, number>> = {
-  us: 1,
-  µs: 1,
-  ms: 1_000,
-  s: 1_000_000,
-  min: 60_000_000,
-  h: 3_600_000_000,
-};
-
-interface Quantity {
-  readonly value: number;
-  readonly unit: string;
-  readonly isTime: boolean;
-}
 
 /** Returns a slider for a range, or undefined unless the bounds are ascending quantities of the same kind. */
 export function sliderOf({ range }: Pick<ParamInfo, "range">): ParameterSlider | undefined {
@@ -101,15 +87,4 @@ function formatQuantity(value: number, { isTime, unit }: Quantity): string {
 function roundStep(wanted: number): number {
   const decade = 10 ** Math.floor(Math.log10(wanted));
   return [5, 2, 1].map((factor) => factor * decade).find((step) => step <= wanted * 1.0001) ?? decade;
-}
-
-/**
- * Parses a number with an optional unit, converting durations to microseconds. Returns undefined for any other text.
- */
-export function parseSliderQuantity(text: string | undefined): Quantity | undefined {
-  const match = QUANTITY.exec(text ?? "");
-  if (match === null) return undefined;
-  const unit = match[2] ?? "";
-  const isTime = unit in US_PER_UNIT;
-  return { value: Number(match[1]) * (US_PER_UNIT[unit] ?? 1), unit, isTime };
 }

@@ -12,7 +12,7 @@ import {
 import { formatTime, pluralize, toPercent } from "../../../../base/index.ts";
 import { formatInteger, formatMean, formatRate } from "../../../shared/format/time.ts";
 import type { SampledFact } from "./load-labels.ts";
-import { scaleTop } from "../charts/scale-top.ts";
+import { scaleTop } from "./scale-top.ts";
 
 /** Variants of a label, from longest to shortest. */
 type LabelVariants = readonly string[];

@@ -5,7 +5,7 @@ import {
   formatSamplePlan,
   valuesOfFactor,
 } from "../../../../../src/ui/pages/sweep/form/parse-plan.ts";
-import { sortedUniqueValues } from "../../../../../src/ui/pages/sweep/charts/layout.ts";
+import { sortedUniqueValues } from "../../../../../src/ui/views/charts/kit/parameter-axis.ts";
 import { parseSweepUrl, sweepHash } from "../../../../../src/ui/views/experiments/experiment-urls.ts";
 import { sweepCommand } from "../../../../../src/ui/pages/sweep/sweep-command.ts";
 

@@ -1,0 +1,62 @@
+import * as z from "zod";
+import { duration, positiveDuration } from "../../runtime/index.ts";
+import { name } from "../../workloads/index.ts";
+
+const MAX_LINES = 8;
+const MAX_VALUES = 20;
+const MAX_SEEDS = 50;
+
+const value = z.union([z.string(), z.number(), z.boolean()]);
+
+/** The schema of `view.figure`. `checkFigure` validates which keys go together. */
+export const figureSchema = z.strictObject({
+  kind: z.enum(["history", "time-series", "curve", "heat-map"]).describe("The kind of figure."),
+  title: z.string().min(1).max(60).optional().describe("The title. Default: derived from the contents."),
+  lanes: z
+    .array(name)
+    .min(1)
+    .optional()
+    .describe(
+      "For `history`: the nodes, systems or client groups to show, or `clients` and `replicas` for all of them. A client's lane shows its operations, and a replica's lane its roles. Default: the clients, if there are any.",
+    ),
+  series: z
+    .array(z.string())
+    .min(1)
+    .max(MAX_LINES)
+    .optional()
+    .describe(
+      "For `time-series`: [series](#series) with the same unit, each as `NAME [of TARGET] [by node | as LABEL]`. Default: load and goodput.",
+    ),
+  cumulative: z.boolean().optional().describe("For `time-series`: shows rates as running totals."),
+  interval: positiveDuration
+    .optional()
+    .describe("For `time-series`: the time per point, a multiple of 100ms. Default: at most 75 points."),
+  limits: z
+    .record(z.string(), z.number().positive())
+    .optional()
+    .describe(
+      "For `time-series` and `curve`: dashed lines, each with its label and its value in the figure's unit.",
+    ),
+  from: duration.optional().describe("For `history` and `time-series`: the start of the time axis."),
+  to: positiveDuration.optional().describe("For `history` and `time-series`: the end of the time axis."),
+  vary: z
+    .record(name, z.array(value).min(2).max(MAX_VALUES))
+    .optional()
+    .describe("For `curve`, one name from `params` with its values. For `heat-map`, two: first x, then y."),
+  metrics: z
+    .array(z.string())
+    .min(1)
+    .max(MAX_LINES)
+    .optional()
+    .describe("For `curve`, [metrics](#metrics) with the same unit. For `heat-map`, one metric."),
+  seeds: z
+    .number()
+    .int()
+    .min(1)
+    .max(MAX_SEEDS)
+    .optional()
+    .describe("For `curve` and `heat-map`: the number of runs per point. Default: 1."),
+});
+
+/** A scenario's key figure, as declared. */
+export type Figure = z.output<typeof figureSchema>;

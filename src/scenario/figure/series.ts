@@ -1,0 +1,114 @@
+/** The series that a time series figure can show. This module does not load the engine, so the web app can import it. */
+
+export interface SeriesDefinition {
+  readonly label: string;
+  readonly unit: string;
+  /** The nodes that it can describe. Without `of`, these are all clients, or all replicas if it cannot describe clients. */
+  readonly scope: "clients" | "replicas" | "both";
+  /** For a series that only some programs report, one of the measures that it is computed from. */
+  readonly measure?: string;
+  readonly description: string;
+}
+
+const define = (
+  label: string,
+  unit: string,
+  scope: SeriesDefinition["scope"],
+  description: string,
+  measure?: string,
+): SeriesDefinition => ({ label, unit, scope, description, ...(measure !== undefined && { measure }) });
+
+/** The unit of the series that `cumulative` can sum. */
+export const RATE_UNIT = "req/s";
+
+export const SERIES = {
+  "offered-load": define("Offered load", RATE_UNIT, "both", "Requests sent, including retries."),
+  "new-requests": define("New requests", RATE_UNIT, "clients", "Operations started, excluding retries."),
+  goodput: define("Goodput", RATE_UNIT, "clients", "Operations that succeeded."),
+  errors: define("Errors", RATE_UNIT, "clients", "Operations that failed or timed out."),
+  retries: define("Retries", RATE_UNIT, "replicas", "Incoming requests that are retries.", "arrived-retries"),
+  throughput: define(
+    "Throughput",
+    RATE_UNIT,
+    "replicas",
+    "Requests or messages completed, even if too late.",
+  ),
+  capacity: define("Capacity", RATE_UNIT, "both", "The estimated load at which a service or CPU saturates."),
+  rejected: define("Rejected", RATE_UNIT, "both", "Requests rejected, throttled, shed or dropped."),
+  "server-errors": define("Errors", RATE_UNIT, "replicas", "Requests that failed.", "failed"),
+  "cache-hits": define("Hits", RATE_UNIT, "replicas", "Reads served with a fresh value.", "hits"),
+  "cache-misses": define("Misses", RATE_UNIT, "replicas", "Reads that required the backend.", "hits"),
+  "cache-fetches": define("Backend fetches", RATE_UNIT, "replicas", "Reads sent to the backend.", "hits"),
+  "stale-hits": define("Stale hits", RATE_UNIT, "replicas", "Reads served with an expired value.", "hits"),
+  evictions: define("Evictions", RATE_UNIT, "replicas", "Entries evicted.", "hits"),
+  redeliveries: define("Redeliveries", RATE_UNIT, "replicas", "Messages delivered again.", "redelivered"),
+  "stale-reads": define("Stale reads", RATE_UNIT, "clients", "Reads that missed an acknowledged write."),
+  "latency-p50": define("p50", "ms", "clients", "Median latency of successful operations."),
+  "latency-p99": define(
+    "p99",
+    "ms",
+    "clients",
+    "99th percentile. If none succeeds, the age of the oldest one.",
+  ),
+  "latency-mean": define("Mean latency", "ms", "clients", "Mean latency of successful operations."),
+  "time-in-system": define("Time in system", "ms", "replicas", "Mean time in the service.", "residence-time"),
+  "message-age": define("Message age", "ms", "replicas", "Peak age of the oldest message.", "age"),
+  "queue-length": define("Queue length", "requests", "replicas", "Peak number of waiting requests."),
+  "queue-limit": define("Queue limit", "requests", "replicas", "The `maxLength` of a queue.", "dead-letters"),
+  active: define("In progress", "requests", "replicas", "Concurrency slots in use.", "active"),
+  concurrency: define("Concurrency", "requests", "replicas", "Concurrency slots.", "concurrency"),
+  unacknowledged: define("Unacknowledged", "requests", "replicas", "Deliveries in flight.", "dead-letters"),
+  "resource-holders": define(
+    "Holders",
+    "requests",
+    "replicas",
+    "Holders of pools, locks and leases.",
+    "holders",
+  ),
+  "resource-waiters": define("Waiters", "requests", "replicas", "Waiters for pools and locks.", "holders"),
+  "pool-size": define("Pool size", "requests", "replicas", "The total size of the pools.", "holders"),
+  "consumer-lag": define(
+    "Consumer lag",
+    "messages",
+    "replicas",
+    "Peak unprocessed messages.",
+    "consumer-lag",
+  ),
+  "dead-letters": define("Dead letters", "messages", "replicas", "Dead letters so far.", "dead-letters"),
+  rebalances: define("Rebalances", "total", "replicas", "Rebalances so far.", "rebalances"),
+  "cache-size": define("Cache size", "entries", "replicas", "Peak number of entries.", "hits"),
+  "unflushed-writes": define(
+    "Unflushed writes",
+    "entries",
+    "replicas",
+    "Writes not yet in the store.",
+    "hits",
+  ),
+  "healthy-backends": define("Backends in rotation", "nodes", "replicas", "Backends in rotation.", "healthy"),
+  "sagas-completed": define("Completed", "sagas", "replicas", "Sagas that succeeded so far.", "holders"),
+  "sagas-compensated": define("Compensated", "sagas", "replicas", "Sagas rolled back so far.", "holders"),
+  "sagas-unfinished": define("Unfinished", "sagas", "replicas", "Sagas in progress or lost.", "holders"),
+  availability: define("Availability", "%", "clients", "Completed operations that succeeded."),
+  utilization: define("Utilization", "%", "replicas", "Concurrency in use.", "busy-slot-time"),
+  "hit-ratio": define("Hit ratio", "%", "replicas", "Reads served from the cache.", "hits"),
+  attempts: define("Attempts", "per request", "clients", "Attempts per completed operation."),
+  "burn-rate": define("Burn rate", "× budget", "clients", "Rate at which the error budget is spent."),
+} satisfies Record<string, SeriesDefinition>;
+
+export type SeriesName = keyof typeof SERIES;
+
+/** A parsed entry of `view.figure.series`: `NAME [of TARGET] [by node | as LABEL]`. */
+export interface SeriesRequest {
+  readonly name: string;
+  /** A system, client group or node. */
+  readonly of: string | undefined;
+  /** Whether to draw one line for each node. */
+  readonly isByNode: boolean;
+  readonly label: string | undefined;
+}
+
+/** Returns undefined if the text is malformed. The names in it are not validated. */
+export function parseSeries(text: string): SeriesRequest | undefined {
+  const [, name, of, byNode, label] = /^(\S+)(?: of (\S+))?(?:( by node)| as (.+))?$/.exec(text.trim()) ?? [];
+  return name === undefined ? undefined : { name, of, isByNode: byNode !== undefined, label };
+}

@@ -1,0 +1,120 @@
+import { isLeadingRole } from "../../../base/index.ts";
+import type { Figure } from "../../../scenario/index.ts";
+import type { CheckView } from "../../api.ts";
+import { formatClientOperation, hasValidResponse, type Operation } from "../trace/operations.ts";
+import { isStaleRead } from "../trace/staleness.ts";
+import type { History, HistoryBar } from "./figure-data.ts";
+import type { RunSoFar } from "./run-series.ts";
+import { nodesNamed } from "./time-series.ts";
+
+/** Limits that keep the figure of a busy run drawable. The figure ends at the first bar that it leaves out. */
+const MAX_LANES = 10;
+const MAX_BARS_PER_LANE = 40;
+/** The time axis extends beyond the first and last bar by this fraction, which leaves room for their labels. */
+const MARGIN = 0.08;
+
+/**
+ * Returns what each node did until `seenUs`: the operations of clients, and the roles and timestamps of replicas.
+ *
+ * @param checks - The run's verdicts. Without them, as before a prediction, no operation is marked as a violation.
+ */
+export function historyOf(
+  run: RunSoFar,
+  figure: Figure,
+  seenUs: number,
+  checks?: readonly CheckView[],
+): History {
+  const { info, data } = run;
+  const { lanes = [nodesNamed(info, "clients").length > 0 ? "clients" : "replicas"], from = 0 } = figure;
+  const nodes = Array.from(new Set(lanes.flatMap((name) => nodesNamed(info, name))));
+  const shown = nodes.slice(0, MAX_LANES);
+  const violations = checks && violatingOperations(run, checks);
+  const operations = shown.map((node) =>
+    data.operations
+      .ofNode(node)
+      .filter(({ completeUs }) => completeUs >= from)
+      .slice(0, MAX_BARS_PER_LANE + 1),
+  );
+  const hasOneKey = new Set(operations.flat().map(({ key }) => key)).size === 1;
+  const barsUntil = (untilUs: number): HistoryBar[][] =>
+    shown.map((node, lane) =>
+      [
+        ...operations[lane]!.map((one) => operationBar(run, hasOneKey, one, untilUs, violations)),
+        ...replicaBars(run, node, untilUs),
+      ].filter(({ fromUs, toUs }) => fromUs <= untilUs && toUs >= from),
+    );
+  // The axis is that of the whole run, so that it does not change during playback.
+  const all = barsUntil(info.untilUs);
+  const limitUs = Math.min(info.untilUs, ...all.map((bars) => bars[MAX_BARS_PER_LANE]?.fromUs ?? Infinity));
+  const times = all.flat().flatMap(({ fromUs, toUs }) => (toUs < info.untilUs ? [fromUs, toUs] : fromUs));
+  const [firstUs, lastUs] = times.length === 0 ? [0, limitUs] : [Math.min(...times), Math.max(...times)];
+  const marginUs = MARGIN * (lastUs - firstUs || lastUs || limitUs);
+  const fromUs = figure.from ?? (firstUs < lastUs / 4 ? 0 : Math.max(0, firstUs - marginUs));
+  const toUs = Math.max(fromUs + 1, Math.min(limitUs, figure.to ?? lastUs + marginUs));
+  const cut = shown.length < nodes.length ? `, ${shown.length} of ${nodes.length} nodes` : "";
+  return {
+    title: (figure.title ?? "History") + cut,
+    fromUs,
+    toUs,
+    lanes: barsUntil(seenUs).map((bars, lane) => ({
+      name: info.nodes[shown[lane]!]!.name,
+      bars: bars.filter((bar) => bar.fromUs < toUs),
+    })),
+  };
+}
+
+/** Returns the operation that completes the witness of each violated check. */
+function violatingOperations({ data }: RunSoFar, checks: readonly CheckView[]): ReadonlySet<Operation> {
+  return new Set(
+    checks.flatMap(({ verdict, witness = [] }) => {
+      const operations =
+        verdict === "invalid" ? witness.flatMap((entry) => data.operations.ofEntry(entry) ?? []) : [];
+      return operations.sort((a, b) => a.completeEvent - b.completeEvent).findLast(hasValidResponse) ?? [];
+    }),
+  );
+}
+
+function operationBar(
+  { info, data }: RunSoFar,
+  hasOneKey: boolean,
+  operation: Operation,
+  seenUs: number,
+  violations: ReadonlySet<Operation> | undefined,
+): HistoryBar {
+  const { index, invokeUs, completeUs, error = "" } = operation;
+  const outcome = completeUs <= seenUs ? operation.outcome : "open";
+  const text = formatClientOperation(hasOneKey ? { ...operation, key: "" } : operation, outcome);
+  const label = text.replace(/^read = /, "read ");
+  const bar = { fromUs: invokeUs, toUs: Math.min(completeUs, seenUs), operation: index };
+  const isTimeout = /time|deadline/.test(error);
+  if (outcome === "open") return { ...bar, label, kind: "pending" };
+  if (outcome === "info" || (outcome === "fail" && isTimeout))
+    return { ...bar, label: `${label}: ${isTimeout ? "timeout" : "unknown"}`, kind: "pending" };
+  if (outcome === "fail") return { ...bar, label: `${label}: failed`, kind: "failed" };
+  if (violations !== undefined && isStaleRead(info, data, operation))
+    return { ...bar, label: `${label}: stale`, kind: "violation" };
+  if (violations?.has(operation) === true) return { ...bar, label: `${label}: violation`, kind: "violation" };
+  return { ...bar, label, kind: "ok" };
+}
+
+/** The roles that are the absence of news. */
+const PASSIVE_ROLES = ["", "follower", "backup", "replica"];
+
+function replicaBars({ info, data }: RunSoFar, node: number, seenUs: number): HistoryBar[] {
+  const bars: HistoryBar[] = [];
+  const phases = data.nodes.phases(node);
+  for (const [index, { role, term, status, timeUs, termLabel = "term" }] of phases.entries()) {
+    if (PASSIVE_ROLES.includes(role) || status === "down" || timeUs > seenUs) continue;
+    const label = term > 0 ? `${role}, ${termLabel} ${term}` : role;
+    const toUs = Math.min(seenUs, phases[index + 1]?.timeUs ?? info.untilUs);
+    // A pause starts a new phase with the same role.
+    const fromUs = bars.at(-1)?.label === label && bars.at(-1)!.toUs === timeUs ? bars.pop()!.fromUs : timeUs;
+    const kind = isLeadingRole(role) ? "leader" : role.includes("candidate") ? "candidate" : "event";
+    bars.push({ label, fromUs, toUs, kind });
+  }
+  for (const [event, label] of data.stamps) {
+    const timeUs = data.columns.timeUs[event]!;
+    if (data.columns.node[event] === node) bars.push({ label, fromUs: timeUs, toUs: timeUs, kind: "event" });
+  }
+  return bars;
+}

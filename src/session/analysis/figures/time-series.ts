@@ -1,0 +1,251 @@
+/** Builds the time series of a run: those that a scenario declares as its key figure, and the standard charts. */
+import { formatFaultLabel } from "../../../base/index.ts";
+import { parseSeries, RATE_UNIT, SERIES, type Figure, type SeriesName } from "../../../scenario/index.ts";
+import type { RunInfo } from "../../api.ts";
+import { isMeasured, type CallGroup } from "../load/call-graph.ts";
+import { loadOf } from "../load/run-load.ts";
+import type { FaultMark, Limit, Series, SeriesValues, TimeSeries } from "./figure-data.ts";
+import { intervalFor, pointTimes, seriesValues, type Quantity, type RunSoFar } from "./run-series.ts";
+
+export type TimeSeriesSpec = Omit<Figure, "kind">;
+
+/** Returns a scenario's key figure. The default is load and goodput if the clients generate load, and else the history. */
+export function figureOf(info: RunInfo): Figure {
+  return info.figure ?? { kind: hasLoad(info) ? "time-series" : "history" };
+}
+
+export function hasLoad({ nodes }: RunInfo): boolean {
+  return nodes.some((node) => node.hasLoad);
+}
+
+/** Returns the IDs of the nodes that a name selects: a node, system or client group, `clients` or `replicas`. */
+export function nodesNamed({ nodes }: RunInfo, target: string): number[] {
+  const named = nodes.flatMap(({ name, group }, id) => (name === target || group === target ? id : []));
+  return named.length > 0 ? named : nodes.flatMap(({ kind }, id) => (`${kind}s` === target ? id : []));
+}
+
+/** A repair shows as the end of the span that it repairs. */
+const REPAIRS = ["heal", "restart", "resume"];
+
+export function faultMarksOf({ info, data }: RunSoFar): FaultMark[] {
+  return data.faults.spans
+    .filter(({ kind }) => !REPAIRS.includes(kind))
+    .map(({ text, startUs, endUs = info.untilUs }) => ({
+      label: formatFaultLabel(text).replace(/ \[.*\]$/, ""),
+      fromUs: startUs,
+      toUs: endUs,
+    }));
+}
+
+const LIMITS: readonly string[] = ["capacity", "queue-limit", "concurrency", "pool-size"];
+
+/** The look of a series that is the only one of its name in a chart. */
+const LOOKS: Partial<Record<string, Pick<Series, "tone" | "dash" | "area">>> = {
+  "offered-load": { tone: "ink" },
+  "new-requests": { tone: "muted" },
+  goodput: { tone: "ok", area: {} },
+  throughput: { tone: "blue", dash: "dashed" },
+  errors: { tone: "fault", dash: "dash-dot" },
+  "server-errors": { tone: "fault", dash: "dash-dot" },
+  "stale-reads": { tone: "fault", area: {} },
+  rejected: { tone: "retry", dash: "dotted" },
+  retries: { tone: "retry", area: {} },
+  redeliveries: { tone: "retry", area: {} },
+  "latency-p50": { tone: "blue", dash: "dashed" },
+  "latency-p99": { tone: "ink" },
+  "cache-fetches": { tone: "fault", area: {} },
+  "queue-length": { tone: "ink", area: {} },
+  "consumer-lag": { tone: "ink", area: {} },
+  "resource-holders": { tone: "blue", area: {} },
+  "resource-waiters": { tone: "fault", dash: "dash-dot" },
+  "sagas-completed": { tone: "ok" },
+  "sagas-compensated": { tone: "blue", dash: "dashed" },
+  "sagas-unfinished": { tone: "fault", area: {} },
+};
+
+const LOAD_SERIES = ["offered-load", "capacity", "new-requests", "goodput"];
+
+/** Computes a time series chart. Points after `seenUs` are left out. */
+export function timeSeriesOf(run: RunSoFar, spec: TimeSeriesSpec, seenUs: number): TimeSeries {
+  const { info } = run;
+  const { from = 0, to = info.untilUs, cumulative = false } = spec;
+  const { interval = intervalFor(Math.min(to, info.untilUs) - from) } = spec;
+  const allTimesUs = pointTimes(info.untilUs, interval);
+  const inRange = <T>(all: readonly T[], untilUs: number): T[] =>
+    all.filter((_, at) => allTimesUs[at]! >= from && allTimesUs[at]! <= Math.min(to, untilUs));
+  const valuesOf = (name: Quantity, nodes: readonly number[]): SeriesValues => {
+    const values = seriesValues(run, name, nodes, interval);
+    return inRange(cumulative ? runningTotal(values, allTimesUs) : values, seenUs);
+  };
+  const requests = (spec.series ?? LOAD_SERIES).flatMap((text) => requestsOf(info, text));
+  const lines = requests.filter(({ name }) => !LIMITS.includes(name));
+  const isOneName = lines.every(({ name }) => name === lines[0]!.name);
+  const hasLooks = new Set(lines.map(({ name }) => name)).size === lines.length;
+  const series = requests.map(({ name, of, label, nodes }): Series => {
+    const isLimit = LIMITS.includes(name);
+    const isAmbiguous = of !== undefined && requests.some((other) => other.name === name && other.of !== of);
+    const own = isAmbiguous
+      ? isOneName && !isLimit
+        ? of
+        : `${SERIES[name].label} of ${of}`
+      : SERIES[name].label;
+    return {
+      label: label ?? own,
+      values: valuesOf(name, nodes),
+      ...(isLimit ? { isLimit } : hasLooks && LOOKS[name]),
+      ...(name === "latency-p99" &&
+        hasLooks && { substitute: { label: "Oldest request", values: valuesOf("oldest-request", nodes) } }),
+    };
+  });
+  const first = (lines[0] ?? requests[0])!;
+  const { unit, label } = SERIES[first.name];
+  const subject = isOneName
+    ? label
+    : unit === RATE_UNIT
+      ? "Load"
+      : lines.map(({ name }) => SERIES[name].label).join(", ");
+  const limits = Object.entries(spec.limits ?? {}).map(([name, value]) => ({ label: name, value }));
+  return {
+    title:
+      spec.title ??
+      (spec.series === undefined ? LOAD_TITLE : first.name.startsWith("latency") ? "Latency" : subject),
+    unit: cumulative ? "total" : unit,
+    timesUs: inRange(allTimesUs, Infinity),
+    series: withRetries(series),
+    limits: [...limits, ...limitsOf(info, first.name, first.nodes)],
+    ...(first.name.startsWith("latency") && { coverage: valuesOf("availability", first.nodes) }),
+    ...(unit === "%" && { top: 100 }),
+    ...(first.name === "burn-rate" && { isLogarithmic: true }),
+  };
+}
+
+const LOAD_TITLE = "Load and goodput";
+
+interface Request {
+  readonly name: SeriesName;
+  readonly of: string | undefined;
+  readonly label: string | undefined;
+  readonly nodes: readonly number[];
+}
+
+function requestsOf(info: RunInfo, text: string): Request[] {
+  const { of, label, isByNode, ...request } = parseSeries(text)!;
+  const name = request.name as SeriesName;
+  const nodes = nodesNamed(info, of ?? (SERIES[name].scope === "replicas" ? "replicas" : "clients"));
+  if (!isByNode) return [{ name, of, label, nodes }];
+  return nodes.map((node) => ({ name, of: info.nodes[node]!.name, label, nodes: [node] }));
+}
+
+function runningTotal(rates: SeriesValues, timesUs: readonly number[]): SeriesValues {
+  let total = 0;
+  return rates.map(
+    (rate = 0, at) => (total += Math.round((rate * (timesUs[at]! - (timesUs[at - 1] ?? 0))) / 1e6)),
+  );
+}
+
+/** Shades the retries between the offered load and the new requests. While the two lines coincide, only one is drawn. */
+function withRetries(series: readonly Series[]): readonly Series[] {
+  const [offered, fresh] = (["offered-load", "new-requests"] as const).map((name) =>
+    series.find(({ label }) => label === SERIES[name].label),
+  );
+  if (offered === undefined || fresh === undefined) return series;
+  if (offered.values.every((value, at) => value === fresh.values[at]))
+    return series.filter((one) => one !== fresh);
+  // The offered load is below the new requests while a circuit breaker rejects them.
+  const from = fresh.values.map((value = 0, at) => Math.min(value, offered.values[at] ?? 0));
+  return series.map((one) => (one === offered ? { ...one, area: { tone: "retry", from } } : one));
+}
+
+/** Returns the limits that the scenario sets for a series of some clients, if they all have the same. */
+function limitsOf(info: RunInfo, name: SeriesName, nodes: readonly number[]): Limit[] {
+  const limit = (label: string, of: (node: RunInfo["nodes"][number]) => number): Limit[] => {
+    const [value = Infinity, ...others] = new Set(nodes.map((node) => of(info.nodes[node]!)));
+    return others.length === 0 && Number.isFinite(value) ? [{ label, value }] : [];
+  };
+  if (name === "burn-rate") return [{ label: "Budget", value: 1 }];
+  if (name === "availability") return limit("SLO", ({ slo = Infinity }) => 100 * slo);
+  if (!name.startsWith("latency")) return [];
+  return [
+    ...limit("Client timeout", ({ policy }) => (policy?.timeoutUs ?? Infinity) / 1e3),
+    ...limit("SLO", ({ sloLatencyUs = Infinity }) => sloLatencyUs / 1e3),
+  ];
+}
+
+/** The further charts of each kind of system. A chart is a title followed by its series. */
+const SYSTEM_CHARTS: Partial<Record<CallGroup["kind"], readonly (readonly [string, ...SeriesName[]])[]>> = {
+  service: [
+    ["Throughput", "offered-load", "capacity", "throughput", "retries"],
+    ["Utilization", "utilization"],
+    ["Time in system", "time-in-system"],
+    ["Rejections and errors", "rejected", "server-errors"],
+    ["Pools and locks", "resource-holders", "resource-waiters", "pool-size"],
+    ["Sagas", "sagas-completed", "sagas-compensated", "sagas-unfinished"],
+  ],
+  cache: [
+    ["Hit ratio", "hit-ratio"],
+    ["Reads", "cache-hits", "cache-misses", "cache-fetches"],
+    ["Stale hits and evictions", "stale-hits", "evictions"],
+    ["Cache size", "cache-size"],
+    ["Unflushed writes", "unflushed-writes"],
+  ],
+  queue: [
+    ["Throughput", "offered-load", "throughput"],
+    ["Message age", "message-age"],
+    ["Unacknowledged", "unacknowledged"],
+    ["Redeliveries and rejections", "redeliveries", "rejected"],
+    ["Dead letters", "dead-letters"],
+  ],
+  stream: [
+    ["Throughput", "offered-load", "throughput"],
+    ["Message age", "message-age"],
+    ["Redeliveries", "redeliveries"],
+    ["Rebalances", "rebalances"],
+  ],
+};
+
+/**
+ * Returns the standard charts of a run with load: the three that are shown by default, and the others.
+ *
+ * @param selected - The system to chart. Default: all clients, and the system with the longest queue.
+ */
+export function standardCharts(
+  run: RunSoFar,
+  selected?: CallGroup,
+): Record<"main" | "more", TimeSeriesSpec[]> {
+  const { info, data } = run;
+  const load = loadOf(info, data);
+  const longest = ({ name }: CallGroup): number => load.maxQueueLength(name, load.rowAt(load.sampledUs));
+  const system = selected ?? load.groups.filter(isMeasured).toSorted((a, b) => longest(b) - longest(a))[0];
+  const at = (title: string, ...names: SeriesName[]): TimeSeriesSpec => ({
+    title: `${title} at ${system!.name}`,
+    series: names.map((name) => `${name} of ${system!.name}`),
+  });
+  const queue =
+    system === undefined
+      ? {
+          title: "Queue length",
+          series: [data.samples ? "queue-length" : "queue-length as Queued or in transit"],
+        }
+      : system.kind === "stream"
+        ? at("Consumer lag", "consumer-lag")
+        : at("Queue length", "queue-length", ...(system.kind === "queue" ? (["queue-limit"] as const) : []));
+  const [own, ...others] = (system === undefined ? [] : (SYSTEM_CHARTS[system.kind] ?? [])).map((chart) =>
+    at(...chart),
+  );
+  const overall = { title: LOAD_TITLE, series: ["offered-load", "capacity", "goodput"] };
+  const latency = { series: info.isCounted ? ["latency-mean"] : ["latency-p99", "latency-p50"] };
+  const [first, second] = selected !== undefined && own !== undefined ? [own, overall] : [overall, own];
+  const isSampled = data.samples !== undefined;
+  const hasSlo = info.nodes.some(({ slo, sloLatencyUs }) => (slo ?? sloLatencyUs) !== undefined);
+  return {
+    main: [first, latency, queue],
+    more: [
+      { series: ["errors"] },
+      { series: ["availability"] },
+      ...(isSampled ? [{ series: ["attempts"] }] : []),
+      ...(isSampled && hasSlo ? [{ title: "Error budget burn rate", series: ["burn-rate"] }] : []),
+      ...(second === undefined ? [] : [second]),
+      ...others,
+    ],
+  };
+}

@@ -1,0 +1,152 @@
+import { scaleLinear } from "d3";
+import { useSyncExternalStore, type ReactNode } from "react";
+import { formatInstant } from "../../../../base/index.ts";
+import type { FaultMark, History, HistoryBar } from "../../../../session/index.ts";
+import { axisHeight, Faults, faultsHeight, marginFor, PlayheadLine, TimeAxis, type Clock } from "./axes.tsx";
+import { ChartFrame, pointOf, type Surface } from "./chart-frame.tsx";
+import { placeBarLabels } from "./history-labels.ts";
+import { textWidth } from "./labels.ts";
+
+interface Props extends History {
+  readonly faults: readonly FaultMark[];
+  readonly height?: number | undefined;
+  readonly playhead?: Clock | undefined;
+  /** Called with a time that the user clicked or moved to with the keyboard, and the bar at that place, if any. */
+  readonly onSeek?: ((timeUs: number, bar?: HistoryBar) => void) | undefined;
+}
+
+/** The number of keyboard steps along the time axis. */
+const STEPS = 100;
+const MIN_LANE_EM = 2.5;
+const MAX_LANE_EM = 7;
+
+/** Draws a lane per node, with a labeled bar for each operation or role. */
+export function HistoryChart(props: Props): ReactNode {
+  const { title, fromUs, toUs, lanes, height, playhead, onSeek } = props;
+  const stepUs = (toUs - fromUs) / STEPS;
+  const step = useSyncExternalStore(
+    (notify) => playhead?.subscribe(notify) ?? (() => {}),
+    () => Math.max(0, Math.min(STEPS, Math.round(((playhead?.getState().timeUs ?? toUs) - fromUs) / stepUs))),
+  );
+  const timeAt = (at: number): number => Math.round(fromUs + at * stepUs);
+  const latest = lanes.flatMap(({ name, bars }) => {
+    const bar = bars.findLast((one) => one.fromUs <= timeAt(step));
+    return bar === undefined ? [] : `${name} ${bar.label}`;
+  });
+  const stepper = {
+    label: `${title} over time`,
+    count: STEPS + 1,
+    index: step,
+    text: `${formatInstant(timeAt(step))}: ${latest.join("; ") || "nothing yet"}`,
+    onChange: (at: number) => onSeek?.(timeAt(at)),
+  };
+  const rows = () => [
+    ["Node", "From (s)", "To (s)", "Label", "Kind"],
+    ...lanes.flatMap(({ name, bars }) =>
+      bars.map((bar) => [name, bar.fromUs / 1e6, bar.toUs / 1e6, bar.label, bar.kind]),
+    ),
+  ];
+  return (
+    <ChartFrame
+      {...{ title, height, rows, stepper }}
+      minHeightEm={Math.max(10.5, 4 + MIN_LANE_EM * lanes.length)}
+    >
+      {(surface) => <Drawing {...props} surface={surface} />}
+    </ChartFrame>
+  );
+}
+
+const TONES: Readonly<Record<HistoryBar["kind"], string>> = {
+  ok: "ok",
+  violation: "fault",
+  pending: "olive",
+  failed: "muted",
+  leader: "blue",
+  candidate: "retry",
+  event: "muted",
+};
+
+function Drawing({
+  surface,
+  fromUs,
+  toUs,
+  lanes,
+  faults,
+  playhead,
+  onSeek,
+}: Props & { surface: Surface }): ReactNode {
+  const { width, height, textSize } = surface;
+  const top = faultsHeight(textSize, faults.length > 0);
+  const left = marginFor(
+    lanes.map(({ name }) => `${name} `),
+    textSize,
+  );
+  const laneHeight = Math.min(
+    MAX_LANE_EM * textSize,
+    (height - top - axisHeight(textSize, false)) / lanes.length,
+  );
+  const plot = { left, right: width - textSize, top, bottom: top + laneHeight * lanes.length, textSize };
+  const x = scaleLinear([fromUs, toUs], [left, plot.right]).clamp(true);
+  const hasTwoRows = laneHeight >= 3.9 * textSize;
+  return (
+    <>
+      <Faults {...{ plot, x, faults }} hasLabels />
+      <TimeAxis {...{ plot, width, x }} hasTitle={false} />
+      {playhead && <PlayheadLine {...{ plot, x }} clock={playhead} />}
+      <rect
+        className={onSeek === undefined ? "plot-target passive" : "plot-target"}
+        {...{ width, height }}
+        onClick={(event) => onSeek?.(Math.round(x.invert(pointOf(event).x)))}
+      />
+      {lanes.map(({ name, bars }, lane) => {
+        const y = top + (lane + 0.5) * laneHeight + (hasTwoRows ? 0 : 0.55 * textSize);
+        const boxes = bars.map((bar) => {
+          const size = Math.max(x(bar.toUs) - x(bar.fromUs), (bars.length > 12 ? 0.4 : 0.9) * textSize);
+          return { at: (x(bar.fromUs) + x(bar.toUs)) / 2, size };
+        });
+        const wishes = bars.map(({ label, kind }, index) => ({
+          at: boxes[index]!.at,
+          size: textWidth(label, textSize) + 0.75 * textSize,
+          isImportant: kind === "violation" || kind === "leader",
+        }));
+        const places = placeBarLabels(wishes, hasTwoRows ? 2 : 1, left - textSize / 2, width);
+        return (
+          <g key={name} className="history-lane">
+            <text className="tb" y={y + textSize / 3}>
+              {name}
+            </text>
+            <path className="history-line" d={`M${left} ${Math.round(y) + 0.5}H${plot.right}`} />
+            {bars.map((bar, index) => {
+              const [{ at, size }, place] = [boxes[index]!, places[index]];
+              const side = place?.row === 1 ? 1 : -1;
+              const isDisplaced = place !== undefined && Math.abs(place.at - at) > size / 2 + textSize;
+              return (
+                <g
+                  // Bars can coincide, and are only ever appended.
+                  // oxlint-disable-next-line react/no-array-index-key
+                  key={index}
+                  className={`history-bar ${bar.kind} tone-${TONES[bar.kind]}`}
+                  onClick={() => onSeek?.(bar.toUs, bar)}
+                >
+                  <title>{bar.label}</title>
+                  <rect x={at - size / 2} y={y - textSize / 2} width={size} height={textSize} rx="2" />
+                  {bar.kind === "failed" && <path d={`M${at - 3} ${y - 3}l6 6m0-6l-6 6`} />}
+                  {isDisplaced && (
+                    <path
+                      d={`M${at} ${y + side * 0.5 * textSize}L${place.at} ${y + side * 0.85 * textSize}`}
+                    />
+                  )}
+                  {place !== undefined && (
+                    <text className="mid" x={place.at} y={y + (side < 0 ? -1.05 : 1.75) * textSize}>
+                      {bar.label}
+                    </text>
+                  )}
+                </g>
+              );
+            })}
+          </g>
+        );
+      })}
+    </>
+  );
+}

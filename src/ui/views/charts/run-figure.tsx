@@ -1,0 +1,38 @@
+import type { ReactNode } from "react";
+import {
+  faultMarksOf,
+  historyOf,
+  timeSeriesOf,
+  type CheckView,
+  type Figure,
+  type HistoryBar,
+  type RunSoFar,
+} from "../../../session/index.ts";
+import type { Clock } from "./kit/axes.tsx";
+import { HistoryChart } from "./kit/history-chart.tsx";
+import { TimeSeriesChart } from "./kit/time-series-chart.tsx";
+
+interface Props {
+  readonly run: RunSoFar;
+  /** A history or a time series. */
+  readonly figure: Figure;
+  /** Results after this time are hidden. */
+  readonly seenUs: number;
+  /** The verdicts, if violations may be marked. */
+  readonly checks: readonly CheckView[] | undefined;
+  readonly height?: number | undefined;
+  readonly playhead?: Clock;
+  readonly onSeek?: (timeUs: number, bar?: HistoryBar) => void;
+}
+
+/** Draws a figure of a single run. It reads no store, so the run need not be the open one. */
+export function RunFigure({ run, figure, seenUs, checks, ...rest }: Props): ReactNode {
+  const faults = faultMarksOf(run);
+  if (figure.kind === "history")
+    return <HistoryChart {...historyOf(run, figure, seenUs, checks)} {...rest} faults={faults} />;
+  const untilUs = Math.min(run.info.untilUs, figure.to ?? Infinity);
+  const fromUs = (figure.from ?? 0) < untilUs ? figure.from : 0;
+  return (
+    <TimeSeriesChart {...timeSeriesOf(run, figure, seenUs)} {...rest} {...{ faults, fromUs, untilUs }} />
+  );
+}

@@ -1,0 +1,157 @@
+import { expect, test } from "vitest";
+import { bucketLowerBoundUs, bucketOf } from "../../../../src/session/analysis/figures/latency-grid.ts";
+import {
+  createSession,
+  figureOf,
+  historyOf,
+  latencyGridOf,
+  RunData,
+  standardCharts,
+  timeSeriesOf,
+  type RunSoFar,
+} from "../../../../src/session/index.ts";
+
+const open = async (body: string) => {
+  const session = createSession(() => performance.now());
+  return { session, opened: await session.open({ file: "a.yaml", text: `lightcone: 2\ntitle: A\n${body}` }) };
+};
+
+async function run(body: string): Promise<RunSoFar> {
+  const { session, opened } = await open(`network: { latency: 1ms }\n${body}`);
+  if (!opened.ok) throw new Error(opened.error[0]!.problem);
+  const data = new RunData(opened.value);
+  for (let done = false; !done;) {
+    const progress = await session.advance(50);
+    data.append(progress);
+    done = progress.done;
+  }
+  data.samples?.append(await session.samples(0));
+  return { info: opened.value, data, computedUs: opened.value.untilUs, done: true };
+}
+
+/** Returns the value of each series at a whole second. */
+function valuesAt(of: RunSoFar, series: string[], second: number): (number | undefined)[] {
+  return timeSeriesOf(of, { series, interval: 1e6 }, Infinity).series.map(({ values }) => values[second - 1]);
+}
+
+const STEADY = "count: 1, rate: 100/s, arrivals: constant";
+const PAUSED = `services: { s: { concurrency: 2, serviceTime: constant(10ms) } }
+clients: { p: { calls: s, ${STEADY}, policy: { timeout: 5s } } }
+faults: [{ at: 2s, pause: s, for: 2s }]
+run: { until: 8s }
+params: { rate: { path: clients.p.rate } }`;
+
+test("charts load, goodput and capacity by default, up to the time played", async () => {
+  const paused = await run(PAUSED);
+  const { title, timesUs, series } = timeSeriesOf(paused, figureOf(paused.info), 3e6);
+  expect([title, timesUs.length]).toEqual(["Load and goodput", 40]);
+  expect(series.map(({ label, values }) => [label, values.length, Math.round(values[7]!)])).toEqual([
+    ["Offered load", 15, 100],
+    // Two slots of 10 ms.
+    ["Capacity", 15, expect.closeTo(200, -1)],
+    ["Goodput", 15, 100],
+  ]);
+  expect(series.at(-1)!.values.at(-1)).toBe(0);
+});
+
+test("shows the age of the oldest request while none succeeds", async () => {
+  const paused = await run(PAUSED);
+  const { series, limits } = timeSeriesOf(paused, standardCharts(paused).main[1]!, Infinity);
+  // The 15th point is at 3 s, one second into the pause.
+  expect(series[0]!.values[14]).toBeUndefined();
+  expect(series[0]!.substitute!.values[14]).toBeCloseTo(1_000, -2);
+  expect(limits).toEqual([{ label: "Client timeout", value: 5_000 }]);
+  expect(latencyGridOf(paused, 2e6).cells.flat(2).length).toBeCloseTo(200, -1);
+});
+
+test("derives the load and the backlog of a cluster from its trace", async () => {
+  const cluster = await run(`cluster: { nodes: 3, program: causal }
+workload: { clients: 1, target: n1, rate: 100/s, arrivals: constant, mix: { read: 100 }, policy: { timeout: 5s } }
+faults: [{ at: 2s, pause: n1, for: 2s }]
+run: { until: 6s }`);
+  expect(cluster.data.samples).toBeUndefined();
+  expect(valuesAt(cluster, ["offered-load", "goodput"], 2)).toEqual([100, 100]);
+  expect(valuesAt(cluster, ["offered-load", "goodput"], 4)).toEqual([100, 0]);
+  expect(valuesAt(cluster, ["queue-length"], 3)[0]).toBeCloseTo(100, -1);
+});
+
+test("charts the mean latency of a run that records only metrics, and an error budget only with an SLO", async () => {
+  const counted = await run(PAUSED.replace("until: 8s", "until: 8s, record: metrics"));
+  const { main, more } = standardCharts(counted);
+  // The service time and two network delays.
+  expect(valuesAt(counted, main[1]!.series!, 1)).toEqual([expect.closeTo(12)]);
+  expect(more.flatMap(({ series }) => series)).not.toContain("burn-rate");
+  const withSlo = await run(PAUSED.replace("policy:", "slo: 99%, policy:"));
+  expect(standardCharts(withSlo).more.flatMap(({ series }) => series)).toContain("burn-rate");
+});
+
+test("charts attempts per request, the hit ratio and consumer lag", async () => {
+  const failing = await run(`services: { s: { concurrency: 9, serviceTime: 1ms, errorRate: 100% } }
+clients: { p: { calls: s, ${STEADY}, policy: { retry: { maxAttempts: 3, initialBackoff: 1ms } } } }
+run: { until: 3s }`);
+  expect(valuesAt(failing, ["attempts"], 2)).toEqual([3]);
+  const cached = await run(`services: { c: { program: cache, calls: s }, s: { serviceTime: 1ms } }
+clients: { p: { calls: c, ${STEADY}, from: 1500ms, keys: 1, mix: { read: 100 } } }
+run: { until: 3s }`);
+  expect([1, 3].flatMap((second) => valuesAt(cached, ["hit-ratio of c"], second))).toEqual([undefined, 100]);
+  const lagging =
+    await run(`services: { t: { program: stream, consumerGroups: { g: { consumer: s } } }, s: { serviceTime: 1ms } }
+clients: { p: { calls: t, ${STEADY}, mix: { write: 100 } } }
+faults: [{ at: 1s, pause: s, for: 5s }]
+run: { until: 3s }`);
+  expect(valuesAt(lagging, ["consumer-lag of t"], 3)[0]).toBeCloseTo(200, -1);
+  expect(valuesAt(lagging, ["message-age of t"], 3)[0]).toBeCloseTo(2_000, -2);
+});
+
+test("counts the holders and waiters of an exhausted pool", async () => {
+  const pooled = await run(`services:
+  s: { concurrency: 999, pools: { db: { size: 3 } }, endpoints: { get: { pool: db, serviceTime: constant(10s) } } }
+clients: { p: { calls: s.get, ${STEADY}, maxOperations: 10, policy: {} } }
+run: { until: 2s }`);
+  expect(valuesAt(pooled, ["resource-holders", "resource-waiters", "pool-size"], 1)).toEqual([3, 7, 3]);
+});
+
+test("marks a stale read only if verdicts may be shown, and hides what has not been played", async () => {
+  const cached =
+    await run(`services: { edge: { program: cache, replicas: 2, calls: d }, d: { program: single-node, nodes: 1 } }
+clients:
+  p: { calls: edge, target: edge1, count: [ann], script: [{ at: 1s, client: ann, read: x }, { at: 3s, client: ann, read: x }] }
+  q: { calls: edge, target: edge2, count: [bob], script: [{ at: 2s, client: bob, write: [x, 1] }] }
+run: { until: 4s }`);
+  const figure = figureOf(cached.info);
+  const labels = (seenUs: number, checks?: []) =>
+    historyOf(cached, figure, seenUs, checks)
+      .lanes.flatMap(({ bars }) => bars)
+      .map(({ label, kind }) => `${label} (${kind})`);
+  expect(figure).toEqual({ kind: "history" });
+  expect(labels(2_000_001)).toEqual(["read null (ok)", "write 1 (pending)"]);
+  expect(labels(4e6)[1]).toBe("read null (ok)");
+  expect(labels(4e6, [])[1]).toBe("read null: stale (violation)");
+});
+
+test("assigns a latency to the bucket whose range contains it", () => {
+  for (const us of [1, 999, 1_000, 1_584, 1_585, 47_000, 1_000_000, 3_999_999]) {
+    expect(bucketLowerBoundUs(bucketOf(us))).toBeLessThanOrEqual(us * (1 + 1e-9));
+    expect(bucketLowerBoundUs(bucketOf(us) + 1)).toBeGreaterThan(us);
+  }
+});
+
+test.each([
+  ["kind: history, series: [goodput]", "a history figure has no `series`"],
+  ["kind: history, lanes: [q]", 'unknown node, system or client group "q"'],
+  ["kind: history, from: 2s, to: 1s", "`to` must be later than `from`"],
+  ["kind: time-series, series: [godput]", 'unknown series "godput"'],
+  ["kind: time-series, series: [goodput for p]", "malformed series"],
+  ["kind: time-series, series: [goodput of s]", "`goodput` requires a client or client group"],
+  ["kind: time-series, series: [hit-ratio of s]", '"s" does not report `hit-ratio`'],
+  ["kind: time-series, series: [goodput, latency-p99]", "have different units"],
+  ["kind: time-series, series: [latency-p99], cumulative: true", "`cumulative` requires"],
+  ["kind: time-series, interval: 150ms", "multiple of 100ms"],
+  ["kind: curve, metrics: [goodput]", "requires `vary` with one parameter"],
+  ["kind: curve, vary: { rate: [1/s, 2/s] }", "requires `metrics`"],
+  ["kind: curve, vary: { load: [1/s, 2/s] }, metrics: [goodput]", '"load" is not declared under `params`'],
+  ["kind: heat-map, vary: { rate: [1/s, 2/s] }, metrics: [goodput]", "two parameters"],
+])("rejects the figure { %s }", async (figure, problem) => {
+  const { opened } = await open(`${PAUSED}\nview: { figure: { ${figure} } }`);
+  expect(opened.ok ? "accepted" : opened.error[0]!.problem).toContain(problem);
+});
