@@ -2,7 +2,9 @@ lightcone-course: 1
 title: Replication
 description: Copies of the data, and what survives a crash
 steps:
+  - lesson: replication/what-is-a-replica
   - lesson: replication/single-point-of-failure
+    because: Replicas can be stale. A single copy never is, so why not keep just one?
   - lesson: replication/synchronous-replication
     because: A single copy is unavailable when its server is down. With more copies, the system must decide when to acknowledge a write.
   - lesson: replication/async-failover

@@ -26,19 +26,19 @@ faults:
 run: { until: 10s }
 seed: 42
 params:
-  latency: { path: network.latency, choices: ["1ms", "lognormal(5ms, 0.4)", "lognormal(20ms, 0.4)"], label: latency }
-  electionTimeout: { path: cluster.options.electionTimeout, choices: ["150ms..300ms", "300ms..600ms", "1s..2s"] }
-  heartbeatInterval: { path: cluster.options.heartbeatInterval, range: [20ms, 140ms] }
-  loss: { path: network.loss, range: [0, 0.3] }
+  latency: { path: network.latency, choices: ["1ms", "lognormal(5ms, 0.4)", "lognormal(20ms, 0.4)"], label: network latency }
+  electionTimeout: { path: cluster.options.electionTimeout, choices: ["150ms..300ms", "300ms..600ms", "1s..2s"], label: election timeout }
+  heartbeatInterval: { path: cluster.options.heartbeatInterval, range: [20ms, 140ms], label: heartbeat interval }
+  loss: { path: network.loss, range: [0, 0.3], label: message loss }
 checks: [linearizable, raft/*]
 metrics: [elections, leaderless, max-term, operations-ok, operations-info, latency p99]
 predict:
-  question: n1 and n4 both claim to be the leader. Which one can you trust?
-  at: 2.145s
-  choices: ["n1, the old leader", "n4, the new leader", Both, Neither]
+  question: This Raft cluster has two leaders. When the partition heals, what happens to the write of 7?
+  at: 3.9s
+  choices: [It is applied after the 9, "It is discarded, unacknowledged", "It is acknowledged, then lost"]
   answer: 2
-  revealAt: 4.04s
-  explanation: n1 reaches only two of five nodes, so its writes are never committed. n4 reaches three, a majority. It acknowledges c2's write of 9, while c1's write of 7 gets no response.
+  revealAt: 7.1s
+  explanation: n1 reaches only two of five nodes, so it never commits or acknowledges the 7. n4 reaches a majority, and its 9 replaces the 7.
 claims:
   - { description: "For four seconds, two nodes act as leader.", expect: "leaders(at=5s) == 2" }
   - { description: "n1 is one of them and is unaware of the other.", expect: "role(n1, at=5s) == leader and leader(at=5s) != n1" }
@@ -51,7 +51,6 @@ claims:
 lesson: ./leader-partition.md
 next: consensus/first-election
 view:
-  opening: Five servers replicate one value. See what happens when the network splits.
   from: 1.97s
   speed: 0.04
   selected: n4

@@ -31,5 +31,5 @@ claims:
   - { description: "After the faults end, there is one stable leader.", expect: "leaders() == 1 and count(elected, from=50s) == 0" }
   - { description: "After the faults end, every operation gets a response.", expect: "metric(operations-info, from=50s) == 0" }
 lesson: ./random-nemesis.md
-next: replication/single-point-of-failure
+next: replication/what-is-a-replica
 view: { figure: { kind: time-series, title: Goodput and errors, series: [goodput, errors] } }

@@ -41,6 +41,7 @@ claims:
   - { description: "The two clients see different orders.", expect: "check(causal-convergence) == invalid" }
   - { description: "The replicas end with different values.", expect: "check(convergence) == invalid" }
   - { description: "If bob writes at 150 ms, all replicas keep his value.", with: { writeTime: 150ms }, expect: 'result(ann, 3) == "hill" and result(bob, 3) == "hill" and check(convergence) == valid' }
+  - { description: "Every replica keeps hill, so they agree. ann's write is silently lost.", with: { conflicts: lww }, expect: 'result(ann, 3) == "hill" and result(bob, 3) == "hill" and check(convergence) == valid' }
 lesson: ./causal-divergence.md
 next: consistency/lww-clock-skew
 view: { selected: n1, figure: { kind: history } }

@@ -42,6 +42,7 @@ claims:
   - { description: "Later she sees both.", expect: 'result(eve, 3) == "here" and result(eve, 4) == "where?"' }
   - { description: "Reads do not block: each takes one round trip.", expect: "metric(read-latency mean) < 15ms" }
   - { description: "Causal consistency holds, and replicas that have seen the same writes agree.", expect: "check(causal) == valid and check(causal-convergence) == valid" }
+  - { description: "n3 shows the reply immediately, and eve sees it without the question.", with: { dependencies: false }, expect: 'result(eve, 1) == "here" and result(eve, 2) == none' }
 lesson: ./causal-order.md
 next: consistency/causal-divergence
 view: { selected: n3, figure: { kind: history } }

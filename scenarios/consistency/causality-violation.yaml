@@ -44,6 +44,7 @@ claims:
   - { description: "Causal consistency is also violated.", expect: "check(causal) == invalid" }
   - { description: "Read your writes and monotonic reads hold.", expect: "check(read-your-writes) == valid and check(monotonic-reads) == valid" }
   - { description: "The store's internal invariant detects the violation when it occurs.", expect: "violated(causal/causal-order)" }
+  - { description: "The question arrives in time, so eve sees it. That is only timing, not a guarantee.", with: { linkLatency: 100ms }, expect: 'result(eve, 2) == "where?"' }
 lesson: ./causality-violation.md
 next: consistency/causal-order
 view: { selected: n3, figure: { kind: history } }

@@ -45,6 +45,7 @@ claims:
   - { description: "After the partition both clients read 3.", expect: "result(c1, 4) == 3 and result(c2, 4) == 3" }
   - { description: "Six of eight operations succeed.", expect: "metric(availability) == 75%" }
   - { description: "The history is linearizable.", expect: "check(linearizable) == valid" }
+  - { description: "The partition ends before the next request, so all eight operations succeed.", with: { partitionDuration: 100ms }, expect: "metric(operations-ok) == 8" }
 lesson: ./cp-partition.md
 next: consistency/ap-partition
 view: { selected: n1, figure: { kind: history } }

@@ -30,7 +30,7 @@ metrics: [stale-reads, read-latency mean, operations-ok]
 predict:
   question: "ann's write of 2 was acknowledged at 821 ms. bob reads from n3 at 900 ms. What does he get?"
   at: 890ms
-  choices: ["1", "2", Nothing until n3 has the 2]
+  choices: ["1, the old value", "2, the new value", Nothing until n3 has the 2]
   answer: 1
   revealAt: 915ms
   explanation: n3 serves the read from its local state. The 2 is committed on n1 and n2 but is still in flight to n3.
@@ -39,6 +39,7 @@ claims:
   - { description: "bob still reads 1.", expect: "result(bob, 2) == 1" }
   - { description: "Later he reads 2.", expect: "result(bob, 3) == 2" }
   - { description: "The history is not linearizable, but it is sequentially consistent.", expect: "check(linearizable) == invalid and check(sequential) == valid" }
+  - { description: "n3 redirects bob to the leader, which returns 2. Reads are slower, but linearizable.", with: { reads: read-index }, expect: "result(bob, 2) == 2 and metric(read-latency mean) > 20ms and check(linearizable) == valid" }
 lesson: ./follower-reads.md
 next: consistency/read-your-writes
 view: { selected: n3, figure: { kind: history } }

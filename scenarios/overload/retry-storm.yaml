@@ -9,14 +9,14 @@ workload:
   clients: 20
   rate: 350/s
   mix: { read: 100 }
-  policy: { preset: failover, timeout: 200ms, deadline: 1s }
+  policy: { preset: failover, timeout: 200ms, deadline: 1s, retry: { maxAttempts: unlimited } }
 faults:
   - { at: 2s, pause: n1, for: 500ms }
 run: { until: 10s }
 seed: 1
 params:
   pause: { path: "faults[0].for", choices: [100ms, 200ms, 500ms], label: pause duration }
-  maxAttempts: { path: workload.policy.retry.maxAttempts, choices: [unlimited, 1], label: max attempts }
+  maxAttempts: { path: workload.policy.retry.maxAttempts, choices: [1, 3, unlimited], label: max attempts }
   rate: { path: workload.rate, choices: [100/s, 200/s, 350/s], label: request rate }
 checks: [linearizable]
 metrics: [operations-ok, operations-fail, latency p50]
@@ -30,6 +30,8 @@ predict:
 claims:
   - { description: "Before the pause, every request succeeds.", expect: "metric(operations-fail, from=0s, to=1.5s) == 0 and metric(operations-ok, from=1s, to=2s) > 0" }
   - { description: "Starting two seconds after the pause, no request succeeds.", expect: "metric(operations-ok, from=4.5s, to=10s) == 0" }
+  - { description: "Without retries, the backlog drains and goodput recovers.", with: { maxAttempts: 1 }, expect: "metric(recovered) == 1" }
+  - { description: "The backlog is too small to start a retry storm, so goodput recovers.", with: { pause: 200ms }, expect: "metric(recovered) == 1" }
 lesson: ./retry-storm.md
 next: overload/stall-tolerance
 view: { selected: n1, figure: { kind: time-series } }

@@ -28,14 +28,14 @@ run: { until: 4.5s }
 seed: 1
 params:
   mode: { path: cluster.options.mode, choices: [async, semi-sync, sync], label: replication }
-  failover: { path: cluster.options.failover, choices: [automatic, manual] }
+  failover: { path: cluster.options.failover, choices: [automatic, manual], label: failover }
   cut: { path: "faults[0].at", choices: [1s, 1110ms], label: time of the link failure }
 checks: [linearizable: invalid, primary-backup/*]
 metrics: [operations-ok, operations-info, discarded-writes, stale-reads, write-latency mean]
 predict:
   question: "n1 has acknowledged x = 2 and crashes 40 ms later; n2 takes over. What does c2 read at 2 s?"
   at: 1.2s
-  choices: ["1", "2", Nothing until n1 restarts]
+  choices: ["1, the old value", "2, the acknowledged value", Nothing until n1 restarts]
   answer: 1
   revealAt: 2.32s
   explanation: n1 sent the write over a failed link and acknowledged it without waiting. n2 never received the 2.
@@ -46,6 +46,7 @@ claims:
   - { description: "After restarting, n1 becomes a backup and adopts n2's log.", expect: "role(n1, at=4s) == backup and count(truncate, from=2.5s) == 1" }
   - { description: "The write of 2 is permanently lost.", expect: "result(c2, 4) == 3" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
+  - { description: "n1 waits for a backup, so the write of 2 is never acknowledged. No acknowledged write is lost.", with: { mode: semi-sync }, expect: "outcome(c1, 2) == info and check(linearizable) == valid" }
 lesson: ./async-failover.md
 next: replication/stale-primary
 view: { selected: n1, figure: { kind: history } }

@@ -27,17 +27,17 @@ faults:
 run: { until: 4.5s }
 seed: 1
 params:
-  fencing: { path: cluster.options.fencing, choices: [false, true] }
+  fencing: { path: cluster.options.fencing, choices: [false, true], label: fencing }
   mode: { path: cluster.options.mode, choices: [async, semi-sync, sync], label: replication }
 checks: [linearizable: invalid, primary-backup/*]
 metrics: [operations-ok, operations-info, stale-reads]
 predict:
   question: "Since 1.3 s, both n1 and n2 act as primary. c2's write of 2 and c1's write of 3 were both acknowledged. The link recovers at 3 s. What does c2 read at 4 s?"
   at: 2.8s
-  choices: ["3, the later one", "2, and the acknowledged 3 is lost", Sometimes 2 and sometimes 3]
+  choices: ["3, the later one", "2, the earlier one", Sometimes 2 and sometimes 3]
   answer: 2
   revealAt: 4.02s
-  explanation: When the two primaries reconnect, the higher epoch wins, and the other primary truncates its log to match.
+  explanation: When the two primaries reconnect, the newer one wins, and the other discards its own writes to match.
 claims:
   - { description: "There are two primaries while the link is down.", expect: "leaders(at=1.5s) == 2 and leaders(at=2.9s) == 2" }
   - { description: "Both acknowledge a write.", expect: "outcome(c2, 1) == ok and outcome(c1, 2) == ok" }
@@ -46,6 +46,7 @@ claims:
   - { description: "After the link recovers, n1 steps down.", expect: "leaders(at=4s) == 1 and leader(at=4s) == n2 and role(n1, at=4s) == backup" }
   - { description: "The 3 is lost, although it was acknowledged.", expect: "result(c2, 3) == 2" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
+  - { description: "n1 steps down and does not acknowledge the 3, so no acknowledged write is lost.", with: { fencing: true }, expect: "outcome(c1, 2) == info and leaders(at=1.5s) == 1 and check(linearizable) == valid" }
 lesson: ./split-brain.md
 next: replication/fencing
 view: { selected: n3, figure: { kind: history } }

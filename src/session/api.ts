@@ -242,6 +242,10 @@ export interface RunInfo {
     readonly description: string;
     readonly set: readonly (readonly [path: string, value: string])[];
   }[];
+  /** All claims that have a `with` key, whether or not they apply to this run, except those about a pair's second side. */
+  readonly thingsToTry?: RunInfo["claimsElsewhere"];
+  /** Set if the lesson shows this run next to a second one. */
+  readonly pair?: PairInfo;
   /**
    * The scenario's multiple-choice question, which asks the user to predict what will happen in the run. Times are
    * strings, such as `1200us`.
@@ -315,6 +319,24 @@ export interface RunInfo {
   readonly fileName: string;
   /** The command that reproduces this run: `npx lightcone run … --seed …`. */
   readonly command: string;
+}
+
+/** The scenario's `pair` section. */
+export interface PairInfo {
+  readonly sides: readonly [PairSide, PairSide];
+  /** The settings in which the second side differs from the first. */
+  readonly set: RunInfo["set"];
+  /** The rows of the outcome table. Each names either a check or a metric. */
+  readonly outcomes: readonly {
+    readonly label: string;
+    readonly check?: string | undefined;
+    readonly metric?: string | undefined;
+  }[];
+}
+
+interface PairSide {
+  readonly name: string;
+  readonly description: string | undefined;
 }
 
 export interface NodeInfo {

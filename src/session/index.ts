@@ -3,6 +3,7 @@ export * from "./api.ts";
 export { exportFactsOf } from "./exports/run-facts.ts";
 export { faultSpansOf } from "./fault-spans.ts";
 export { editedFileName, runName } from "./run-name.ts";
+export { pairBranch, pairHeadline, pairOutcome } from "./pair.ts";
 export { scenarioOf } from "./scenario-of.ts";
 export { storyOf } from "./story.ts";
 export { createSession } from "./session.ts";

@@ -16,6 +16,7 @@ import {
   loadPlansOf,
   plannedFaults,
   programs,
+  toSettingTexts,
   type CallPolicy,
   type TimelineFault,
 } from "../scenario/index.ts";
@@ -89,6 +90,7 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
     ...(isLessonDetached(main.scenario, scenario) ? { isLessonDetached: true } : {}),
     ...(hasOwnQuestion(main.scenario, scenario) ? { hasOwnQuestion: true } : {}),
     ...predictOf(scenario.document),
+    ...lessonVariantsOf(scenario.document),
     ...(historyModel === undefined ? {} : { historyModel, ...(front && { historyFront: front }) }),
     assumptions: assumptionsOf(cluster),
     keyEvents: Array.from(new Set(cluster.nodes.flatMap(({ program }) => program.display.keyEvents ?? []))),
@@ -101,6 +103,19 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
     fileName: fileNameOf(branch, context.file, context.branches),
     command: commandFor(branch, context),
   };
+}
+
+function lessonVariantsOf({
+  pair,
+  claims,
+}: Branch["scenario"]["document"]): Pick<RunInfo, "pair" | "thingsToTry"> {
+  const secondSide = toSettingTexts(pair?.sides[1].with ?? {});
+  const thingsToTry = claims
+    .map(({ description, with: settings = {} }) => ({ description, set: toSettingTexts(settings) }))
+    .filter(({ set }) => set.length > 0 && JSON.stringify(set) !== JSON.stringify(secondSide));
+  if (pair === undefined) return { thingsToTry };
+  const sides = pair.sides.map(({ name, description }) => ({ name, description }));
+  return { thingsToTry, pair: { sides: [sides[0]!, sides[1]!], set: secondSide, outcomes: pair.outcomes } };
 }
 
 function predictOf({ predict }: Branch["scenario"]["document"]): Pick<RunInfo, "predict"> {

@@ -5,6 +5,7 @@ import { Announcer } from "./shared/components/announcer.tsx";
 import { useDeniedCopy } from "./shared/browser/copy-text.ts";
 import { Hatches } from "./shared/components/hatches.tsx";
 import { findScenario, firstScenario } from "./shared/catalog/scenarios.ts";
+import { HomePage } from "./pages/home/home-page.tsx";
 import { RunPage } from "./pages/run/run-page.tsx";
 import { DropFile } from "./views/file-import/open-file.tsx";
 import { Notices } from "./shared/notice/notices.tsx";
@@ -35,6 +36,7 @@ const ClassPage = onDemand(async () => (await import("./pages/answers/class-page
 const CoursePage = onDemand(async () => (await import("./pages/courses/course-page.tsx")).CoursePage);
 const ExamPage = onDemand(async () => (await import("./pages/find-history/exam-page.tsx")).ExamPage);
 const HistoryPage = onDemand(async () => (await import("./pages/history/history-page.tsx")).HistoryPage);
+const QuizPage = onDemand(async () => (await import("./pages/quiz/quiz-page.tsx")).QuizPage);
 const HandoutPage = onDemand(async () => (await import("./pages/handout/handout-page.tsx")).HandoutPage);
 const NotFoundPage = onDemand(
   async () => (await import("./pages/not-found/not-found-page.tsx")).NotFoundPage,
@@ -74,10 +76,11 @@ function Page(): ReactNode {
   //
   // All run routes use the same key, so the run page stays mounted between scenarios. If the next scenario is invalid,
   // the current run is then still open.
-  return <Suspense key={page?.type === RunPage ? "run" : route.page}>{page}</Suspense>;
+  return <Suspense key={page?.type === RunPage ? "workspace" : route.page}>{page}</Suspense>;
 }
 
 function renderRoute(route: Route, visit: Visit): ReactElement {
+  if (route.page === "run" && route.isFirst) return <HomePage route={route} visit={visit.count} />;
   if (isRunRoute(route))
     return route.page === "run" && findScenario(route.name) === undefined ? (
       <NotFoundPage what={`There is no scenario "${route.name}"`} name={route.name} />
@@ -123,6 +126,8 @@ function renderRoute(route: Route, visit: Visit): ReactElement {
       return <ExamPage />;
     case "history":
       return <HistoryPage key={visit.count} {...route} />;
+    case "quiz":
+      return <QuizPage key={visit.count} {...route} />;
     case "handout":
       return <HandoutPage key={route.of} {...route} />;
     case "class":

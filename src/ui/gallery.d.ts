@@ -56,6 +56,10 @@ declare module "virtual:gallery-details" {
     readonly title: string;
     readonly description?: string;
     readonly steps: readonly CourseStep[];
+    /** The main points of the course, shown above the quiz. */
+    readonly summary?: readonly string[] | undefined;
+    /** Questions that follow the last lesson. */
+    readonly quiz?: readonly Prediction[] | undefined;
   }
   export interface CourseStep {
     /**

@@ -6,6 +6,7 @@ import type { SavedRun } from "../../src/session/index.ts";
 import { DEFAULT_SAVED_VIEW } from "../../src/ui/run/link/link-state.ts";
 import { linkHash } from "../../src/ui/run/link/write-link.ts";
 import { axeFindings, browserTest } from "./browser.ts";
+import { answerQuestion, chooseLessonOption, goToStep } from "./lesson-steps.ts";
 import { scenarioUrl } from "./scenario-url.ts";
 import {
   selectFromMenu,
@@ -15,6 +16,7 @@ import {
   predict,
   scrubTo,
   until,
+  openTab,
   openYaml,
   openInspector,
 } from "./run-page-steps.ts";
@@ -29,9 +31,9 @@ browserTest(
     await page.getByText("Prepared for a class").waitFor();
     expect(await page.getByRole("complementary", { name: "Inspector" }).isVisible()).toBe(false);
     expect(await page.getByRole("button", { name: "Inject" }).isVisible()).toBe(false);
-    await page.getByRole("textbox", { name: "Because" }).fill("n1 is fast");
-    await predict(page);
+    await answerQuestion(page, "Milk", "n1 is fast");
     await page.getByRole("button", { name: "Show all" }).click();
+    await openTab(page, "Run");
     await page.getByRole("complementary", { name: "Inspector" }).waitFor();
 
     await page.evaluate(() => (location.hash = "#/answers"));
@@ -64,14 +66,16 @@ predict: { question: "Is the queue stable?", choices: [Stable, Unstable], answer
 browserTest("a prediction is not graded or stored after a parameter change", async ({ visit }) => {
   const { page, problems } = await visit(await scenarioUrl("backlog.yaml", BACKLOG));
   await waitForRun(page);
+  await openInspector(page, "Settings");
   await page.getByRole("radio", { name: "150/s" }).click();
   await page.getByRole("radio", { name: "150/s", checked: true }).waitFor();
-  await page.getByRole("radio", { name: "Unstable" }).check();
-  await page.getByRole("button", { name: "Commit and watch" }).click();
+  await openTab(page, "Lesson");
+  await answerQuestion(page, "Unstable");
+  await goToStep(page, "Explain");
   const answer = page.getByRole("region", { name: "Your prediction" });
   await answer.getByText("Not graded").waitFor();
-  expect(await answer.textContent()).not.toMatch(/\(correct\)|below capacity/);
-  await answer.getByRole("link", { name: "Your answers" }).click();
+  expect(await answer.textContent()).not.toMatch(/orrect|below capacity/);
+  await chooseLessonOption(page, "Your answers");
   await page.getByRole("heading", { name: "Your answers" }).waitFor();
   expect(await page.getByText("Is the queue stable?").count()).toBe(0);
   expect(problems).toEqual([]);
@@ -86,6 +90,7 @@ for (const [kind, address, value] of [
     async ({ openPage, visit }) => {
       const { page } = await visit(await address());
       await waitForRun(page);
+      await openInspector(page, "Settings");
       await page.getByRole("radio", { name: value, exact: true }).dispatchEvent("click");
       await page
         .getByRole("radio", { name: value, exact: true, checked: true })
@@ -102,11 +107,9 @@ for (const [kind, address, value] of [
 
       const link = new URL((await copy.getAttribute("title"))!).hash;
       const { page: student, problems } = await openPage(link, { reducedMotion: "reduce" });
-      await student.getByText("Shown once you have made your prediction").first().waitFor();
       await waitForFingerprint(student);
-      await scrubTo(student, 0.95);
-      await student.locator("form.predict").getByRole("radio").first().check();
-      await student.getByRole("button", { name: "Commit and watch" }).click();
+      expect(await student.locator(".run-result").count()).toBe(0);
+      await answerQuestion(student, /^(Stable|Within a second)$/);
       await student.getByText("Not graded").waitFor();
       await student.evaluate(() => (location.hash = "#/answers"));
       await student.getByRole("heading", { name: "Your answers" }).waitFor();
@@ -116,13 +119,14 @@ for (const [kind, address, value] of [
   );
 
 browserTest("a teacher selects what a class may do and gets a link", async ({ visit }) => {
-  const { page, problems } = await visit("#/run/replication/single-point-of-failure?course=start-here");
+  const { page, problems } = await visit("#/lesson/replication/single-point-of-failure?course=start-here");
   await waitForRun(page);
   const dialog = await openShare(page);
   await dialog.getByRole("checkbox", { name: "inspect nodes and verdicts" }).uncheck();
   await dialog.getByRole("textbox", { name: "Class code" }).fill("7b");
   const copy = dialog.getByRole("button", { name: "Copy link for a class" });
-  const address = "#/run/replication/single-point-of-failure?course=start-here&hide=changes+details&class=7b";
+  const address =
+    "#/lesson/replication/single-point-of-failure?course=start-here&hide=changes+details&class=7b";
   await until("the link has it all", async () => (await copy.getAttribute("title"))!.endsWith(address));
   expect(problems).toEqual([]);
 });
@@ -164,36 +168,34 @@ browserTest(
 browserTest(
   "a teacher writes a custom lesson next to the run, and the link includes it",
   async ({ openPage, visit }) => {
-    const { page, problems } = await visit("#/run/consensus/first-election");
+    const { page, problems } = await visit("#/lesson/consensus/first-election");
     await waitForRun(page);
-    await predict(page);
     const lesson = page.getByRole("complementary", { name: "Lesson" });
-    await lesson.getByRole("button", { name: "Write" }).click();
+    await chooseLessonOption(page, "Edit lesson");
     await lesson.getByLabel("Text, in Markdown").fill("# My lesson\n\nWatch the *timers*.");
-    await lesson.getByLabel("Question", { exact: true }).fill("Who leads?");
+    await lesson.getByRole("textbox", { name: "Question" }).fill("Who leads?");
     await lesson.getByLabel("Answers, one per line").fill("n1\nn2\nno node");
     await lesson.getByLabel("Correct answer number").fill("3");
     await lesson.getByLabel("Asked at").fill("soon");
-    await lesson.getByRole("button", { name: "Apply the question" }).click();
     await lesson.getByRole("alert").waitFor();
     await lesson.getByLabel("Asked at").fill("0s");
     await lesson.getByLabel("Explanation").fill("Look again.");
-    await lesson.getByRole("button", { name: "Apply the question" }).click();
     await lesson.getByRole("alert").waitFor({ state: "detached" });
     expect(await axeFindings(page)).toEqual([]);
-    await lesson.getByRole("button", { name: "Read it" }).click();
+    await lesson.getByRole("button", { name: "Done" }).click();
     await lesson.getByRole("heading", { name: "My lesson" }).waitFor();
 
     const dialog = await openShare(page);
     const link = await dialog.getByRole("textbox", { name: "Link to this run" }).inputValue();
     const student = await openPage(new URL(link).hash, { reducedMotion: "reduce" });
     await waitForRun(student.page);
+    await goToStep(student.page, "Predict");
     await student.page.getByText("Who leads?").waitFor();
-    expect(await student.page.getByText("My lesson").count()).toBe(0);
-    await student.page.getByRole("radio", { name: "no node" }).check();
-    await student.page.getByRole("button", { name: "Commit and watch" }).click();
+    expect(await student.page.getByText("Watch the timers").count()).toBe(0);
+    await answerQuestion(student.page, "no node");
+    await goToStep(student.page, "Explain");
     await student.page.getByText("Look again.", { exact: true }).waitFor();
-    await student.page.getByRole("heading", { name: "My lesson" }).waitFor();
+    await student.page.getByText("Watch the timers").waitFor();
     expect([...problems, ...student.problems]).toEqual([]);
   },
 );
@@ -219,8 +221,8 @@ browserTest(
     const student = await openPage(new URL(link).hash, { reducedMotion: "reduce" });
     await student.page.getByRole("link", { name: /^Start with lesson 1/ }).click();
     await waitForRun(student.page);
-    await predict(student.page);
-    await student.page.getByText("CAP on Monday, 1 of 2").waitFor();
+    await goToStep(student.page, "Try");
+    await student.page.getByText("Lesson 1 of 2").waitFor();
     await student.page.getByText("The other choice.").waitFor();
     await student.page.evaluate(() => (location.hash = "#/work"));
     const own = student.page.getByRole("heading", { name: "CAP on Monday" });
@@ -313,9 +315,14 @@ browserTest(
     const withBranches = await dialog.getByRole("textbox", { name: "Link to this run" }).inputValue();
     for (const link of [forClass, withBranches]) {
       const student = await openPage(new URL(link).hash, { reducedMotion: "reduce" });
+      await waitForRun(student.page);
+      await openTab(student.page, "Lesson");
+      await goToStep(student.page, "Predict");
       await student.page.getByRole("radio", { name: "Slowly" }).waitFor();
+      expect(await student.page.locator("body").innerText()).not.toMatch(/manual|Recovered/);
+      await openTab(student.page, "Run");
+      await student.page.locator(".run-tab").waitFor();
       const text = await student.page.locator("body").innerText();
-      expect(text).not.toMatch(/manual|Recovered/);
       expect(text.includes("edited scenario")).toBe(link === withBranches);
       expect([...problems, ...student.problems]).toEqual([]);
     }
@@ -341,12 +348,12 @@ browserTest("a class link that hides the lesson skips its question", async ({ op
 });
 
 browserTest("the title and the whole question fit a projector of 1280 × 720", async ({ visit }) => {
-  const { page } = await visit("#/run/overload/retry-storm");
+  const { page } = await visit("#/lesson/overload/retry-storm?step=predict");
   await page.setViewportSize({ width: 1280, height: 720 });
   await waitForRun(page);
-  await page.evaluate(() => (document.documentElement.dataset["mode"] = "projector"));
-  await scrubTo(page, 0.95);
-  await page.getByRole("textbox", { name: "Because" }).waitFor();
+  await page.getByRole("button", { name: "Menu", exact: true }).click();
+  await page.getByRole("button", { name: /^Projector/ }).click();
+  await page.getByRole("textbox", { name: "Because" }).waitFor({ state: "detached" });
   const overflow = (selector: string): Promise<number[]> =>
     page
       .locator(selector)
@@ -430,11 +437,13 @@ browserTest(
   "a lesson is not visible before the question that a teacher added to it",
   async ({ openPage }) => {
     const text = `${readFileSync(`scenarios/${DEADLINES}.yaml`, "utf8")}predict: { question: Does it recover?, choices: [Soon, Late], answer: 2 }\n`;
-    const link = await packedLink(DEADLINES, [
-      { name: "question", parent: 0, changes: [{ do: "text", text }] },
-    ]);
+    const link = await packedLink(
+      DEADLINES,
+      [{ name: "question", parent: 0, changes: [{ do: "text", text }] }],
+      "changes",
+    );
     const { page } = await openPage("#/answers");
-    expect(await seenWhileOpening(page, link, [".lesson .prose"], ".predict")).toEqual([]);
+    expect(await seenWhileOpening(page, link, [".lesson div.prose > p"], ".lesson p.prose")).toEqual([]);
   },
 );
 
@@ -445,10 +454,9 @@ browserTest("a lesson without a seed asks its question only for the default seed
     ["1", 1],
     ["2", 0],
   ] as const) {
-    const { page, problems } = await visit(`#/run/${name}?seed=${seed}`);
-    await waitForRun(page);
-    await until("the lesson is loaded", async () => (await page.locator("p.lesson").count()) === 0);
-    expect(await page.locator(".predict").count()).toBe(questions);
+    const { page, problems } = await visit(`#/lesson/${name}?seed=${seed}`);
+    await waitForFingerprint(page);
+    await page.getByRole("button", { name: questions === 1 ? "Next: Predict" : "Next: Watch" }).waitFor();
     expect(problems).toEqual([]);
   }
 });

@@ -1,5 +1,6 @@
 import { expect } from "vitest";
 import { axeFindings, browserTest } from "./browser.ts";
+import { goToStep } from "./lesson-steps.ts";
 import { escape, waitForRun, predict, until } from "./run-page-steps.ts";
 
 browserTest("a course leads from lesson to lesson and remembers which ones were read", async ({ visit }) => {
@@ -7,30 +8,28 @@ browserTest("a course leads from lesson to lesson and remembers which ones were 
   const path = page.getByRole("region", { name: "Start here" });
   await path.getByRole("link", { name: /^Start with lesson 1/ }).click();
   await waitForRun(page);
-  expect(new URL(page.url()).hash).toBe("#/run/replication/single-point-of-failure?course=start-here");
+  expect(new URL(page.url()).hash).toBe("#/lesson/replication/what-is-a-replica?course=start-here");
 
-  await predict(page);
+  await goToStep(page, "Try");
   const lesson = page.getByRole("complementary", { name: "Lesson" });
-  await lesson.getByText("Start here, 1 of 10").waitFor();
-  await lesson
-    .getByText("A single copy is unavailable while its server is down.", { exact: false })
-    .waitFor();
-  await lesson.getByRole("link", { name: /^Asynchronous failover/ }).click();
-  await until("the next lesson is open", () => Promise.resolve(page.url().includes("async-failover?")));
+  await lesson.getByText("Lesson 1 of 11").waitFor();
+  await lesson.getByText("Next: Single point of failure. Replicas can be stale.").waitFor();
+  await lesson.getByRole("link", { name: "Next lesson" }).click();
+  await lesson.getByText("Lesson 2 of 11").waitFor();
   expect(new URL(page.url()).hash).toContain("course=start-here");
 
   await page.evaluate(() => (location.hash = "#/courses"));
   await path.getByRole("link", { name: /^Continue with lesson 2 / }).waitFor();
-  await path.getByRole("link", { name: /^Read: Single point of failure/ }).waitFor();
+  await path.getByRole("link", { name: /^Read: What is a replica/ }).waitFor();
   expect(await page.evaluate(() => localStorage.getItem("lightcone-read"))).toBe(
-    '{"names":["replication/single-point-of-failure"]}',
+    '{"names":["replication/what-is-a-replica"]}',
   );
   expect(await axeFindings(path)).toEqual([]);
   expect(problems).toEqual([]);
 });
 
 browserTest("clicking a term in a lesson shows its definition and an example run", async ({ visit }) => {
-  const { page, problems } = await visit("#/run/replication/quorum-overlap");
+  const { page, problems } = await visit("#/lesson/replication/quorum-overlap");
   await waitForRun(page);
   await predict(page);
   await page
@@ -53,8 +52,8 @@ browserTest("clicking a term in a lesson shows its definition and an example run
 
 browserTest("opens a comparison of two runs from the gallery in one click", async ({ visit }) => {
   const { page, problems } = await visit("#/courses");
-  await page.getByRole("button", { name: /^Fencing/ }).click();
-  await page.getByRole("region", { name: "Topologies of two runs" }).waitFor();
-  await page.getByText("First differing outcome", { exact: false }).waitFor();
+  await page.getByRole("link", { name: /With and without fencing/ }).click();
+  for (const name of ["Without fencing", "With fencing"])
+    await page.getByRole("region", { name, exact: true }).locator(".node").first().waitFor();
   expect(problems).toEqual([]);
 });

@@ -321,9 +321,8 @@ predict: { question: "Does it keep up?", at: 990s, choices: ["yes", "no"], answe
     await page.reload();
     await page.getByRole("heading", { level: 1, name: "Only a question" }).waitFor();
     await openTab(page, "Lesson");
-    const question = page.getByRole("region", { name: "Upcoming question" });
-    await question.getByRole("button", { name: "Skip the question" }).waitFor();
-    expect(await question.textContent()).not.toContain("lesson");
+    await page.getByText("The run stops at 990 s for a question.").waitFor();
+    await page.getByRole("button", { name: "Next: Predict" }).waitFor();
     expect(problems).toEqual([]);
   },
 );

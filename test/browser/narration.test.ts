@@ -1,5 +1,6 @@
 import { expect } from "vitest";
 import { axeFindings, browserTest } from "./browser.ts";
+import { goToStep } from "./lesson-steps.ts";
 import { clock, waitForRun, predict, timeline, until, withPlaybackOptions } from "./run-page-steps.ts";
 
 browserTest(
@@ -25,14 +26,14 @@ browserTest(
 browserTest(
   "shows replicated text in the topology view, and turns the lesson's suggested settings into buttons",
   async ({ visit }) => {
-    const { page, problems } = await visit("#/run/replication/text-merge?at=1.95s");
+    const { page, problems } = await visit("#/lesson/replication/text-merge?step=watch&at=1.95s");
     await waitForRun(page);
     const stage = page.locator(".topology-drawing");
     await until("each side has its own text", async () => {
       const words = (await stage.textContent()) ?? "";
       return words.includes("Hello my dear!") && words.includes("Hello old");
     });
-    await predict(page);
+    await goToStep(page, "Try");
     const state = page
       .getByRole("complementary", { name: "Lesson" })
       .getByRole("button", { name: "state", exact: true });

@@ -95,7 +95,8 @@ browserTest(
       .click();
     await waitForRun(page);
     await waitForFingerprint(page);
-    await page.getByText("Keys", { exact: true }).click();
+    await page.getByRole("button", { name: "Lesson options" }).click();
+    await page.getByRole("button", { name: "Assumptions" }).click();
     await page.getByRole("dialog", { name: /Shortcuts/ }).waitFor();
     await escape(page);
     const lesson = page.locator(".lesson");

@@ -1,14 +1,13 @@
 import { readFileSync } from "node:fs";
 import { expect } from "vitest";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
-import { axeFindings, browserTest, screenshot } from "./browser.ts";
+import { browserTest, screenshot } from "./browser.ts";
 import {
   escape,
   openFaults,
   clock,
   waitForFingerprint,
   waitForRun,
-  playSlowly,
   predict,
   scrubTo,
   until,
@@ -17,36 +16,6 @@ import {
   playedEvent,
   openInspector,
 } from "./run-page-steps.ts";
-
-browserTest(
-  "a first-time visitor sees two leaders and a partition, and makes a prediction before the explanation",
-  async ({ openPage }) => {
-    const { page, problems } = await openPage("", { reducedMotion: "reduce" });
-    const opening = page.getByRole("region", { name: "What this is" });
-    const answer = opening.getByRole("button", { name: /the new leader/ });
-    await answer.waitFor();
-    const panels = page.getByRole("complementary");
-    expect(await panels.count()).toBe(0);
-    // With reduced motion, the tagline is shown next to the question.
-    expect(await opening.textContent()).toContain("See what happens when the network splits");
-    await until("two lead", async () => (await page.locator(".node-disc").count()) === 2);
-    await page.locator(".wall-edge").first().waitFor();
-    expect(await page.locator(".topology").textContent()).not.toContain("majority");
-    expect(await axeFindings(page)).toEqual([]);
-    await screenshot(page, "page-opening");
-    const questionTime = await clock(page);
-    await playSlowly(page);
-    await answer.click();
-    await panels.first().waitFor();
-    await until("the run resumes", async () => (await clock(page)) > questionTime);
-    await page.getByText(/you said this/).waitFor();
-    expect(await page.getByText(/a majority\. It acknowledges c2's write/).count()).toBe(0);
-    await page.getByRole("button", { name: "Explain it now" }).click();
-    await page.getByText(/a majority\. It acknowledges c2's write/).waitFor();
-    await page.getByText("Next lesson").waitFor();
-    expect(problems).toEqual([]);
-  },
-);
 
 browserTest("the web app computes the same fingerprint as Node", async ({ visit }) => {
   const { page } = await visit("#/run/consensus/leader-partition?seed=7");
@@ -78,8 +47,7 @@ browserTest("steps forward and back by one event, and announces the event", asyn
 
 browserTest("does not autoplay with reduced motion", async ({ visit }) => {
   const { page } = await visit("");
-  // The intro starts at its question.
-  await page.getByRole("button", { name: /the new leader/ }).waitFor();
+  await page.getByRole("button", { name: /^It is discarded/, disabled: false }).waitFor();
   const at = await clock(page);
   await page.waitForTimeout(400);
   expect(await clock(page)).toBe(at);

@@ -1,4 +1,5 @@
 import type { FileChooser, Locator, Page } from "playwright-core";
+import { goToStep, lessonColumn } from "./lesson-steps.ts";
 
 /** Returns the playhead's time, in seconds. */
 export const clock = async (page: Page): Promise<number> =>
@@ -172,21 +173,10 @@ export async function waitForFrame(page: Page): Promise<void> {
   );
 }
 
-/**
- * Submits the first prediction, or skips a later question, because verdicts are hidden until then. Then pauses the run
- * and shows the explanation; otherwise playback would continue to redraw for a minute.
- */
+/** In the Lesson tab, skips the question, because verdicts are hidden until then. No other tab asks it. */
 export async function predict(page: Page): Promise<void> {
-  await until("the lesson's panel is fetched", async () => (await page.locator("p.lesson").count()) === 0);
-  const skip = page.getByRole("button", { name: /^(Read the lesson now|Skip the question)$/ });
-  if ((await skip.count()) > 0) return skip.click();
-  const commit = page.getByRole("button", { name: "Commit and watch" });
-  if ((await commit.count()) === 0) return;
-  await page.locator(".predict input[type=radio]").first().check();
-  await commit.click();
-  await commit.waitFor({ state: "detached" });
-  await page.evaluate(() => document.querySelector<HTMLElement>("[aria-label=Pause]")?.click());
-  await clickIfPresent(page, "Explain it now");
+  if (!page.url().includes("#/lesson/") && (await lessonColumn(page).count()) === 0) return;
+  await goToStep(page, "Explain");
 }
 
 /** Returns the inspector's button that selects a node. */

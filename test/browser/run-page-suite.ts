@@ -27,7 +27,7 @@ export function testRunPage(name: string, page: () => DrivenPage): void {
   beforeAll(async () => {
     const html = readFileSync(`${inject("pageFolder")}/index.html`, "utf8");
     writeFileSync(`${inject("pageFolder")}/${fileName}`, html.replace("<head>", `<head>${collector}`));
-    await page().goto(`${inject("pageUrl")}${fileName}`);
+    await page().goto(`${inject("pageUrl")}${fileName}#/lesson/consensus/leader-partition`);
   });
 
   const text = (selector: string): Promise<string> =>
@@ -47,7 +47,6 @@ export function testRunPage(name: string, page: () => DrivenPage): void {
     await until("a run is computed", async () => /^[0-9a-f]{16}$/.test(await fingerprint()));
     await until("the clock advances", async () => (await clock()) > 0.02);
     expect(await page().evaluate("document.querySelectorAll('.topology .node').length")).toBe(5);
-    await page().click(".opening-skip");
     await page().click(".workspace-bar nav > :nth-child(2)");
     await until("the diagram is there", async () => (await text(".space-time")) !== "");
     await until("the diagram has colors", async () => (await page().evaluate(inksOfDiagram)) as boolean);

@@ -6,6 +6,7 @@ import { formatInputError } from "../../src/base/index.ts";
 import { Cluster } from "../../src/runtime/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
 import { compile, createRun, ENGINE, parseScenario, programs, warningsOf, type CheckResult, type Scenario } from "../../src/scenario/index.ts";
+import { splitLesson } from "../../src/ui/views/lesson/lesson-sections.ts";
 import { compareScenarios, describeTopic } from "../../src/ui/views/scenario-list/entries.ts";
 import { isThorough, sample } from "../thorough.ts";
 
@@ -39,6 +40,13 @@ const scenarios = new Map(files.map((file) => [file, open(file)]));
 function lazily<T>(make: () => T): () => T {
   let made: { readonly value: T } | undefined;
   return () => (made ??= { value: make() }).value;
+}
+
+/** A step has about 50 words, so that it fits the lesson column of a projector. */
+const MAX_STEP_WORDS = 65;
+
+function hasSteps({ lesson = "" }: Scenario): boolean {
+  return /^## (Setup|Watch|Explain|Try)\b/m.test(lesson);
 }
 
 function isKept({ verdict }: CheckResult): boolean {
@@ -141,6 +149,34 @@ describe.each(files)("%s", (file) => {
     expect(words).toBeLessThan(320);
     expect(scenario.summary).not.toBe("");
   });
+
+  it.runIf(hasSteps(scenario))("has four short steps, a question and something to try", () => {
+    const { setup, watch, explain, try: tryIt, sources } = splitLesson(scenario.lesson!, true);
+    for (const { text, headline = "", timeUs = 0 } of [setup, watch, explain, tryIt]) {
+      expect(text).not.toBe("");
+      expect(text.split(/\s+/).length, text).toBeLessThanOrEqual(MAX_STEP_WORDS);
+      expect(headline, "an invalid time").not.toMatch(/^\(/);
+      expect(timeUs).toBeLessThanOrEqual(scenario.untilUs);
+    }
+    expect(sources).not.toBe("");
+    const { predict } = scenario.document;
+    expect(predict).toBeDefined();
+    expect(watch.timeUs ?? Infinity, "Watch shows the answer").toBeGreaterThanOrEqual(predict?.revealAt ?? 0);
+    expect(scenario.params.length + scenario.variantClaims.length).toBeGreaterThan(0);
+    for (const { name, label } of scenario.params.slice(0, 3)) expect(label, name).toBeDefined();
+    // Inline code in the Try step becomes a button if exactly one parameter offers it as a value.
+    for (const [, value] of tryIt.text.matchAll(/`(.+?)`/g))
+      expect(scenario.params.filter(({ choices }) => choices?.includes(value!) === true), value).toHaveLength(1);
+  });
+
+  it.runIf(scenario.document.pair !== undefined)("has a claim about the second side of its pair", () => {
+    expect(scenario.document.claims.map((claim) => claim.with)).toContainEqual(scenario.document.pair!.sides[1].with);
+  });
+});
+
+it("writes the lessons of the first course and all pairs in steps", () => {
+  const courses = ["start-here", "pairs"].map((name) => readFileSync(`courses/${name}.yaml`, "utf8")).join("");
+  for (const [, name] of courses.matchAll(/- lesson: (\S+)/g)) expect(hasSteps(scenarios.get(`${name}.yaml`)!), name).toBe(true);
 });
 
 /**

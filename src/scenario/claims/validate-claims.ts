@@ -1,5 +1,5 @@
 import { diagnosticInText, type Diagnostic } from "../parse/diagnostic.ts";
-import { valueAtPath, withValueAt } from "../parse/source-location.ts";
+import { valueAtPath, withValueAt, type Path } from "../parse/source-location.ts";
 import type { Sections } from "../parse/parsed-sections.ts";
 import { findSetting, type SettingText } from "../settings/settings.ts";
 import type { DataToValidate } from "../parse/yaml-text.ts";
@@ -26,7 +26,7 @@ export function validateClaims(
 ): ValidatedClaims {
   const problems: Diagnostic[] = [];
   const parsed = written.flatMap(({ description, expect, with: settings = {} }, index) => {
-    const unknown = validateSettingNames(yaml, settings, index);
+    const unknown = validateSettingNames(yaml, settings, ["claims", index]);
     problems.push(...unknown);
     const claim = parseClaim(description, expect, known);
     if (!claim.ok && known.areReplicasKnown && known.areClientsKnown)
@@ -51,7 +51,7 @@ export function validateClaims(
       .filter((one) => !isApplicable(one))
       .map(({ claim, settings }) => ({
         description: claim.description,
-        set: settings.map(([name, value]): SettingText => [name, formatSettingValue(value)]),
+        set: toSettingTexts(Object.fromEntries(settings)),
       })),
     problems,
   };
@@ -124,31 +124,31 @@ export function hasOtherSettings(
 }
 
 /**
- * Validates the names of the settings under a claim's `with` key. Each setting is applied before the next name is
+ * Validates the names of the settings under the `with` key of `owner`, such as a claim. Each setting is applied before the next name is
  * looked up, because it can change which names exist, for example by selecting another program.
  */
-function validateSettingNames(
+export function validateSettingNames(
   yaml: DataToValidate,
   settings: Readonly<Record<string, unknown>>,
-  index: number,
+  owner: Path,
 ): Diagnostic[] {
   let { data } = yaml;
   return Object.entries(settings).flatMap(([name, value], position, all) => {
     const path = findSetting({ ...yaml, data }, name);
-    if ("problem" in path) return validateSettingName(yaml, name, index);
+    if ("problem" in path) return validateSettingName(yaml, name, owner);
     if (position < all.length - 1)
       data = withValueAt(data, path, typeof value === "string" ? yaml.parseValue(value) : value);
     return [];
   });
 }
 
-function validateSettingName(yaml: DataToValidate, name: string, index: number): Diagnostic[] {
+function validateSettingName(yaml: DataToValidate, name: string, owner: Path): Diagnostic[] {
   const found = findSetting(yaml, name);
   if (!("problem" in found)) return [];
   const { nearest, ...refusal } = found;
   return [
     {
-      path: ["claims", index, "with", name],
+      path: [...owner, "with", name],
       atKey: true,
       ...refusal,
       names: nearest === undefined ? [] : [nearest],
@@ -171,6 +171,11 @@ function matchesSettings(
 }
 
 /** Formats a value for `--set`. JSON is valid here because it is a subset of YAML. */
+/** Converts the contents of a `with` key to the form that `--set` takes. */
+export function toSettingTexts(settings: Readonly<Record<string, unknown>>): SettingText[] {
+  return Object.entries(settings).map(([name, value]) => [name, formatSettingValue(value)]);
+}
+
 function formatSettingValue(value: unknown): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }

@@ -375,6 +375,35 @@ const predict = z
     path: ["answer"],
   });
 
+const pairSide = z.strictObject({
+  name: z.string().min(1).max(60).describe("Heading of this side, such as `CP: Raft`."),
+  description: z.string().min(1).max(120).optional().describe("One line below the heading."),
+});
+
+const pairOutcome = z
+  .strictObject({
+    label: z.string().min(1).max(40).describe("Label of the row."),
+    check: z.string().min(1).optional().describe("An entry of `checks`, whose verdict the row shows."),
+    metric: z.string().min(1).optional().describe("An entry of `metrics`, whose value the row shows."),
+  })
+  .refine((row) => (row.check === undefined) !== (row.metric === undefined), {
+    error: "an outcome requires either `check` or `metric`",
+  });
+
+const pair = z.strictObject({
+  sides: z
+    .tuple([
+      pairSide,
+      pairSide.extend({
+        with: z
+          .record(z.string().min(1), z.unknown())
+          .describe("Settings in which the second side differs, by parameter name or path."),
+      }),
+    ])
+    .describe("The two runs. The first is the scenario as written."),
+  outcomes: z.array(pairOutcome).min(1).max(4).describe("Rows of the table that compares the two runs."),
+});
+
 const seedText = z
   .string()
   .superRefine((text, context) => {
@@ -411,7 +440,7 @@ const view = z
       .min(1)
       .max(120)
       .describe(
-        "One-line introduction above the topology view. Only that view is shown until the `predict` question is answered.",
+        "One-line introduction before the `predict` question, for a lesson whose text has no Setup section.",
       ),
     positions: z
       .record(name, z.tuple([fraction, fraction]))
@@ -485,6 +514,7 @@ const sectionsFor = (known: Registries) => ({
     .array(z.string())
     .default([])
     .describe("Metrics to report, such as `latency p99` or `latency p99 of c1 from 2s to 6s`."),
+  pair: pair.optional().describe("Makes the lesson show two runs side by side, with the same seed."),
   predict: predict.optional().describe("A question for the reader to answer before the run is shown."),
   lesson: z
     .string()

@@ -5,6 +5,7 @@ import { checkFaults } from "./faults.ts";
 import { checkFigure } from "./figure.ts";
 import { checkNetwork } from "./network.ts";
 import { checkNodeLists, checkNodeNames, checkOptions } from "./nodes.ts";
+import { checkPair } from "./pair.ts";
 import { checkProgram } from "./program.ts";
 import { parseStateCondition } from "./state-condition.ts";
 import { checkSystems, supportedWorkloads } from "./systems.ts";
@@ -97,6 +98,7 @@ export function checkNames(
       ...checkOpening(sections, yaml),
       ...checkParams(sections, yaml),
       ...checkFigure(sections, nodes, names),
+      ...checkPair(sections, yaml, checks.names),
       ...checks.problems,
       ...metrics.problems,
       ...claims.problems,

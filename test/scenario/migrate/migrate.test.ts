@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { findParam } from "../../../src/scenario/migrate/v1-params.ts";
@@ -14,6 +14,8 @@ import {
 import { open } from "../open.ts";
 
 const V1_GALLERY = "test/scenario/migrate/fixtures/v1-gallery";
+/** The first version 2 text of the gallery scenarios whose model or claims have been revised since. */
+const REVISED = "test/scenario/migrate/fixtures/revised";
 
 function migrate(text: string): string | undefined {
   const migrated = migrateSource(text, "test.yaml");
@@ -65,7 +67,8 @@ describe("the version 1 gallery", () => {
   it.each(files)("%s loads as its successor and keeps its comments", (file) => {
     const text = readFileSync(`${V1_GALLERY}/${file}`, "utf8");
     const name = migrateScenarioName(file.replaceAll("\\", "/").slice(0, -".yaml".length));
-    const successor = open(readFileSync(`scenarios/${name}.yaml`, "utf8"));
+    const folder = existsSync(`${REVISED}/${name}.yaml`) ? REVISED : "scenarios";
+    const successor = open(readFileSync(`${folder}/${name}.yaml`, "utf8"));
     const current = modelOf(successor, successor);
     const migrated = migrate(text)!;
     expect(modelOf(open(text), successor)).toEqual(current);

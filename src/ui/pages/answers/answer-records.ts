@@ -61,7 +61,10 @@ export function resolveAnswer({ lesson, choice, question: customQuestion }: Give
   const question = customQuestion ?? exercise?.question ?? details[lesson]?.predict;
   return {
     title: exercise?.title ?? scenario?.title ?? lesson,
-    hash: exercise === undefined ? scenario && runHash({ name: lesson }) : exerciseHash(exercise.name),
+    hash:
+      exercise === undefined
+        ? scenario && runHash({ name: lesson, workspace: "lesson" })
+        : exerciseHash(exercise.name),
     question,
     choice: question?.choices[choice - 1] ?? `answer ${choice}`,
     isRight: question?.answer === choice,

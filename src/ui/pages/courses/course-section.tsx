@@ -1,6 +1,6 @@
 import { CheckIcon } from "lucide-react";
 import type { ReactNode } from "react";
-import { stepOf, type Course, type CourseStep } from "../../views/courses/courses.ts";
+import { quizOf, stepOf, type Course, type CourseStep } from "../../views/courses/courses.ts";
 import { useCompletedLessons } from "../../views/courses/course-storage.ts";
 import { SiteSection } from "../../views/site/site-page.tsx";
 import "./course-page.css";
@@ -15,6 +15,7 @@ interface Props {
 export function CourseSection({ course, onBegin }: Props): ReactNode {
   const completed = useCompletedLessons((state) => state.names);
   const { name, title, description, steps } = course;
+  const quiz = quizOf(course);
   return (
     <SiteSection
       title={title}
@@ -22,6 +23,11 @@ export function CourseSection({ course, onBegin }: Props): ReactNode {
       actions={
         <>
           <CourseProgress course={course} onBegin={onBegin} />
+          {quiz !== undefined && (
+            <a className="site-link" href={quiz.href} onClick={onBegin}>
+              Quiz
+            </a>
+          )}
           <a
             className="site-link"
             href={`#/courses/${name}`}

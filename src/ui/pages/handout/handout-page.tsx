@@ -1,33 +1,55 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { figureOf } from "../../../session/index.ts";
+import { readLink } from "../../run/link/read-link.ts";
 import { askedAtUs } from "../../run/state/lesson-store.ts";
-import { entryOf, type GalleryEntry } from "../../views/scenario-list/entries.ts";
+import { entryOf } from "../../views/scenario-list/entries.ts";
 import { RunFigure } from "../../views/charts/run-figure.tsx";
-import { findScenario, readLesson } from "../../shared/catalog/scenarios.ts";
+import {
+  findScenario,
+  galleryText,
+  readLesson,
+  scenarioName,
+  type Prediction,
+} from "../../shared/catalog/scenarios.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
+import { orderChoices } from "../../views/common/choice-order.ts";
+import { splitLesson } from "../../views/lesson/lesson-sections.ts";
 import { Markdown } from "../../views/lesson/markdown.tsx";
 import { ResultMark } from "../../shared/components/verdict-mark.tsx";
 import { findCourse } from "../../views/courses/courses.ts";
 import { isFile } from "../../shared/navigation/url.ts";
-import { runHash } from "../../shared/navigation/route.ts";
+import { parseRoute, runHash } from "../../shared/navigation/route.ts";
 import { toAbsoluteUrl } from "../../views/share/use-shared.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
-import { useSheetRuns, type SheetRun } from "./use-sheet-runs.ts";
+import { useSheetRuns, type SheetRun, type SheetSource } from "./use-sheet-runs.ts";
 import "../../views/lesson/lesson.css";
 import "./handout.css";
 
 interface Props {
-  /** Name of a lesson, or of a course whose lessons are printed in order. */
+  /** Name of a lesson or of a course, or `x/` followed by a packed link to a lesson of the user's own. */
   readonly of: string;
 }
+
+/** A lesson to print. Its title and question come from its run. */
+interface Lesson extends SheetSource {
+  readonly summary?: string | undefined;
+  readonly text: string;
+  /** The URL fragment of a gallery lesson. That of any other lesson is too long to type. */
+  readonly hash?: string;
+  /** Why the lesson cannot be printed. */
+  readonly problem?: string;
+}
+
+const NONE: readonly Lesson[] = [];
 
 /** Renders printable lessons, each with its text, its key figure, its question, and optionally the answer. */
 export function HandoutPage({ of }: Props): ReactNode {
   const [hasAnswers, setAnswers] = useState(false);
-  const [sheets] = useState(() => sheetsOf(of));
-  const runs = useSheetRuns(sheets);
-  const isComputing = runs.length < sheets.length;
+  const lessons = useLessons(of);
+  const runs = useSheetRuns(lessons);
+  const isComputing = lessons === NONE || runs.length < lessons.length;
   const uniqueKey = createUniqueKeys();
+  const quiz = findCourse(of)?.quiz;
   return (
     <>
       <SiteHeader place="teach" />
@@ -42,102 +64,165 @@ export function HandoutPage({ of }: Props): ReactNode {
             Print
           </button>
           <output className="quiet">
-            {isComputing && `Drawing figure ${runs.length + 1} of ${sheets.length}…`}
+            {runs.length < lessons.length && `Drawing figure ${runs.length + 1} of ${lessons.length}…`}
           </output>
         </p>
-        {sheets.map(({ name, entry }, index) =>
-          entry === undefined ? (
-            <p key={uniqueKey(name)}>There is no lesson “{name}” here.</p>
+        {runs.map((run, index) => {
+          const lesson = lessons[index]!;
+          const neutralTitle = lessons.length === 1 ? "Make a prediction" : `Lesson ${index + 1}`;
+          return run === undefined ? (
+            <p key={uniqueKey(lesson.name)}>
+              {lesson.problem ?? "A lesson could not be run. Open it to see why"}.
+            </p>
           ) : (
-            <Sheet key={uniqueKey(name)} entry={entry} hasAnswers={hasAnswers} run={runs[index]} />
-          ),
+            <Sheet key={uniqueKey(lesson.name)} {...{ lesson, run, neutralTitle, hasAnswers }} />
+          );
+        })}
+        {quiz !== undefined && (
+          <article className="sheet">
+            <h1>Quiz</h1>
+            {quiz.map((item) => (
+              <Question key={item.question} predict={item} hasAnswer={hasAnswers} />
+            ))}
+          </article>
         )}
       </main>
     </>
   );
 }
 
-function sheetsOf(of: string): readonly { readonly name: string; readonly entry?: GalleryEntry }[] {
-  const names = findCourse(of)?.steps.map(({ lesson }) => lesson) ?? [of];
-  return names.map((name) => {
-    const head = findScenario(name);
-    return head === undefined ? { name } : { name, entry: entryOf(head) };
-  });
+function useLessons(of: string): readonly Lesson[] {
+  const [lessons, setLessons] = useState(NONE);
+  useEffect(() => {
+    let isCurrent = true;
+    const names = findCourse(of)?.steps.map(({ lesson }) => lesson) ?? [of.startsWith("x/") ? `#/${of}` : of];
+    const all = names.map((name) =>
+      loadLesson(name).catch(() =>
+        missing("A lesson could not be loaded. Reload the page when you are back online"),
+      ),
+    );
+    void Promise.all(all).then((found) => isCurrent && setLessons(found));
+    return () => {
+      isCurrent = false;
+    };
+  }, [of]);
+  return lessons;
+}
+
+/** @param name - A scenario name or a URL fragment. */
+async function loadLesson(name: string): Promise<Lesson> {
+  const route = parseRoute(name, "");
+  if (route.page !== "link") {
+    const head = findScenario(route.page === "run" ? route.name : name);
+    if (head === undefined) return missing(`There is no lesson “${name}” here`);
+    const hash = runHash({ name: head.name, workspace: "lesson" });
+    return { name: head.name, summary: entryOf(head).summary, text: (await readLesson(head)) ?? "", hash };
+  }
+  const link = await readLink(route.packed, galleryText);
+  if (!link.ok) return missing(link.error);
+  const { run: saved, lesson } = link.value.state;
+  const head = findScenario(scenarioName(saved.file) ?? "");
+  return { name, saved, text: lesson ?? (head && (await readLesson(head))) ?? "" };
+}
+
+function missing(problem: string): Lesson {
+  return { name: "", text: "", problem };
 }
 
 interface SheetProps {
-  readonly run: SheetRun | undefined;
-  readonly entry: GalleryEntry;
+  readonly lesson: Lesson;
+  readonly run: SheetRun;
+  /** Replaces the title while the answer is hidden. */
+  readonly neutralTitle: string;
   readonly hasAnswers: boolean;
 }
 
 /**
- * Renders one lesson. The scenario's summary and the lesson text would reveal the answer to the lesson's question, so
- * they are shown only if answers are included or there is no question.
+ * Renders one lesson. Its title, summary, URL and later steps may all reveal the answer to its question, so they are
+ * shown only if answers are included or there is no question.
  */
-function Sheet({ entry, hasAnswers, run }: SheetProps): ReactNode {
-  const { predict } = entry;
-  const showsText = hasAnswers || predict === undefined;
-  const text = useText(entry.name);
-  const uniqueKey = createUniqueKeys();
+function Sheet({ lesson, run, neutralTitle, hasAnswers }: SheetProps): ReactNode {
+  const { predict, pair } = run.info;
+  const showsAll = hasAnswers || predict === undefined;
+  const questionUs = showsAll ? undefined : askedAtUs(predict);
+  const {
+    title,
+    setup,
+    watch,
+    explain,
+    try: tryIt,
+    sources,
+  } = splitLesson(lesson.text, predict !== undefined);
+  const rest = [watch, explain, tryIt].map(({ headline, text }) =>
+    headline === undefined ? text : `### ${headline}\n\n${text}`,
+  );
   return (
     <article className="sheet">
-      <h1>{entry.title}</h1>
-      {showsText && <p className="read">{entry.summary}</p>}
-      {run && <SheetFigure run={run} questionUs={showsText ? undefined : askedAtUs(predict)} />}
-      {predict !== undefined && (
-        <section aria-label="Question">
-          <p className="read">{predict.question}</p>
-          <ol className="sheet-choices">
-            {predict.choices.map((choice, index) => (
-              <li
-                key={uniqueKey(choice)}
-                className={hasAnswers && predict.answer === index + 1 ? "right" : ""}
-              >
-                {choice}
-              </li>
-            ))}
-          </ol>
-          {hasAnswers ? (
-            <p className="read">{predict.explanation}</p>
-          ) : (
-            <p className="sheet-lines">Because</p>
-          )}
-        </section>
+      <h1>{showsAll ? (title === "" ? run.info.title : title) : neutralTitle}</h1>
+      {showsAll && <p className="read">{lesson.summary}</p>}
+      {setup.text !== "" && <Markdown text={setup.text} hasGlossary={false} />}
+      <SheetFigure {...{ run, questionUs, hasAnswers }} name={pair?.sides[0].name} />
+      {run.second && (
+        <SheetFigure {...{ questionUs, hasAnswers }} run={run.second} name={pair?.sides[1].name} />
       )}
-      {hasAnswers && run !== undefined && (
-        <p className="sheet-result">
-          Result: <ResultMark conclusion={run.report.summary} />
-        </p>
+      {predict !== undefined && <Question predict={predict} hasAnswer={hasAnswers} />}
+      {showsAll && <Markdown text={[...rest, sources].join("\n\n")} />}
+      {showsAll && lesson.hash !== undefined && !isFile() && (
+        <p className="xs quiet">{toAbsoluteUrl(lesson.hash)}</p>
       )}
-      {showsText && text !== undefined && <Markdown text={withoutTitle(text)} />}
-      {!isFile() && <p className="xs quiet">{toAbsoluteUrl(runHash({ name: entry.name }))}</p>}
     </article>
   );
 }
 
+interface FigureProps {
+  readonly run: SheetRun;
+  /** The name of this side of a pair. */
+  readonly name: string | undefined;
+  readonly questionUs: number | undefined;
+  readonly hasAnswers: boolean;
+}
+
 /** Draws the key figure, which ends at an unanswered question. A sweep is replaced by the default figure of its run. */
-function SheetFigure({ run, questionUs }: { run: SheetRun; questionUs: number | undefined }): ReactNode {
+function SheetFigure({ run, name, questionUs, hasAnswers }: FigureProps): ReactNode {
   const figure = figureOf(
     run.info.figure?.vary === undefined ? run.info : { ...run.info, figure: undefined },
   );
   const checks = questionUs === undefined ? run.report.checks : undefined;
-  return <RunFigure {...{ run, figure, checks }} seenUs={questionUs ?? run.info.untilUs} height={240} />;
+  return (
+    <section>
+      {name !== undefined && <h2 className="read">{name}</h2>}
+      <RunFigure
+        {...{ run, figure, checks }}
+        seenUs={questionUs ?? run.info.untilUs}
+        height={name === undefined ? 240 : 170}
+      />
+      {hasAnswers && (
+        <p className="sheet-result">
+          Result: <ResultMark conclusion={run.report.summary} />
+        </p>
+      )}
+    </section>
+  );
 }
 
-function withoutTitle(text: string): string {
-  return text.replace(/^# .*\n/, "");
-}
-
-function useText(name: string): string | undefined {
-  const [text, setText] = useState<string>();
-  useEffect(() => {
-    let isCurrent = true;
-    const head = findScenario(name);
-    if (head !== undefined) void readLesson(head).then((read) => isCurrent && setText(read));
-    return () => {
-      isCurrent = false;
-    };
-  }, [name]);
-  return text;
+function Question({
+  predict,
+  hasAnswer,
+}: {
+  readonly predict: Prediction;
+  readonly hasAnswer: boolean;
+}): ReactNode {
+  return (
+    <section>
+      <p className="read">{predict.question}</p>
+      <ol className="sheet-choices">
+        {orderChoices(predict).map(({ index, text }) => (
+          <li key={index} className={hasAnswer && predict.answer === index + 1 ? "right" : ""}>
+            {text}
+          </li>
+        ))}
+      </ol>
+      {hasAnswer ? <p className="read">{predict.explanation}</p> : <p className="sheet-lines">Because</p>}
+    </section>
+  );
 }

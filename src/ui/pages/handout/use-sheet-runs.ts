@@ -1,26 +1,38 @@
 import { useEffect, useState } from "react";
-import { RunData, type RunReport, type RunSoFar } from "../../../session/index.ts";
+import {
+  RunData,
+  type RunReport,
+  type RunSoFar,
+  type SavedRun,
+  type ScenarioSource,
+} from "../../../session/index.ts";
 import { startEngine, type Engine } from "../../run/engine/engine.ts";
 import { scenarioFile } from "../../shared/catalog/scenarios.ts";
 
 export interface SheetRun extends RunSoFar {
   readonly report: RunReport;
+  /** The second run of a pair. */
+  readonly second?: SheetRun | undefined;
+}
+
+/** A gallery scenario or, with `saved`, a run of the user's own. */
+export interface SheetSource {
+  readonly name: string;
+  readonly saved?: SavedRun;
 }
 
 const ADVANCE_MS = 100;
 
-/** Simulates gallery scenarios one after another, and returns the runs so far. A run that fails is undefined. */
-export function useSheetRuns(
-  sheets: readonly { readonly name: string }[],
-): readonly (SheetRun | undefined)[] {
+/** Simulates scenarios one after another, and returns the runs so far. A run that fails is undefined. */
+export function useSheetRuns(sheets: readonly SheetSource[]): readonly (SheetRun | undefined)[] {
   const [runs, setRuns] = useState<readonly (SheetRun | undefined)[]>([]);
   useEffect(() => {
     let isCurrent = true;
     const engine = startEngine(() => undefined);
     void (async () => {
       const all: (SheetRun | undefined)[] = [];
-      for (const { name } of sheets) {
-        all.push(await simulate(engine, name).catch(() => undefined));
+      for (const sheet of sheets) {
+        all.push(await simulateSheet(engine, sheet).catch(() => undefined));
         if (!isCurrent) return;
         setRuns([...all]);
       }
@@ -33,9 +45,16 @@ export function useSheetRuns(
   return runs;
 }
 
-async function simulate(engine: Engine, name: string): Promise<SheetRun | undefined> {
-  const file = await scenarioFile(name);
-  const opened = file && (await engine.send((api) => api.open(file)));
+async function simulateSheet(engine: Engine, { name, saved }: SheetSource): Promise<SheetRun | undefined> {
+  const source = saved ?? (await scenarioFile(name));
+  const run = source && (await simulate(engine, source));
+  if (run?.info.pair === undefined) return run;
+  const { file, text, seed, pair } = run.info;
+  return { ...run, second: await simulate(engine, { file, text, seed, set: pair.set }) };
+}
+
+async function simulate(engine: Engine, source: ScenarioSource | SavedRun): Promise<SheetRun | undefined> {
+  const opened = await engine.send((api) => ("branches" in source ? api.restore(source) : api.open(source)));
   if (opened?.ok !== true) return undefined;
   const data = new RunData(opened.value);
   for (;;) {

@@ -6,7 +6,6 @@ import { findCourse, START_COURSE, stepOf, type Course } from "../../views/cours
 import { compareScenarios, entryOf } from "../../views/scenario-list/entries.ts";
 import { SitePage, SiteSection } from "../../views/site/site-page.tsx";
 import { CourseProgress, CourseSection } from "../courses/course-section.tsx";
-import { SideBySide } from "../gallery/side-by-side.tsx";
 import { NotFoundPage } from "../not-found/not-found-page.tsx";
 import { DoneMark, Thumbnail } from "./cards.tsx";
 
@@ -35,7 +34,6 @@ function AllCourses(): ReactNode {
       {[...saved, ...(START_COURSE === undefined ? [] : [START_COURSE])].map((course) => (
         <CourseSection key={course.name} course={course} />
       ))}
-      <SideBySide />
       {topics.map((course) => (
         <CourseSection key={course.name} course={course} />
       ))}

@@ -11,15 +11,16 @@ import {
   type GalleryHead,
   type Prediction,
 } from "../../shared/catalog/scenarios.ts";
-import { beginRun, showOpeningLine } from "../../views/lesson/begin-run.ts";
-import { beginLesson, commitPrediction } from "../../run/state/lesson-store.ts";
+import { beginBeforeQuestion, beginRun } from "../../views/lesson/begin-run.ts";
+import { reopenPair, secondSideOf } from "../../views/lesson/open-pair.ts";
+import { beginLesson, commitPrediction, useLesson } from "../../run/state/lesson-store.ts";
 import { tabsOf, type LinkState, type RunPosition } from "../../run/link/link-state.ts";
 import { fromReadable, specifiesPosition, versionOf, viewOf } from "../../run/link/readable.ts";
 import { dismiss, notify } from "../../shared/notice/notice-store.ts";
 import { noFilter, setFilter } from "../../run/state/filter-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { select } from "../../run/state/selection-store.ts";
-import { setView } from "../../run/state/view-store.ts";
+import { setView, useView } from "../../run/state/view-store.ts";
 import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
 import { defaultSelection, setRunOrigin, type OpenRequest } from "../../run/link/run-origin.ts";
 import { setRouteError } from "../../shared/navigation/route-error-store.ts";
@@ -58,14 +59,19 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
   // gallery's lesson is not used instead.
   const request = lesson === undefined ? found.value : { ...found.value, entry: undefined };
   const { run, entry } = request;
-  const view = initialView(route, request);
+  let view = initialView(route, request);
   const { hide } = view;
   const hidesLesson = hide?.includes("lesson") === true;
   // Load the lesson's question, which asks the user to predict the outcome, before opening the run. Otherwise, playback
   // could show the outcome before the question appears.
   const isMainUnmodified = entry !== undefined && !isEmbedded && hasOriginalSettings(run, entry);
   const isUnmodified = isMainUnmodified && !("saved" in run && run.saved.branches.length > 0);
-  const predict = isUnmodified ? await readPrediction(entry).catch(() => undefined) : undefined;
+  // After a reload, an answered question stays part of the lesson even if the user has changed the run since.
+  const isAnswered = entry !== undefined && historyEntryState().answer !== undefined;
+  const predict =
+    entry !== undefined && (isUnmodified || isAnswered)
+      ? await readPrediction(entry).catch(() => undefined)
+      : undefined;
   if (isCanceled()) return false;
   const isFirst = runNow().info === undefined;
   if (isFirst) setView({ ...view, ...tabsOf({ ...request.position, view, selection: { kind: "none" } }) });
@@ -77,11 +83,12 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
   if (showsLessonEarly) {
     setRunOrigin(request);
     openLesson(request, predict);
-    if (isUnmodified && !hasStartPosition(request)) showOpeningLine(entry.view);
   }
   const isOpen =
     "saved" in run ? await openSaved(run.saved, request.position?.timeUs) : await openRun(run.source);
   if (!isOpen || isCanceled()) return false;
+  // The user may have moved to another step while the engine was starting.
+  if (showsLessonEarly) view = { ...view, step: useView.getState().step };
   setRunOrigin(request);
   const { info } = runNow();
   // An embedded frame shows no lesson, so clear the lesson. Otherwise, the run would pause for a question that the user
@@ -110,6 +117,7 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
   // Playback normally pauses until the user answers the lesson's question. If the lesson is hidden, the user cannot
   // answer, so mark the question as skipped.
   if (hidesLesson) commitPrediction("skipped", "");
+  if (info?.pair !== undefined && secondSideOf(info) === undefined) await reopenPair();
   const needsPosition = startPosition !== undefined || "saved" in run;
   const positionModule = needsPosition
     ? await import("../../run/link/position.ts").catch(notifyPositionLoadFailed)
@@ -121,14 +129,16 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
   if (startPosition !== undefined) await positionModule?.restorePosition(startPosition, isReplaced);
   else if (predict === undefined && "saved" in run && run.saved.fingerprint !== undefined)
     await positionModule?.seekToMostRelevantEvent(isReplaced);
-  else beginRun(isUnmodified ? entry.view : defaultStart(route), isCanceled);
+  else if (isHome(route)) beginBeforeQuestion(entry?.view);
+  else beginRun(isUnmodified ? entry.view : defaultStart(route));
   if ("saved" in run && !isReplaced()) positionModule?.compareFingerprint(run.saved.fingerprint);
   return !isCanceled();
 }
 
 /** Returns the view that the URL asks for. A tab named in the URL overrides the tab saved with the run. */
 function initialView(route: RunRoute, { position, urlParams, lesson }: OpenRequest): RunPosition["view"] {
-  const view = position?.view ?? viewOf(urlParams ?? {});
+  // A saved view omits the first step, which must still replace the previous lesson's step.
+  const view = { step: undefined, ...(position?.view ?? viewOf(urlParams ?? {})) };
   if (route.page === "new") return { ...view, workspace: "edit" };
   if (route.page === "file" && openedFile()?.isCorrected === true)
     return { ...view, workspace: "edit", editor: "yaml" };
@@ -137,20 +147,20 @@ function initialView(route: RunRoute, { position, urlParams, lesson }: OpenReque
   return workspace === undefined ? view : { ...view, workspace };
 }
 
-/** Opens the lesson and restores the user's previous answer, if any. */
-function openLesson({ entry, lesson }: OpenRequest, predict: Prediction | undefined): void {
+/** Opens the lesson and restores the user's previous answer, if any. A link to a later step skips the question. */
+function openLesson(
+  { entry, lesson, position, urlParams }: OpenRequest,
+  predict: Prediction | undefined,
+): void {
   beginLesson(entry, lesson, predict);
-  const { answer, reason = "" } = historyEntryState();
+  const { step = "setup" } = position?.view ?? viewOf(urlParams ?? {});
+  const isPastQuestion = step !== "setup" && step !== "predict";
+  const { answer = isPastQuestion ? "skipped" : undefined, reason = "" } = historyEntryState();
   if (answer !== undefined) commitPrediction(answer, reason);
 }
 
-/** Returns whether the URL or history entry specifies a starting position in the run. */
-function hasStartPosition({ position, urlParams }: OpenRequest): boolean {
-  return (
-    position !== undefined ||
-    historyEntryState().atUs !== undefined ||
-    (urlParams !== undefined && specifiesPosition(urlParams))
-  );
+function isHome(route: RunRoute): boolean {
+  return route.page === "run" && route.isFirst && !isEmbedded;
 }
 
 /**
@@ -299,12 +309,15 @@ export function useOpenRoute(route: RunRoute, visit: number): void {
   useEffect(() => {
     let isCanceled = false;
     let stopSync = (): void => {};
+    useLesson.setState({ isOpening: true });
     void openRoute(route, () => isCanceled).then(async (isOpen) => {
+      if (!isCanceled) useLesson.setState({ isOpening: false });
       if (!isOpen || isEmbedded) return;
+      // The home page keeps its URL.
+      if (isHome(route)) return offerUnsaved();
       // If this module fails to load, the UI still works but the URL is not updated.
       const syncModule = await import("./sync-url.ts").catch(() => undefined);
       if (!isCanceled && syncModule !== undefined) stopSync = syncModule.syncUrl();
-      if (route.page === "run" && route.isFirst) void offerUnsaved();
     });
     return () => {
       isCanceled = true;

@@ -23,7 +23,7 @@ import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
 const DEBOUNCE_MS = 600;
 /** Minimum interval between URL updates caused by edits. Dragging a slider produces many edits. */
 const MIN_EDIT_INTERVAL_MS = 300;
-const TAB_KEYS = ["workspace", "tab", "editor"] as const;
+const TAB_KEYS = ["workspace", "tab", "editor", "step"] as const;
 
 /**
  * Keeps the URL in sync with the UI so that reloading, navigating back, or copying the URL restores the current state.
@@ -46,11 +46,8 @@ export function syncUrl(): () => void {
 
   const write = async (isEdit: boolean): Promise<void> => {
     const { phase, info } = runNow();
-    // Do not update the URL while the page shows only the lesson's introductory sentence and question. A reload starts
-    // that introduction over, so there is no state to save.
-    const isOpening = useLesson.getState().intro !== undefined;
     const isMoving = playheadNow().isPlaying && !isEdit;
-    if (isEnded || isMoving || isOpening || phase !== "ready" || info === undefined) return;
+    if (isEnded || isMoving || phase !== "ready" || info === undefined) return;
     const state = await (isEdit ? captureEditedState() : captureLinkState());
     const written = state && (await buildHistoryEntry(state, serializeBranchTree() !== treeAsOpened));
     if (isEnded || visitNow() !== visit || !isUrlInSync()) return;
@@ -70,8 +67,8 @@ export function syncUrl(): () => void {
   // another page's history entry.
   const recordPlaybackPosition = (): void => {
     const { isPlaying, timeUs } = playheadNow();
-    const { intro, answer, reason } = useLesson.getState();
-    const isDue = isPlaying && intro === undefined && performance.now() - lastRecordedMs >= DEBOUNCE_MS;
+    const { answer, reason } = useLesson.getState();
+    const isDue = isPlaying && performance.now() - lastRecordedMs >= DEBOUNCE_MS;
     if (!isDue || runNow().phase !== "ready" || visitNow() !== visit || !isUrlInSync()) return;
     lastRecordedMs = performance.now();
     const answered = answer === undefined ? {} : { answer, reason };

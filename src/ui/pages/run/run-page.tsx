@@ -28,7 +28,9 @@ const MAX_SHOWN = 3;
 
 /** Shows the warnings of the current run in a notice, until the run changes or the user closes it. */
 function useWarnings(): void {
-  const warnings = useRun((state) => state.report?.warnings);
+  // Warnings name settings by path, which means nothing to the reader of a lesson.
+  const isLesson = useWorkspaceTab() === "lesson";
+  const warnings = useRun((state) => (isLesson ? undefined : state.report?.warnings));
   useEffect(() => {
     if (warnings === undefined) return undefined;
     const show = (count: number): void => {

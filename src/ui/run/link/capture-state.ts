@@ -23,11 +23,11 @@ export async function captureLinkState(): Promise<LinkState | undefined> {
   const isMoved = playheadNow().event !== currentPosition.event || playheadNow().isProvisional;
   if (run === undefined || hash === undefined || isMoved) return undefined;
   const customLesson = entry === undefined ? lesson : undefined;
-  return {
+  return withoutPairBranch({
     run,
     position: { ...currentPosition, stateHash: hash },
     ...(customLesson === undefined ? {} : { lesson: customLesson }),
-  };
+  });
 }
 
 /**
@@ -43,7 +43,22 @@ export async function captureEditedState(): Promise<LinkState | undefined> {
   const position = playheadNow().isProvisional || event === undefined ? rest : { ...rest, event };
   const run = await saveRun();
   if (run === undefined) return undefined;
-  return { run, position, ...(entry !== undefined || lesson === undefined ? {} : { lesson }) };
+  return withoutPairBranch({
+    run,
+    position,
+    ...(entry !== undefined || lesson === undefined ? {} : { lesson }),
+  });
+}
+
+/** Omits the second run of a pair, which keeps the link short. Opening the scenario creates that branch again. */
+function withoutPairBranch(state: LinkState): LinkState {
+  const { run } = state;
+  const { compared, ...position } = state.position;
+  const [only, ...others] = run.branches;
+  const isImplied =
+    only !== undefined && only.name === runNow().info?.pair?.sides[1].name && others.length === 0;
+  const isInUse = run.shown !== 0 || (compared !== undefined && position.view.workspace !== "lesson");
+  return isImplied && !isInUse ? { ...state, run: { ...run, branches: [] }, position } : state;
 }
 
 /** Returns the shortest URL fragment for a state: human-readable if possible, and packed otherwise. */
@@ -102,6 +117,7 @@ export function toReadable(
     ...(view.editor === undefined ? {} : { editor: view.editor }),
     ...(view.tab === DEFAULT_SAVED_VIEW.tab ? {} : { tab: view.tab }),
     ...(view.models === undefined ? {} : { models: view.models }),
+    ...(view.step === undefined ? {} : { step: view.step }),
     ...(view.course === undefined ? {} : { course: view.course }),
     ...(view.hide === undefined ? {} : { hide: view.hide }),
     ...(view.group === undefined ? {} : { class: view.group }),

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { INSPECTOR_TABS, WORKSPACE_TABS } from "../state/view-store.ts";
+import { INSPECTOR_TABS, LESSON_STEPS, WORKSPACE_TABS } from "../state/view-store.ts";
 import { DEFAULT_SAVED_VIEW } from "./link-state.ts";
 
 // JSON schema of a position in a run. A run can be opened without any of these fields, so each one is optional or has a
@@ -31,6 +31,7 @@ const view = z.object({
   models: name.optional(),
   // Up to version 0.6, this field selected what is now the Edit tab.
   isBuilding: z.boolean().optional(),
+  step: z.enum(LESSON_STEPS).optional(),
   course: name.optional(),
   hide: name.optional(),
   group: name.optional(),

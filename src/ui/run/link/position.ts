@@ -13,8 +13,20 @@ import { tabsOf, type SavedViewState, type RunPosition } from "./link-state.ts";
 /** Captures the user's position in the open run. */
 export function capturePosition(): RunPosition {
   const { event, timeUs, seenUs } = playheadNow();
-  const { workspace, tab, inspector, editor, isFollowing, fromUs, spanUs, models, course, hide, group } =
-    useView.getState();
+  const {
+    workspace,
+    tab,
+    inspector,
+    editor,
+    isFollowing,
+    fromUs,
+    spanUs,
+    models,
+    step,
+    course,
+    hide,
+    group,
+  } = useView.getState();
   // While the diagram scrolls with the playhead, the diagram's left edge (`fromUs`) is computed from the playhead's
   // time and need not be saved.
   const view: SavedViewState = {
@@ -23,6 +35,7 @@ export function capturePosition(): RunPosition {
     fromUs: isFollowing ? 0 : fromUs,
     spanUs,
     ...(models === undefined ? {} : { models }),
+    ...(step === undefined || workspace !== "lesson" ? {} : { step }),
     ...(course === undefined ? {} : { course }),
     ...(hide === undefined ? {} : { hide }),
     ...(group === undefined ? {} : { group }),
@@ -74,7 +87,9 @@ export async function restorePosition(position: RunPosition, isCanceled: () => b
   setView({ inspector });
   const comparedBranch = compared === undefined ? undefined : info.branches[compared];
   if (comparedBranch !== undefined) compareWith(comparedBranch.id);
-  if (position.stateHash !== undefined) await compareState(position.stateHash, isCanceled);
+  // A lesson holds the playhead at its unanswered question, where the state is a different one.
+  const isHeldBack = timeUs > playheadNow().gateUs;
+  if (position.stateHash !== undefined && !isHeldBack) await compareState(position.stateHash, isCanceled);
 }
 
 /**

@@ -1,7 +1,7 @@
 import { err, ok, parseDuration, type Result } from "../../../base/index.ts";
 import type { RunUrlParams } from "../../shared/navigation/route.ts";
 import type { Selection } from "../state/selection-store.ts";
-import { INSPECTOR_TABS, WORKSPACE_TABS } from "../state/view-store.ts";
+import { INSPECTOR_TABS, LESSON_STEPS, WORKSPACE_TABS } from "../state/view-store.ts";
 import { DEFAULT_SAVED_VIEW, type SavedViewState, type RunPosition } from "./link-state.ts";
 
 /**
@@ -35,6 +35,7 @@ export function viewOf(urlParams: Partial<RunUrlParams>): SavedViewState {
   return {
     ...DEFAULT_SAVED_VIEW,
     ...{ tab, models, course, hide, group: urlParams.class },
+    step: LESSON_STEPS.find((name) => name === urlParams.step),
     ...(workspace === undefined ? {} : { workspace }),
     ...(inspector === undefined ? {} : { inspector }),
     ...(urlParams.editor === "yaml" ? { editor: "yaml" } : {}),

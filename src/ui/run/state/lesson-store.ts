@@ -11,20 +11,21 @@ interface LessonState {
   readonly predict: Prediction | undefined;
   /** Index of the submitted choice, `skipped`, or undefined while the question is unanswered. */
   readonly answer: number | "skipped" | undefined;
+  /** Index of the selected choice, which is not submitted yet. */
+  readonly choice: number | undefined;
   readonly reason: string;
   /**
    * Whether the user answered while the run had different settings than the question assumes. Such an answer stays
    * ungraded even if the user restores the settings.
    */
   readonly isUngraded: boolean;
-  /**
-   * The lesson's introductory line, shown above the topology view. Until the question is answered or skipped, the page
-   * shows only this line and the topology view.
-   */
-  readonly intro: string | undefined;
+  /** Whether the route is still opening the run and placing the playhead. */
+  readonly isOpening: boolean;
+  /** Whether the playhead has yet to move to the time that belongs to the current step. */
+  readonly isStepPending: boolean;
   /** Whether the lesson editor is open. */
   readonly isEditing: boolean;
-  /** Whether the user requested the explanation before the run revealed the answer. */
+  /** Whether the user went on to the explanation, possibly before the run revealed the answer. */
   readonly isRevealedEarly: boolean;
   /**
    * Whether an edit has replaced the scenario with one that this lesson was not written for. The lesson and its
@@ -42,7 +43,9 @@ const none: LessonState = {
   answer: undefined,
   reason: "",
   isUngraded: false,
-  intro: undefined,
+  choice: undefined,
+  isOpening: false,
+  isStepPending: false,
   isEditing: false,
   isRevealedEarly: false,
   isDetached: false,
@@ -58,12 +61,12 @@ useRun.subscribe(({ info }, before) => {
 
 useView.subscribe(({ workspace }, before) => {
   if (workspace === before.workspace) return;
-  useLesson.setState({ isInBackground: workspace !== "lesson", intro: undefined });
+  useLesson.setState({ isInBackground: workspace !== "lesson" });
   updateGate();
 });
 
 function setDetached(isDetached: boolean): void {
-  useLesson.setState(isDetached ? { isDetached, intro: undefined } : { isDetached });
+  useLesson.setState({ isDetached });
   updateGate();
 }
 
@@ -73,11 +76,16 @@ function updateGate(): void {
 }
 
 /**
- * Opens the lesson editor so that the user can write a lesson for the open run. Clears any question left from an
- * earlier lesson, and makes the lesson visible if it was hidden (see `isDetached`).
+ * Opens the lesson editor so that the user can write a lesson for the open run. Replaces any question left from
+ * an earlier lesson, and makes the lesson visible if it was hidden (see `isDetached`).
  */
 export function startWriting(): void {
-  useLesson.setState({ status: "ready", isEditing: true, isDetached: false, predict: undefined });
+  useLesson.setState({
+    status: "ready",
+    isEditing: true,
+    isDetached: false,
+    predict: runNow().info?.predict,
+  });
 }
 
 /**
@@ -116,7 +124,13 @@ export function beginLesson(
   text: string | undefined,
   predict: Prediction | undefined,
 ): void {
-  useLesson.setState({ ...none, predict, isInBackground: useView.getState().workspace !== "lesson" });
+  const { isOpening } = useLesson.getState();
+  useLesson.setState({
+    ...none,
+    predict,
+    isOpening,
+    isInBackground: useView.getState().workspace !== "lesson",
+  });
   requestedLesson = "";
   // Hide the lesson if the user has replaced the run's scenario with one that the lesson was not written for. A `text`
   // or `predict` argument was written for the current scenario, so the lesson stays visible if either is passed.
@@ -128,7 +142,7 @@ export function beginLesson(
 /** Records the user's choice or skip, and lets playback continue past the question. */
 export function commitPrediction(answer: number | "skipped", reason: string): void {
   const isUngraded = runNow().info?.questionWrittenFor !== undefined;
-  useLesson.setState({ answer, reason, isUngraded, intro: undefined });
+  useLesson.setState({ answer, reason, isUngraded });
   setGate(Infinity);
 }
 

@@ -9,6 +9,9 @@ export type WorkspaceTab = (typeof WORKSPACE_TABS)[number];
 export const INSPECTOR_TABS = ["selection", "results", "settings"] as const;
 export type InspectorTab = (typeof INSPECTOR_TABS)[number];
 
+export const LESSON_STEPS = ["setup", "predict", "watch", "explain", "try"] as const;
+export type LessonStep = (typeof LESSON_STEPS)[number];
+
 /** UI layout state. It does not affect the simulation. */
 export interface ViewState {
   readonly workspace: WorkspaceTab;
@@ -34,6 +37,8 @@ export interface ViewState {
    * - a model name: the map is open and selects that model.
    */
   readonly models?: string | undefined;
+  /** The step that the Lesson tab shows. Default: the first. */
+  readonly step?: LessonStep | undefined;
   /** The course that the user is following. */
   readonly course?: string | undefined;
   /**

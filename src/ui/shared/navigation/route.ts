@@ -17,6 +17,7 @@ export type Route =
   | { readonly page: "file" }
   | { readonly page: "answers" }
   | { readonly page: "exam" }
+  | { readonly page: "quiz"; readonly course: string; readonly group: string | undefined }
   | { readonly page: "handout"; readonly of: string }
   | { readonly page: "class"; readonly added: string }
   | { readonly page: "course"; readonly packed: string }
@@ -78,6 +79,8 @@ export interface RunUrlParams {
    * weakest model that the run violates or, if there is none, the strongest model that holds.
    */
   readonly models?: string;
+  /** The step of the lesson, such as `watch`. */
+  readonly step?: string;
   /** The course that the user is following, such as `start-here`. */
   readonly course?: string;
   /** UI sections that a teacher has hidden from a class, such as `changes details`. */
@@ -99,6 +102,7 @@ const QUERY_KEYS = [
   "inspector",
   "editor",
   "models",
+  "step",
   "course",
   "hide",
   "class",
@@ -115,13 +119,24 @@ export function parseRoute(hash: string, defaultScenario: string): Route {
   const path = queryStart < 0 ? text : text.slice(0, queryStart);
   const query = queryStart < 0 ? "" : text.slice(queryStart + 1);
   if (path === "")
-    return { page: "run", isFirst: true, workspace: "lesson", ...parseRunUrlParams(defaultScenario, query) };
+    return {
+      page: "run",
+      isFirst: query === "",
+      workspace: "lesson",
+      ...parseRunUrlParams(defaultScenario, query),
+    };
   const siteRoute = parseSiteRoute(path);
   if (siteRoute !== undefined) return siteRoute;
   if (path === "matrix") return { page: "matrix", ...Object.fromEntries(new URLSearchParams(query)) };
   if (path === "find") return { page: "find", ...Object.fromEntries(new URLSearchParams(query)) };
   if (path === "file" || path === "answers" || path === "exam") return { page: path };
   if (path.startsWith("new/")) return { page: "new", template: path.slice(4) };
+  if (path.startsWith("quiz/"))
+    return {
+      page: "quiz",
+      course: path.slice(5),
+      group: new URLSearchParams(query).get("class") ?? undefined,
+    };
   if (path.startsWith("handout/")) return { page: "handout", of: path.slice(8) };
   if (path.startsWith("threshold/")) return { page: "threshold", of: path.slice(10), query };
   if (path.startsWith("fuzz/")) return { page: "fuzz", of: path.slice(5), query };

@@ -1,7 +1,9 @@
 import type { ReactNode } from "react";
-import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
+import { pairHeadline } from "../../../session/index.ts";
+import { isExplained, useLesson } from "../../run/state/lesson-store.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { ResultMark } from "../../shared/components/verdict-mark.tsx";
-import { useRun } from "../../run/state/run-store.ts";
+import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import "./run-result.css";
 
@@ -14,12 +16,24 @@ interface Props {
 
 /**
  * Shows the headline conclusion of the run's report, and how many other problems were found. If the lesson asks the
- * user to predict the outcome, nothing is shown until the user has answered.
+ * user to predict the outcome, nothing is shown until the user has answered and seen the outcome.
  */
 export function RunResult({ side, isLink = false }: Props): ReactNode {
   const report = useRun((state) => state.report);
-  const isHidden = useLesson(isWithheld);
+  const lesson = useLesson();
+  const isHidden = usePlayhead(({ seenUs }) => !lesson.isInBackground && !isExplained(lesson, seenUs));
+  const pair = useRun((state) => state.info?.pair);
+  const second = useCompared((state) => state.report);
   if (isHidden || report === undefined) return null;
+  if (pair !== undefined && !lesson.isInBackground) {
+    const headline = second && pairHeadline(pair, [report, second]);
+    return (
+      <span className="run-result" title={headline}>
+        <span className="visually-hidden">Result: </span>
+        <b className="pair-result">{headline}</b>
+      </span>
+    );
+  }
   const { summary } = report;
   const problems = summary.others.filter(({ status }) => status !== "ok");
   // If the main result is a pass, also show the most important problem, so that the pass does not hide it.

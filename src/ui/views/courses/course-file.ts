@@ -7,29 +7,53 @@ import { migrateCourse } from "../../../scenario/migrate/v1-web-app.ts";
 
 const textSchema = z.string().trim().min(1).max(1_000);
 
-const courseSchema = z.strictObject({
-  "lightcone-course": z.literal(1),
-  title: textSchema,
-  description: textSchema.optional(),
-  steps: z
-    .array(
-      z.strictObject({
-        lesson: z.string().min(1).max(20_000),
-        title: textSchema.optional(),
-        because: textSchema.optional(),
-      }),
-    )
-    .min(1)
-    .max(200),
-});
+const courseSchema = z
+  .strictObject({
+    "lightcone-course": z.literal(1),
+    title: textSchema,
+    description: textSchema.optional(),
+    steps: z
+      .array(
+        z.strictObject({
+          lesson: z.string().min(1).max(20_000),
+          title: textSchema.optional(),
+          because: textSchema.optional(),
+        }),
+      )
+      .min(1)
+      .max(200),
+    summary: z.array(textSchema).min(1).max(50).optional(),
+    quiz: z
+      .array(
+        z
+          .strictObject({
+            question: textSchema,
+            choices: z.array(textSchema).min(2).max(10),
+            answer: z.int().min(1),
+            explanation: textSchema.exactOptional(),
+          })
+          .refine(
+            ({ answer, choices }) => answer <= choices.length,
+            "`answer` must be the number of a choice",
+          ),
+      )
+      .min(1)
+      .max(50)
+      .optional(),
+  })
+  .refine(({ summary, quiz }) => summary === undefined || quiz !== undefined, {
+    error: "`summary` is shown with the quiz, so it requires `quiz`",
+  });
 
 /** Serializes a course in the YAML format of the files in `courses/`. */
-export function serializeCourse({ title, description, steps }: Omit<Course, "name">): string {
+export function serializeCourse({ title, description, steps, summary, quiz }: Omit<Course, "name">): string {
   return stringify({
     "lightcone-course": 1,
     title,
     ...(description === undefined ? {} : { description }),
     steps,
+    summary,
+    quiz,
   });
 }
 
@@ -46,9 +70,9 @@ export function parseCourseFile(text: string): Result<Course, string> {
     const [{ path, message }] = parsed.error.issues as [z.core.$ZodIssue];
     return err(`${path.length === 0 ? "the course" : path.join(".")}: ${message}`);
   }
-  const { title, description, steps } = parsed.data;
+  const { title, description, steps, summary, quiz } = parsed.data;
   const name = `own-${hashValue({ title, steps }).slice(0, 8)}`;
-  return ok({ name, title, ...(description === undefined ? {} : { description }), steps });
+  return ok({ name, title, ...(description === undefined ? {} : { description }), steps, summary, quiz });
 }
 
 /** Returns a URL fragment that embeds the whole course, so it opens in any deployment of the web app. */

@@ -14,6 +14,9 @@ export function markLessonCompleted(name: string): void {
   if (!names.includes(name)) useCompletedLessons.setState({ names: [...names, name] });
 }
 
+/** The lesson that the user opened most recently. Both fields are empty on the first visit. */
+export const useLastLesson = createPersistedStore("lightcone-last-lesson", { title: "", href: "" });
+
 /** Courses that the user has created or opened, newest first. */
 export const useSavedCourses = createPersistedStore<{ readonly courses: readonly Course[] }>(
   "lightcone-paths",

@@ -12,6 +12,8 @@ export interface NextLessonLink {
   readonly href: string;
   /** Why this lesson follows the previous one. */
   readonly because?: string | undefined;
+  /** Whether the link leads to the quiz at the end of the course. */
+  readonly isQuiz?: boolean;
 }
 
 /** A lesson's position in a course. */
@@ -36,11 +38,19 @@ export function stepOf({ name }: Course, step: CourseStep): NextLessonLink | und
   return entry && { title: entry.title ?? lesson, href: lessonHash(lesson, name), because };
 }
 
+/** Returns the link to a course's quiz, or undefined if it has none. */
+export function quizOf({ name, quiz }: Course): NextLessonLink | undefined {
+  const { group } = useView.getState();
+  const query = group === undefined ? "" : `?${new URLSearchParams({ class: group }).toString()}`;
+  return quiz && { title: "Summary and quiz", href: `#/quiz/${name}${query}`, isQuiz: true };
+}
+
 /** Returns a lesson's URL fragment. Carries over the class code and the UI sections that the teacher has hidden. */
 function lessonHash(name: string, course?: string): string {
   const { hide, group } = useView.getState();
   return runHash({
     name,
+    workspace: "lesson",
     ...(course === undefined ? {} : { course }),
     ...(hide === undefined ? {} : { hide }),
     ...(group === undefined ? {} : { class: group }),
@@ -67,7 +77,7 @@ export function coursePositionOfUrl(url: string): CoursePosition | undefined {
 }
 
 /**
- * Returns the next lesson in the user's course. If the user is not following a course, returns the lesson that the
+ * Returns the next lesson in the user's course, or its quiz after the last lesson. If the user is not following a course, returns the lesson that the
  * scenario names as `next`. Returns undefined if there is no next lesson.
  */
 export function findNextLesson(
@@ -77,7 +87,10 @@ export function findNextLesson(
   if (position !== undefined) {
     // Skip steps whose lesson is missing.
     const rest = position.course.steps.slice(position.step);
-    return rest.map((step) => stepOf(position.course, step)).find((step) => step !== undefined);
+    return (
+      rest.map((step) => stepOf(position.course, step)).find((step) => step !== undefined) ??
+      quizOf(position.course)
+    );
   }
   const next = findScenario(details[lesson]?.next ?? "");
   return (

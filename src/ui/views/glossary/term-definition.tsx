@@ -23,7 +23,7 @@ export function TermDefinition({ term: { names, description, lesson } }: { reado
         <>
           {thumbnail !== undefined && <img src={thumbnail} alt="" width="100%" />}
           <p className="xs">
-            See it in <a href={runHash({ name: lesson })}>{entry.title}</a>
+            See it in <a href={runHash({ name: lesson, workspace: "lesson" })}>{entry.title}</a>
           </p>
         </>
       )}

@@ -2,81 +2,48 @@ import { parseDuration } from "../../../base/index.ts";
 import type { GalleryHead } from "../../shared/catalog/scenarios.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { play, resetPlayhead, setPace, setSpeed, settle } from "../../run/state/player.ts";
-import { select, type Selection } from "../../run/state/selection-store.ts";
-import { setView } from "../../run/state/view-store.ts";
+import { setView, useView } from "../../run/state/view-store.ts";
 import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
-import { askedAtUs, commitPrediction, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
+import { askedAtUs, useLesson } from "../../run/state/lesson-store.ts";
 
 type View = GalleryHead["view"];
 
-/** Delay before playback starts, so that the user can read the lesson's introductory sentence. */
-const OPENING_DELAY_MS = 900;
+/** How long before its question the home page's run starts. */
+const HOME_LEAD_US = 400_000;
 
 /** The playback speed requested by the scenario, until the user or another scenario overrides it. */
 let requestedSpeed: number | undefined;
 
 /**
- * Starts playback at the time `view.from` and the speed `view.speed`.
- *
- * A lesson with an unanswered question can begin with an introduction. The page then shows only one sentence
- * (`view.opening`) and the topology view, with nothing selected.
- *
- * If the user prefers reduced motion, playback stays paused. The playhead is placed at the time of the question if
- * there is an introduction, and at `view.from` otherwise.
+ * Starts playback at the time `view.from` and the speed `view.speed`, or leaves that to the lesson if the URL names one
+ * of its steps. If the user prefers reduced motion, playback stays paused.
  */
-export function beginRun(view: View, hasNavigatedAway: () => boolean): void {
+export function beginRun(view: View): void {
+  const { workspace, step = "setup" } = useView.getState();
   const fromUs = timeUs(view?.from) ?? 0;
   const toUs = timeUs(view?.to) ?? 0;
-  const { predict } = useLesson.getState();
-  const intro = openingLine(view);
-  const reducedMotion = prefersReducedMotion();
-  setRequestedSpeed(view?.speed);
   if (toUs > fromUs) setView({ spanUs: toUs - fromUs });
-  if (intro !== undefined) {
-    useLesson.setState({ intro });
-    select({ kind: "none" });
-  }
-  const atUs = intro !== undefined && reducedMotion ? askedAtUs(predict!) : fromUs;
-  if (atUs > 0) {
-    resetPlayhead(atUs);
+  if (workspace === "lesson" && step !== "setup") useLesson.setState({ isStepPending: true });
+  else playFrom(fromUs, view?.speed);
+}
+
+/** Starts playback shortly before the question, because the home page shows that question from the start. */
+export function beginBeforeQuestion(view: View): void {
+  const { predict } = useLesson.getState();
+  playFrom(predict === undefined ? 0 : askedAtUs(predict) - HOME_LEAD_US, view?.speed);
+}
+
+function playFrom(fromUs: number, speed: number | undefined): void {
+  setRequestedSpeed(speed);
+  if (fromUs > 0) {
+    resetPlayhead(fromUs);
     settle();
   }
-  if (reducedMotion) return;
-  if (intro === undefined) return play();
-  setTimeout(() => {
-    const isUntouched = playheadNow().timeUs === atUs && useLesson.getState().intro === intro;
-    if (!hasNavigatedAway() && isUntouched) play();
-  }, OPENING_DELAY_MS);
+  if (!prefersReducedMotion()) play();
 }
 
-/** Shows the lesson's introductory sentence above the topology view while the run is still loading. */
-export function showOpeningLine(view: View): void {
-  useLesson.setState({ intro: openingLine(view) });
-}
-
-/** Returns the line shown above the topology view, or undefined if there is no unanswered question. */
-function openingLine(view: View): string | undefined {
-  return isWithheld(useLesson.getState()) ? view?.opening : undefined;
-}
-
-/**
- * Ends the lesson's opening (its introductory line and question) with an answer or a skip. Reveals the lesson and the
- * panels, and resumes playback at the default speed.
- */
-export function endOpening(answer: number | "skipped", selection: Selection): void {
-  commitPrediction(answer, "");
-  // This dynamic import needs no download. `save-answer.ts` is in the lesson panel's bundle, which the `Opening`
-  // component has already preloaded.
-  void import("../common/save-answer.ts").then(
-    ({ saveLessonAnswer }) => saveLessonAnswer(answer, ""),
-    () => undefined,
-  );
-  setRequestedSpeed(undefined);
-  select(selection);
-  play();
-}
-
-function setRequestedSpeed(speed: number | undefined): void {
+/** Sets a fixed playback speed. Undefined returns to the automatic speed, unless the user has chosen one since. */
+export function setRequestedSpeed(speed: number | undefined): void {
   if (speed !== undefined) setSpeed(speed);
   else if (requestedSpeed !== undefined && playheadNow().speed === requestedSpeed) setPace("auto");
   requestedSpeed = speed;

@@ -1,21 +1,60 @@
 import type { ReactNode } from "react";
 import { useLesson } from "../../run/state/lesson-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { useIsHidden } from "../../run/state/view-store.ts";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { KeyFigure } from "../charts/key-figure.tsx";
+import { useExerciseName } from "../common/exercise-state.ts";
 import { PlaybackBar } from "../playback/playback-bar.tsx";
 import { TopologyView } from "../topology/topology-view.tsx";
-import { LessonPanel } from "./on-demand.tsx";
-import { Opening } from "./opening.tsx";
+import { LessonColumn } from "./lesson-column.tsx";
+import { useQuestionLimit } from "./use-question-limit.ts";
+import "./lesson.css";
 
-/** Shows the lesson next to the run. */
+const PairFigure = onDemandWithoutSuspense(async () => (await import("./pair-figure.tsx")).PairFigure);
+const WriteLesson = onDemandWithoutSuspense(async () => (await import("./write-lesson.tsx")).WriteLesson);
+const ExercisePanel = onDemandWithoutSuspense(
+  async () => (await import("../exercises/exercise-panel.tsx")).ExercisePanel,
+);
+
+/** Shows one step of the lesson next to one large picture of the run. */
 export function LessonTab(): ReactNode {
-  const showsIntro = useLesson((state) => state.intro !== undefined);
+  const exercise = useExerciseName();
+  const isEditing = useLesson((state) => state.isEditing);
+  useQuestionLimit();
+  // An exercise is solved by injecting faults, so it has the full tools.
+  if (exercise !== undefined)
+    return (
+      <div className="lesson-tab">
+        <ExercisePanel name={exercise} />
+        <main className="lesson-picture">
+          <TopologyView />
+          <PlaybackBar />
+        </main>
+      </div>
+    );
   return (
-    <div style={{ display: "grid", gridTemplateColumns: showsIntro ? "1fr" : "320px 1fr", minHeight: 0 }}>
-      {!showsIntro && <LessonPanel />}
-      <main className="center">
-        <Opening />
-        <TopologyView />
+    <div className={isEditing ? "lesson-tab editing" : "lesson-tab"}>
+      {isEditing ? <WriteLesson /> : <LessonColumn />}
+      <main className="lesson-picture">
+        <Picture />
         <PlaybackBar compact />
       </main>
+    </div>
+  );
+}
+
+function Picture(): ReactNode {
+  const hasRun = useRun((state) => state.info !== undefined);
+  const pair = useRun((state) => state.info?.pair);
+  const hasFigure = !useIsHidden("views");
+  if (pair !== undefined) return <PairFigure pair={pair} />;
+  return (
+    <div className="lesson-figures">
+      <div className="lesson-topology">
+        {hasRun ? <TopologyView figure /> : <p className="quiet">Loading…</p>}
+      </div>
+      {hasFigure && <div className="lesson-key-figure">{hasRun && <KeyFigure />}</div>}
     </div>
   );
 }

@@ -8,9 +8,11 @@ import { createElement, Fragment, type ReactNode } from "react";
 
 interface Props {
   readonly text: string;
+  /** Whether glossary terms open their definitions. Default: true. */
+  readonly hasGlossary?: boolean;
   /**
-   * Custom renderer for inline code in a lesson's "Try it" paragraph, used to turn a suggested value into a button that
-   * runs the scenario with that value. If it returns undefined, the code is rendered as usual.
+   * Custom renderer for inline code, used to turn a suggested value into a button that runs the scenario with that
+   * value. If it returns undefined, the code is rendered as usual.
    */
   readonly codeToTry?: ((code: string) => ReactNode) | undefined;
 }
@@ -19,8 +21,8 @@ interface Props {
  * Renders Markdown as React elements, one per token, so a lesson cannot inject markup or scripts. Raw HTML is shown as
  * text, and links are limited to HTTP(S) URLs and fragments.
  */
-export function Markdown({ text, codeToTry }: Props): ReactNode {
-  return <div className="prose">{renderMarkdown(text, codeToTry)}</div>;
+export function Markdown(props: Props): ReactNode {
+  return <div className="prose">{renderMarkdown(props)}</div>;
 }
 
 /**
@@ -32,9 +34,10 @@ let lesson = "";
 /** A link cannot contain the button of a glossary term. */
 let isInLink = false;
 let renderTryCode: Props["codeToTry"];
-let inTryParagraph = false;
+let linksTerms = true;
 
-function renderMarkdown(text: string, codeToTry: Props["codeToTry"]): ReactNode {
+function renderMarkdown({ text, codeToTry, hasGlossary = true }: Props): ReactNode {
+  linksTerms = hasGlossary;
   explainedTerms = new Set();
   lesson = text;
   renderTryCode = codeToTry;
@@ -43,7 +46,7 @@ function renderMarkdown(text: string, codeToTry: Props["codeToTry"]): ReactNode 
 
 /** Renders the sections of one document. Each glossary term is explained only at its first occurrence. */
 export function renderMarkdownSections(texts: readonly string[]): ReactNode[] {
-  renderMarkdown("", undefined);
+  renderMarkdown({ text: "" });
   lesson = texts.join("\n");
   return texts.map((text) => blocks(marked.lexer(text)));
 }
@@ -60,7 +63,6 @@ function block(token: Token): ReactNode {
       return depth <= 2 ? <h2>{inline(tokens)}</h2> : <h3>{inline(tokens)}</h3>;
     }
     case "paragraph":
-      inTryParagraph = token.raw.startsWith("**Try it.**");
       return <p>{inline((token as Tokens.Paragraph).tokens)}</p>;
     case "list":
       return list(token as Tokens.List);
@@ -133,7 +135,7 @@ function span(token: Token): ReactNode {
 }
 
 function withTerms(text: string): ReactNode {
-  if (isInLink) return text;
+  if (isInLink || !linksTerms) return text;
   return toFragment(
     findTerms(text, explainedTerms, lesson).map((piece) =>
       typeof piece === "string" ? piece : createElement(GlossaryTerm, { term: piece.term }, piece.text),
@@ -143,7 +145,7 @@ function withTerms(text: string): ReactNode {
 
 /** Renders inline code. Invariant names link to the glossary. */
 function code(text: string): ReactNode {
-  const custom = inTryParagraph ? renderTryCode?.(text) : undefined;
+  const custom = renderTryCode?.(text);
   if (custom !== undefined) return custom;
   const term = text.includes("/") ? termNamed(text) : undefined;
   const element = <code>{text}</code>;
@@ -154,7 +156,11 @@ function code(text: string): ReactNode {
 function emphasis({ text, tokens }: Tokens.Em): ReactNode {
   const other = findScenarioByTitle(text);
   const element = <em>{inline(tokens)}</em>;
-  return other === undefined ? element : <a href={runHash({ name: other.name })}>{element}</a>;
+  return other === undefined ? (
+    element
+  ) : (
+    <a href={runHash({ name: other.name, workspace: "lesson" })}>{element}</a>
+  );
 }
 
 /** Wraps nodes in a fragment. Passing them as separate arguments avoids the need for keys. */

@@ -1,41 +1,80 @@
-import { useState, type FormEvent, type ReactNode } from "react";
+import { useEffect, useState, type ReactNode } from "react";
+import { parseDuration } from "../../../base/index.ts";
 import { edit } from "../../run/engine/run-controller.ts";
 import { saveFile } from "../../shared/browser/save-file.ts";
+import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 import { currentRunOrigin, setRunOrigin } from "../../run/link/run-origin.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
-import { useLesson } from "../../run/state/lesson-store.ts";
+import { commitPrediction, useLesson } from "../../run/state/lesson-store.ts";
 import { lessonFiles } from "./lesson-files.ts";
+import { openHandout } from "./open-handout.ts";
 import "./write-lesson.css";
 
-/** Editor for a lesson's text and question, shown next to the run. Claims are edited in the scenario. */
+const EXAMPLE =
+  "## Setup\n\nThe system.\n\n## Watch\n\nWhat to look for.\n\n## Explain\n\nWhy.\n\n## Try\n\nWhat to change.";
+const EMPTY: Prediction = { question: "", choices: [], answer: 1 };
+/** Time without typing after which the question is written to the scenario. */
+const SAVE_DELAY_MS = 500;
+
+/** Questions that are typed but not in their scenario yet, for example because they are incomplete, by file. */
+const useQuestionDrafts = createPersistedStore<Readonly<Record<string, Prediction | undefined>>>(
+  "lightcone-question-drafts",
+  {},
+);
+
+/** Editor for a lesson's text and question. Both are saved as the user types. Claims are edited in the scenario. */
 export function WriteLesson(): ReactNode {
   const text = useLesson((state) => state.text);
+  const file = useRun((state) => state.info?.file);
+  // The author needs the whole run, including the part after the question.
+  useEffect(() => {
+    if (useLesson.getState().answer === undefined) commitPrediction("skipped", "");
+  }, []);
   return (
-    <div className="write-lesson">
-      <label>
-        <span>Text, in Markdown</span>
-        <textarea rows={14} value={text} onChange={({ currentTarget }) => write(currentTarget.value)} />
-      </label>
-      <Question />
-      <p>
-        <button
-          type="button"
-          className="textual"
-          onClick={() => setView({ workspace: "edit", editor: "yaml" })}
-        >
-          Claims are in the scenario
+    <aside className="lesson" aria-label="Lesson">
+      <div className="lesson-text write-lesson">
+        {file !== undefined && <Question file={file} />}
+        <label>
+          <span>Text, in Markdown, with the sections Setup, Watch, Explain and Try</span>
+          <textarea
+            rows={12}
+            value={text}
+            placeholder={EXAMPLE}
+            onChange={({ currentTarget }) => write(currentTarget.value)}
+          />
+        </label>
+        <p>
+          <button
+            type="button"
+            className="textual"
+            onClick={() => setView({ workspace: "edit", editor: "yaml" })}
+          >
+            Edit parameters and claims in the scenario
+          </button>
+        </p>
+      </div>
+      <div className="lesson-foot">
+        <button type="button" className="outline" onClick={download}>
+          Download files
         </button>
-      </p>
-      <p>
-        <button type="button" className="outline" onClick={save}>
-          Save both files
+        <button type="button" className="outline" onClick={() => void saveQuestion(file).then(openHandout)}>
+          Handout
         </button>
-      </p>
-    </div>
+        <button type="button" className="primary" onClick={() => void saveQuestion(file).then(finish)}>
+          Done
+        </button>
+      </div>
+    </aside>
   );
+}
+
+/** Returns to the first step, from which a link asks the question. */
+function finish(): void {
+  useLesson.setState({ isEditing: false });
+  setView({ step: undefined });
 }
 
 /**
@@ -43,45 +82,60 @@ export function WriteLesson(): ReactNode {
  * the user's version.
  */
 function write(text: string): void {
-  useLesson.setState({ status: "ready", text });
   setRunOrigin({ ...currentRunOrigin(), entry: undefined, lesson: text });
+  useLesson.setState({ status: "ready", text });
 }
 
-function save(): void {
+function download(): void {
   const { info } = runNow();
   if (info === undefined) return;
   for (const [name, content] of lessonFiles(info, useLesson.getState().text))
     saveFile(name, new Blob([content], { type: "text/plain" }));
 }
 
-const EMPTY: Prediction = { question: "", choices: ["", ""], answer: 1 };
+/** Writes the draft of a file's question to the scenario. Returns what keeps it from being used, or an empty string. */
+async function saveQuestion(file = ""): Promise<string> {
+  const draft = useQuestionDrafts.getState()[file];
+  if (draft === undefined || runNow().info?.file !== file) return "";
+  const choices = draft.choices.map((choice) => choice.trim()).filter((choice) => choice !== "");
+  if (draft.question.trim() === "" || choices.length < 2) return "a question and two answers are required";
+  const filled = Object.entries({ ...draft, choices }).filter(([, value]) => value !== "");
+  const [error] = await edit(
+    { do: "set", path: "predict", value: JSON.stringify(Object.fromEntries(filled)) },
+    false,
+  );
+  if (error !== undefined) return error.problem;
+  if (useQuestionDrafts.getState()[file] === draft) useQuestionDrafts.setState({ [file]: undefined });
+  useLesson.setState({ predict: runNow().info?.predict, answer: "skipped" });
+  return "";
+}
 
-function Question(): ReactNode {
-  const current = useRun((state) => state.info?.predict) ?? EMPTY;
-  const [draft, setDraft] = useState<Prediction>(current);
+function Question({ file }: { readonly file: string }): ReactNode {
+  const [draft, setDraft] = useState(() => useQuestionDrafts.getState()[file] ?? currentQuestion());
   const [problem, setProblem] = useState("");
-  const change = (patch: Partial<Prediction>): void => setDraft({ ...draft, ...patch });
-  const submit = (event: FormEvent): void => {
-    event.preventDefault();
-    const choices = draft.choices.map((choice) => choice.trim()).filter((choice) => choice !== "");
-    const predict = { ...draft, choices };
-    void edit({ do: "set", path: "predict", value: JSON.stringify(predict) }, false).then(([first]) => {
-      setProblem(first?.problem ?? "");
-      if (first === undefined) useLesson.setState({ predict, answer: "skipped" });
-    });
+  const unsaved = useQuestionDrafts((state) => state[file]);
+  const change = (patch: Partial<Prediction>): void => {
+    setDraft({ ...draft, ...patch });
+    useQuestionDrafts.setState({ [file]: { ...draft, ...patch } });
   };
+  useEffect(() => {
+    if (unsaved === undefined) return undefined;
+    const timer = setTimeout(() => void saveQuestion(file).then(setProblem), SAVE_DELAY_MS);
+    return () => clearTimeout(timer);
+  }, [file, unsaved]);
+  useEffect(() => () => void saveQuestion(file), [file]);
   return (
-    <form onSubmit={submit}>
-      <label>
+    <fieldset>
+      <label className="write-wide">
         <span>Question</span>
-        <input
-          type="text"
+        <textarea
+          rows={2}
           value={draft.question}
           onChange={(event) => change({ question: event.currentTarget.value })}
         />
       </label>
-      <label>
-        <span>Answers, one per line</span>
+      <label className="write-wide">
+        <span>Answers, one per line (students see them shuffled)</span>
         <textarea
           rows={3}
           value={draft.choices.join("\n")}
@@ -104,20 +158,31 @@ function Question(): ReactNode {
         value={draft.revealAt}
         onValue={(revealAt) => change({ revealAt })}
       />
-      <label>
+      <label className="write-wide">
         <span>Explanation</span>
         <textarea
-          rows={3}
+          rows={2}
           value={draft.explanation ?? ""}
           onChange={(event) => change({ explanation: event.currentTarget.value })}
         />
       </label>
-      {problem !== "" && <p role="alert">{problem}</p>}
-      <button type="submit" className="outline" disabled={draft.question.trim() === ""}>
-        Apply the question
-      </button>
-    </form>
+      {problem !== "" && (
+        <p className="write-wide" role="alert">
+          This question is saved as a draft, but it is not part of the lesson yet: {problem}.
+        </p>
+      )}
+    </fieldset>
   );
+}
+
+/** Returns the scenario's question, with its times in seconds. */
+function currentQuestion(): Prediction {
+  const predict = runNow().info?.predict ?? EMPTY;
+  const inSeconds = (time = ""): string => {
+    const duration = parseDuration(time);
+    return duration.ok ? `${duration.value / 1e6}s` : "";
+  };
+  return { ...predict, at: inSeconds(predict.at), revealAt: inSeconds(predict.revealAt) };
 }
 
 interface TimeInputProps {
@@ -127,11 +192,11 @@ interface TimeInputProps {
 }
 
 /** Input for a virtual time, which can be typed or copied from the playhead. */
-function TimeInput({ label: words, value = "", onValue }: TimeInputProps): ReactNode {
+function TimeInput({ label, value = "", onValue }: TimeInputProps): ReactNode {
   return (
     <div className="write-time">
       <label>
-        <span>{words}</span>
+        <span>{label}</span>
         <input
           type="text"
           value={value}
@@ -142,7 +207,7 @@ function TimeInput({ label: words, value = "", onValue }: TimeInputProps): React
       <button
         type="button"
         className="textual"
-        onClick={() => onValue(`${Math.floor(playheadNow().timeUs)}us`)}
+        onClick={() => onValue(`${Math.floor(playheadNow().timeUs / 1_000) / 1_000}s`)}
       >
         Now
       </button>

@@ -1,6 +1,7 @@
 import { announce } from "../../shared/components/announcer.tsx";
 import { playheadNow, type Direction } from "../../run/state/playhead-store.ts";
 import { isAtGate, isPlayingTo, pause, play, step, stepKeyEvent } from "../../run/state/player.ts";
+import { setView } from "../../run/state/view-store.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { formatEventLabel } from "../../run/data/event-labels.ts";
 import { runNow } from "../../run/state/run-store.ts";
@@ -23,8 +24,9 @@ export function playOrFocusQuestion(): void {
     play();
     return;
   }
+  setView({ step: "predict" });
   announce(AWAITING_PREDICTION_TEXT);
-  requestAnimationFrame(() => document.querySelector<HTMLElement>(".predict, .opening")?.focus());
+  requestAnimationFrame(() => document.querySelector<HTMLElement>(".predict, .home-choices button")?.focus());
 }
 
 /** Plays backward, or pauses if already playing backward. */

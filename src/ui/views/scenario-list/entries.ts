@@ -17,6 +17,7 @@ const TOPICS = [
   "caches",
   "messages",
   "services",
+  "pairs",
 ];
 
 const ORDER = TOPICS.flatMap((topic) => findCourse(topic)?.steps.map(({ lesson }) => lesson) ?? []);

@@ -46,7 +46,7 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
       {isUngraded && (
         <p className="quiet">
           Answers will not be graded or stored, because the run has changed since its question was written.
-          Use Write to update the question.
+          Use Edit lesson to update the question.
         </p>
       )}
       <fieldset>
@@ -113,7 +113,14 @@ function withoutOtherBranches(state: LinkState): LinkState {
 
 function prepare(start: LinkState, hide: string, group: string): LinkState {
   const { course } = useView.getState();
-  const view = { ...start.position.view, course, hide, group: group === "" ? undefined : group };
+  // Students start at the first step, because a later one would skip the question.
+  const view = {
+    ...start.position.view,
+    step: undefined,
+    course,
+    hide,
+    group: group === "" ? undefined : group,
+  };
   return { ...start, position: { ...start.position, view } };
 }
 

@@ -8,9 +8,11 @@ import {
   START_COURSE,
 } from "../../../../src/ui/views/courses/courses.ts";
 
-test("has a ten-lesson introductory course that starts with a single point of failure", () => {
-  expect(START_COURSE?.steps).toHaveLength(10);
-  expect(START_COURSE?.steps[0]?.lesson).toBe("replication/single-point-of-failure");
+test("has an introductory course that starts with replicas and ends with a quiz", () => {
+  expect(START_COURSE?.steps).toHaveLength(11);
+  expect(START_COURSE?.steps[0]?.lesson).toBe("replication/what-is-a-replica");
+  const last = START_COURSE!.steps.at(-1)!.lesson;
+  expect(findNextLesson(last, positionInCourse(START_COURSE, last))?.href).toBe("#/quiz/start-here");
 });
 
 describe.each(courses.map((path) => [path.name, path] as const))("%s", (_, { steps }) => {
@@ -26,10 +28,10 @@ test("takes the next lesson from the active course, or else from the topic", () 
   const onPath = findNextLesson(lesson, positionInCourse(START_COURSE, lesson));
   expect(onPath).toMatchObject({
     title: "Split brain",
-    href: "#/run/replication/split-brain?course=start-here",
+    href: "#/lesson/replication/split-brain?course=start-here",
   });
   const alone = findNextLesson(lesson, undefined);
-  expect(alone?.href).toBe("#/run/replication/stale-primary");
+  expect(alone?.href).toBe("#/lesson/replication/stale-primary");
   expect(alone?.because).toMatch(/^That primary crashed/);
   expect(onPath?.because).not.toBe(alone?.because);
 });

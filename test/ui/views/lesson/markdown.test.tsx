@@ -21,10 +21,9 @@ test("does not render raw HTML, scripts or unsafe URLs", () => {
   );
 });
 
-test('makes inline code clickable only in the "Try it" paragraph', () => {
+test("replaces only the inline code that the caller recognizes", () => {
   const codeToTry = (code: string): string | undefined => (code === "local" ? "[local]" : undefined);
-  const text = "A `local` read.\n\n**Try it.** Set `reads` to `local`.\n\nNo `local` one.";
-  const html = renderToStaticMarkup(createElement(Markdown, { text, codeToTry }));
+  const html = renderToStaticMarkup(createElement(Markdown, { text: "Set `reads` to `local`.", codeToTry }));
   expect(html).toContain("Set <code>reads</code> to [local].");
-  expect(html.split("<code>local</code>")).toHaveLength(3);
+  expect(rendered("A `local` read.")).toContain("<code>local</code>");
 });

@@ -1,0 +1,131 @@
+import { BookOpenIcon, ChartSplineIcon, NetworkIcon, PresentationIcon } from "lucide-react";
+import type { ReactNode } from "react";
+import { askedAtUs, commitPrediction, useLesson } from "../../run/state/lesson-store.ts";
+import { play, seek } from "../../run/state/player.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
+import type { Prediction } from "../../shared/catalog/scenarios.ts";
+import { runHash, type RunRoute } from "../../shared/navigation/route.ts";
+import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
+import { orderChoices } from "../../views/common/choice-order.ts";
+import { saveLessonAnswer } from "../../views/common/save-answer.ts";
+import { useLastLesson } from "../../views/courses/course-storage.ts";
+import { setRequestedSpeed } from "../../views/lesson/begin-run.ts";
+import { useQuestionLimit } from "../../views/lesson/use-question-limit.ts";
+import { PlaybackBar } from "../../views/playback/playback-bar.tsx";
+import { SiteHeader } from "../../views/site/site-header.tsx";
+import { TopologyView } from "../../views/topology/topology-view.tsx";
+import { useOpenRoute } from "../open-run/open-route.ts";
+import "./home-page.css";
+
+const EngineStopped = onDemandWithoutSuspense(
+  async () => (await import("../run/engine-stopped.tsx")).EngineStopped,
+);
+
+const ENTRANCES = [
+  ["Learn", BookOpenIcon, "Concepts and courses, from CAP to circuit breakers."],
+  ["Build", NetworkIcon, "Model your architecture or configure a cluster."],
+  ["Analyze", ChartSplineIcon, "Sweep parameters, fuzz, check a history."],
+  ["Teach", PresentationIcon, "Present lessons, share links, create exams."],
+] as const;
+
+const FIRST_LESSON = runHash({
+  name: "replication/what-is-a-replica",
+  workspace: "lesson",
+  course: "start-here",
+});
+
+/** Playback speed after the answer, in virtual seconds per second. */
+const OUTCOME_SPEED = 0.5;
+
+interface Props {
+  readonly route: Extract<RunRoute, { page: "run" }>;
+  readonly visit: number;
+}
+
+/** The home page: one sentence, a running cluster with a question, and the entrances to the site. */
+export function HomePage({ route, visit }: Props): ReactNode {
+  useOpenRoute(route, visit);
+  useQuestionLimit();
+  const predict = useLesson((state) => state.predict);
+  const hasStopped = useRun((state) => state.phase === "bug");
+  const last = useLastLesson();
+  return (
+    <>
+      <SiteHeader />
+      <main className="home">
+        <h1>Simulate a distributed system, break it, and see why it failed.</h1>
+        <div className="home-cluster">
+          {hasStopped ? <EngineStopped /> : <TopologyView figure />}
+          <PlaybackBar compact />
+        </div>
+        <section className="home-question" aria-label="Question">
+          {predict !== undefined && <Question predict={predict} lesson={route.name} />}
+          <a className="home-action" href={last.href === "" ? FIRST_LESSON : last.href}>
+            {last.href === "" ? "New to this? Start with the basics" : `Continue: ${last.title}`} ›
+          </a>
+        </section>
+        <nav className="home-entrances" aria-label="Entrances">
+          {ENTRANCES.map(([title, Icon, text]) => (
+            <a key={title} href={`#/${title.toLowerCase()}`}>
+              <h2>
+                <Icon aria-hidden="true" />
+                {title}
+              </h2>
+              <p>{text}</p>
+            </a>
+          ))}
+        </nav>
+      </main>
+    </>
+  );
+}
+
+function Question({ predict, lesson }: { readonly predict: Prediction; readonly lesson: string }): ReactNode {
+  const answer = useLesson((state) => state.answer);
+  const isReady = useLesson((state) => !state.isOpening);
+  // The last clause is the question itself.
+  const clause = predict.question.lastIndexOf(", ") + 1;
+  const isCorrect = answer === predict.answer - 1;
+  return (
+    <>
+      <p className="home-read">
+        {predict.question.slice(0, clause)}
+        <b>{predict.question.slice(clause)}</b>
+      </p>
+      <div className="home-choices" aria-live="polite">
+        {answer === undefined ? (
+          orderChoices(predict).map(({ index, text }) => (
+            <button key={index} type="button" disabled={!isReady} onClick={() => showOutcome(predict, index)}>
+              {text}
+            </button>
+          ))
+        ) : (
+          <>
+            <VerdictMark
+              verdict={isCorrect ? "valid" : "invalid"}
+              label={`${isCorrect ? "Correct" : "Not quite"}. ${predict.choices[predict.answer - 1]}.`}
+            />
+            <p className="second">{predict.explanation}</p>
+            <a
+              className="button primary"
+              href={runHash({ name: lesson, workspace: "lesson", step: "watch" })}
+            >
+              Open the lesson
+            </a>
+          </>
+        )}
+      </div>
+    </>
+  );
+}
+
+function showOutcome(predict: Prediction, choice: number): void {
+  commitPrediction(choice, "");
+  void saveLessonAnswer(choice, "");
+  if (prefersReducedMotion()) return seek(Infinity);
+  seek(askedAtUs(predict));
+  setRequestedSpeed(OUTCOME_SPEED);
+  play();
+}

@@ -1,0 +1,217 @@
+import { EllipsisIcon } from "lucide-react";
+import { useEffect, useEffectEvent, type ReactNode } from "react";
+import { currentRunOrigin } from "../../run/link/run-origin.ts";
+import { askedAtUs, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { setView, useIsHidden, useView } from "../../run/state/view-store.ts";
+import { Popover } from "../../shared/components/popover.tsx";
+import { formatTimestamp } from "../../shared/format/time.ts";
+import { goTo, visitNow } from "../../shared/navigation/url.ts";
+import { markLessonCompleted, useLastLesson } from "../courses/course-storage.ts";
+import {
+  coursePositionOfUrl,
+  findCourse,
+  findNextLesson,
+  positionInCourse,
+  stepOf,
+  type CoursePosition,
+  type NextLessonLink,
+} from "../courses/courses.ts";
+import { controlHandlesKey } from "../playback/keys.ts";
+import { Markdown } from "./markdown.tsx";
+import { openHandout } from "./open-handout.ts";
+import { PREDICTION_FORM, PredictionForm, PredictionResult, submitPrediction } from "./prediction.tsx";
+import { goToStep, STEP_TITLES, useStepPlayback, useSteps, type Steps } from "./steps.ts";
+import { TryStep } from "./try-step.tsx";
+
+/** Shows the current step with the lesson's progress, and the buttons that lead through it. */
+export function LessonColumn(): ReactNode {
+  const current = useSteps();
+  const { steps, step } = current;
+  const index = steps.indexOf(step);
+  const [previous, following] = [steps[index - 1], steps[index + 1]];
+  const { position, next } = useCourse(following === undefined);
+  const isAsking = useLesson(isWithheld) && step === "predict";
+  const back = (): void => previous && goToStep(previous);
+  const forward = (): void => {
+    if (isAsking) submitPrediction();
+    else if (following !== undefined) goToStep(following);
+    else if (next !== undefined) goTo(next.href);
+  };
+  useStepPlayback(current);
+  useRemote(back, forward);
+  return (
+    <aside className="lesson" aria-label="Lesson">
+      <div className="lesson-head">
+        <output>
+          Step {index + 1} of {steps.length}: {STEP_TITLES[step]}
+        </output>
+        {position !== undefined && (
+          <span title={position.course.title}>
+            Lesson {position.step} of {position.course.steps.length}
+          </span>
+        )}
+        <LessonMenu />
+        <div className="lesson-progress" aria-hidden="true">
+          {steps.map((name, at) => (
+            <i key={name} className={at <= index ? "done" : undefined} />
+          ))}
+        </div>
+      </div>
+      {/* A scrollable region must be reachable by keyboard. */}
+      {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex */}
+      <div key={step} className="lesson-text" data-step={step} tabIndex={0}>
+        <StepContent {...current} />
+        {following === undefined && next !== undefined && (
+          <p className="lesson-note lesson-next">
+            <b>Next: {next.title.replace(/(?<![.?!])$/, ".")}</b> {next.because}
+          </p>
+        )}
+      </div>
+      <div className="lesson-foot">
+        <button type="button" className="outline" disabled={previous === undefined} onClick={back}>
+          Back
+        </button>
+        {isAsking ? (
+          // The key keeps React from turning the Next button into a submit button during its own click.
+          <button key="submit" type="submit" form={PREDICTION_FORM} className="primary">
+            Next: Watch
+          </button>
+        ) : following === undefined ? (
+          <LastButton next={next} />
+        ) : (
+          <button type="button" className="primary" onClick={forward}>
+            Next: {STEP_TITLES[following]}
+          </button>
+        )}
+      </div>
+    </aside>
+  );
+}
+
+function LastButton({ next }: { readonly next: NextLessonLink | undefined }): ReactNode {
+  const isClassMode = useView((state) => state.hide !== undefined);
+  const end = isClassMode
+    ? { href: "#/answers", text: "Your answers" }
+    : { href: "#/learn", text: "More lessons" };
+  return (
+    <a className="button primary" href={next?.href ?? end.href}>
+      {next === undefined ? end.text : next.isQuiz === true ? "Take the quiz" : "Next lesson"}
+    </a>
+  );
+}
+
+function StepContent({ sections, step }: Steps): ReactNode {
+  const predict = useLesson((state) => state.predict);
+  const isLoading = useLesson((state) => state.status === "loading");
+  const title = useRun((state) => state.info?.title);
+  if (step === "predict") return <PredictionForm />;
+  if (isLoading) return <p className="quiet">Loading the lesson…</p>;
+  const { headline = "", text } = sections[step];
+  const ownTitle = sections.title === "" ? title : sections.title;
+  const defaultHeadline = {
+    setup: ownTitle,
+    watch: "Watch the run",
+    explain: "What happened",
+    try: "Try it",
+  };
+  return (
+    <>
+      <h2 className="lesson-headline">{headline === "" ? defaultHeadline[step] : headline}</h2>
+      {step === "try" ? (
+        <TryStep text={text} />
+      ) : (
+        // Setup defines its own terms, and without glossary buttons the lesson opens with few controls.
+        <Markdown text={text} hasGlossary={step !== "setup"} />
+      )}
+      {step === "setup" && text === "" && predict !== undefined && (
+        <p className="prose">
+          {currentRunOrigin().entry?.view?.opening ?? "Look at the system, and then predict what it will do."}
+          {askedAtUs(predict) > 0 &&
+            ` The run stops at ${formatTimestamp(askedAtUs(predict))} for a question.`}
+        </p>
+      )}
+      {(step === "watch" || step === "explain") && <PredictionResult explains={step === "explain"} />}
+      {step === "explain" && sections.sources !== "" && (
+        <div className="lesson-sources">
+          <Markdown text={sections.sources} hasGlossary={false} />
+        </div>
+      )}
+    </>
+  );
+}
+
+function LessonMenu(): ReactNode {
+  const isClassMode = useView((state) => state.hide !== undefined);
+  const isReadOnly = useIsHidden("changes");
+  return (
+    <Popover
+      trigger={<EllipsisIcon />}
+      triggerLabel="Lesson options"
+      triggerClass="small"
+      label="Lesson options"
+      className="lesson-menu"
+      align="end"
+      closesOnClick
+    >
+      {!isReadOnly && (
+        <button type="button" onClick={() => useLesson.setState({ isEditing: true })}>
+          Edit lesson
+        </button>
+      )}
+      {!isClassMode && (
+        <button type="button" onClick={() => void openHandout()}>
+          Handout
+        </button>
+      )}
+      <a className="button" href="#/answers">
+        Your answers
+      </a>
+      <button type="button" onClick={() => setView({ isHelpOpen: true })}>
+        Assumptions
+      </button>
+    </Popover>
+  );
+}
+
+/** Returns the lesson's position in its course and the lesson after it, and records the user's progress. */
+function useCourse(isAtEnd: boolean): {
+  readonly position: CoursePosition | undefined;
+  readonly next: NextLessonLink | undefined;
+} {
+  // The origin is not a store, but it changes only together with the lesson.
+  const isReady = useLesson((state) => state.status !== "loading");
+  const name = useLesson(() => currentRunOrigin().entry?.name);
+  const lesson = name ?? visitNow().hash;
+  const followed =
+    positionInCourse(findCourse(useView((state) => state.course)), lesson) ?? coursePositionOfUrl(lesson);
+  const position = followed ?? positionInCourse(findCourse(name?.split("/")[0]), lesson);
+  const { title, href } =
+    (position && stepOf(position.course, position.course.steps[position.step - 1]!)) ?? {};
+  useEffect(() => {
+    if (title !== undefined && href !== undefined) useLastLesson.setState({ title, href });
+  }, [title, href]);
+  useEffect(() => {
+    if (isAtEnd && isReady) markLessonCompleted(lesson);
+  }, [isAtEnd, isReady, lesson]);
+  return { position, next: findNextLesson(lesson, followed) };
+}
+
+/** Moves between steps on PageUp and PageDown, which presentation remotes send. */
+function useRemote(back: () => void, forward: () => void): void {
+  const onKeyDown = useEffectEvent((event: KeyboardEvent): void => {
+    const move = { PageUp: back, PageDown: forward }[event.key];
+    const target = event.target instanceof Element ? event.target : document.body;
+    const isTimeline = target.closest("[data-keys]") !== null;
+    if (move === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
+    if (!isTimeline && controlHandlesKey(target, event.key)) return;
+    event.preventDefault();
+    event.stopPropagation();
+    move();
+  });
+  useEffect(() => {
+    // Capturing takes precedence over the playback shortcuts, which use these keys for key events.
+    addEventListener("keydown", onKeyDown, true);
+    return () => removeEventListener("keydown", onKeyDown, true);
+  }, []);
+}

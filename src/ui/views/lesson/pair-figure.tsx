@@ -1,0 +1,114 @@
+import { useEffect, type ReactNode } from "react";
+import { pairOutcome, type PairInfo } from "../../../session/index.ts";
+import { compareWith, showBranch } from "../../run/engine/run-controller.ts";
+import { noDifference, useDifference } from "../../run/state/difference-store.ts";
+import { isExplained, useLesson } from "../../run/state/lesson-store.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { useCompared, useRun } from "../../run/state/run-store.ts";
+import { useIsHidden } from "../../run/state/view-store.ts";
+import { useIsPhone } from "../../shared/browser/use-media.ts";
+import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
+import { KeyFigure } from "../charts/key-figure.tsx";
+import { ComparedRunProvider, syncComparedStores } from "../compare/compared-run-provider.tsx";
+import { TopologyView } from "../topology/topology-view.tsx";
+import { reopenPair, secondSideOf } from "./open-pair.ts";
+import "./pair-figure.css";
+
+/** Shows both runs of a pair in two columns: the nodes, the key figure and the outcomes. */
+export function PairFigure({ pair }: { readonly pair: PairInfo }): ReactNode {
+  const isReady = useSecondRun();
+  const hasFigure = !useIsHidden("views");
+  const isPhone = useIsPhone();
+  const hidesDetails = useIsHidden("details");
+  const shared = { outcomes: hidesDetails ? [] : pair.outcomes, hasFigure: hasFigure && !isPhone };
+  return (
+    <div className="pair">
+      <div className="pair-side pair-labels" aria-hidden="true">
+        <span className="pair-heading" />
+        <span className="pair-topology">System</span>
+        {shared.hasFigure && <span className="pair-key-figure">Over time</span>}
+        {shared.outcomes.map(({ label }) => (
+          <span key={label} className="pair-outcome">
+            {label}
+          </span>
+        ))}
+      </div>
+      <Side side={pair.sides[0]} {...shared} isReady />
+      <ComparedRunProvider>
+        <Side side={pair.sides[1]} {...shared} isReady={isReady} />
+      </ComparedRunProvider>
+    </div>
+  );
+}
+
+interface SideProps {
+  readonly side: PairInfo["sides"][number];
+  readonly outcomes: PairInfo["outcomes"];
+  readonly hasFigure: boolean;
+  readonly isReady: boolean;
+}
+
+function Side({ side: { name, description }, outcomes, hasFigure, isReady }: SideProps): ReactNode {
+  const kindEnd = name.indexOf(":") + 1;
+  return (
+    <section className="pair-side" aria-label={name}>
+      <div className="pair-heading">
+        <h2>
+          <b>{name.slice(0, kindEnd)}</b>
+          {name.slice(kindEnd)}
+        </h2>
+        <p>{description}</p>
+      </div>
+      <div className="pair-topology">
+        {isReady ? <TopologyView figure /> : <p className="quiet">Loading…</p>}
+      </div>
+      {hasFigure && <div className="pair-key-figure">{isReady && <KeyFigure />}</div>}
+      {outcomes.map((row) => (
+        <Outcome key={row.label} row={row} />
+      ))}
+    </section>
+  );
+}
+
+function Outcome({ row }: { readonly row: PairInfo["outcomes"][number] }): ReactNode {
+  const report = useRun((state) => state.report);
+  const seenUs = usePlayhead((state) => state.seenUs);
+  const isRevealed = useLesson((state) => isExplained(state, seenUs));
+  const outcome = report !== undefined && isRevealed ? pairOutcome(row, report) : undefined;
+  return (
+    <p className="pair-outcome">
+      <span className="pair-outcome-label">{row.label} </span>
+      {outcome?.holds !== undefined && (
+        <VerdictMark verdict={outcome.holds ? "valid" : "invalid"} label={outcome.holds ? "Yes" : "No"} />
+      )}{" "}
+      <span className={outcome === undefined ? "quiet" : undefined}>
+        {outcome?.text ?? (isRevealed ? "Computing…" : "Not known yet")}
+      </span>
+    </p>
+  );
+}
+
+/** Makes the pair's second run the compared run, at the same time as the first. Returns whether it is loaded. */
+function useSecondRun(): boolean {
+  const second = useRun((state) => secondSideOf(state.info));
+  const shown = useRun((state) => state.info?.branch);
+  const opened = useRun((state) => state.opened);
+  const compared = useCompared((state) => state.info?.branch);
+  const isOpening = useLesson((state) => state.isOpening);
+  useEffect(() => {
+    // The sides may run different programs, so their events are matched by time only.
+    useDifference.setState({ ...noDifference, divergence: { event: 0, timeUs: 0, a: "", b: "" } });
+    const stop = syncComparedStores();
+    return () => {
+      stop();
+      useDifference.setState(noDifference);
+    };
+  }, []);
+  useEffect(() => {
+    if (isOpening || opened === undefined) return;
+    if (second === undefined) void reopenPair();
+    else if (second === shown) void showBranch(0);
+    else if (second !== compared) compareWith(second);
+  }, [second, shown, compared, opened, isOpening]);
+  return second !== undefined && second === compared;
+}

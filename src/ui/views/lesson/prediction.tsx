@@ -1,0 +1,113 @@
+import type { FormEvent, ReactNode } from "react";
+import { commitPrediction, isExplained, useLesson } from "../../run/state/lesson-store.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
+import { useTheme } from "../../shared/theme/theme-store.ts";
+import { orderChoices } from "../common/choice-order.ts";
+import { saveLessonAnswer } from "../common/save-answer.ts";
+import { goToStep } from "./steps.ts";
+
+/** The form's ID, for the submit button in the lesson's footer. */
+export const PREDICTION_FORM = "prediction";
+
+/** Commits the selected choice and continues. Without a choice, skips the question, as after a show of hands. */
+export function submitPrediction(): void {
+  const { choice = "skipped", reason } = useLesson.getState();
+  commitPrediction(choice, reason.trim());
+  void saveLessonAnswer(choice, reason.trim());
+  goToStep("watch");
+}
+
+function onSubmit(event: FormEvent): void {
+  event.preventDefault();
+  submitPrediction();
+}
+
+function skip(): void {
+  useLesson.setState({ choice: undefined });
+  submitPrediction();
+}
+
+/** Asks for a choice and a reason. Once they are committed, shows them read-only. */
+export function PredictionForm(): ReactNode {
+  const predict = useLesson((state) => state.predict);
+  const choice = useLesson((state) => state.answer ?? state.choice);
+  const reason = useLesson((state) => state.reason);
+  const isCommitted = useLesson((state) => state.answer !== undefined);
+  // In a lecture, the audience gives its reasons aloud.
+  const asksReason = !useTheme((state) => state.isProjector);
+  if (predict === undefined) return null;
+  return (
+    <form id={PREDICTION_FORM} className="predict" onSubmit={onSubmit} tabIndex={-1}>
+      <fieldset disabled={isCommitted}>
+        <legend>{predict.question}</legend>
+        {orderChoices(predict).map(({ index, text }) => (
+          <label key={index} className="choice">
+            <input
+              type="radio"
+              name="prediction"
+              required
+              checked={choice === index}
+              onChange={() => useLesson.setState({ choice: index })}
+            />
+            <span>{text}</span>
+          </label>
+        ))}
+        {asksReason && (
+          <label className="reason">
+            <span className="label">Because</span>
+            <input
+              type="text"
+              required
+              pattern=".*\S.*"
+              autoComplete="off"
+              value={reason}
+              placeholder="One line, in your own words"
+              onChange={(event) => useLesson.setState({ reason: event.currentTarget.value })}
+            />
+          </label>
+        )}
+      </fieldset>
+      {!isCommitted && (
+        <button type="button" className="textual second" onClick={skip}>
+          Skip the question
+        </button>
+      )}
+    </form>
+  );
+}
+
+/** Repeats the user's prediction, and grades it once the run has shown the answer. */
+export function PredictionResult({ explains }: { readonly explains: boolean }): ReactNode {
+  const predict = useLesson((state) => state.predict);
+  const answer = useLesson((state) => state.answer);
+  const seenUs = usePlayhead((state) => state.seenUs);
+  const isRevealed = useLesson((state) => isExplained(state, seenUs));
+  const isChanged = useRun((state) => state.info?.questionWrittenFor !== undefined);
+  const isUngraded = useLesson((state) => state.isUngraded && answer !== "skipped") || isChanged;
+  if (predict === undefined || answer === undefined || (answer === "skipped" && !explains)) return null;
+  const chosen = answer === "skipped" ? undefined : predict.choices[answer];
+  const isGraded = isRevealed && !isUngraded;
+  const isCorrect = answer === predict.answer - 1;
+  return (
+    <section className="lesson-note" aria-label="Your prediction">
+      <h3 className="label">{chosen === undefined ? predict.question : "Your prediction"}</h3>
+      {chosen !== undefined && isGraded ? (
+        <VerdictMark
+          verdict={isCorrect ? "valid" : "invalid"}
+          label={`${isCorrect ? "Correct" : "Incorrect"}: ${chosen}`}
+        />
+      ) : (
+        chosen !== undefined && <p>{chosen}</p>
+      )}
+      {isUngraded && <p className="quiet">Not graded: this question was written for other settings.</p>}
+      {isGraded && !isCorrect && (
+        <p>
+          <b>Answer:</b> {predict.choices[predict.answer - 1]}
+        </p>
+      )}
+      {isGraded && explains && <p className="second">{predict.explanation}</p>}
+    </section>
+  );
+}

@@ -1,0 +1,194 @@
+import { useId, useState, type ReactNode } from "react";
+import type { ParamInfo, RunInfo } from "../../../session/index.ts";
+import { edit } from "../../run/engine/run-controller.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { sliderOf, type ParameterSlider } from "../inspector/parameters/parameter-scale.ts";
+import { runWithSettings } from "../inspector/variant-claims.tsx";
+import { Markdown } from "./markdown.tsx";
+import { reopenPair } from "./open-pair.ts";
+
+type Settings = RunInfo["set"];
+type ThingToTry = RunInfo["claimsElsewhere"][number];
+
+const MAX_CONTROLS = 3;
+
+/**
+ * Chooses the controls of the Try step: the first three parameters with plain values, and a button for each claim whose
+ * settings those parameters cannot produce.
+ */
+export function chooseControls({ params, thingsToTry = [] }: Pick<RunInfo, "params" | "thingsToTry">): {
+  readonly knobs: readonly ParamInfo[];
+  readonly buttons: readonly ThingToTry[];
+} {
+  const knobs = params
+    .filter(
+      (param) => param.choices?.every((choice) => !/^[{[]/.test(choice)) ?? sliderOf(param) !== undefined,
+    )
+    .slice(0, MAX_CONTROLS);
+  const isReachable = ([name, value]: Settings[number]): boolean =>
+    knobs.some((knob) => isNamed(knob, name) && knob.choices?.includes(value) === true);
+  return { knobs, buttons: thingsToTry.filter(({ set }) => !set.every(isReachable)) };
+}
+
+/** Shows the step's text and its controls. A change runs the scenario again, up to the same time. */
+export function TryStep({ text }: { readonly text: string }): ReactNode {
+  const info = useRun((state) => state.info);
+  const claims = useRun((state) => state.report?.claims);
+  const [problem, setProblem] = useState("");
+  if (info === undefined) return null;
+  const { params, pair, set, thingsToTry = [] } = info;
+  const { knobs, buttons } = chooseControls(info);
+  // Both sides of a pair must get the change, and a branch would change only one.
+  const run = (settings: Settings): void =>
+    void (pair === undefined ? runWithSettings : reopenPair)(settings);
+  const change = (name: string, value: string): void => {
+    if (pair !== undefined) run([...set.filter(([other]) => other !== name), [name, value]]);
+    else
+      void edit({ do: "set", path: name, value }, false).then(([first]) => setProblem(first?.problem ?? ""));
+  };
+  // A claim describes this run only if it has the claim's settings and no other changes.
+  const isConfirmed = ({ description }: ThingToTry): boolean =>
+    claims?.some(
+      (claim) =>
+        claim.description === description && claim.verdict === "valid" && claim.isForOtherSettings !== true,
+    ) === true;
+  const findings = thingsToTry.filter((thing) => !buttons.includes(thing) && isConfirmed(thing));
+  return (
+    <>
+      <Markdown
+        text={text}
+        hasGlossary={false}
+        codeToTry={(code) => renderValueButton(params, code, change)}
+      />
+      <section className="lesson-note lesson-try" aria-label="Things to try">
+        {knobs.map((param) => (
+          <Knob key={param.name} param={param} onChange={(value) => change(param.name, value)} />
+        ))}
+        {problem !== "" && <p role="alert">{problem}</p>}
+        <output>{findings.map(({ description }) => description).join(" ")}</output>
+        {buttons.map((thing) => (
+          <button
+            key={JSON.stringify(thing)}
+            type="button"
+            className="outline"
+            aria-pressed={isConfirmed(thing)}
+            onClick={() => run(thing.set)}
+          >
+            {thing.description}
+          </button>
+        ))}
+        {set.length > 0 && (
+          <button type="button" className="textual second" onClick={() => run([])}>
+            Reset
+          </button>
+        )}
+      </section>
+    </>
+  );
+}
+
+interface KnobProps {
+  readonly param: ParamInfo;
+  readonly onChange: (value: string) => void;
+}
+
+/** Shows a slider for a quantity, and a drop-down list for other choices. */
+function Knob({ param, onChange }: KnobProps): ReactNode {
+  const id = useId();
+  const [dragged, setDragged] = useState<{ readonly from: string; readonly to: string }>();
+  const value = dragged?.from === param.value ? dragged.to : param.value;
+  const slider = sliderFor(param);
+  const choices = [...new Set([...(param.choices ?? []), param.value])];
+  const release = (): void => {
+    if (value !== param.value) onChange(value);
+  };
+  if (dragged !== undefined && dragged.from !== param.value) setDragged(undefined);
+  return (
+    <div className="knob">
+      <label htmlFor={id}>{labelOf(param)}</label>
+      {slider === undefined ? (
+        <select id={id} value={value} onChange={(event) => onChange(event.currentTarget.value)}>
+          {choices.map((choice) => (
+            <option key={choice} value={choice}>
+              {formatValue(choice)}
+            </option>
+          ))}
+        </select>
+      ) : (
+        <>
+          <b aria-hidden="true">{formatValue(value)}</b>
+          <input
+            id={id}
+            type="range"
+            min={0}
+            max={slider.steps}
+            value={slider.toStep(value)}
+            aria-valuetext={formatValue(value)}
+            onChange={(event) =>
+              setDragged({ from: param.value, to: slider.fromStep(event.currentTarget.valueAsNumber) })
+            }
+            onPointerUp={release}
+            onKeyUp={release}
+            onBlur={release}
+          />
+        </>
+      )}
+    </div>
+  );
+}
+
+function sliderFor(param: ParamInfo): ParameterSlider | undefined {
+  const { choices, value } = param;
+  if (choices === undefined) return sliderOf(param);
+  if (
+    choices.length < 3 ||
+    !choices.includes(value) ||
+    !choices.every((choice) => /^\d|^unlimited$/.test(choice))
+  )
+    return undefined;
+  return {
+    steps: choices.length - 1,
+    toStep: (text) => choices.indexOf(text),
+    fromStep: (step) => choices[step]!,
+  };
+}
+
+/**
+ * Renders a value in the step's text as a button that runs the scenario with it. Returns undefined unless exactly one
+ * parameter offers that value.
+ */
+export function renderValueButton(
+  params: readonly ParamInfo[],
+  value: string,
+  onChange: (name: string, value: string) => void,
+): ReactNode {
+  const [param, ...others] = params.filter(({ choices }) => choices?.includes(value) === true);
+  if (param === undefined || others.length > 0) return undefined;
+  return (
+    <button
+      type="button"
+      className="value-to-try"
+      title={`${labelOf(param)}: ${formatValue(value)}`}
+      aria-pressed={param.value === value}
+      onClick={() => onChange(param.name, value)}
+    >
+      {formatValue(value)}
+    </button>
+  );
+}
+
+function isNamed({ name, path }: ParamInfo, setting: string): boolean {
+  return setting === name || setting === path;
+}
+
+function labelOf({ name, label }: ParamInfo): string {
+  const text = label ?? name.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+function formatValue(value: string): string {
+  if (value === "true" || value === "false") return value === "true" ? "on" : "off";
+  return value === ""
+    ? "not set"
+    : value.replaceAll(/(\d)(us|ms|s|min|h|ppm)\b/g, "$1\u00A0$2").replace("..", " to ");
+}

@@ -1,0 +1,145 @@
+import type { Page } from "playwright-core";
+import { expect } from "vitest";
+import { axeFindings, browserTest, screenshot } from "./browser.ts";
+import { answerQuestion, chooseLessonOption, goToStep, lessonColumn, waitForStep } from "./lesson-steps.ts";
+import { openShare, until } from "./run-page-steps.ts";
+
+const STILL = { reducedMotion: "reduce" } as const;
+const FIRST = "#/lesson/replication/what-is-a-replica";
+const CAP = "#/lesson/pairs/cap";
+
+const hashOf = (page: Page): string => new URL(page.url()).hash;
+const playedTime = (page: Page): Promise<string> => page.locator(".playback-time b").innerText();
+
+browserTest(
+  "the home page asks its question, keeps its URL, and offers to continue",
+  async ({ openPage }) => {
+    const { page, problems } = await openPage("#/", STILL);
+    await until("two lead", async () => (await page.locator(".node-disc").count()) === 2);
+    await page.locator(".wall-edge").first().waitFor();
+    expect(await page.getByRole("navigation", { name: "Entrances" }).getByRole("link").count()).toBe(4);
+    expect(await page.getByText("never commits").count()).toBe(0);
+    expect(await axeFindings(page)).toEqual([]);
+    await screenshot(page, "home");
+    await page.getByRole("button", { name: "It is discarded, unacknowledged" }).click();
+    await page.getByText(/^Correct/).waitFor();
+    await page.getByText("never commits").waitFor();
+    expect(hashOf(page)).toBe("#/");
+    await page.getByRole("link", { name: "Start with the basics" }).click();
+    await lessonColumn(page).getByText("Lesson 1 of 11").waitFor();
+    await page.getByRole("link", { name: "Lightcone" }).click();
+    await page.getByRole("link", { name: "Continue: What is a replica?" }).waitFor();
+    expect(problems).toEqual([]);
+  },
+);
+
+browserTest(
+  "a lesson hides its result until the prediction, and a reload restores the step",
+  async ({ openPage }) => {
+    const { page, problems } = await openPage(FIRST, STILL);
+    await page.getByRole("button", { name: "Share" }).waitFor();
+    const controls = page.locator(
+      ":is(a[href], button, input, select, [role=slider], [role=button]):visible",
+    );
+    expect(await controls.count()).toBeLessThanOrEqual(20);
+    await page.getByRole("slider", { name: "Time in the run" }).press("End");
+    await until("the run stops at the question", async () => (await playedTime(page)) === "2.200 s");
+    await goToStep(page, "Predict");
+    await page.getByRole("radio", { name: "2, the latest value" }).check();
+    await page.getByRole("button", { name: "Next: Watch" }).click();
+    // The reason is required.
+    await waitForStep(page, "Predict");
+    expect(await page.locator(".run-result").count()).toBe(0);
+    expect(await axeFindings(page)).toEqual([]);
+    await answerQuestion(page, "2, the latest value");
+    await page.keyboard.press("PageDown");
+    await until("the URL has the step", async () => hashOf(page).includes("step=explain"));
+    await page.reload();
+    await waitForStep(page, "Explain");
+    await page.getByText("Correct: 2, the latest value").waitFor();
+    await goToStep(page, "Try");
+    await lessonColumn(page)
+      .getByRole("button", { name: /^2\ss$/ })
+      .click();
+    await page.getByText("c2 reads the stale value 1").waitFor();
+    await page.locator(".run-result", { hasText: "Not linearizable" }).waitFor();
+    expect(await axeFindings(page)).toEqual([]);
+    await page.getByRole("link", { name: "Next lesson" }).click();
+    await page.getByRole("heading", { name: "Only one copy" }).waitFor();
+    expect(problems).toEqual([]);
+  },
+);
+
+browserTest(
+  "a class link to the CAP pair is short and keeps both stores and the question",
+  async ({ openPage }) => {
+    const { page: teacher } = await openPage(`${CAP}?step=explain`, STILL);
+    await teacher.getByText("Not linearizable: 2 stale reads").waitFor();
+    const copy = (await openShare(teacher)).getByRole("button", { name: "Copy link for a class" });
+    await until(
+      "there is a link",
+      async () => (await copy.getAttribute("title"))?.endsWith(`${CAP}?hide=changes`) === true,
+    );
+
+    const { page, problems } = await openPage(`${CAP}?hide=changes`, STILL);
+    const cp = page.getByRole("region", { name: "CP: Raft" });
+    const ap = page.getByRole("region", { name: "AP: quorum, R = W = 1" });
+    await ap.getByText("n3", { exact: true }).first().waitFor();
+    expect(await page.getByText("operations succeeded").count()).toBe(0);
+    await answerQuestion(page, "Both return 2");
+    await page.getByText("Incorrect: Both return 2").waitFor();
+    await cp.getByText("4 of 6 operations succeeded").waitFor();
+    await ap.getByText("6 of 6 operations succeeded").waitFor();
+    expect(await axeFindings(page)).toEqual([]);
+    expect(problems).toEqual([]);
+  },
+);
+
+browserTest("a control of a pair changes both runs", async ({ openPage }) => {
+  const { page, problems } = await openPage(`${CAP}?step=try`, STILL);
+  await page.getByText("Not linearizable: 2 stale reads").waitFor();
+  await lessonColumn(page)
+    .getByRole("button", { name: /^200\sms$/ })
+    .click();
+  await until(
+    "both are linearizable",
+    async () => (await page.locator(".pair-outcome .verdict-valid").count()) === 4,
+  );
+  await until("the URL has the setting", async () => hashOf(page).startsWith(`${CAP}?set=partitionDuration`));
+  expect(problems).toEqual([]);
+});
+
+browserTest(
+  "an own question is kept like the text, and has a handout without its answer",
+  async ({ openPage }) => {
+    const { page, problems } = await openPage(FIRST, STILL);
+    await page.getByRole("button", { name: "Share" }).waitFor();
+    await chooseLessonOption(page, "Edit lesson");
+    expect(await page.getByLabel("Asked at").inputValue()).toBe("2.2s");
+    await page
+      .getByLabel("Text, in Markdown")
+      .fill("# It survives\n\n## Setup\n\nThree copies.\n\n## Explain\n\nThe secret.");
+    await page.getByRole("textbox", { name: "Question" }).fill("Is x lost?");
+    await page.getByRole("button", { name: "Done" }).click();
+    await chooseLessonOption(page, "Handout");
+    await page.getByText("Is x lost?").waitFor();
+    await page.getByText("Three copies.").waitFor();
+    expect(await page.locator("main").innerText()).not.toMatch(/survives|secret|replica\?/);
+    await page.getByRole("checkbox", { name: "With answers" }).check();
+    await page.getByText("The secret.").waitFor();
+    expect(problems).toEqual([]);
+  },
+);
+
+browserTest("the first course ends with a quiz", async ({ openPage }) => {
+  const { page, problems } = await openPage("#/lesson/consistency/or-set?step=try&course=start-here", STILL);
+  await page.getByRole("link", { name: "Take the quiz" }).click();
+  for (const name of ["Lose it", "A faster failover", "The side with four"])
+    await page.getByRole("radio", { name }).check();
+  await page.getByRole("group", { name: /^4\./ }).getByRole("radio", { name: "Linearizability" }).check();
+  for (const name of ["Causal consistency", "An OR-set"]) await page.getByRole("radio", { name }).check();
+  await page.getByRole("button", { name: "Check answers" }).click();
+  await page.getByText("5 of 6 correct").waitFor();
+  expect(await axeFindings(page)).toEqual([]);
+  expect(problems).toEqual([]);
+});

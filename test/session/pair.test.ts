@@ -1,0 +1,68 @@
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { parseScenario } from "../../src/scenario/index.ts";
+import {
+  createSession,
+  pairBranch,
+  pairHeadline,
+  pairOutcome,
+  type RunReport,
+} from "../../src/session/index.ts";
+
+const source = (name: string): { file: string; text: string } => {
+  const file = `scenarios/pairs/${name}.yaml`;
+  return { file, text: readFileSync(file, "utf8") };
+};
+
+async function runPair(name: string) {
+  const session = createSession(() => performance.now());
+  const opened = await session.open(source(name));
+  if (!opened.ok) throw new Error(JSON.stringify(opened.error));
+  const pair = opened.value.pair!;
+  const restored = await session.restore({ ...(await session.save()), branches: [pairBranch(pair)] });
+  if (!restored.ok) throw new Error(JSON.stringify(restored.error));
+  const report = async (index: number): Promise<RunReport> => {
+    const { branch } = await session.show(restored.value.branches[index]!.id, true);
+    for (let done = false; !done;) ({ done } = await session.advance(50, branch));
+    return (await session.evaluate())!;
+  };
+  return { pair, reports: [await report(0), await report(1)] as const };
+}
+
+// The CAP script has six operations, and two of them are reads on the side that is cut off.
+test("CP gives up availability, and AP gives up consistency", async () => {
+  const { pair, reports } = await runPair("cap");
+  expect(reports.map((report) => pair.outcomes.map((row) => pairOutcome(row, report)))).toEqual([
+    [
+      { holds: false, text: "4 of 6 operations succeeded" },
+      { holds: true, text: "Linearizable" },
+    ],
+    [
+      { holds: true, text: "6 of 6 operations succeeded" },
+      { holds: false, text: "Not linearizable: 2 stale reads" },
+    ],
+  ]);
+  expect(pairHeadline(pair, reports)).toBe("CP: not available · AP: not consistent");
+});
+
+test.each([
+  ["fencing", /^Without fencing: not consistent · With fencing: not available$/],
+  ["lww-or-merge", /^Last write wins: lost updates 1 · Merge: lost updates 0$/],
+  ["leases", /^Slow clock: not consistent · Good clock: not available$/],
+  ["prevote", /^Without PreVote: p99 latency \d{3} ms · With PreVote: p99 latency \d\d(\.\d)? ms$/],
+  ["commit-wait", /^Without commit wait: not consistent · With commit wait: max latency 4\d(\.\d)? ms$/],
+])("the two sides of %s have different outcomes", async (name, headline) => {
+  const { pair, reports } = await runPair(name);
+  expect(pairHeadline(pair, reports)).toMatch(headline);
+});
+
+test.each([
+  ["metric: availability }", "metric: elections }", '"elections" must be listed in `metrics`'],
+  ["check: linearizable }", "check: causal }", '"causal" must be listed in `checks`'],
+  [", check: linearizable }", " }", "an outcome requires either `check` or `metric`"],
+  ["primaries, with: { cluster.options", "primaries, with: { clutser.options", "clutser"],
+])("rejects a pair in which %s becomes %s", (before, after, problem) => {
+  const { file, text } = source("fencing");
+  const parsed = parseScenario(text.replace(before, after), file);
+  expect(parsed.ok ? "" : parsed.error[0]?.problem).toContain(problem);
+});
