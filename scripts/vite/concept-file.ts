@@ -41,6 +41,8 @@ const frontMatter = z.strictObject({
   terms: names.default([]),
   related: names,
   lessons: names.min(1),
+  /** Replaces the `view.figure` of both runs. The engine validates it. */
+  figure: z.record(z.string(), z.unknown()).optional(),
 });
 
 /** A claim as written in a scenario file. */

@@ -25,15 +25,20 @@ export function concepts(): Plugin {
       if (!id.startsWith(`\0${PAGE_PREFIX}`)) return undefined;
       const name = id.slice(PAGE_PREFIX.length + 1);
       this.addWatchFile(resolve(fileOf(name)));
-      const { sections, variants } = readConcept(name);
-      return `export default ${JSON.stringify({ sections, variants })};`;
+      const { head, sections, variants } = readConcept(name);
+      // Percentiles require the full recording, which does not change the run.
+      const figureSettings = head.figure && [
+        ["view.figure", JSON.stringify(head.figure)],
+        ["run.record", "full"],
+      ];
+      return `export default ${JSON.stringify({ sections, variants, figureSettings })};`;
     },
   };
 }
 
 function indexModule(names: readonly string[]): string {
   const heads = names
-    .map((name) => ({ name, ...readConcept(name).head }))
+    .map((name) => ({ name, ...readConcept(name).head, figure: undefined }))
     .toSorted((a, b) => AREAS.indexOf(a.area) - AREAS.indexOf(b.area));
   const loaders = names.map((name) => `["${name}", () => import("${PAGE_PREFIX}${name}")]`);
   return `

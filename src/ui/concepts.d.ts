@@ -30,6 +30,8 @@ declare module "virtual:concepts" {
     readonly sections: readonly { readonly title: string; readonly text: string }[];
     /** The run without the pattern, then the run with it. */
     readonly variants: readonly [FigureVariant, FigureVariant];
+    /** Further settings for drawing both runs, if the page replaces their key figure. */
+    readonly figureSettings?: FigureVariant["set"];
   }
   /** Grouped by area, in display order. */
   export const concepts: readonly Concept[];

@@ -41,6 +41,16 @@ it.each(concepts.map(({ name }) => name))("%s: each link opens a run that checks
     expect(claimsOf(run.name, run.set ?? []).join("\n")).toContain(written[index]![2]);
 });
 
+it.each(concepts.map(({ name }) => name))("%s: the key figure can be drawn from each run", async (name) => {
+  const { variants, figureSettings = [] } = (await readConcept(name))!;
+  for (const variant of variants) {
+    const file = `scenarios/${variant.name}.yaml`;
+    const set = [...variant.set, ...figureSettings];
+    const parsed = parseScenario(readFileSync(file), file, { set });
+    expect(parsed.ok ? parsed.value.document.view?.figure?.kind : parsed.error).toMatch(/^(history|time-series)$/);
+  }
+});
+
 describe("the format", () => {
   const catalog: Catalog = {
     scenario: (name) =>

@@ -1,119 +1,109 @@
-import { useEffect, useState, type ReactNode } from "react";
-import type { ConceptText, FigureVariant } from "virtual:concepts";
-import { createStore, useStore, type StoreApi } from "zustand";
-import { applyProgress, isOver, newRun, toBranchSnapshot } from "../../run/engine/branch-runs.ts";
-import { startEngine, type Engine } from "../../run/engine/engine.ts";
-import { startOfRun, usePlayhead, type Playhead } from "../../run/state/playhead-store.ts";
-import { emptyRun, useRun, type RunState } from "../../run/state/run-store.ts";
-import { scenarioFile } from "../../shared/catalog/scenarios.ts";
+import { useState, type ReactNode } from "react";
+import type { ConceptText } from "virtual:concepts";
+import {
+  faultMarksOf,
+  figureOf,
+  timeSeriesOf,
+  type Series,
+  type TimeSeries,
+} from "../../../session/index.ts";
 import { runHash } from "../../shared/navigation/route.ts";
-import { KeyFigure } from "../../views/charts/key-figure.tsx";
+import { TimeSeriesChart } from "../../views/charts/kit/time-series-chart.tsx";
+import { RunFigure } from "../../views/charts/run-figure.tsx";
+import { useVariantRun, type VariantRun } from "./use-variant-run.ts";
 
-/** Wall time between progress reports. */
-const ADVANCE_MS = 100;
-
-interface Props extends Pick<ConceptText, "variants"> {
+interface Props extends Pick<ConceptText, "variants" | "figureSettings"> {
   /** The caption. */
   readonly children: ReactNode;
 }
 
 /** Shows the key figure of the run without the pattern, or of the run with it. */
-export function ConceptFigure({ variants, children }: Props): ReactNode {
-  const [shown, setShown] = useState(variants[0]);
+export function ConceptFigure({ variants, figureSettings, children }: Props): ReactNode {
+  const [shown, setShown] = useState<0 | 1>(0);
+  const [attempt, setAttempt] = useState(0);
+  const runs = [
+    { ...variants[0], ...useVariantRun(variants[0], figureSettings, attempt) },
+    { ...variants[1], ...useVariantRun(variants[1], figureSettings, attempt) },
+  ] as const;
+  const { name, set, result } = variants[shown];
+  const error = runs[0].error ?? runs[1].error;
+  const isBusy = error === undefined && runs.some(({ checks }) => checks === undefined);
+  const progress = runs.reduce((sum, { run }) => sum + (run ? run.computedUs / run.info.untilUs : 0), 0);
   return (
     <figure className="concept-figure">
       <header>
         <fieldset className="concept-switch" aria-label="Run to show">
-          {variants.map((one) => (
-            <button key={one.label} type="button" aria-pressed={one === shown} onClick={() => setShown(one)}>
-              {one.label}
+          {([0, 1] as const).map((index) => (
+            <button key={index} type="button" aria-pressed={index === shown} onClick={() => setShown(index)}>
+              {variants[index].label}
             </button>
           ))}
         </fieldset>
-        <a href={runHash({ name: shown.name, set: shown.set })}>
+        <a href={runHash({ name, set })}>
           Open this run<span aria-hidden="true"> ›</span>
         </a>
       </header>
       <p className="concept-result" aria-live="polite">
-        {shown.result}
+        {result}
       </p>
       <div className="concept-drawing">
-        {variants.map((one) => (
-          <VariantFigure key={one.label} variant={one} isShown={one === shown} />
-        ))}
+        {isBusy && <progress aria-label="Simulating both runs" max={runs.length} value={progress} />}
+        {error === undefined ? (
+          <Drawing runs={runs} shown={shown} />
+        ) : (
+          <div className="concept-status" role="alert">
+            The runs could not be computed: {error}
+            <button type="button" className="outline" onClick={() => setAttempt(attempt + 1)}>
+              Try again
+            </button>
+          </div>
+        )}
       </div>
       <figcaption>{children}</figcaption>
     </figure>
   );
 }
 
-/** Computes its run even while hidden, so that the switch responds immediately. */
-function VariantFigure(props: { readonly variant: FigureVariant; readonly isShown: boolean }): ReactNode {
-  const { variant, isShown } = props;
-  const [run] = useState(() => createStore<RunState>(() => emptyRun));
-  const [playhead] = useState(() => createStore<Playhead>(() => startOfRun));
-  const [error, setError] = useState<string>();
-  const progress = useStore(run, ({ computedUs, info }) => computedUs / (info?.untilUs ?? 1));
-  const isReady = useStore(run, ({ report }) => report !== undefined);
-  useEffect(() => {
-    if (error !== undefined) return undefined;
-    const engine = startEngine(setError);
-    void compute(engine, variant, run, playhead)
-      .catch((cause: unknown) => setError(cause instanceof Error ? cause.message : String(cause)))
-      .finally(() => engine.stop());
-    return () => engine.stop();
-  }, [variant, run, playhead, error]);
-  if (!isShown) return null;
-  if (error !== undefined)
-    return (
-      <div className="concept-status" role="alert">
-        The run could not be computed: {error}
-        <button type="button" className="outline" onClick={() => setError(undefined)}>
-          Try again
-        </button>
-      </div>
-    );
-  if (!isReady)
-    return (
-      <label className="concept-status">
-        Simulating…
-        <progress value={progress} />
-      </label>
-    );
+type LabeledRun = VariantRun & { readonly label: string };
+
+function Drawing(props: {
+  readonly runs: readonly [LabeledRun, LabeledRun];
+  readonly shown: 0 | 1;
+}): ReactNode {
+  const { runs, shown } = props;
+  const { run, checks, label } = runs[shown];
+  const other = runs[1 - shown]!;
+  if (run === undefined) return <p className="concept-status">Simulating…</p>;
+  const figure = figureOf(run.info);
+  const chart = chartOf(runs[shown]);
+  const otherChart = chartOf(other);
+  const [line, ...moreLines] = linesOf(chart);
+  const [otherLine] = linesOf(otherChart);
+  const isSameAxis = chart?.timesUs.join() === otherChart?.timesUs.join() && chart?.unit === otherChart?.unit;
+  if (chart === undefined || line === undefined || moreLines.length > 0 || !isSameAxis)
+    return <RunFigure {...{ run, figure, checks }} seenUs={run.computedUs} />;
+  const series: Series[] = [
+    ...chart.series.filter((one) => one !== line),
+    { label: other.label, values: otherLine?.values ?? [], tone: "muted", dash: "dotted" },
+    { label, values: line.values, tone: shown === 0 ? "fault" : "ok", area: {} },
+  ];
   return (
-    <useRun.Side value={run}>
-      <usePlayhead.Side value={playhead}>
-        <KeyFigure />
-      </usePlayhead.Side>
-    </useRun.Side>
+    <TimeSeriesChart
+      {...chart}
+      series={series}
+      faults={faultMarksOf(run)}
+      fromUs={figure.from}
+      untilUs={figure.to}
+    />
   );
 }
 
-/** Runs a variant to its end, and moves the playhead there. Returns early if the engine is stopped. */
-async function compute(
-  engine: Engine,
-  { name, set }: FigureVariant,
-  store: StoreApi<RunState>,
-  playhead: StoreApi<Playhead>,
-): Promise<void> {
-  const file = await scenarioFile(name);
-  if (file === undefined) throw new Error(`there is no scenario "${name}"`);
-  const source = set.length === 0 ? file : { ...file, set };
-  const opened = await engine.send((api) => api.open(source));
-  if (opened === undefined) return;
-  if (!opened.ok) throw new Error(opened.error[0]?.problem);
-  const info = opened.value;
-  let run = newRun(info);
-  while (!isOver(run)) {
-    const progress = await engine.send((api) => api.advance(ADVANCE_MS));
-    if (progress === undefined) return;
-    run = applyProgress(run, progress);
-    store.setState({ phase: "ready", source, info, opened: info, ...toBranchSnapshot(run) });
-  }
-  const { samples, columns } = run.data;
-  const rows = samples && (await engine.send((api) => api.samples(0)));
-  if (rows !== undefined) samples?.append(rows);
-  const event = columns.length - 1;
-  playhead.setState({ timeUs: run.computedUs, seenUs: run.computedUs, event, seenEvent: event });
-  store.setState({ report: await engine.send((api) => api.evaluate()), version: 1 });
+/** Returns undefined if the run has not started, or if its figure is a history. */
+function chartOf({ run }: VariantRun): TimeSeries | undefined {
+  const figure = run && figureOf(run.info);
+  return run && figure?.kind === "time-series" ? timeSeriesOf(run, figure, run.computedUs) : undefined;
+}
+
+function linesOf(chart: TimeSeries | undefined): Series[] {
+  return chart?.series.filter(({ isLimit }) => isLimit !== true) ?? [];
 }

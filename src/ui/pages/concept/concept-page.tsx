@@ -42,14 +42,14 @@ export function ConceptPage({ name }: { readonly name: string }): ReactNode {
   );
 }
 
-function Sections({ sections, variants }: ConceptText): ReactNode {
+function Sections({ sections, ...figure }: ConceptText): ReactNode {
   const bodies = renderMarkdownSections(sections.map(({ text }) => text));
   return sections.map(({ title }, index) => (
     <section key={title} id={slugOf(title)} tabIndex={-1}>
       {/* The first two sections need no visible heading, which leaves the first screen to the figure. */}
       <h2 className={index < 2 ? "visually-hidden" : undefined}>{title}</h2>
       {title === "Key figure" ? (
-        <ConceptFigure variants={variants}>{bodies[index]}</ConceptFigure>
+        <ConceptFigure {...figure}>{bodies[index]}</ConceptFigure>
       ) : (
         <div className="concept-text">{bodies[index]}</div>
       )}

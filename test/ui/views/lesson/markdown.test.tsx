@@ -27,3 +27,8 @@ test("replaces only the inline code that the caller recognizes", () => {
   expect(html).toContain("Set <code>reads</code> to [local].");
   expect(rendered("A `local` read.")).toContain("<code>local</code>");
 });
+
+test("does not put the button of a glossary term inside a link", () => {
+  const html = rendered("[a quorum](#/learn/replication) and a quorum");
+  expect(html).toContain('<a href="#/learn/replication">a quorum</a> and a <button');
+});

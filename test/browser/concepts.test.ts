@@ -1,0 +1,35 @@
+import { expect } from "vitest";
+import { axeFindings, browserTest } from "./browser.ts";
+
+browserTest("a concept page draws both runs and opens the selected one", async ({ visit }) => {
+  const { page, problems } = await visit("#/learn/queues-and-streams");
+  await page.getByRole("heading", { level: 1, name: "Queues and streams" }).waitFor();
+  const drawing = page.locator(".concept-drawing");
+  await drawing
+    .getByText(/With a dead-letter queue/)
+    .first()
+    .waitFor();
+  await drawing.getByRole("progressbar").waitFor({ state: "detached" });
+  expect(await axeFindings(page)).toEqual([]);
+  await page.getByRole("button", { name: "With a dead-letter queue" }).click();
+  await page.getByText("After five deliveries, the message is set aside.").waitFor();
+  await page.getByRole("link", { name: "Open this run" }).click();
+  await page.waitForURL(/#\/run\/messages\/poison-message\?.*set=maxDeliveries%3D5/);
+  expect(problems).toEqual([]);
+});
+
+browserTest("the contents list scrolls to a section, and a term leads to its concept", async ({ visit }) => {
+  const { page, problems } = await visit("#/learn/circuit-breakers");
+  await page.getByRole("button", { name: "Metrics to watch" }).click();
+  await page.locator("#metrics-to-watch:focus").waitFor();
+  await page.getByRole("button", { name: "Goodput", exact: true }).click();
+  await page.getByRole("dialog").getByRole("link", { name: "Backpressure" }).click();
+  await page.getByRole("heading", { level: 1, name: "Backpressure" }).waitFor();
+  expect(await page.evaluate(() => scrollY)).toBe(0);
+  expect(problems).toEqual([]);
+});
+
+browserTest("an unknown concept is reported", async ({ visit }) => {
+  const { page } = await visit("#/learn/astrology");
+  await page.getByText('There is no concept "astrology"').waitFor();
+});
