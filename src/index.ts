@@ -11,8 +11,11 @@ export {
 } from "./library/define-program.ts";
 export {
   findThreshold,
+  mitigate,
   optimize,
   sweep,
+  type MitigateOptions,
+  type MitigateResult,
   type OptimizeOptions,
   type OptimizeResult,
   type SweepOptions,

@@ -9,7 +9,6 @@ import {
   type HistoryQuery,
 } from "./find-history/find-history.ts";
 import { planLoadSearch, type LoadSearchPlan } from "./load-search.ts";
-import { findMitigations, type MitigationSet } from "./mitigations.ts";
 import { BatchRunner, type JobBatch } from "./runner/jobs.ts";
 import type { BatchResult } from "./runner/run-experiment.ts";
 import {
@@ -61,13 +60,6 @@ export interface ExperimentWorker {
   findKeyEvent(source: SweepSource, job: SweepJob, resultName: string): RunPosition;
   /** Returns the fuzz target of a scenario, with its title and the engine version. */
   readFuzzTarget(source: SweepSource): Result<FuzzedScenario, readonly InputError[]>;
-  /**
-   * Returns the setting changes (mitigations) to try on a run that does not recover from a fault. They come from the
-   * scenario's claims about whether the system recovers with different settings.
-   *
-   * If `source` has no such claims, uses those of `next`, the scenario that follows it in the series of lessons.
-   */
-  findMitigations(source: SweepSource, next: SweepSource | undefined): MitigationSet | undefined;
 }
 
 export interface FuzzedScenario {
@@ -81,7 +73,6 @@ export function createExperimentWorker(now: () => number): ExperimentWorker {
   const runner = new BatchRunner(now);
   return {
     planLoadSearch,
-    findMitigations,
     readSweepFormInfo,
     resolveFactors,
     prepareSweep(source, vary, metrics) {

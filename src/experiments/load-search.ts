@@ -85,7 +85,7 @@ interface VariedLoad {
 }
 
 /** Returns the client rate to vary: the first that the scenario exposes as a parameter, or else the highest. */
-export function variedLoad({ document, params }: Scenario): Result<VariedLoad, string> {
+function variedLoad({ document, params }: Scenario): Result<VariedLoad, string> {
   const rates = clientGroupsOf(document).flatMap(({ path, workload }) =>
     "rate" in workload ? [{ path: `${path.join(".")}.rate`, rate: workload.rate }] : [],
   );

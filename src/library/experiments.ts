@@ -8,7 +8,10 @@ import {
   conditionSettings,
   CONFIDENCE,
   createInlineExecutor,
+  DEFAULT_MITIGATION_SEEDS,
   MAX_EXPERIMENT_RUNS,
+  MitigationComparison,
+  mitigationJobs,
   parseRange,
   planOptimization,
   planThreshold,
@@ -29,6 +32,7 @@ import {
   type Experiment,
   type ExperimentProgress,
   type JobType,
+  type MitigationRanking,
   type Provenance,
   type SweepRow,
   type SweepSet,
@@ -136,6 +140,14 @@ export interface OptimizeResult extends ExperimentResult, Omit<OptimizeSearchRes
   /** The combinations of parameter values that were run, cheapest first. */
   readonly tried: readonly WithParameters<EvaluatedSetting>[];
 }
+
+export interface MitigateOptions extends ExperimentOptions {
+  /** Each variant is run with the seeds 1 to `seeds`. Default: 10. */
+  readonly seeds?: number;
+}
+
+/** The result of `mitigate`. To apply a mitigation, pass `Object.fromEntries(mitigation.set)` as the option `set`. */
+export interface MitigateResult extends Provenance, MitigationRanking {}
 
 export const runCountSchema = z.int().min(1).max(MAX_EXPERIMENT_RUNS);
 const probabilitySchema = z.number().min(0.01).max(0.99);
@@ -252,6 +264,20 @@ export async function optimize(scenario: ScenarioInput, options: OptimizeOptions
       tried: tried.filter(({ runs }) => runs > 0).map(withParameters),
       warnings,
     };
+  });
+}
+
+/** Diagnoses a scenario and ranks the standard mitigations and those in its claims, like `lightcone mitigate`. */
+export async function mitigate(scenario: ScenarioInput, options: MitigateOptions = {}): Promise<MitigateResult> {
+  const parsed = parseOptions(
+    { ...experimentShape, seeds: runCountSchema.default(DEFAULT_MITIGATION_SEEDS) },
+    options,
+  );
+  return withScenario(scenario, parsed, function* (source) {
+    checkSettings(source, { reserved: RESERVED_SEED });
+    const comparison = new MitigationComparison(parsed);
+    yield runInline(comparison, mitigationJobs(source), parsed);
+    return { ...provenanceOf(source), ...comparison.result() };
   });
 }
 

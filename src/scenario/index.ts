@@ -34,7 +34,7 @@ export {
   nearestMetric,
   unitOfMetric,
 } from "./metrics/metric-request.ts";
-export { callPolicy, policyPresets, retryBackoffUs, type CallPolicy } from "../rpc/index.ts";
+export { callPolicy, DEFAULT_POLICY, policyPresets, retryBackoffUs, type CallPolicy } from "../rpc/index.ts";
 export { RandomStreams, type RandomStream } from "../kernel/index.ts";
 export { RAISE_LIMITS_ADVICE } from "./metrics/recovery/extra-run.ts";
 export type { Diagnosis } from "./metrics/recovery/diagnosis/diagnosis.ts";
@@ -64,7 +64,7 @@ export { migrateGaugeName } from "./migrate/v1-names.ts";
 export { findParam } from "./migrate/v1-params.ts";
 export { scenarioFromData } from "./parse/parse-data.ts";
 export { migrateSource, parseScenario, type ParseOptions } from "./parse/parse-scenario.ts";
-export { parsePath, withValueAt } from "./parse/source-location.ts";
+export { formatPath, parsePath, valueAtPath, withValueAt } from "./parse/source-location.ts";
 export { plannedFaults, type TimelineFault } from "./compile/plan.ts";
 export {
   createRun,
@@ -95,7 +95,8 @@ export {
   type Recovery,
   type ClientLoadPlan,
 } from "../metrics/index.ts";
-export { successesOverTime, type SuccessesOverTime } from "./metrics/requests.ts";
+export { loadOverTime, type LoadOverTime } from "./metrics/recovery/load-over-time.ts";
+export { isSystem, Topology } from "./warnings/topology.ts";
 export { type Param, type Scenario, type Verdict } from "./scenario.ts";
 export { declaredAt, dereference, knownPaths, schemasAt, type JsonSchema } from "./schema/schema-walk.ts";
 export { standaloneText } from "./edit/yaml-edit.ts";

@@ -112,6 +112,8 @@ export type Change =
   | { readonly do: "fault-delete"; readonly fault: number }
   /** A parameter name or scenario path, and its new value as text. */
   | { readonly do: "set"; readonly path: string; readonly value: string }
+  /** Several settings that form one branch, which is named `name`. */
+  | { readonly do: "variant"; readonly name: string; readonly set: RunInfo["set"] }
   | { readonly do: "seed"; readonly seed: string }
   /**
    * Replaces the scenario text. The run normally keeps its current seed. With `usesFileSeed`, it switches to the seed

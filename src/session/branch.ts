@@ -110,11 +110,21 @@ export function isSameRecipe(a: Recipe, b: Recipe): boolean {
   return a.seed === b.seed && a.scenario.text === b.scenario.text;
 }
 
-export function withValue(
-  set: RunInfo["set"],
-  { path, value }: { path: string; value: string },
-): RunInfo["set"] {
-  return [...set.filter(([name]) => name !== path), [path, value]];
+/** Returns the settings that a change overrides. */
+export function settingsOf(change: Change): RunInfo["set"] {
+  if (change.do === "variant") return change.set;
+  return change.do === "set" ? [[change.path, change.value]] : [];
+}
+
+/** Returns the overrides in `set`, followed by those of `change`, which replace earlier ones of the same setting. */
+export function withSettings(set: RunInfo["set"], change: Change): RunInfo["set"] {
+  const added = settingsOf(change);
+  return [...set.filter(([name]) => added.every(([path]) => path !== name)), ...added];
+}
+
+/** Returns whether a change goes beyond what `--set` and `--seed` can reproduce. */
+export function editsText(change: Change): boolean {
+  return change.do !== "set" && change.do !== "variant" && change.do !== "seed";
 }
 
 export function toBranchInfo(branch: Branch): BranchInfo {

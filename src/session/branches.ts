@@ -4,7 +4,7 @@ import { compile, countingOnly, divergeUs, type Scenario } from "../scenario/ind
 import type { BranchInfo, Change, RunInfo, SavedBranch } from "./api.ts";
 import type * as changes from "./change.ts";
 import type { Recipe } from "./change.ts";
-import { toBranchInfo, isSameRecipe, newBranch, sharedWith, withValue, type Branch } from "./branch.ts";
+import { toBranchInfo, isSameRecipe, newBranch, sharedWith, editsText, withSettings, type Branch } from "./branch.ts";
 import { Timeline, type TimelineOptions } from "./timeline.ts";
 
 /** Maximum total number of cached events for inactive branches (about 250 MB). */
@@ -114,8 +114,8 @@ export class Branches {
       description: formatChangeLabel(change, from, changed.value),
       editKey,
       before: from.id,
-      set: change.do === "set" ? withValue(from.set, change) : from.set,
-      isEdited: from.isEdited || (change.do !== "set" && change.do !== "seed"),
+      set: withSettings(from.set, change),
+      isEdited: from.isEdited || editsText(change),
     });
     if (this.#restoreCost(this.listed(branch), amends ? from : undefined) > MAX_RESTORE_COST) {
       this.all.delete(branch.id);
@@ -150,8 +150,8 @@ export class Branches {
       if (!changed.ok) return changed;
       editKey = subjectOf(change, recipe.scenario);
       description = formatChangeLabel(change, recipe, changed.value);
-      if (change.do === "set") set = withValue(set, change);
-      else if (change.do !== "seed") isEdited = true;
+      set = withSettings(set, change);
+      isEdited ||= editsText(change);
       recipe = changed.value;
     }
     const branch = this.#add(recipe, {

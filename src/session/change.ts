@@ -17,7 +17,7 @@ import {
   type Scenario,
 } from "../scenario/index.ts";
 import type { Change } from "./api.ts";
-import { hasOwnQuestion, isReplacement } from "./branch.ts";
+import { hasOwnQuestion, isReplacement, settingsOf } from "./branch.ts";
 import { seedError } from "./saved.ts";
 
 /** The inputs that determine a run: a scenario and a seed. */
@@ -36,8 +36,8 @@ export function applyChange(
 ): Result<Recipe, readonly InputError[]> {
   if (change.do === "seed") return withSeed(scenario, change.seed);
   const { file, original } = scenario;
-  if (change.do === "set") {
-    const parsed = parseScenario(scenario.text, file, { set: [[change.path, change.value]], original });
+  if (change.do === "set" || change.do === "variant") {
+    const parsed = parseScenario(scenario.text, file, { set: settingsOf(change), original });
     return parsed.ok ? ok({ scenario: parsed.value, seed }) : parsed;
   }
   const text = changedText(scenario, change);
@@ -57,7 +57,7 @@ function withSeed(scenario: Scenario, seed: string): Result<Recipe, readonly Inp
   return seedFailure === undefined ? ok({ scenario, seed }) : err([seedFailure]);
 }
 
-type TextChange = Exclude<Change, { do: "set" } | { do: "seed" }>;
+type TextChange = Exclude<Change, { do: "set" | "variant" | "seed" }>;
 
 function changedText({ text, file }: Scenario, change: TextChange): Result<string, readonly InputError[]> {
   switch (change.do) {
@@ -92,6 +92,7 @@ export function subjectOf(change: Change, before: Scenario): string | undefined 
     case "text":
       return change.do;
     case "fault-delete":
+    case "variant":
       return undefined;
     default:
       return `fault ${change.fault}`;
@@ -142,6 +143,8 @@ export function formatChangeLabel(change: Change, before: Recipe, after: Recipe)
     case "set":
       // The value of `predict` is a whole quiz question, which is too long for a branch name.
       return change.path === "predict" ? "edited question" : formatSettingLabel(change.path, change.value);
+    case "variant":
+      return change.name;
     case "seed":
       return `seed ${change.seed}`;
     case "text":

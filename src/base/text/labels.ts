@@ -90,3 +90,32 @@ export function formatSettingLabel(name: string, value: string): string {
     value.startsWith("{") || value.startsWith("[") ? value.replaceAll(/"([^",:{}[\]]*)"/gu, "$1") : value;
   return `${name}: ${plain.replaceAll(/([:,])(?=\S)/gu, "$1 ")}`;
 }
+
+/** The mechanisms that name a variant, each with a pattern for its settings. The first match wins. */
+const MECHANISMS: readonly (readonly [RegExp, string])[] = [
+  [/retryBudget/, "Retry budget"],
+  [/circuitBreaker/, "Circuit breaker"],
+  [/bulkhead/, "Bulkhead"],
+  [/initialBackoff/, "Backoff"],
+  [/queueTimeout|loadShedding/, "Load shedding"],
+  [/\blifo\b/, "LIFO queue"],
+  [/maxInFlight|queueSize|maxLength/, "Queue limit"],
+  [/singleFlight/, "Request coalescing"],
+  [/concurrency/, "Concurrency"],
+  [/"load":/, "Traffic change"],
+];
+
+/**
+ * Returns a short name for the variant that a claim defines, such as "Retry budget". A single plain value is named by
+ * its setting. If no mechanism is recognized, the name is the claim's description.
+ */
+export function formatVariantName(
+  set: readonly (readonly [name: string, value: string])[],
+  description: string,
+): string {
+  const [first] = set;
+  if (set.length === 1 && !/^[[{]/.test(first![1])) return formatSettingLabel(first![0].replace(/^.*\./, ""), first![1]);
+  const text = set.flat().join(" ");
+  const mechanism = /\bfalse\b/.test(text) ? undefined : MECHANISMS.find(([pattern]) => pattern.test(text));
+  return mechanism?.[1] ?? description.replace(/^\d+\.\s+/, "").replace(/\.$/, "");
+}

@@ -69,6 +69,12 @@ export const COMMAND_GROUPS: readonly {
         load: async () => (await import("./threshold/threshold.ts")).defineThreshold,
       },
       {
+        name: "mitigate",
+        summary: "Diagnose an overload and rank the standard mitigations",
+        examples: ["mitigate overload/retry-storm --seeds 2"],
+        load: async () => (await import("./mitigate.ts")).defineMitigate,
+      },
+      {
         name: "optimize",
         summary: "Find the lowest-cost configuration that meets a constraint",
         examples: [

@@ -25,6 +25,7 @@ const COMMANDS = [
   "compare",
   "sweep",
   "threshold",
+  "mitigate",
   "sensitivity",
   "optimize",
   "rare-event",

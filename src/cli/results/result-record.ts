@@ -12,6 +12,7 @@ export const SCENARIO_COMMANDS = [
   "compare",
   "export",
   "fuzz",
+  "mitigate",
   "model-check",
   "optimize",
   "rare-event",

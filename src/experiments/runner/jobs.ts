@@ -4,7 +4,7 @@ import type { RunResult } from "../../scenario/index.ts";
 import { runFuzzJob, type FuzzJob, type FuzzJobResult } from "../fuzz/fuzz.ts";
 import { TrialRunner } from "../fuzz/run-trial.ts";
 import { runCell, type MatrixCell, type MatrixJob } from "../matrix.ts";
-import { runMitigation, type Mitigation, type MitigationRun } from "../mitigations.ts";
+import { runMitigationJob, type MitigationJob, type MitigationOutput } from "../mitigations/jobs.ts";
 import { RareRunner, type RareJob, type RareJobResult } from "../rare-event/rare-job.ts";
 import { JobRunner, type SweepJob, type SweepRow, type SweepSource } from "../sweep/sweep.ts";
 import { runVariant, type VariantJob } from "../variants.ts";
@@ -14,7 +14,7 @@ import type { BatchResult, Executor } from "./run-experiment.ts";
 export type JobType<Job = never, Output = unknown> = (
   | { readonly kind: "run"; readonly source: SweepSource }
   | { readonly kind: "variant"; readonly source: SweepSource }
-  | { readonly kind: "mitigation"; readonly source: SweepSource; readonly seed: string }
+  | { readonly kind: "mitigation"; readonly source: SweepSource }
   | { readonly kind: "matrix" }
   | { readonly kind: "fuzz" }
   | { readonly kind: "rare-event" }
@@ -39,9 +39,9 @@ export function variantJobs(source: SweepSource): JobType<VariantJob, RunResult>
   return { kind: "variant", source };
 }
 
-/** Each job runs the scenario with one mitigation. All runs use the same seed, so that they are comparable. */
-export function mitigationJobs(source: SweepSource, seed: string): JobType<Mitigation, MitigationRun> {
-  return { kind: "mitigation", source, seed };
+/** The jobs of a `MitigationComparison`. */
+export function mitigationJobs(source: SweepSource): JobType<MitigationJob, MitigationOutput> {
+  return { kind: "mitigation", source };
 }
 
 export const MATRIX_JOBS: JobType<MatrixJob, MatrixCell> = { kind: "matrix" };
@@ -96,7 +96,7 @@ export class BatchRunner {
       case "variant":
         return runVariant(type.source, job as VariantJob, this.#now);
       case "mitigation":
-        return ok(runMitigation(type.source, job as Mitigation, type.seed));
+        return runMitigationJob(type.source, job as MitigationJob);
       case "matrix":
         return ok(runCell(job as MatrixJob));
       case "fuzz":

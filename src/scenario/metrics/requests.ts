@@ -1,6 +1,6 @@
 import { valuesOf } from "../../base/index.ts";
-import type { Cluster, NodeId } from "../../runtime/index.ts";
-import { isSuccess, REQUEST_BIN_US, RunMetrics } from "../../metrics/index.ts";
+import type { NodeId } from "../../runtime/index.ts";
+import { isSuccess } from "../../metrics/index.ts";
 import type { RunView } from "./metric.ts";
 
 /**
@@ -70,24 +70,4 @@ function joinEntries({ cluster, operations }: RunView): Request[] {
     request.spent = completion.spent;
   }
   return requests;
-}
-
-/** Successful requests by start time, in consecutive bins of `binUs` from time 0. */
-export interface SuccessesOverTime {
-  readonly binUs: number;
-  readonly ok: readonly number[];
-}
-
-/**
- * Returns the number of successful requests of all clients in each time bin. Returns undefined if the run records a
- * full history instead of these counts.
- */
-export function successesOverTime({ observer, spec }: Cluster): SuccessesOverTime | undefined {
-  if (!(observer instanceof RunMetrics)) return undefined;
-  const ok = Array.from({ length: Math.floor(spec.untilUs / REQUEST_BIN_US) + 1 }, () => 0);
-  for (const operations of observer.log.values()) {
-    for (const { byStart } of operations.values())
-      byStart.timesUs.forEach((timeUs, row) => (ok[timeUs / REQUEST_BIN_US]! += byStart.succeeded[row]!));
-  }
-  return { binUs: REQUEST_BIN_US, ok };
 }

@@ -98,3 +98,4 @@ export { historyOf } from "./figures/history.ts";
 export { latencyGridOf } from "./figures/latency-grid.ts";
 export type { RunSoFar } from "./figures/run-series.ts";
 export { faultMarksOf, figureOf, hasLoad, standardCharts, timeSeriesOf } from "./figures/time-series.ts";
+export { overlayRuns } from "./compare/overlay.ts";

@@ -21,6 +21,7 @@ const change = z.discriminatedUnion("do", [
   z.strictObject({ do: z.literal("fault-mute"), fault: count, muted: z.boolean() }),
   z.strictObject({ do: z.literal("fault-delete"), fault: count }),
   z.strictObject({ do: z.literal("set"), path: name, value: document }),
+  z.strictObject({ do: z.literal("variant"), name, set: z.array(z.tuple([name, document])).max(1_000) }),
   z.strictObject({ do: z.literal("seed"), seed }),
   z.strictObject({ do: z.literal("text"), text: document, usesFileSeed: z.boolean().optional() }),
 ]);

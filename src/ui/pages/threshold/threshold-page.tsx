@@ -17,7 +17,6 @@ import {
   type ThresholdUrl,
 } from "../../views/experiments/experiment-urls.ts";
 import { formatCapacity, formatTestedLoad, summarizeThreshold } from "./threshold-labels.ts";
-import { MitigationList } from "./mitigations.tsx";
 import { RunsChart } from "./runs-chart.tsx";
 import { MAX_THRESHOLD_RUNS, PRECISION, type ThresholdRun } from "./search-threshold.ts";
 import { useThresholdSearch, type ThresholdPageState } from "./use-threshold-search.ts";
@@ -129,13 +128,22 @@ function ThresholdResults({ urlParams, search }: ThresholdResultsProps): ReactNo
       <Progress search={search} />
       <RunsChart {...{ plan, searchState }} onOpen={open} />
       <RunList runs={searchState.runs} onOpen={open} />
-      {search.mitigationResults !== undefined && <MitigationList results={search.mitigationResults} />}
+      <p className="threshold-more">
+        <button type="button" className="outline" onClick={() => void from.hashOf([]).then(compareMitigations)}>
+          Compare mitigations
+        </button>
+      </p>
     </>
   );
 }
 
+/** Opens the Compare tab of the run at `hash`. */
+function compareMitigations(hash: string): void {
+  goTo(`${hash}${hash.includes("?") ? "&" : "?"}workspace=compare`);
+}
+
 function Progress({ search }: Pick<ThresholdResultsProps, "search">): ReactNode {
-  const { phase, searchState, mitigationResults, error, cancel, resume } = search;
+  const { phase, searchState, error, cancel, resume } = search;
   const runs = searchState?.runs.length ?? 0;
   const expected = Math.max(runs, searchState?.expected ?? 0);
   if (phase === "done") return null;
@@ -145,7 +153,7 @@ function Progress({ search }: Pick<ThresholdResultsProps, "search">): ReactNode 
         {searchState?.isFinished === true ? (
           <>
             <progress aria-label="Further runs" />
-            {mitigationResults === undefined ? "Measuring capacity without faults…" : "Trying mitigations…"}
+            Measuring capacity without faults…
           </>
         ) : (
           <>

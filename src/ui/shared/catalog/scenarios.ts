@@ -54,12 +54,6 @@ export async function readPrediction({ name }: GalleryHead): Promise<Prediction 
   return (await import("virtual:gallery-details")).details[name]?.predict;
 }
 
-/** Returns the lesson that follows this one. */
-export async function readNext({ name }: GalleryHead): Promise<GalleryHead | undefined> {
-  const next = (await import("virtual:gallery-details")).details[name]?.next;
-  return next === undefined ? undefined : findScenario(next);
-}
-
 /** Finds a scenario by title, which is how lessons refer to each other. */
 export function findScenarioByTitle(title: string): GalleryHead | undefined {
   return gallery.find((entry) => entry.title === title);

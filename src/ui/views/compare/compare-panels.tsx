@@ -4,7 +4,7 @@ import { differingRows, formatMetric, type CheckView, type RunReport } from "../
 import { commitPrediction, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
-import { useCompared, useRun } from "../../run/state/run-store.ts";
+import { useCompared, useRun, type RunState } from "../../run/state/run-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "./compare.css";
 
@@ -33,14 +33,21 @@ export function NodeDifference({ node }: { readonly node: number }): ReactNode {
   );
 }
 
+export function branchNameOf({ info }: RunState): string {
+  return info?.branches.find(({ id }) => id === info.branch)?.name ?? "";
+}
+
 function TableHeader({ label }: { readonly label: string }): ReactNode {
+  const [a, b] = [useRun(branchNameOf), useCompared(branchNameOf)];
   return (
     <thead>
       <tr>
         <th scope="col">{label}</th>
-        <th scope="col">A</th>
+        <th scope="col">
+          A<span className="compare-name">: {a}</span>
+        </th>
         <th scope="col" className="of-b">
-          B
+          B<span className="compare-name">: {b}</span>
         </th>
       </tr>
     </thead>
@@ -89,6 +96,13 @@ function Verdicts({ a, b }: ReportPair): ReactNode {
           <td>{a?.summary.title ?? "…"}</td>
           <td>{b?.summary.title ?? "…"}</td>
         </tr>
+        {(a?.diagnosis ?? b?.diagnosis) !== undefined && (
+          <tr className={a?.diagnosis?.headline === b?.diagnosis?.headline ? "" : "differs"}>
+            <th scope="row">diagnosis</th>
+            <td>{a?.diagnosis?.headline ?? "–"}</td>
+            <td>{b?.diagnosis?.headline ?? "–"}</td>
+          </tr>
+        )}
         {names.map((name) => {
           const [left, right] = [checkOf(a?.checks, name), checkOf(b?.checks, name)];
           return (

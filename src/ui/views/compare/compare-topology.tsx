@@ -1,5 +1,5 @@
 import { XIcon } from "lucide-react";
-import { useEffect, useMemo, type ReactNode } from "react";
+import { useEffect, useMemo, useState, type ReactNode } from "react";
 import { compareWith, findDivergence, showBranch } from "../../run/engine/run-controller.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { RunResult } from "../common/run-result.tsx";
@@ -17,13 +17,15 @@ import {
   type DifferingOperation,
   type LaneSide,
 } from "../../../session/index.ts";
+import { branchNameOf } from "./compare-panels.tsx";
 import { ComparedRunProvider, syncComparedStores } from "./compared-run-provider.tsx";
 import { requestComparedFrame } from "../../run/engine/pump.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import "./compare.css";
 
 /** Shows the topology views of both runs with a common playhead, and where the runs diverge. */
-export function CompareTopology(): ReactNode {
+export function CompareTopology({ hidesDivergence = false }: { readonly hidesDivergence?: boolean }): ReactNode {
+  const [isHidden, setHidden] = useState(hidesDivergence);
   useEffect(() => {
     const cleanups = [syncComparedStores(), followDifference(), keepRunsDistinct()];
     return () => {
@@ -33,7 +35,13 @@ export function CompareTopology(): ReactNode {
   return (
     <section className="topology comparing" aria-label="Topologies of two runs">
       <TopologyHeader>
-        <DivergenceSummary />
+        {isHidden ? (
+          <button type="button" className="textual" onClick={() => setHidden(false)}>
+            Show the first divergence
+          </button>
+        ) : (
+          <DivergenceSummary />
+        )}
       </TopologyHeader>
       <div className="compare-pair">
         <RunTopology side="A" />
@@ -187,7 +195,7 @@ function keepRunsDistinct(): () => void {
 
 /** Shows a compared run's letter, line style and name. A uses a solid line and B a double line. */
 function RunName({ side }: { readonly side: "A" | "B" }): ReactNode {
-  const name = useRun((state) => state.info?.branches.find(({ id }) => id === state.info?.branch)?.name);
+  const name = useRun(branchNameOf);
   const seed = useRun((state) => state.info?.seed);
   return (
     <span className="run-name">

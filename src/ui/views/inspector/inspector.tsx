@@ -40,6 +40,9 @@ const OperationPanel = onDemandWithoutSuspense(
 const GroupPanel = onDemandWithoutSuspense(
   async () => (await import("../services/group-panel.tsx")).GroupPanel,
 );
+const DiagnosisPanel = onDemandWithoutSuspense(
+  async () => (await import("../diagnosis/diagnosis-panel.tsx")).DiagnosisPanel,
+);
 const RunDetails = onDemandWithoutSuspense(async () => (await import("./run-details.tsx")).RunDetails);
 const BookmarkList = onDemand(async () => (await import("../bookmarks/bookmark-list.tsx")).BookmarkList);
 
@@ -104,6 +107,7 @@ function ResultsPanel(): ReactNode {
   return (
     <>
       <OrBothVerdicts>
+        <DiagnosisPanel />
         <section className="panel">
           <Verdicts />
         </section>

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { formatSettingLabel } from "../../../base/index.ts";
+import { formatSettingLabel, formatVariantName } from "../../../base/index.ts";
 import type { RunInfo } from "../../../session/index.ts";
 import { edit, showBranch } from "../../run/engine/run-controller.ts";
 import { formatWordList } from "../../shared/format/list.ts";
@@ -25,14 +25,14 @@ export function VariantClaims(): ReactNode {
         type="button"
         className="outline"
         disabled={isReadOnly}
-        onClick={() => void runWithSettings(set)}
+        onClick={() => void runWithSettings(set, description)}
       >
         Try
       </button>
       <span>
         {description}{" "}
         <span className="quiet">
-          {set.length === 0 ? "With the original settings." : `With ${formatSettings(set)}.`}
+          {describeSettings(set)}
         </span>
       </span>
     </li>
@@ -48,7 +48,7 @@ type Settings = RunInfo["claimsElsewhere"][number]["set"];
  * that opened the run may have overridden the seed or other settings, and a new branch would inherit those. In that
  * case, this navigates to a new URL that contains only the overrides in `set`.
  */
-export async function runWithSettings(set: Settings): Promise<void> {
+export async function runWithSettings(set: Settings, description = "Variant"): Promise<void> {
   await showBranch(0);
   const { entry } = currentRunOrigin();
   const { info } = runNow();
@@ -62,9 +62,12 @@ export async function runWithSettings(set: Settings): Promise<void> {
     goTo(runHash({ ...view, set }));
     return;
   }
-  for (const [path, value] of set) await edit({ do: "set", path, value });
+  if (set.length > 0) await edit({ do: "variant", name: formatVariantName(set, description), set });
 }
 
-function formatSettings(set: Settings): string {
-  return formatWordList(set.map(([path, value]) => formatSettingLabel(path, value)));
+/** Lists plain values only. The claim's own sentence describes a map or a list better than YAML would. */
+function describeSettings(set: Settings): string {
+  if (set.length === 0) return "With the original settings.";
+  if (set.some(([, value]) => /^[[{]/.test(value))) return "";
+  return `With ${formatWordList(set.map(([path, value]) => formatSettingLabel(path, value)))}.`;
 }

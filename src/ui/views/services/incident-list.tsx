@@ -5,7 +5,7 @@ import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { pause, seek } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { formatMedianLatencies, incidentTimeline } from "./incident-timeline.ts";
+import { formatMedianLatencies, incidentTimeline, type IncidentEvent } from "./incident-timeline.ts";
 import { outcomeAt } from "./data/outcome-at.ts";
 import { clientsOf } from "../../../session/index.ts";
 import type { LoadNow } from "./data/use-load.ts";
@@ -40,12 +40,12 @@ export function IncidentList({ load, service, row, timeUs: nowUs }: Props): Reac
       : outcome === "valid"
         ? "How it recovered"
         : "What happened";
-  const uniqueKey = createUniqueKeys();
   return (
     <>
       <h3>
         <span>{title}</span>
       </h3>
+      {outcome === "invalid" && report?.diagnosis !== undefined && <p><b>{report.diagnosis.headline}</b></p>}
       {times !== undefined && <p>median latency {times.now}</p>}
       {/* Wait for the run's report before showing the median latency from before the first fault. Only the report can tell that fault apart from setup steps, such as the initial ramp up to normal load. */}
       {report !== undefined && times?.before !== undefined && times.before !== times.now && (
@@ -57,22 +57,30 @@ export function IncidentList({ load, service, row, timeUs: nowUs }: Props): Reac
           {hasNoGoodput && "; no request succeeds"}
         </p>
       )}
-      <ol className="why story" aria-label={title}>
-        {incidentEvents.toReversed().map(({ kind, timeUs, text }) => (
-          <li key={uniqueKey(`${timeUs} ${text}`)} className={kind}>
-            <button
-              type="button"
-              onClick={() => {
-                pause();
-                seek(timeUs);
-              }}
-            >
-              <span>{formatSeconds(timeUs, 1)}</span>
-              <span>{text}</span>
-            </button>
-          </li>
-        ))}
-      </ol>
+      <IncidentEvents events={incidentEvents.toReversed()} label={title} />
     </>
+  );
+}
+
+/** Lists events. Clicking one seeks to its time. */
+export function IncidentEvents({ events, label }: { readonly events: readonly IncidentEvent[]; readonly label: string }): ReactNode {
+  const uniqueKey = createUniqueKeys();
+  return (
+    <ol className="why story" aria-label={label}>
+      {events.map(({ kind, timeUs, text }) => (
+        <li key={uniqueKey(`${timeUs} ${text}`)} className={kind}>
+          <button
+            type="button"
+            onClick={() => {
+              pause();
+              seek(timeUs);
+            }}
+          >
+            <span>{formatSeconds(timeUs, 1)}</span>
+            <span>{text}</span>
+          </button>
+        </li>
+      ))}
+    </ol>
   );
 }

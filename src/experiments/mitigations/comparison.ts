@@ -1,0 +1,250 @@
+/** Runs a scenario with each mitigation and the same seeds (common random numbers), and ranks the results. */
+import { formatList, formatTime } from "../../base/index.ts";
+import type { Diagnosis } from "../../scenario/index.ts";
+import { CONFIDENCE, type Experiment, type ExperimentProgress } from "../experiment.ts";
+import { proportionDifferenceInterval, proportionInterval } from "../statistics/confidence-intervals.ts";
+import {
+  clampInterval,
+  createTally,
+  differenceInterval,
+  sampleMean,
+  type SampleMean,
+} from "../statistics/sample-mean.ts";
+import type { MitigationJob, MitigationOutput, MitigationPlan, MitigationRun } from "./jobs.ts";
+import type { Mitigation, SkippedMitigation } from "./mitigation.ts";
+
+export const DEFAULT_MITIGATION_SEEDS = 10;
+
+/** A mean over the seeds at each time, in requests per second, with its confidence interval. */
+interface MeanSeries {
+  readonly values: readonly number[];
+  readonly low: readonly number[];
+  readonly high: readonly number[];
+}
+
+export interface MitigationOutcome extends Mitigation {
+  /** The number of runs, without those that exceeded `run.limits`. */
+  readonly runs: number;
+  /**
+   * The number of runs that recovered, and of those that were too short to tell, with the confidence interval of the
+   * recovered fraction. Absent if the scenario has no fault.
+   */
+  readonly recovered?: {
+    readonly count: number;
+    readonly inconclusive: number;
+    readonly low: number;
+    readonly high: number;
+  };
+  /** The mean over the runs that recovered. */
+  readonly recoveryTimeUs?: SampleMean;
+  /** If some run did not recover, the shortest time for which such a run was observed after its last fault. */
+  readonly notWithinUs?: number;
+  /** The fraction of requests that succeeded. */
+  readonly availability?: SampleMean;
+  readonly goodput: MeanSeries;
+  readonly offered: MeanSeries;
+}
+
+export interface MitigationRanking {
+  /** Such as "Load shedding recovers fastest". It names one winner only if its lead is significant. */
+  readonly headline: string;
+  /** The diagnosis from which the mitigations were derived. */
+  readonly diagnosis?: Diagnosis;
+  /** The number of seeds that every variant has finished. */
+  readonly seeds: number;
+  readonly confidence: number;
+  /** The times of the values of `goodput` and `offered`. Each value covers the interval that ends at its time. */
+  readonly timesUs: readonly number[];
+  /** Absent until the first seed has finished. */
+  readonly baseline?: MitigationOutcome;
+  /** Best first: by the fraction of runs that recovered, then by recovery time, then by availability. */
+  readonly mitigations: readonly MitigationOutcome[];
+  readonly skipped: readonly SkippedMitigation[];
+}
+
+export interface MitigationOptions {
+  /** Every variant runs with the seeds 1 to `seeds`. */
+  readonly seeds: number;
+  readonly confidence?: number | undefined;
+  /** The seed of the run that is diagnosed. Default: the scenario's. */
+  readonly diagnosedSeed?: string | undefined;
+}
+
+/** The first round plans the comparison. Each further round runs every variant with one seed. */
+export class MitigationComparison implements Experiment<MitigationJob, MitigationOutput> {
+  readonly #options: MitigationOptions;
+  #plan: MitigationPlan | undefined;
+  /** The runs by seed, and then by variant. */
+  readonly #rounds: (readonly MitigationRun[])[] = [];
+
+  constructor(options: MitigationOptions) {
+    this.#options = options;
+  }
+
+  /** Undefined until the first round has finished. */
+  get plan(): MitigationPlan | undefined {
+    return this.#plan;
+  }
+
+  get progress(): ExperimentProgress {
+    const variants = this.#plan?.variants.length ?? TYPICAL_VARIANTS;
+    return {
+      runs: (this.#plan === undefined ? 0 : 1) + variants * this.#rounds.length,
+      expected: 1 + variants * this.#options.seeds,
+    };
+  }
+
+  next(): readonly MitigationJob[] {
+    if (this.#plan === undefined) return [{ kind: "plan", seed: this.#options.diagnosedSeed }];
+    if (this.#rounds.length === this.#options.seeds) return [];
+    const seed = String(this.#rounds.length + 1);
+    return this.#plan.variants.map(({ set }) => ({ kind: "run", set, seed }));
+  }
+
+  take(results: readonly MitigationOutput[]): void {
+    const [first] = results;
+    if (first?.kind === "plan") this.#plan = first;
+    // An interrupted round is dropped, so that all variants cover the same seeds.
+    else if (results.length === this.#plan?.variants.length) this.#rounds.push(results as readonly MitigationRun[]);
+  }
+
+  result(): MitigationRanking {
+    const { confidence = CONFIDENCE } = this.#options;
+    const { variants = [], skipped = [], diagnosis } = this.#plan ?? {};
+    const rounds = this.#rounds;
+    const timesUs = rounds.flat().find(({ hasStoppedEarly }) => !hasStoppedEarly)?.timesUs ?? [];
+    const [baseline, ...others] = (rounds.length === 0 ? [] : variants).map((variant, index): Entry => {
+      const runs = rounds.map((round) => (round[index]!.hasStoppedEarly ? undefined : round[index]!));
+      const finished = runs.filter((run) => run !== undefined);
+      return { runs, outcome: { ...variant, ...summarize(finished, confidence) } };
+    });
+    const ranked = others.toSorted((a, b) => compareOutcomes(a.outcome, b.outcome));
+    return {
+      headline:
+        baseline !== undefined
+          ? headlineOf(baseline, ranked, confidence)
+          : this.#plan?.variants.length === 0
+            ? "No client sends a steady load, so there is nothing to mitigate"
+            : "No result yet",
+      ...(diagnosis !== undefined && { diagnosis }),
+      seeds: rounds.length,
+      confidence,
+      timesUs,
+      ...(baseline !== undefined && { baseline: baseline.outcome }),
+      mitigations: ranked.map(({ outcome }) => outcome),
+      skipped,
+    };
+  }
+}
+
+/** The number of variants that progress estimates assume until the plan is known. */
+const TYPICAL_VARIANTS = 10;
+
+interface Entry {
+  /** By seed. Undefined for a run that stopped early. */
+  readonly runs: readonly (MitigationRun | undefined)[];
+  readonly outcome: MitigationOutcome;
+}
+
+function summarize(runs: readonly MitigationRun[], confidence: number): Omit<MitigationOutcome, keyof Mitigation> {
+  const meanOf = (values: readonly number[], max = Infinity): SampleMean | undefined =>
+    clampInterval(sampleMean(createTally(values), confidence), 0, max);
+  const seriesOf = (key: "goodput" | "offered"): MeanSeries => {
+    const means = (runs[0]?.[key] ?? []).map((_, at) => meanOf(runs.map((run) => run[key][at]!))!);
+    return {
+      values: means.map(({ value }) => value),
+      low: means.map(({ value, low = value }) => low),
+      high: means.map(({ value, high = value }) => high),
+    };
+  };
+  const verdicts = runs.flatMap(({ recovery }) => recovery ?? []);
+  const timesUs = runs.flatMap((run) => recoveryTimeOf(run) ?? []);
+  const withinUs = verdicts.flatMap((one) => (one.kind === "not-recovered" ? one.withinUs : []));
+  const fraction = proportionInterval(timesUs.length, runs.length, confidence);
+  const recoveryTimeUs = meanOf(timesUs);
+  const availability = meanOf(runs.flatMap((run) => run.availability ?? []), 1);
+  return {
+    runs: runs.length,
+    ...(verdicts.length > 0 && {
+      recovered: {
+        count: timesUs.length,
+        inconclusive: runs.length - timesUs.length - withinUs.length,
+        low: fraction!.low,
+        high: fraction!.high,
+      },
+    }),
+    ...(recoveryTimeUs !== undefined && { recoveryTimeUs }),
+    ...(withinUs.length > 0 && { notWithinUs: Math.min(...withinUs) }),
+    ...(availability !== undefined && { availability }),
+    goodput: seriesOf("goodput"),
+    offered: seriesOf("offered"),
+  };
+}
+
+function recoveryTimeOf({ recovery }: MitigationRun): number | undefined {
+  return recovery?.kind === "recovered" ? recovery.recoveryTimeUs : undefined;
+}
+
+const recoveredFraction = ({ recovered, runs }: MitigationOutcome): number =>
+  recovered === undefined ? 0 : recovered.count / runs;
+
+function compareOutcomes(a: MitigationOutcome, b: MitigationOutcome): number {
+  return (
+    recoveredFraction(b) - recoveredFraction(a) ||
+    (a.recoveryTimeUs?.value ?? 0) - (b.recoveryTimeUs?.value ?? 0) ||
+    (b.availability?.value ?? 0) - (a.availability?.value ?? 0)
+  );
+}
+
+/** Returns whether `measure` is significantly lower for `one` than for `other`, over the seeds that both have a value for. */
+function isLower(
+  one: Entry,
+  other: Entry,
+  measure: (run: MitigationRun) => number | undefined,
+  interval: (pairs: readonly (readonly [number, number])[]) => SampleMean | undefined,
+): boolean {
+  const pairs = one.runs.flatMap((run, seed) => {
+    const [a, b] = [run, other.runs[seed]].map((each) => each && measure(each));
+    return a === undefined || b === undefined ? [] : [[a, b] as const];
+  });
+  const difference = pairs.length < 2 ? undefined : interval(pairs);
+  return difference !== undefined && (difference.low ?? difference.value) > 0;
+}
+
+function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: number): string {
+  const [best] = ranked;
+  if (best === undefined) return "No standard mitigation applies";
+  if (baseline.outcome.runs === 0) return "The baseline exceeds the limits of a run";
+  const ofMeans = (pairs: readonly (readonly [number, number])[]) => differenceInterval(pairs, confidence);
+  const isFaster = (one: Entry, other: Entry): boolean => isLower(one, other, recoveryTimeOf, ofMeans);
+  const isMoreAvailable = (one: Entry, other: Entry): boolean =>
+    isLower(other, one, ({ availability }) => availability, ofMeans);
+  const recoversMore = (one: Entry, other: Entry): boolean =>
+    isLower(other, one, (run) => Number(recoveryTimeOf(run) !== undefined), (pairs) => proportionDifferenceInterval(pairs, confidence));
+  const say = (winners: readonly Entry[], singular: string, plural: string): string => {
+    const names = winners.map(({ outcome }) => outcome.name);
+    if (names.length === 1) return `${names[0]!} ${singular}`;
+    return names.length === 2
+      ? `${formatList(names, " and ")} ${plural}`
+      : `${names[0]!} and ${names.length - 1} others ${plural}`;
+  };
+  const fraction = recoveredFraction(best.outcome);
+  const isBetter = fraction > recoveredFraction(baseline.outcome);
+  if (fraction > 0 && fraction < 1 && isBetter)
+    return `No mitigation always recovers; ${best.outcome.name} does in ${best.outcome.recovered!.count} of ${best.outcome.runs} runs`;
+  if (fraction === 1 && (isBetter || isFaster(best, baseline))) {
+    const winners = ranked.filter((one) => recoveredFraction(one.outcome) === 1 && !isFaster(best, one));
+    return say(winners, "recovers fastest", "recover fastest");
+  }
+  const { notWithinUs } = baseline.outcome;
+  if (fraction === 0 && recoveredFraction(baseline.outcome) === 0 && notWithinUs !== undefined)
+    return ranked.some(({ outcome }) => outcome.recovered?.inconclusive !== 0)
+      ? "No mitigation is shown to recover"
+      : `No mitigation recovers within ${formatTime(notWithinUs)}`;
+  const helpful = ranked
+    .filter((one) => isMoreAvailable(one, baseline) && !recoversMore(baseline, one))
+    .sort((a, b) => b.outcome.availability!.value - a.outcome.availability!.value);
+  if (helpful.length === 0) return "No mitigation is clearly better than the baseline";
+  const winners = helpful.filter((one) => !isMoreAvailable(helpful[0]!, one));
+  return say(winners, "has the highest availability", "have the highest availability");
+}

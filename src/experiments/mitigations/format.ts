@@ -1,0 +1,55 @@
+/** Formats the results of a comparison of mitigations for the CLI and the web app. */
+import { formatNumber, formatPercent, formatTime, groupBy, pluralize, toPercent } from "../../base/index.ts";
+import type { SampleMean } from "../statistics/sample-mean.ts";
+import type { MitigationOutcome, MitigationRanking } from "./comparison.ts";
+
+/** A value, and its confidence interval or an empty string. */
+type Cell = readonly [value: string, interval: string];
+
+export function formatMitigationCells(
+  outcome: MitigationOutcome,
+): Readonly<Record<"recovered" | "recoveryTime" | "availability", Cell>> {
+  const { runs, recovered, recoveryTimeUs, notWithinUs, availability } = outcome;
+  const percent = (fraction: number, round = Math.round): string => toPercent(fraction, 1, round).toFixed(1);
+  const unknown = recovered === undefined || recovered.inconclusive === 0 ? "" : `, ${recovered.inconclusive} inconclusive`;
+  return {
+    recovered:
+      recovered === undefined
+        ? ["–", ""]
+        : [
+            `${recovered.count} of ${runs}${unknown}`,
+            `[${toPercent(recovered.low, 0, Math.floor)}, ${toPercent(recovered.high, 0, Math.ceil)}%]`,
+          ],
+    recoveryTime:
+      recoveryTimeUs === undefined
+        ? [notWithinUs === undefined ? "–" : `Not within ${formatTime(notWithinUs)}`, ""]
+        : toCell(recoveryTimeUs, " s", (us) => formatNumber(Math.round(us / 1e4) / 100)),
+    availability:
+      availability === undefined
+        ? [runs === 0 ? "Exceeds the limits of a run" : "–", ""]
+        : toCell(availability, "%", (fraction) => percent(fraction, fraction > 0.999 ? Math.floor : Math.round)),
+  };
+}
+
+function toCell({ value, low, high }: SampleMean, unit: string, format: (value: number) => string): Cell {
+  return [format(value) + unit, low === undefined || high === undefined ? "" : `[${format(low)}, ${format(high)}]`];
+}
+
+/** Returns sentences that say what the numbers cover and which standard mitigations were left out. */
+export function formatMitigationNotes(ranking: MitigationRanking): string[] {
+  const { seeds, confidence, baseline, mitigations, skipped } = ranking;
+  if (baseline === undefined) return [];
+  const stopped = [baseline, ...mitigations].reduce((count, { runs }) => count + seeds - runs, 0);
+  const reasons = Array.from(
+    groupBy(skipped, ({ reason }) => reason),
+    ([reason, group]) => `${group.map(({ name }) => name).join(", ")} (${reason})`,
+  );
+  return [
+    seeds === 1
+      ? "One seed gives no confidence interval for a mean."
+      : `Means over the same ${seeds} seeds, with ${formatPercent(confidence)} confidence intervals.`,
+    ...(baseline.recovered === undefined ? [] : ["Time to recovery covers only the runs that recovered."]),
+    ...(stopped === 0 ? [] : [`Left out: ${pluralize(stopped, "run")} that exceeded run.limits.`]),
+    ...(reasons.length === 0 ? [] : [`Not tried: ${reasons.join("; ")}.`]),
+  ];
+}

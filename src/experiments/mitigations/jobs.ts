@@ -1,0 +1,127 @@
+/** The jobs of a comparison of mitigations: one that plans it, and one for each run. */
+import { formatTime, formatVariantName, ok, type InputError, type Result } from "../../base/index.ts";
+import {
+  clientGroupsOf,
+  createRun,
+  loadOverTime,
+  plannedFaults,
+  type Diagnosis,
+  type LoadOverTime,
+  type Recovery,
+  type Run,
+  type Scenario,
+} from "../../scenario/index.ts";
+import { parseCombination, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
+import type { Mitigation, SkippedMitigation } from "./mitigation.ts";
+import { describeBaseline, standardMitigations } from "./standard.ts";
+
+export type MitigationJob =
+  /** Diagnoses one run, by default with the scenario's seed, and derives the mitigations from it. */
+  | { readonly kind: "plan"; readonly seed?: string | undefined }
+  | { readonly kind: "run"; readonly set: SweepSet; readonly seed: string };
+
+export type MitigationOutput = MitigationPlan | MitigationRun;
+
+export interface MitigationPlan {
+  readonly kind: "plan";
+  readonly title: string;
+  readonly diagnosis: Diagnosis | undefined;
+  /** The unchanged scenario, followed by the mitigations. Empty if the scenario has no load to mitigate. */
+  readonly variants: readonly Mitigation[];
+  readonly skipped: readonly SkippedMitigation[];
+}
+
+export interface MitigationRun extends LoadOverTime {
+  readonly kind: "run";
+  /** Undefined if the run has no fault. */
+  readonly recovery: Recovery | undefined;
+  /** Whether the run exceeded `run.limits`. Its other fields are then incomplete. */
+  readonly hasStoppedEarly: boolean;
+}
+
+/** Replaces what the scenario measures. The metric makes a run sample its clients' counters. */
+const MEASURED: SweepSet = [
+  ["claims", "[]"],
+  ["metrics", "[offered-load]"],
+];
+
+export function runMitigationJob(
+  source: SweepSource,
+  job: MitigationJob,
+): Result<MitigationOutput, readonly InputError[]> {
+  if (job.kind === "plan") return planMitigations(source, job.seed);
+  const scenario = parseCombination(source, [...job.set, ...MEASURED, ["checks", "[]"]]);
+  if (!scenario.ok) return scenario;
+  const run = runToEnd(scenario.value, job.seed);
+  const { recovery, exceededLimit } = run.result();
+  return ok({ kind: "run", recovery, hasStoppedEarly: exceededLimit !== undefined, ...loadOverTime(run.cluster) });
+}
+
+function runToEnd(scenario: Scenario, seed: string): Run {
+  const run = createRun(scenario, { seed, record: "least", analyzesRecovery: true });
+  while (run.advance() === "running");
+  return run;
+}
+
+function planMitigations(
+  source: SweepSource,
+  seed: string | undefined,
+): Result<MitigationPlan, readonly InputError[]> {
+  const parsed = parseCombination(source, []);
+  if (!parsed.ok) return parsed;
+  const scenario = parsed.value;
+  const plan = { kind: "plan", title: scenario.title } as const;
+  const hasLoad = clientGroupsOf(scenario.document).some(
+    ({ workload }) => (workload as { rate?: unknown }).rate !== undefined || (workload as { thinkTime?: unknown }).thinkTime !== undefined,
+  );
+  if (!hasLoad) return ok({ ...plan, diagnosis: undefined, variants: [], skipped: [] });
+  // Of the checks, the diagnosis needs only the one for deadlocks.
+  const checks = scenario.checks.includes("no-deadlock") && scenario.document.run.record !== "metrics";
+  const measured = parseCombination(source, [...MEASURED, ["checks", checks ? "[no-deadlock]" : "[]"]]);
+  if (!measured.ok) return measured;
+  const { diagnosis } = runToEnd(measured.value, seed ?? scenario.seed).result({ diagnoses: true });
+  const variants: Mitigation[] = [{ name: "Baseline", change: describeBaseline(scenario), set: [] }];
+  const skipped: SkippedMitigation[] = [];
+  const texts = new Set([scenario.text]);
+  for (const one of [...standardMitigations(scenario, diagnosis), ...claimedMitigations(source, scenario)]) {
+    if ("reason" in one) {
+      skipped.push(one);
+      continue;
+    }
+    const changed = parseCombination(source, one.set);
+    if (!changed.ok) skipped.push({ name: one.name, reason: changed.error[0]!.problem });
+    if (!changed.ok || texts.has(changed.value.text)) continue;
+    texts.add(changed.value.text);
+    const namesakes = variants.filter(({ name }) => name.replace(/ \(\d+\)$/, "") === one.name).length;
+    variants.push(namesakes === 0 ? one : { ...one, name: `${one.name} (${namesakes + 1})` });
+  }
+  return ok({ ...plan, diagnosis, variants, skipped });
+}
+
+/**
+ * Returns the variants in the scenario's claims about recovery or successful requests. A variant with another load,
+ * seed, duration or fault faces a different problem, so it is not a mitigation. It may add faults, such as `reconfigure`.
+ */
+function claimedMitigations(source: SweepSource, scenario: Scenario): Mitigation[] {
+  const faultsOf = (one: Scenario) => plannedFaults(one, scenario.seed).filter(({ disabled }) => !disabled);
+  const keyOf = ({ atUs, text }: ReturnType<typeof faultsOf>[number]): string => `${atUs} ${text}`;
+  const problemOf = (one: Scenario): string =>
+    JSON.stringify([one.seed, one.untilUs, clientGroupsOf(one.document).map(({ workload }) => ({ ...workload, policy: undefined }))]);
+  const known = new Set(faultsOf(scenario).map(keyOf));
+  return scenario.variantClaims.flatMap(({ description, set }) => {
+    const isRelevant = scenario.document.claims?.some(
+      (claim) => claim.description === description && /recover|availability|goodput|operations-ok/.test(claim.expect),
+    );
+    const variant = isRelevant === true && set.length > 0 ? parseCombination(source, set) : undefined;
+    if (variant?.ok !== true || problemOf(variant.value) !== problemOf(scenario)) return [];
+    const faults = faultsOf(variant.value);
+    const [added, ...others] = faults.filter((fault) => !known.has(keyOf(fault)));
+    if (faults.length - others.length - (added === undefined ? 0 : 1) < known.size) return [];
+    const name = formatVariantName(set, description);
+    return {
+      name: added === undefined ? name : `${name} at ${formatTime(added.atUs)}`,
+      change: description.replace(/^\d+\.\s+/, "").replace(/\.$/, ""),
+      set,
+    };
+  });
+}

@@ -1,0 +1,329 @@
+/** Derives the standard mitigations of overload from a scenario and its diagnosis. They apply from the start of a run. */
+import { formatDuration, formatList, formatTime, pluralize } from "../../base/index.ts";
+import {
+  DEFAULT_POLICY,
+  formatFlowYaml,
+  formatPath,
+  isSystem,
+  Topology,
+  valueAtPath,
+  type CallPolicy,
+  type Diagnosis,
+  type Scenario,
+} from "../../scenario/index.ts";
+import type { SweepSet } from "../sweep/sweep.ts";
+import type { Mitigation, SkippedMitigation } from "./mitigation.ts";
+
+type System = Topology["systems"][number];
+type Edge = Topology["edges"][number];
+type Call = Edge & { readonly policy: CallPolicy };
+
+/** The options of services, load balancers, caches and queues that mitigations read. */
+interface Options {
+  readonly concurrency?: number;
+  readonly cores?: number;
+  readonly contention?: unknown;
+  readonly queueDiscipline?: string;
+  readonly queueTimeout?: unknown;
+  readonly loadShedding?: { readonly adaptiveLifo?: boolean };
+  readonly queueSize?: number;
+  readonly maxInFlight?: unknown;
+  readonly maxLength?: number;
+  readonly rateLimit?: unknown;
+  readonly singleFlight?: boolean;
+  readonly leases?: boolean;
+  readonly pools?: Readonly<Record<string, { readonly size: number }>>;
+  readonly connections?: { readonly max: number };
+}
+
+/** The parts of a scenario that its diagnosis points to. */
+interface Site {
+  readonly scenario: Scenario;
+  readonly diagnosis: Diagnosis | undefined;
+  /** The systems from the queue to the bottleneck. */
+  readonly path: readonly System[];
+  /** The calls through which requests reach the bottleneck, or all calls if there is none. */
+  readonly calls: readonly Call[];
+  readonly clientCalls: readonly Call[];
+  /** The calls that were seen to retry, or else the client calls that can. */
+  readonly retrying: readonly Call[];
+  /** The shortest timeout of a call on the way to the queue. */
+  readonly timeoutUs: number;
+}
+
+/** A mitigation without its name, or the reason why it is not tried. */
+type Proposal = Omit<Mitigation, "name"> | string;
+
+const PRESENT = "already in place";
+const NO_RETRIES = "no caller retries";
+const NO_QUEUE = "no service has a lasting queue";
+/** Stands in for the timeout if no caller has one. */
+const DEFAULT_TIMEOUT_US = 1_000_000;
+/** The fraction of the measured throughput that a limit admits, which leaves room to drain a backlog. */
+const TARGET_UTILIZATION = 0.9;
+
+const STANDARD: Readonly<Record<string, (site: Site) => Proposal>> = {
+  "Retry budget": retryBudget,
+  "Fewer attempts": fewerAttempts,
+  "Backoff with jitter": backoff,
+  "Circuit breaker": circuitBreaker,
+  "Load shedding": loadShedding,
+  "Bounded queue": boundedQueue,
+  "Deadline propagation": deadlinePropagation,
+  "LIFO queue": lifo,
+  "Rate limit": rateLimit,
+  "Request coalescing": coalescing,
+  "More capacity": moreCapacity,
+};
+
+export function standardMitigations(
+  scenario: Scenario,
+  diagnosis: Diagnosis | undefined,
+): (Mitigation | SkippedMitigation)[] {
+  const site = siteOf(scenario, diagnosis);
+  return Object.entries(STANDARD).map(([name, propose]) => {
+    const proposal = propose(site);
+    return typeof proposal === "string" ? { name, reason: proposal } : { name, ...proposal };
+  });
+}
+
+/** Describes the clients' timeouts and retries, such as "Timeout 1 s, 3 attempts". */
+export function describeBaseline(scenario: Scenario): string {
+  const policies = siteOf(scenario, undefined).clientCalls.map(({ policy }) => {
+    const timeoutUs = timeoutOf(policy);
+    const attempts = attemptsOf(policy);
+    return `${timeoutUs === Infinity ? "No timeout" : `Timeout ${formatTime(timeoutUs)}`}, ${attempts === Infinity ? "unlimited attempts" : pluralize(attempts, "attempt")}`;
+  });
+  return new Set(policies).size === 1 ? policies[0]! : "The current settings";
+}
+
+function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
+  const { systems, edges } = new Topology(scenario);
+  const path = (diagnosis?.path ?? []).map((name) => systems.find((one) => (one.name ?? name) === name)!);
+  // A client's own policy overrides its group's key by key, so a change to the group reaches it too.
+  const all = edges.flatMap((edge): Call[] => {
+    const policy = edge.policy ?? (edge.retriesByDefault === true ? DEFAULT_POLICY : undefined);
+    return policy === undefined || edge.basePolicyAt !== undefined ? [] : [{ ...edge, policy }];
+  });
+  const callsTo = (target: System | undefined): Call[] => {
+    const reaching = new Set<Edge["from"]>(target === undefined ? systems : [target]);
+    for (const callee of reaching) for (const { from, to } of edges) if (to === callee) reaching.add(from);
+    return all.filter(({ to }) => reaching.has(to));
+  };
+  const calls = callsTo(path.at(-1));
+  const clientCalls = calls.filter(({ from }) => !isSystem(from));
+  const retries = ({ policy }: Call): boolean => attemptsOf(policy) > 1;
+  const seen = calls.filter((call) => retries(call) && diagnosis?.retrying.includes(call.from.name ?? ""));
+  const timeoutUs = Math.min(
+    ...(path.length === 0 ? clientCalls : callsTo(path[0])).map(({ policy }) => timeoutOf(policy)),
+  );
+  return {
+    scenario,
+    diagnosis,
+    path,
+    calls,
+    clientCalls,
+    retrying: seen.length > 0 ? seen : clientCalls.filter(retries),
+    timeoutUs: timeoutUs === Infinity ? DEFAULT_TIMEOUT_US : timeoutUs,
+  };
+}
+
+function retryBudget(site: Site): Proposal {
+  if (site.retrying.length === 0) return NO_RETRIES;
+  const calls = site.retrying.filter(({ policy }) => policy.retryBudget === undefined);
+  return changePolicies(site, calls, "Retries limited to 10% of successes", () => ({
+    retryBudget: { maxTokens: 100, retryCost: 10, successCredit: 1 },
+  }));
+}
+
+/** Allows as many attempts as the bottleneck can serve if every request uses all of them. */
+function fewerAttempts(site: Site): Proposal {
+  if (site.retrying.length === 0) return NO_RETRIES;
+  const { capacity = 0, firstAttempts = 0 } = site.diagnosis?.bottleneck ?? {};
+  const affordable = firstAttempts === 0 ? 1 : Math.floor((TARGET_UTILIZATION * capacity) / firstAttempts);
+  const attempts = Math.max(1, Math.min(affordable, ...site.retrying.map(({ policy }) => attemptsOf(policy) - 1)));
+  return changePolicies(site, site.retrying, attempts === 1 ? "No retries" : `At most ${attempts} attempts`, () => ({
+    "retry.maxAttempts": attempts,
+  }));
+}
+
+function backoff(site: Site): Proposal {
+  if (site.retrying.length === 0) return NO_RETRIES;
+  const backoffUs = Math.max(site.timeoutUs, ...site.retrying.map(({ policy }) => policy.retry!.initialBackoffUs));
+  const calls = site.retrying.filter(({ policy: { retry } }) => {
+    const isFixed = typeof retry!.jitter === "object" && retry!.jitter[0] === retry!.jitter[1];
+    return retry!.initialBackoffUs < site.timeoutUs || (isFixed && retry!.additiveJitterUs === 0);
+  });
+  return changePolicies(site, calls, `Backoff from ${formatTime(backoffUs)} with full jitter`, ({ retry }) => ({
+    "retry.initialBackoff": formatDuration(backoffUs),
+    "retry.jitter": "0%..100%",
+    ...(retry!.maxBackoffUs < 8 * backoffUs && { "retry.maxBackoff": formatDuration(8 * backoffUs) }),
+  }));
+}
+
+/** Puts the breaker in front of an unavailable dependency, and otherwise at the callers that add the load. */
+function circuitBreaker(site: Site): Proposal {
+  const { diagnosis, path, retrying, clientCalls } = site;
+  const direct = site.calls.filter(({ to }) => to === path.at(-1));
+  const isUnavailable = diagnosis?.bottleneck?.kind === "unavailable" && direct.length > 0;
+  const calls = isUnavailable ? direct : retrying.length > 0 ? retrying : clientCalls;
+  if (calls.length === 0) return "no client sends requests";
+  const openUs = 3 * site.timeoutUs;
+  return changePolicies(
+    site,
+    calls.filter(({ policy }) => policy.circuitBreaker === undefined),
+    `Opens for ${formatTime(openUs)} above 50% failures`,
+    () => ({ circuitBreaker: { failureRateThreshold: "50%", openDuration: formatDuration(openUs) } }),
+  );
+}
+
+/** A request that has waited for half of the timeout still has the other half to be served. */
+function loadShedding({ path: [queue], timeoutUs }: Site): Proposal {
+  if (queue === undefined || kindOf(queue) !== "service") return NO_QUEUE;
+  const options = optionsOf(queue);
+  if ((options.queueTimeout ?? options.loadShedding) !== undefined) return PRESENT;
+  const waitUs = Math.ceil(timeoutUs / 2);
+  return changeOption(queue, "queueTimeout", formatDuration(waitUs), `Queue timeout ${formatTime(waitUs)}`);
+}
+
+/** By Little's law, a queue of this length drains in half of the timeout. */
+function boundedQueue({ path: [queue], diagnosis, timeoutUs }: Site): Proposal {
+  if (queue === undefined || !["service", "queue"].includes(kindOf(queue))) return NO_QUEUE;
+  const { concurrency = 1, queueSize = Infinity, maxLength, maxInFlight = Infinity } = optionsOf(queue);
+  const drained = Math.round((diagnosis!.admitted! * timeoutUs) / 2e6 / queue.replicas.length);
+  const size = drained > 0 ? drained : concurrency;
+  const current = maxLength ?? (typeof maxInFlight === "number" ? Math.min(queueSize, maxInFlight - concurrency) : 0);
+  if (current <= size) return PRESENT;
+  const key = kindOf(queue) === "queue" ? "maxLength" : "queueSize";
+  return changeOption(queue, key, size, `Queue limit ${size}${perReplica(queue)}`);
+}
+
+function deadlinePropagation(site: Site): Proposal {
+  const { path, calls, clientCalls } = site;
+  const isHonored = (path.length > 0 ? path : calls.map(({ to }) => to)).some(
+    ({ program, settings }) => program.server?.honors?.(settings.options).includes("deadline") === true,
+  );
+  if (!isHonored) return "no server drops expired requests";
+  const timed = clientCalls.filter(({ policy }) => timeoutOf(policy) < Infinity);
+  if (timed.length === 0) return "no client has a timeout";
+  return changePolicies(
+    site,
+    timed.filter(({ policy }) => policy.propagateDeadline !== true),
+    "Deadlines sent with requests",
+    () => ({ propagateDeadline: true }),
+  );
+}
+
+function lifo({ path: [queue] }: Site): Proposal {
+  if (queue === undefined || kindOf(queue) !== "service") return NO_QUEUE;
+  const { queueDiscipline, loadShedding: shedding } = optionsOf(queue);
+  if (queueDiscipline === "lifo" || shedding?.adaptiveLifo === true) return PRESENT;
+  if (queueDiscipline !== "fifo") return `it would replace the ${queueDiscipline!} queue`;
+  return changeOption(queue, "queueDiscipline", "lifo", "Newest request first");
+}
+
+/** Limits the rate at the queue. A store has no rate limit, so its direct clients share one instead. */
+function rateLimit(site: Site): Proposal {
+  const { path, diagnosis, clientCalls } = site;
+  const [queue] = path;
+  const admitted = TARGET_UTILIZATION * (diagnosis?.admitted ?? 0);
+  const { kind } = diagnosis?.bottleneck ?? {};
+  if (queue === undefined || admitted < 1 || kind === undefined || kind === "unavailable" || kind === "deadlock")
+    return "no capacity was measured";
+  const rateOf = (shares: number): number => Number((admitted / shares).toPrecision(2));
+  if (kindOf(queue) === "service" || kindOf(queue) === "load-balancer") {
+    if (optionsOf(queue).rateLimit !== undefined) return PRESENT;
+    const rate = rateOf(queue.replicas.length);
+    return changeOption(queue, "rateLimit", `${rate}/s`, `${rate} req/s${perReplica(queue)}`);
+  }
+  if (clientCalls.length === 0 || clientCalls.some(({ to }) => to !== queue))
+    return "the system with the queue has no rate limit";
+  const rate = rateOf(clientCalls.reduce((count, { from }) => count + (isSystem(from) ? 0 : from.clients.length), 0));
+  const calls = clientCalls.filter(({ policy }) => policy.rateLimit === undefined);
+  return changePolicies(site, calls, `${rate} req/s per client`, () => ({ rateLimit: `${rate}/s` }));
+}
+
+function coalescing({ calls }: Site): Proposal {
+  const caches = Array.from(new Set(calls.flatMap(({ from }) => (isSystem(from) && kindOf(from) === "cache" ? from : []))));
+  if (caches.length === 0) return "no cache is in front of the bottleneck";
+  const plain = caches.filter((cache) => optionsOf(cache).singleFlight !== true && optionsOf(cache).leases !== true);
+  if (plain.length === 0) return PRESENT;
+  return {
+    change: `One fetch per key${at(plain)}`,
+    set: plain.map(({ optionsAt }) => setting([...optionsAt, "singleFlight"], true)),
+  };
+}
+
+/** Doubles the saturated resource. The services that wait for it get more slots too, or they would be the next limit. */
+function moreCapacity({ path, diagnosis }: Site): Proposal {
+  const { kind, resource = "" } = diagnosis?.bottleneck ?? {};
+  const bottleneck = path.at(-1);
+  if (bottleneck === undefined || kind === undefined) return "no bottleneck was found";
+  const { cores, pools, connections, contention } = optionsOf(bottleneck);
+  const { cpuPerEvent } = bottleneck.settings;
+  if (kind === "cores") return changeOption(bottleneck, "cores", 2 * cores!, "2× cores");
+  if (kind === "pool")
+    return changeOption(bottleneck, `pools.${resource}.size`, 2 * pools![resource]!.size, `2× size of pool ${resource}`);
+  if (kind === "connections" && connections !== undefined)
+    return changeOption(bottleneck, "connections.max", 2 * connections.max, "2× connections");
+  if (kind === "cpu" && typeof cpuPerEvent === "number" && cpuPerEvent > 1)
+    return {
+      change: `2× CPU speed${at([bottleneck])}`,
+      set: [setting([...bottleneck.path, "cpuPerEvent"], formatDuration(Math.round(cpuPerEvent / 2)))],
+    };
+  if (kind !== "work" && kind !== "concurrency") return "the bottleneck has no size to increase";
+  // With contention, more concurrency slows every request down.
+  if (contention !== undefined)
+    return typeof bottleneck.settings.nodes === "number"
+      ? { change: `2× replicas${at([bottleneck])}`, set: [setting(bottleneck.nodesAt, 2 * bottleneck.settings.nodes)] }
+      : "its replicas are listed by name";
+  const services = path.filter((system) => kindOf(system) === "service");
+  return {
+    change: `2× concurrency${at(services)}`,
+    set: services.flatMap((service) =>
+      (["concurrency", "cores"] as const).flatMap((key) => {
+        const value = optionsOf(service)[key];
+        return value === undefined ? [] : [setting([...service.optionsAt, key], 2 * value)];
+      }),
+    ),
+  };
+}
+
+/** Sets keys in the policies of some calls. A policy that was omitted keeps its defaults by naming their preset. */
+function changePolicies(
+  { scenario }: Site,
+  calls: readonly Call[],
+  change: string,
+  keysOf: (policy: CallPolicy) => Readonly<Record<string, unknown>>,
+): Proposal {
+  if (calls.length === 0) return PRESENT;
+  const set = calls.flatMap(({ from, policy, policyAt }) => {
+    const isOmitted = valueAtPath(scenario.written, policyAt) === undefined;
+    // A load balancer takes its defaults from its own `preset`, which its policy overrides key by key.
+    const preset = !isSystem(from) || kindOf(from) !== "load-balancer" ? "failover" : undefined;
+    return Object.entries({ ...(isOmitted && preset !== undefined && { preset }), ...keysOf(policy) }).map(
+      ([key, value]) => setting([...policyAt, ...key.split(".")], value),
+    );
+  });
+  return { change: change + at(calls.map(({ from }) => from)), set: Array.from(new Map(set)) };
+}
+
+function changeOption(system: System, key: string, value: unknown, change: string): Proposal {
+  return { change: change + at([system]), set: [setting([...system.optionsAt, ...key.split(".")], value)] };
+}
+
+function setting(path: System["path"], value: unknown): SweepSet[number] {
+  return [formatPath(path), typeof value === "string" ? value : formatFlowYaml(value)];
+}
+
+/** Returns a suffix such as " at frontend", or nothing for the unnamed system and clients of a `cluster` scenario. */
+function at(owners: readonly Edge["from"][]): string {
+  const names = Array.from(new Set(owners.flatMap(({ name }) => name ?? [])));
+  return names.length === 0 ? "" : ` at ${formatList(names)}`;
+}
+
+const perReplica = ({ replicas }: System): string => (replicas.length > 1 ? " per replica" : "");
+const kindOf = ({ program }: System): string => program.display.kind ?? "store";
+const optionsOf = ({ settings }: System): Options => settings.options as Options;
+const attemptsOf = ({ retry }: CallPolicy): number => retry?.maxAttempts ?? 1;
+const timeoutOf = ({ timeoutUs, deadlineUs }: CallPolicy): number => Math.min(timeoutUs, deadlineUs);

@@ -1,0 +1,56 @@
+/** Summarizes what the clients of a finished run experienced, for comparing runs on the same axes. */
+import { sum, valuesOf } from "../../../base/index.ts";
+import { sumBins } from "../../../metrics/index.ts";
+import type { Cluster } from "../../../runtime/index.ts";
+import { requestLog } from "../request-log.ts";
+
+export interface LoadOverTime {
+  /** The end of each interval. The times depend only on the length of the run. */
+  readonly timesUs: readonly number[];
+  /** Successes per second in each interval. */
+  readonly goodput: readonly number[];
+  /** Attempts per second in each interval, including retries. */
+  readonly offered: readonly number[];
+  /**
+   * The fraction of requests that succeeded. A request that is still in flight counts as failed, unless it started in
+   * the last second. Undefined without requests.
+   */
+  readonly availability: number | undefined;
+}
+
+const MAX_POINTS = 60;
+const GRACE_US = 1_000_000;
+
+/** Requires a run that samples its clients' counters. */
+export function loadOverTime(cluster: Cluster): LoadOverTime {
+  const { nodes, samples, spec } = cluster;
+  const all = valuesOf(samples.taken);
+  const stepUs = spec.untilUs / MAX_POINTS;
+  const points = all.filter(
+    ({ timeUs }, at) =>
+      at === all.length - 1 || Math.floor(timeUs / stepUs) > Math.floor((all[at - 1]?.timeUs ?? 0) / stepUs),
+  );
+  const rates = (measure: string): number[] => {
+    const columns = samples.columns.flatMap(({ node, name }, at) =>
+      name === measure && !nodes[node]!.isReplica ? at : [],
+    );
+    const totals = points.map(({ values }) => sum(columns.map((at) => values[at]!)));
+    return points.map(
+      ({ timeUs }, at) => ((totals[at]! - (totals[at - 1] ?? 0)) * 1e6) / (timeUs - (points[at - 1]?.timeUs ?? 0)),
+    );
+  };
+  let [succeeded, counted] = [0, 0];
+  for (const operations of requestLog(cluster).values())
+    for (const { byStart } of operations.values()) {
+      const early = sumBins(byStart, 0, spec.untilUs - GRACE_US);
+      const late = sumBins(byStart, spec.untilUs - GRACE_US, Infinity);
+      succeeded += early.succeeded + late.succeeded;
+      counted += early.requests + late.succeeded + late.failed;
+    }
+  return {
+    timesUs: points.map(({ timeUs }) => timeUs),
+    goodput: rates("ok"),
+    offered: rates("attempts"),
+    availability: counted === 0 ? undefined : succeeded / counted,
+  };
+}

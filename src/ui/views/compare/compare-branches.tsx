@@ -1,0 +1,72 @@
+import { useState, type ReactNode } from "react";
+import { overlayRuns } from "../../../session/index.ts";
+import { compareWith, showBranch } from "../../run/engine/run-controller.ts";
+import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
+import { useCompared, useRun, type RunState } from "../../run/state/run-store.ts";
+import { shortName } from "../../shared/components/fit-text.ts";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { branchNameOf, CompareVerdicts } from "./compare-panels.tsx";
+import { CompareHead, Overlay } from "./compare-parts.tsx";
+import { CompareTopology } from "./compare-topology.tsx";
+import { subjectOf, useMitigations } from "./mitigation-store.ts";
+
+const CompareDiagram = onDemandWithoutSuspense(
+  async () => (await import("./compare-diagram.tsx")).CompareDiagram,
+);
+
+const MAX_LABEL_LENGTH = 24;
+
+/** Compares the open branch (A) with another (B): their outcomes, their load, and then their topologies and events. */
+export function CompareBranches(): ReactNode {
+  const runs = [useRun((state) => state), useCompared()] as const;
+  const withheld = useLesson(isWithheld);
+  const [hasDiagram, setHasDiagram] = useState(false);
+  const sides = runs.flatMap((run) => {
+    const { info, data } = run;
+    return info === undefined || data === undefined
+      ? []
+      : { ...run, info, data, label: shortName(branchNameOf(run), MAX_LABEL_LENGTH) };
+  });
+  const overlay = withheld || sides.length < 2 ? undefined : overlayRuns(sides);
+  const hasEvents = runs.every(({ info }) => info?.isCounted !== true);
+  return (
+    <>
+      <CompareHead
+        headline={withheld ? runs.map(branchNameOf).join(" and ") : headlineOf(runs)}
+        actions={<BackToMitigations runs={runs} />}
+      />
+      {overlay !== undefined && <Overlay {...overlay} />}
+      <div className={runs[0].data?.samples === undefined ? "compare-runs" : "compare-runs with-services"}>
+        <CompareVerdicts />
+        <div className="center">
+          <CompareTopology hidesDivergence />
+        </div>
+      </div>
+      {hasEvents && (
+        <details onToggle={(event) => setHasDiagram(event.currentTarget.open)}>
+          <summary>Space-time diagrams</summary>
+          <div className="compare-events">{hasDiagram && <CompareDiagram />}</div>
+        </details>
+      )}
+    </>
+  );
+}
+
+function headlineOf(runs: readonly RunState[]): string {
+  const [a, b] = runs.map(({ report }) => report?.summary.title);
+  const [first, second] = runs.map(branchNameOf);
+  if (a === undefined || b === undefined) return `Simulating ${first} and ${second}…`;
+  return a === b ? `${first} and ${second}: ${a}` : `${first}: ${a}. ${second}: ${b}`;
+}
+
+/** Returns to the ranking, if it was computed for one of the two branches. */
+function BackToMitigations({ runs }: { readonly runs: readonly RunState[] }): ReactNode {
+  const subject = useMitigations((state) => state.subject);
+  const baseline = runs.find(({ info }) => info !== undefined && subjectOf(info) === subject)?.info;
+  if (baseline === undefined) return null;
+  return (
+    <button type="button" className="outline" onClick={() => void showBranch(baseline.branch).then(() => compareWith(undefined))}>
+      Back to mitigations
+    </button>
+  );
+}

@@ -1,0 +1,47 @@
+/** The parts that a comparison of mitigations and a comparison of two branches have in common. */
+import type { ReactNode } from "react";
+import { faultMarksOf, type Series } from "../../../session/index.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { TimeSeriesChart } from "../charts/kit/time-series-chart.tsx";
+import { setCompareChooser } from "./compare-store.ts";
+
+interface HeadProps {
+  readonly headline: string;
+  /** A line below the headline. */
+  readonly children?: ReactNode;
+  readonly actions?: ReactNode;
+}
+
+export function CompareHead({ headline, children, actions }: HeadProps): ReactNode {
+  return (
+    <header className="compare-head">
+      <h2>{headline}</h2>
+      {actions}
+      <button type="button" className="outline" onClick={() => setCompareChooser(true)}>
+        Add variant
+      </button>
+      {children !== undefined && <p>{children}</p>}
+    </header>
+  );
+}
+
+interface OverlayProps {
+  readonly timesUs: readonly number[];
+  readonly goodput: readonly Series[];
+  readonly offered: readonly Series[];
+}
+
+const CHART_HEIGHT = 232;
+
+/** Plots the goodput and the offered load of several variants, with the faults of the open run. */
+export function Overlay({ timesUs, goodput, offered }: OverlayProps): ReactNode {
+  const { info, data, computedUs, done } = useRun((state) => state);
+  const faults = info === undefined || data === undefined ? [] : faultMarksOf({ info, data, computedUs, done });
+  const common = { unit: "req/s", timesUs, faults, height: CHART_HEIGHT };
+  return (
+    <div className="compare-overlay">
+      <TimeSeriesChart title="Goodput" series={goodput} {...common} />
+      <TimeSeriesChart title="Offered load" series={offered} {...common} />
+    </div>
+  );
+}

@@ -1,0 +1,74 @@
+/** Runs the comparison of mitigations in Web Workers. Its results stay when the user leaves the Compare tab. */
+import { create } from "zustand";
+import {
+  DEFAULT_MITIGATION_SEEDS,
+  MitigationComparison,
+  mitigationJobs,
+  runExperiment,
+  type ExperimentProgress,
+  type MitigationOutput,
+  type MitigationRanking,
+} from "../../../experiments/index.ts";
+import type { RunInfo } from "../../../session/index.ts";
+import { startWorkerPool, withCache, type WorkerPool } from "../../run/worker-pool/worker-pool.ts";
+
+interface MitigationState {
+  /** The scenario text and seed that the results belong to. */
+  readonly subject: string;
+  readonly seeds: number;
+  /** `paused` means that the user left the tab, so the runs resume on return. */
+  readonly phase: "running" | "paused" | "done" | "canceled" | "failed";
+  readonly ranking?: MitigationRanking | undefined;
+  readonly progress?: ExperimentProgress | undefined;
+  /** An estimate of the remaining wall-clock time. */
+  readonly remainingMs?: number | undefined;
+  readonly error?: string | undefined;
+}
+
+export const useMitigations = create<MitigationState>(() => ({
+  subject: "",
+  seeds: DEFAULT_MITIGATION_SEEDS,
+  phase: "paused",
+}));
+
+export const subjectOf = ({ text, seed }: RunInfo): string => `${seed}\n${text}`;
+
+let pool: WorkerPool | undefined;
+/** The finished jobs of the current subject, for resuming and for adding seeds. */
+let cache = new Map<string, MitigationOutput>();
+
+export function startMitigations(info: RunInfo, seeds = useMitigations.getState().seeds): void {
+  pool?.stop();
+  const subject = subjectOf(info);
+  if (subject !== useMitigations.getState().subject) {
+    cache = new Map();
+    useMitigations.setState({ ranking: undefined, progress: undefined });
+  }
+  useMitigations.setState({ subject, seeds, phase: "running", remainingMs: undefined });
+  const own = (pool = startWorkerPool());
+  const comparison = new MitigationComparison({ seeds, diagnosedSeed: info.seed });
+  const jobs = mitigationJobs({ file: info.file, text: info.text, set: [] });
+  const [startMs, cached] = [performance.now(), cache.size];
+  let finishedSeeds = -1;
+  const onProgress = (progress: ExperimentProgress): void => {
+    const computed = cache.size - cached;
+    const remainingMs =
+      computed < 3 ? undefined : ((performance.now() - startMs) / computed) * (progress.expected - progress.runs);
+    useMitigations.setState({ progress, remainingMs });
+    if (comparison.progress.runs === finishedSeeds) return;
+    finishedSeeds = comparison.progress.runs;
+    useMitigations.setState({ ranking: comparison.result() });
+  };
+  const executor = withCache(own.executor(jobs), cache, (job) => JSON.stringify(job));
+  runExperiment(comparison, executor, { signal: own.signal, onProgress }).then(
+    () => own.signal.aborted || stopMitigations("done"),
+    (error: unknown) =>
+      own.signal.aborted || stopMitigations("failed", error instanceof Error ? error.message : String(error)),
+  );
+}
+
+export function stopMitigations(phase: MitigationState["phase"], error?: string): void {
+  if (useMitigations.getState().phase !== "running") return;
+  pool?.stop();
+  useMitigations.setState({ phase, error });
+}

@@ -1,0 +1,185 @@
+import { useEffect, useState, type ReactNode } from "react";
+import { formatTime, pluralize } from "../../../base/index.ts";
+import {
+  formatMitigationCells,
+  formatMitigationNotes,
+  type MitigationOutcome,
+  type MitigationRanking,
+} from "../../../experiments/index.ts";
+import type { RunInfo } from "../../../session/index.ts";
+import { compareWith, edit } from "../../run/engine/run-controller.ts";
+import { runNow } from "../../run/state/run-store.ts";
+import { shortName } from "../../shared/components/fit-text.ts";
+import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
+import { lineClass, lineStyleOf } from "../charts/kit/line-style.ts";
+import { CompareHead, Overlay } from "./compare-parts.tsx";
+import { startMitigations, stopMitigations, subjectOf, useMitigations } from "./mitigation-store.ts";
+
+/** The number of best mitigations that the charts show at first, and the most that they can tell apart. */
+const [DEFAULT_LINES, MAX_LINES] = [3, 7];
+const MAX_LABEL_LENGTH = 24;
+const SEED_CHOICES = [3, 10, 30, 100];
+
+/** Tries the standard mitigations on the open run, and shows them ranked and on the same axes. */
+export function Mitigations({ info }: { readonly info: RunInfo }): ReactNode {
+  const subject = subjectOf(info);
+  const ranking = useMitigations((state) => (state.subject === subject ? state.ranking : undefined));
+  const [chosen, setChosen] = useState<readonly string[]>();
+  useEffect(() => {
+    const state = useMitigations.getState();
+    if (state.subject !== subject || state.phase === "paused") startMitigations(runNow().info!);
+    return () => stopMitigations("paused");
+  }, [subject]);
+  const { baseline, mitigations = [] } = ranking ?? {};
+  const names = chosen ?? mitigations.slice(0, DEFAULT_LINES).map(({ name }) => name);
+  const shown =
+    baseline === undefined ? [] : [baseline, ...names.flatMap((one) => mitigations.filter(({ name }) => name === one))];
+  const toggle = (name: string): void =>
+    setChosen(names.includes(name) ? names.filter((one) => one !== name) : [...names, name].slice(-MAX_LINES));
+  const seriesOf = (key: "goodput" | "offered") =>
+    shown.map((outcome) => ({ label: shortName(outcome.name, MAX_LABEL_LENGTH), ...outcome[key] }));
+  const isRunning = useMitigations((state) => state.phase === "running");
+  return (
+    <>
+      <CompareHead headline={baseline === undefined && isRunning ? "Trying mitigations…" : (ranking?.headline ?? "No result yet")}>
+        {ranking?.diagnosis !== undefined && `Baseline: ${ranking.diagnosis.headline}. `}
+        <Progress info={info} />
+      </CompareHead>
+      {ranking !== undefined && baseline !== undefined && (
+        <>
+          <Overlay timesUs={ranking.timesUs} goodput={seriesOf("goodput")} offered={seriesOf("offered")} />
+          <Ranking {...{ ranking, baseline, shown }} onToggle={toggle} />
+          <p className="compare-notes">
+            {formatMitigationNotes(ranking).join(" ")} <Seeds info={info} />
+          </p>
+        </>
+      )}
+    </>
+  );
+}
+
+function Progress({ info }: { readonly info: RunInfo }): ReactNode {
+  const { phase, progress, remainingMs, ranking, error } = useMitigations();
+  if (phase === "done" || phase === "paused") return null;
+  if (phase === "running")
+    return (
+      <span className="compare-progress">
+        <progress aria-label="Runs computed" max={progress?.expected} value={progress?.runs} />
+        {progress === undefined ? "Diagnosing the baseline" : `${progress.runs} of ${progress.expected} runs`}
+        {remainingMs !== undefined && `, about ${formatTime(Math.ceil(remainingMs / 1_000) * 1e6)} left`}
+        <button type="button" className="textual" onClick={() => stopMitigations("canceled")}>
+          Cancel
+        </button>
+      </span>
+    );
+  return (
+    <span className="compare-progress" role={phase === "failed" ? "alert" : undefined}>
+      {phase === "failed" ? `The comparison failed: ${error}` : `Canceled after ${pluralize(ranking?.seeds ?? 0, "seed")}.`}
+      <button type="button" className="textual" onClick={() => startMitigations(info)}>
+        Resume
+      </button>
+    </span>
+  );
+}
+
+function Seeds({ info }: { readonly info: RunInfo }): ReactNode {
+  const seeds = useMitigations((state) => state.seeds);
+  return (
+    <label>
+      Seeds{" "}
+      <select value={seeds} onChange={(event) => startMitigations(info, Number(event.currentTarget.value))}>
+        {SEED_CHOICES.map((count) => (
+          <option key={count}>{count}</option>
+        ))}
+      </select>
+    </label>
+  );
+}
+
+interface RankingProps {
+  readonly ranking: MitigationRanking;
+  readonly baseline: MitigationOutcome;
+  /** The variants in the charts, in the order of their line styles. */
+  readonly shown: readonly MitigationOutcome[];
+  readonly onToggle: (name: string) => void;
+}
+
+function Ranking({ ranking, baseline, shown, onToggle }: RankingProps): ReactNode {
+  const hasFault = baseline.recovered !== undefined;
+  return (
+    <table className="ranking" aria-label="Mitigations, best first">
+      <thead>
+        <tr>
+          <th scope="col">Variant</th>
+          <th scope="col">Change</th>
+          {hasFault && <th scope="col">Runs recovered</th>}
+          {hasFault && <th scope="col">Time to recovery</th>}
+          <th scope="col">Availability</th>
+          <td />
+        </tr>
+      </thead>
+      <tbody>
+        {[baseline, ...ranking.mitigations].map((outcome) => {
+          const { name, change, recovered, runs } = outcome;
+          const cells = formatMitigationCells(outcome);
+          const line = shown.indexOf(outcome);
+          const count = recovered?.count ?? 0;
+          const hasFailed = count + (recovered?.inconclusive ?? runs) < runs;
+          return (
+            <tr key={name}>
+              <th scope="row">
+                <label>
+                  <input
+                    type="checkbox"
+                    aria-label={`Show ${name} in the charts`}
+                    checked={line >= 0}
+                    disabled={outcome === baseline}
+                    onChange={() => onToggle(name)}
+                  />
+                  <svg width="26" height="8" aria-hidden="true">
+                    {line >= 0 && <path className={lineClass(lineStyleOf({}, line))} d="M1 4h24" />}
+                  </svg>
+                  {name}
+                </label>
+              </th>
+              <td className="second">{change}</td>
+              {hasFault && (
+                <td data-label="Runs recovered">
+                  <VerdictMark
+                    verdict={hasFailed ? "invalid" : count === runs && runs > 0 ? "valid" : "unknown"}
+                    label={cells.recovered[0]}
+                  />{" "}
+                  <span className="quiet">{cells.recovered[1]}</span>
+                </td>
+              )}
+              {hasFault && <Estimate label="Time to recovery" cell={cells.recoveryTime} />}
+              <Estimate label="Availability" cell={cells.availability} />
+              <td>
+                {outcome !== baseline && (
+                  <button type="button" className="outline" aria-label={`Apply: ${name}`} onClick={() => void apply(outcome)}>
+                    Apply
+                  </button>
+                )}
+              </td>
+            </tr>
+          );
+        })}
+      </tbody>
+    </table>
+  );
+}
+
+function Estimate({ label, cell }: { readonly label: string; readonly cell: readonly [string, string] }): ReactNode {
+  return (
+    <td data-label={label}>
+      <b>{cell[0]}</b> <span className="quiet">{cell[1]}</span>
+    </td>
+  );
+}
+
+/** Creates a branch with the mitigation, and compares it with the baseline. */
+async function apply({ name, set }: MitigationOutcome): Promise<void> {
+  const baseline = runNow().info?.branch;
+  await edit({ do: "variant", name, set });
+  if (runNow().info?.branch !== baseline) compareWith(baseline);
+}

@@ -1,0 +1,92 @@
+import type { ReactNode } from "react";
+import { formatInstant, formatNumber } from "../../../base/index.ts";
+import { loadOf, type Diagnosis } from "../../../session/index.ts";
+import { compareWith } from "../../run/engine/run-controller.ts";
+import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { setView, useView } from "../../run/state/view-store.ts";
+import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
+import { openExperiment } from "../experiments/open-experiment.ts";
+import { IncidentEvents } from "../services/incident-list.tsx";
+import { incidentTimeline } from "../services/incident-timeline.ts";
+import "./diagnosis-panel.css";
+
+/** Names the bottleneck and the feedback loop of the run, and leads to the experiments that address them. */
+export function DiagnosisPanel(): ReactNode {
+  const diagnosis = useRun((state) => state.report?.diagnosis);
+  const withheld = useLesson(isWithheld);
+  if (diagnosis === undefined || withheld) return null;
+  const { headline, detail, bottleneck, path, fromUs, toUs } = diagnosis;
+  return (
+    <section className="panel diagnosis" aria-label="Diagnosis">
+      <h2>{headline}</h2>
+      <p className="diagnosis-detail">{detail}</p>
+      {path.length > 0 && (
+        <>
+          <KeyEvents diagnosis={diagnosis} />
+          <dl>
+            {path.length > 1 && <Fact name="Path" value={path.join(" → ")} />}
+            {bottleneck?.capacity !== undefined && (
+              <Fact name="Capacity" value={`${formatNumber(bottleneck.capacity)} req/s`} />
+            )}
+            <Fact name="Measured" value={`${formatInstant(fromUs)} to ${formatInstant(toUs)}`} />
+          </dl>
+        </>
+      )}
+      <Actions />
+    </section>
+  );
+}
+
+function Fact({ name, value }: { readonly name: string; readonly value: string }): ReactNode {
+  return (
+    <div>
+      <dt>{name}</dt>
+      <dd>{value}</dd>
+    </div>
+  );
+}
+
+/** The panel lists the start of the incident. The Selection tab has all of it. */
+const MAX_EVENTS = 5;
+
+function KeyEvents({ diagnosis: { path, toUs } }: { readonly diagnosis: Diagnosis }): ReactNode {
+  const { info, data, report } = useRun((state) => state);
+  if (info === undefined || data?.samples === undefined) return null;
+  const load = loadOf(info, data);
+  const events = load.group(path[0]!) === undefined ? [] : incidentTimeline(load, data, path[0]!, toUs, report);
+  const shown = events.filter(({ kind }) => kind !== "alert").slice(0, MAX_EVENTS);
+  if (shown.length === 0) return null;
+  return (
+    <>
+      <h3>Incident at {path[0]}</h3>
+      <IncidentEvents events={shown} label="Start of the incident" />
+    </>
+  );
+}
+
+function Actions(): ReactNode {
+  const isRestricted = useView((state) => state.hide !== undefined);
+  const hasThreshold = useRun(
+    ({ report, info }) => report?.recovery !== undefined && info?.nodes.some(({ hasRate }) => hasRate) === true,
+  );
+  if (isEmbedded || isRestricted) return null;
+  const findThreshold = (): void =>
+    openExperiment(async () => (await import("../experiments/open-threshold.ts")).openThresholdSearch());
+  const compare = (): void => {
+    compareWith(undefined);
+    setView({ workspace: "compare" });
+  };
+  return (
+    <p className="diagnosis-actions">
+      {hasThreshold && (
+        <button type="button" className="outline" onClick={findThreshold}>
+          Find the recovery threshold
+        </button>
+      )}
+      <button type="button" className="primary" onClick={compare}>
+        Compare mitigations
+      </button>
+    </p>
+  );
+}
