@@ -32,9 +32,6 @@ browserTest(
     await page.getByRole("progressbar").waitFor({ state: "detached" });
     expect(await page.getByText(/^The point lies|with 95% confidence/).count()).toBe(1);
     expect(await page.getByText("over capacity even without faults").count()).toBeGreaterThan(0);
-    await page.getByRole("heading", { name: "One mitigation at 80 requests per second" }).waitFor();
-    // The crash empties the queue, so without retries nothing is left to recover from when it ends.
-    await page.getByText("Recovered immediately").waitFor();
     expect(await axeFindings(page)).toEqual([]);
     await screenshot(page, "boundary");
     await page.getByText("All runs as a list").click();
@@ -44,6 +41,24 @@ browserTest(
     expect(problems).toEqual([]);
   },
 );
+
+browserTest("diagnoses a run, ranks its mitigations and applies one", async ({ visit }) => {
+  const { page, problems } = await visit(await scenarioUrl("small-shop.yaml", text, 13_000_000));
+  await waitForRun(page);
+  await page.getByRole("tab", { name: "Results" }).click();
+  await page.getByRole("heading", { name: "Retries keep shop saturated" }).waitFor();
+  await page.getByRole("button", { name: "Compare mitigations" }).click();
+  await page.getByLabel("Seeds").selectOption("3");
+  await page.getByText(/^Means over the same 3 seeds/).waitFor();
+  await page.getByRole("row", { name: /Fewer attempts.*3 of 3/ }).waitFor();
+  expect(await axeFindings(page)).toEqual([]);
+  await page.getByRole("button", { name: "Apply: Fewer attempts" }).click();
+  // The crash empties the queue, so without retries nothing is left to recover from when it ends.
+  await page.getByRole("heading", { name: /^Fewer attempts: Recovered immediately\. main: No recovery/ }).waitFor();
+  await page.getByRole("button", { name: "Back to mitigations" }).click();
+  await page.getByRole("table", { name: "Mitigations, best first" }).waitFor();
+  expect(problems).toEqual([]);
+});
 
 browserTest("warns about runs in which a fault had no effect", async ({ visit }) => {
   const idle = text.replace("run: {", "  - { at: 1s, disk-stall: shop1, for: 1s }\nrun: {");

@@ -22,6 +22,7 @@ const COMMANDS: Record<string, readonly string[]> = {
   "check-determinism": ["check-determinism"],
   fuzz: ["fuzz", "--max-runs", "1"],
   sweep: ["sweep"],
+  mitigate: ["mitigate", "--seeds", "1"],
   sensitivity: ["sensitivity", "--vary", "network.loss=0..0.1"],
   optimize: [
     "optimize",

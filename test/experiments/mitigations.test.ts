@@ -1,56 +1,123 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { findMitigations, runMitigation, type SweepSource } from "../../src/experiments/index.ts";
+import { MitigationComparison } from "../../src/experiments/index.ts";
+import { runMitigationJob, type MitigationPlan, type MitigationRun } from "../../src/experiments/mitigations/jobs.ts";
+import { mitigate, simulate } from "../../src/index.ts";
+import { SHOP } from "../scenario/recovery/shop.ts";
 
-function lesson(name: string, set: SweepSource["set"] = []): SweepSource {
-  const file = `scenarios/overload/${name}.yaml`;
-  return { file, text: readFileSync(file, "utf8"), set };
+function planOf(text: string): MitigationPlan {
+  const plan = runMitigationJob({ file: "test.yaml", text, set: [] }, { kind: "plan" });
+  if (!plan.ok || plan.value.kind !== "plan") throw new Error(JSON.stringify(plan));
+  return plan.value;
 }
 
-test("a lesson without mitigations uses those of the next lesson if it has the same services", () => {
-  const overloaded = lesson("metastable-failure", [["load", "140/s"]]);
-  const found = findMitigations(overloaded, lesson("retry-storm-mitigations"));
-  expect(found).toMatchObject({ isFromNextLesson: true, load: 140 });
-  expect(found!.list).toHaveLength(10);
-  expect(found!.list).toMatchObject(found!.list.map(() => ({ atUs: 14_000_000, isFromStart: false })));
-  expect(findMitigations(overloaded, lesson("aggressive-timeouts"))).toBeUndefined();
-  expect(findMitigations(overloaded)).toBeUndefined();
-});
+const gallery = (name: string): string => readFileSync(`scenarios/overload/${name}.yaml`, "utf8");
 
-test("a mitigation run reports its recovery time, retries and errors", () => {
-  const text = `
-lightcone: 2
+const settingsOf = ({ variants }: MitigationPlan): Record<string, Record<string, string>> =>
+  Object.fromEntries(variants.map(({ name, set }) => [name, Object.fromEntries(set)]));
+
+/** Serves 100 requests per second. Three attempts of 60 requests per second exceed that. */
+const SMALL = `lightcone: 2
 title: A small shop
 services:
-  shop: { concurrency: 2, serviceTime: 20ms, maxInFlight: 60 }
+  shop: { concurrency: 2, serviceTime: constant(20ms) }
 clients:
-  people: { calls: shop, rate: 80/s, policy: { timeout: 300ms, retry: { maxAttempts: 3 } } }
+  people: { calls: shop, rate: 60/s, policy: { timeout: 400ms, retry: { maxAttempts: 3 } } }
 faults:
-  - { at: 3s, crash: shop1, for: 1s }
-run: { until: 14s }
+  - { at: 3s, pause: shop, for: 1s }
+run: { until: 12s }
 claims:
   - { description: Clients do not retry., with: { clients.people.policy.retry.maxAttempts: 1 }, expect: metric(recovered) == 1 }
   - { description: It has fewer requests., with: { clients.people.rate: 20/s }, expect: metric(recovered) == 1 }
+  - { description: It has no fault., with: { faults: [] }, expect: metric(availability) == 1 }
 `;
-  const found = findMitigations({ file: "shop.yaml", text, set: [] })!;
-  expect(found.list).toMatchObject([
-    { description: "Clients do not retry.", atUs: 3_000_000, isFromStart: true },
-  ]);
-  const [mitigation] = found.list;
-  const helped = runMitigation(found.source, mitigation!, "1");
-  const alone = runMitigation(found.source, { ...mitigation!, set: [] }, "1");
-  expect(alone.recovery?.kind).toBe("not-recovered");
-  expect(alone.retries).toBeGreaterThan(alone.operations);
-  // The fault starts at 3 s and ends at 4 s.
-  expect(helped.recovery).toMatchObject({ kind: "recovered", faultEndUs: 4_000_000 });
-  expect(helped.recovery).toHaveProperty(
-    "recoveryTimeUs",
-    expect.toSatisfy((us: number) => us < 2_000_000),
-  );
-  expect(helped.retries).toBe(0);
-  expect(helped.errors).toBeLessThan(alone.errors / 2);
-  const { ok, binUs } = helped.successes;
-  const successes = ok.slice(3_000_000 / binUs).reduce((sum, one) => sum + one, 0);
-  // The remainder is in flight at the end.
-  expect(helped.operations - helped.errors - successes).toBeOneOf([0, 1, 2, 3]);
+
+test("derives the values of the mitigations from the diagnosis", () => {
+  expect(settingsOf(planOf(SHOP))).toMatchObject({
+    "Load shedding": { "services.frontend.queueTimeout": "500ms" },
+    "LIFO queue": { "services.frontend.queueDiscipline": "lifo" },
+    "Fewer attempts": { "clients.users.policy.retry.maxAttempts": "1" },
+    "More capacity": { "services.payments.concurrency": "16" },
+  });
+  const plan = planOf(SMALL);
+  // 100 requests per second drain 20 requests in half of the timeout, and 90% of the capacity is 90 per second.
+  expect(settingsOf(plan)).toMatchObject({
+    "Bounded queue": { "services.shop.queueSize": "20" },
+    "Rate limit": { "services.shop.rateLimit": "90/s" },
+  });
+  // One claim repeats a standard mitigation, and the others change the problem.
+  expect(plan.variants).toHaveLength(11);
+  expect(plan.skipped).toEqual([{ name: "Request coalescing", reason: "no cache is in front of the bottleneck" }]);
+});
+
+test("skips what is already in place", () => {
+  const { skipped } = planOf(SMALL.replace("(20ms)", "(20ms), queueTimeout: 5s").replace("400ms,", "400ms, retryBudget: {},"));
+  expect(skipped).toContainEqual({ name: "Load shedding", reason: "already in place" });
+  expect(skipped).toContainEqual({ name: "Retry budget", reason: "already in place" });
+});
+
+test("changes the clients and the CPU of a cluster, and keeps a default policy", () => {
+  const text = gallery("retry-storm");
+  expect(settingsOf(planOf(text))).toMatchObject({ "More capacity": { "cluster.cpuPerEvent": "1ms" } });
+  const withoutPolicy = text.replace(/^ {2}policy: .*\n/m, "").replace(/^ {2}maxAttempts: .*\n/m, "");
+  expect(settingsOf(planOf(withoutPolicy))["Retry budget"]).toMatchObject({ "workload.policy.preset": "failover" });
+});
+
+test("adds the variants of a scenario's claims under readable names", () => {
+  const { variants } = planOf(gallery("retry-storm-mitigations"));
+  const claimed = variants.filter(({ set }) => set[0]?.[0] === "mitigation");
+  expect(claimed).toHaveLength(10);
+  expect(claimed[1]).toMatchObject({ name: "Retry budget at 14 s", change: "A retry budget allows one retry per ten requests" });
+  expect(variants.filter(({ name, change }) => /[{}]/.test(name + change))).toEqual([]);
+});
+
+test("ranks mitigations whose settings reproduce their results", async () => {
+  const { baseline, mitigations, seeds, timesUs } = await mitigate(SMALL, { seeds: 2 });
+  expect([seeds, timesUs.length, timesUs.at(-1)]).toEqual([2, 60, 12_000_000]);
+  expect(baseline).toMatchObject({ recovered: { count: 0 }, notWithinUs: 8_000_000 });
+  // Only the requests of the first 3 s of 12 s succeed, and then each is sent three times.
+  expect(baseline!.availability!.value).toBeCloseTo(3 / 12, 1);
+  expect(baseline!.goodput.values.at(-1)).toBe(0);
+  expect(baseline!.offered.values.slice(-20).reduce((sum, rate) => sum + rate) / 20 / 180).toBeCloseTo(1, 0);
+  const best = mitigations[0]!;
+  expect(best.recovered?.count).toBe(2);
+  const runs = await Promise.all([1, 2].map((seed) => simulate(SMALL, { seed, set: Object.fromEntries(best.set) })));
+  const timesToRecover = runs.map(({ recovery }) => (recovery?.kind === "recovered" ? recovery.recoveryTimeUs : NaN));
+  expect(best.recoveryTimeUs!.value).toBeCloseTo((timesToRecover[0]! + timesToRecover[1]!) / 2);
+}, 60_000);
+
+/** Ranks variants by their recovery times in seconds, one per seed. The first variant is the baseline. */
+function rank(variants: Record<string, readonly (number | undefined)[]>) {
+  const names = Object.keys(variants);
+  const comparison = new MitigationComparison({ seeds: 3 });
+  const mitigations = names.map((name) => ({ name, change: "", set: [] }));
+  comparison.take([{ kind: "plan", title: "", diagnosis: undefined, variants: mitigations, skipped: [] }]);
+  const common = { faultEndUs: 0, faults: 1 };
+  for (const seed of [0, 1, 2])
+    comparison.take(
+      names.map((name): MitigationRun => {
+        const seconds = variants[name]![seed];
+        const recovery =
+          seconds === undefined
+            ? { ...common, kind: "not-recovered" as const, withinUs: 9e6, reason: "" }
+            : { ...common, kind: "recovered" as const, recoveryTimeUs: seconds * 1e6 };
+        return { kind: "run", recovery, hasStoppedEarly: false, timesUs: [], goodput: [], offered: [], availability: 0.5 };
+      }),
+    );
+  return comparison.result();
+}
+
+test("ranks by the fraction recovered before the recovery time, and names a winner only if its lead is significant", () => {
+  const clear = rank({ Baseline: [], Lucky: [0.1], Slow: [5, 6.1, 7], Fast: [1, 2, 3] });
+  expect(clear.mitigations.map(({ name }) => name)).toEqual(["Fast", "Slow", "Lucky"]);
+  expect(clear.headline).toBe("Fast recovers fastest");
+  // The t interval of 1, 2 and 3 is 2 ± 4.303 / √3, and the exact interval of 3 in 3 starts at ∛0.025.
+  expect(clear.mitigations[0]).toMatchObject({
+    recoveryTimeUs: { value: 2e6, high: expect.closeTo(4.484e6, -4) },
+    recovered: { count: 3, low: expect.closeTo(0.292, 3) },
+  });
+  expect(rank({ Baseline: [], A: [1, 3, 2], B: [3, 1, 2.5] }).headline).toBe("A and B recover fastest");
+  expect(rank({ Baseline: [], A: [1] }).headline).toBe("No mitigation always recovers; A does in 1 of 3 runs");
+  expect(rank({ Baseline: [], A: [] }).headline).toBe("No mitigation recovers within 9 s");
+  expect(rank({ Baseline: [1, 2, 3], A: [1, 2, 3] }).headline).toBe("No mitigation is clearly better than the baseline");
 });

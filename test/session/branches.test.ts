@@ -84,6 +84,15 @@ describe("branches", () => {
     expect((await finish(session)).last.fingerprint).toBe(withoutFault);
   });
 
+  it("apply the settings of a variant as one named branch, which survives saving", async () => {
+    const { session } = await openSmallSession();
+    const set = [["network.loss", "0.1"], ["run.until", "3s"]] as const;
+    const info = await applyValidEdit(session, { do: "variant", name: "Lossy", set });
+    expect([info.branches.map(({ name }) => name), info.set, info.isEdited]).toEqual([["main", "Lossy"], set, false]);
+    const again = (await openSmallSession()).session;
+    expect(await again.restore(await session.save())).toMatchObject({ ok: true, value: { text: info.text, set } });
+  });
+
   it("reuse their common prefix, which combines with the new records to equal a fresh run", async () => {
     const { session, info } = await openSmallSession();
     const main = await collectBranchData(session, info);

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { formatSettingLabel, formatVariantName } from "../../../base/index.ts";
+import { formatSettingLabel, formatVariantName, isDeepEqual } from "../../../base/index.ts";
 import type { RunInfo } from "../../../session/index.ts";
 import { edit, showBranch } from "../../run/engine/run-controller.ts";
 import { formatWordList } from "../../shared/format/list.ts";
@@ -25,7 +25,7 @@ export function VariantClaims(): ReactNode {
         type="button"
         className="outline"
         disabled={isReadOnly}
-        onClick={() => void runWithSettings(set, description)}
+        onClick={() => void runWithSettings(set)}
       >
         Try
       </button>
@@ -48,7 +48,7 @@ type Settings = RunInfo["claimsElsewhere"][number]["set"];
  * that opened the run may have overridden the seed or other settings, and a new branch would inherit those. In that
  * case, this navigates to a new URL that contains only the overrides in `set`.
  */
-export async function runWithSettings(set: Settings, description = "Variant"): Promise<void> {
+export async function runWithSettings(set: Settings): Promise<void> {
   await showBranch(0);
   const { entry } = currentRunOrigin();
   const { info } = runNow();
@@ -62,6 +62,8 @@ export async function runWithSettings(set: Settings, description = "Variant"): P
     goTo(runHash({ ...view, set }));
     return;
   }
+  const claim = info?.claimsElsewhere.find((one) => isDeepEqual(one.set, set));
+  const description = claim?.description ?? set.map(([path]) => path).join(", ");
   if (set.length > 0) await edit({ do: "variant", name: formatVariantName(set, description), set });
 }
 

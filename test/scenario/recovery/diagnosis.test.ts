@@ -1,0 +1,134 @@
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import type { Diagnosis } from "../../../src/scenario/index.ts";
+import { open, resultOf } from "../open.ts";
+import { SHOP } from "./shop.ts";
+
+function diagnosisOf(services: string, clients: string, faults = "", seconds = 20): Diagnosis {
+  const text = `lightcone: 2\ntitle: T\nservices: { ${services} }\nclients: { c: { arrivals: constant, ${clients} } }\nnetwork: { latency: 100us }\nfaults: [${faults}]\nrun: { until: ${seconds}s }`;
+  return resultOf(open(text)).diagnosis!;
+}
+
+function galleryDiagnosis(name: string): Diagnosis | undefined {
+  return resultOf(open(readFileSync(`scenarios/${name}.yaml`, "utf8"))).diagnosis;
+}
+
+/** Matches a measured rate within 10% of its theoretical value. */
+const near = (value: number): unknown => expect.toSatisfy((rate: number) => Math.abs(rate / value - 1) < 0.1);
+
+/** Serves 2 / 20 ms = 100 requests per second. */
+const DB = "db: { concurrency: 2, serviceTime: constant(20ms) }";
+const RETRIES = "policy: { timeout: 500ms, retry: { maxAttempts: 3 } }";
+const PAUSE = "{ at: 4s, pause: db, for: 2s }";
+
+it("follows blocked services from the queue to the one that is saturated by its own work", () => {
+  // Payments serves 8 / 40 ms = 200 requests per second, and the clients make 3 attempts at 100 per second.
+  expect(resultOf(open(SHOP)).diagnosis).toMatchObject({
+    headline: "Retries keep payments saturated",
+    isOngoing: true,
+    path: ["frontend", "checkout", "payments"],
+    bottleneck: { system: "payments", kind: "work", capacity: near(200), offered: near(300), firstAttempts: near(100) },
+    loop: "client-retries",
+    retrying: ["users"],
+  });
+});
+
+it("finds the saturated CPU of a cluster", () => {
+  // Each request takes 2 ms of CPU time, and the clients start 350 per second.
+  expect(galleryDiagnosis("overload/retry-storm")).toMatchObject({
+    headline: "Retries keep the CPU of n1 saturated",
+    bottleneck: { system: "cluster", nodes: ["n1"], kind: "cpu", capacity: near(500), firstAttempts: near(350) },
+    loop: "client-retries",
+  });
+});
+
+it("does not blame retries for a load that is too high without them", () => {
+  expect(diagnosisOf(DB, `calls: db, rate: 150/s, ${RETRIES}`)).toMatchObject({
+    bottleneck: { system: "db", capacity: near(100), offered: near(450), firstAttempts: near(150) },
+    loop: "abandoned-work",
+  });
+  expect(diagnosisOf(DB, "calls: db, rate: 150/s, policy: {}")).toMatchObject({
+    headline: "The load exceeds the capacity of db",
+    loop: "none",
+  });
+});
+
+it("reports an unknown loop if the load without retries equals the capacity", () => {
+  expect(diagnosisOf(DB, `calls: db, rate: 100/s, ${RETRIES}`, PAUSE).loop).toBe("unknown");
+});
+
+it("tells the retries of a service from those of its clients", () => {
+  const services = `api: { concurrency: 10000, serviceTime: 1ms, calls: db, ${RETRIES} }, ${DB}`;
+  expect(diagnosisOf(services, "calls: api, rate: 60/s, policy: {}", PAUSE)).toMatchObject({
+    path: ["db"],
+    bottleneck: { offered: near(180), firstAttempts: near(60) },
+    loop: "service-retries",
+    retrying: ["api"],
+  });
+});
+
+it("finds redeliveries that keep a consumer saturated", () => {
+  const services = `q: { program: queue, consumer: db, prefetch: 1000, visibilityTimeout: 500ms }, ${DB}`;
+  expect(diagnosisOf(services, "calls: q, rate: 60/s, mix: { write: 1 }", PAUSE).loop).toBe("redeliveries");
+});
+
+it.each([
+  // Each resource serves 100 requests per second, and the database could serve 10,000.
+  ["cores", "concurrency: 50, cores: 1, serviceTime: constant(10ms)"],
+  ["concurrency", "concurrency: 1, serviceTime: 0, calls: db"],
+  ["pool", "concurrency: 50, pools: { p: 1 }, endpoints: { e: { pool: p, call: db } }"],
+  ["lock", "concurrency: 50, locks: { p: { perKey: false } }, endpoints: { e: { lock: p, call: db } }"],
+  ["rate-limit", "concurrency: 50, serviceTime: 1ms, rateLimit: 100/s"],
+])("names the limit of a service: %s", (kind, options) => {
+  const services = `api: { ${options} }, db: { concurrency: 100, serviceTime: constant(10ms) }`;
+  const target = options.includes("endpoints") ? "api.e" : "api";
+  expect(diagnosisOf(services, `calls: ${target}, rate: 150/s, policy: {}`, "", 6).bottleneck).toMatchObject({
+    system: "api",
+    kind,
+    offered: near(150),
+  });
+});
+
+it("names a load balancer's connection limit", () => {
+  const services = `lb: { program: load-balancer, calls: db, connections: 1 }, db: { concurrency: 100, serviceTime: constant(10ms) }`;
+  expect(diagnosisOf(services, "calls: lb, rate: 150/s, policy: {}", "", 6).bottleneck).toMatchObject({
+    system: "lb",
+    kind: "connections",
+  });
+});
+
+it("does not blame a service whose calls hang in a partition", () => {
+  const services = `api: { concurrency: 5, serviceTime: 1ms, calls: db, policy: {} }, ${DB}`;
+  const diagnosis = diagnosisOf(services, "calls: api, rate: 50/s, policy: {}", "{ at: 4s, isolate: db }", 10);
+  expect(diagnosis).toMatchObject({ path: ["api"], loop: "unknown" });
+  expect(diagnosis.bottleneck).toBeUndefined();
+});
+
+it("describes a backlog that has drained in the past tense", () => {
+  expect(diagnosisOf(DB, "calls: db, rate: 60/s, policy: {}", PAUSE)).toMatchObject({
+    headline: "A backlog kept db saturated",
+    isOngoing: false,
+    fromUs: 6_000_000,
+  });
+});
+
+it("finds no bottleneck in a system with spare capacity", () => {
+  const diagnosis = diagnosisOf(DB, "calls: db, rate: 60/s, policy: {}", "", 6);
+  expect(diagnosis).toMatchObject({ headline: "No bottleneck at this load", path: [], loop: "none" });
+  expect(diagnosis.detail).toContain("db, at 60% utilization");
+});
+
+it.each([
+  ["caches/cold-cache", { loop: "cache-misses", bottleneck: { system: "database", capacity: near(400) } }],
+  ["overload/health-check-cascade", { loop: "ejections" }],
+  ["overload/thread-pool-exhaustion", { isOngoing: false, bottleneck: { system: "reviews", kind: "unavailable" } }],
+  ["services/pool-deadlock", { bottleneck: { system: "orders", kind: "deadlock" } }],
+  ["messages/unbounded-queue", { path: ["jobs", "workers"], bottleneck: { capacity: near(100), offered: near(120) } }],
+  ["messages/poison-message", { loop: "redeliveries" }],
+])("agrees with the lesson of %s", (name, expected) => {
+  expect(galleryDiagnosis(name)).toMatchObject(expected);
+});
+
+it("has nothing to say about a protocol without saturation", () => {
+  expect(galleryDiagnosis("consensus/leader-partition")).toBeUndefined();
+});
