@@ -268,7 +268,10 @@ export async function optimize(scenario: ScenarioInput, options: OptimizeOptions
 }
 
 /** Diagnoses a scenario and ranks the standard mitigations and those in its claims, like `lightcone mitigate`. */
-export async function mitigate(scenario: ScenarioInput, options: MitigateOptions = {}): Promise<MitigateResult> {
+export async function mitigate(
+  scenario: ScenarioInput,
+  options: MitigateOptions = {},
+): Promise<MitigateResult> {
   const parsed = parseOptions(
     { ...experimentShape, seeds: runCountSchema.default(DEFAULT_MITIGATION_SEEDS) },
     options,

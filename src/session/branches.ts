@@ -4,7 +4,15 @@ import { compile, countingOnly, divergeUs, type Scenario } from "../scenario/ind
 import type { BranchInfo, Change, RunInfo, SavedBranch } from "./api.ts";
 import type * as changes from "./change.ts";
 import type { Recipe } from "./change.ts";
-import { toBranchInfo, isSameRecipe, newBranch, sharedWith, editsText, withSettings, type Branch } from "./branch.ts";
+import {
+  toBranchInfo,
+  isSameRecipe,
+  newBranch,
+  sharedWith,
+  editsText,
+  withSettings,
+  type Branch,
+} from "./branch.ts";
 import { Timeline, type TimelineOptions } from "./timeline.ts";
 
 /** Maximum total number of cached events for inactive branches (about 250 MB). */

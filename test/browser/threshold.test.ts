@@ -54,7 +54,9 @@ browserTest("diagnoses a run, ranks its mitigations and applies one", async ({ v
   expect(await axeFindings(page)).toEqual([]);
   await page.getByRole("button", { name: "Apply: Fewer attempts" }).click();
   // The crash empties the queue, so without retries nothing is left to recover from when it ends.
-  await page.getByRole("heading", { name: /^Fewer attempts: Recovered immediately\. main: No recovery/ }).waitFor();
+  await page
+    .getByRole("heading", { name: /^Fewer attempts: Recovered immediately\. main: No recovery/ })
+    .waitFor();
   await page.getByRole("button", { name: "Back to mitigations" }).click();
   await page.getByRole("table", { name: "Mitigations, best first" }).waitFor();
   expect(problems).toEqual([]);

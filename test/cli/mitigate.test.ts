@@ -27,5 +27,8 @@ it("prints a diagnosis, and the flags of a mitigation that ends the outage", asy
 it("says that a scenario without load has nothing to mitigate", async () => {
   const { code, out } = await run("mitigate", "clocks/lamport-and-vector", "--json");
   expect(code).toBe(2);
-  expect(JSON.parse(out)).toMatchObject({ headline: expect.stringContaining("nothing to mitigate"), mitigations: [] });
+  expect(JSON.parse(out)).toMatchObject({
+    headline: expect.stringContaining("nothing to mitigate"),
+    mitigations: [],
+  });
 });

@@ -1,7 +1,11 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { MitigationComparison } from "../../src/experiments/index.ts";
-import { runMitigationJob, type MitigationPlan, type MitigationRun } from "../../src/experiments/mitigations/jobs.ts";
+import {
+  runMitigationJob,
+  type MitigationPlan,
+  type MitigationRun,
+} from "../../src/experiments/mitigations/jobs.ts";
 import { mitigate, simulate } from "../../src/index.ts";
 import { SHOP } from "../scenario/recovery/shop.ts";
 
@@ -47,11 +51,15 @@ test("derives the values of the mitigations from the diagnosis", () => {
   });
   // One claim repeats a standard mitigation, and the others change the problem.
   expect(plan.variants).toHaveLength(11);
-  expect(plan.skipped).toEqual([{ name: "Request coalescing", reason: "no cache is in front of the bottleneck" }]);
+  expect(plan.skipped).toEqual([
+    { name: "Request coalescing", reason: "no cache is in front of the bottleneck" },
+  ]);
 });
 
 test("skips what is already in place", () => {
-  const { skipped } = planOf(SMALL.replace("(20ms)", "(20ms), queueTimeout: 5s").replace("400ms,", "400ms, retryBudget: {},"));
+  const { skipped } = planOf(
+    SMALL.replace("(20ms)", "(20ms), queueTimeout: 5s").replace("400ms,", "400ms, retryBudget: {},"),
+  );
   expect(skipped).toContainEqual({ name: "Load shedding", reason: "already in place" });
   expect(skipped).toContainEqual({ name: "Retry budget", reason: "already in place" });
 });
@@ -60,14 +68,19 @@ test("changes the clients and the CPU of a cluster, and keeps a default policy",
   const text = gallery("retry-storm");
   expect(settingsOf(planOf(text))).toMatchObject({ "More capacity": { "cluster.cpuPerEvent": "1ms" } });
   const withoutPolicy = text.replace(/^ {2}policy: .*\n/m, "").replace(/^ {2}maxAttempts: .*\n/m, "");
-  expect(settingsOf(planOf(withoutPolicy))["Retry budget"]).toMatchObject({ "workload.policy.preset": "failover" });
+  expect(settingsOf(planOf(withoutPolicy))["Retry budget"]).toMatchObject({
+    "workload.policy.preset": "failover",
+  });
 });
 
 test("adds the variants of a scenario's claims under readable names", () => {
   const { variants } = planOf(gallery("retry-storm-mitigations"));
   const claimed = variants.filter(({ set }) => set[0]?.[0] === "mitigation");
   expect(claimed).toHaveLength(10);
-  expect(claimed[1]).toMatchObject({ name: "Retry budget at 14 s", change: "A retry budget allows one retry per ten requests" });
+  expect(claimed[1]).toMatchObject({
+    name: "Retry budget at 14 s",
+    change: "A retry budget allows one retry per ten requests",
+  });
   expect(variants.filter(({ name, change }) => /[{}]/.test(name + change))).toEqual([]);
 });
 
@@ -81,8 +94,12 @@ test("ranks mitigations whose settings reproduce their results", async () => {
   expect(baseline!.offered.values.slice(-20).reduce((sum, rate) => sum + rate) / 20 / 180).toBeCloseTo(1, 0);
   const best = mitigations[0]!;
   expect(best.recovered?.count).toBe(2);
-  const runs = await Promise.all([1, 2].map((seed) => simulate(SMALL, { seed, set: Object.fromEntries(best.set) })));
-  const timesToRecover = runs.map(({ recovery }) => (recovery?.kind === "recovered" ? recovery.recoveryTimeUs : NaN));
+  const runs = await Promise.all(
+    [1, 2].map((seed) => simulate(SMALL, { seed, set: Object.fromEntries(best.set) })),
+  );
+  const timesToRecover = runs.map(({ recovery }) =>
+    recovery?.kind === "recovered" ? recovery.recoveryTimeUs : NaN,
+  );
   expect(best.recoveryTimeUs!.value).toBeCloseTo((timesToRecover[0]! + timesToRecover[1]!) / 2);
 }, 60_000);
 
@@ -101,7 +118,15 @@ function rank(variants: Record<string, readonly (number | undefined)[]>) {
           seconds === undefined
             ? { ...common, kind: "not-recovered" as const, withinUs: 9e6, reason: "" }
             : { ...common, kind: "recovered" as const, recoveryTimeUs: seconds * 1e6 };
-        return { kind: "run", recovery, hasStoppedEarly: false, timesUs: [], goodput: [], offered: [], availability: 0.5 };
+        return {
+          kind: "run",
+          recovery,
+          hasStoppedEarly: false,
+          timesUs: [],
+          goodput: [],
+          offered: [],
+          availability: 0.5,
+        };
       }),
     );
   return comparison.result();
@@ -117,7 +142,11 @@ test("ranks by the fraction recovered before the recovery time, and names a winn
     recovered: { count: 3, low: expect.closeTo(0.292, 3) },
   });
   expect(rank({ Baseline: [], A: [1, 3, 2], B: [3, 1, 2.5] }).headline).toBe("A and B recover fastest");
-  expect(rank({ Baseline: [], A: [1] }).headline).toBe("No mitigation always recovers; A does in 1 of 3 runs");
+  expect(rank({ Baseline: [], A: [1] }).headline).toBe(
+    "No mitigation always recovers; A does in 1 of 3 runs",
+  );
   expect(rank({ Baseline: [], A: [] }).headline).toBe("No mitigation recovers within 9 s");
-  expect(rank({ Baseline: [1, 2, 3], A: [1, 2, 3] }).headline).toBe("No mitigation is clearly better than the baseline");
+  expect(rank({ Baseline: [1, 2, 3], A: [1, 2, 3] }).headline).toBe(
+    "No mitigation is clearly better than the baseline",
+  );
 });

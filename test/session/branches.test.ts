@@ -86,11 +86,21 @@ describe("branches", () => {
 
   it("apply the settings of a variant as one named branch, which survives saving", async () => {
     const { session } = await openSmallSession();
-    const set = [["network.loss", "0.1"], ["run.until", "3s"]] as const;
+    const set = [
+      ["network.loss", "0.1"],
+      ["run.until", "3s"],
+    ] as const;
     const info = await applyValidEdit(session, { do: "variant", name: "Lossy", set });
-    expect([info.branches.map(({ name }) => name), info.set, info.isEdited]).toEqual([["main", "Lossy"], set, false]);
+    expect([info.branches.map(({ name }) => name), info.set, info.isEdited]).toEqual([
+      ["main", "Lossy"],
+      set,
+      false,
+    ]);
     const again = (await openSmallSession()).session;
-    expect(await again.restore(await session.save())).toMatchObject({ ok: true, value: { text: info.text, set } });
+    expect(await again.restore(await session.save())).toMatchObject({
+      ok: true,
+      value: { text: info.text, set },
+    });
   });
 
   it("reuse their common prefix, which combines with the new records to equal a fresh run", async () => {

@@ -114,7 +114,8 @@ export function formatVariantName(
   description: string,
 ): string {
   const [first] = set;
-  if (set.length === 1 && !/^[[{]/.test(first![1])) return formatSettingLabel(first![0].replace(/^.*\./, ""), first![1]);
+  if (set.length === 1 && !/^[[{]/.test(first![1]))
+    return formatSettingLabel(first![0].replace(/^.*\./, ""), first![1]);
   const text = set.flat().join(" ");
   const mechanism = /\bfalse\b/.test(text) ? undefined : MECHANISMS.find(([pattern]) => pattern.test(text));
   return mechanism?.[1] ?? description.replace(/^\d+\.\s+/, "").replace(/\.$/, "");

@@ -40,7 +40,12 @@ export function defineMitigate(command: Command, exit: (code: ExitCode) => void)
     )
     .addArgument(scenarioArgument())
     .addOption(settingsOption())
-    .option("--seeds <n>", "Run each variant with the seeds 1 to n", integerParser(MAX_SEEDS), DEFAULT_MITIGATION_SEEDS)
+    .option(
+      "--seeds <n>",
+      "Run each variant with the seeds 1 to n",
+      integerParser(MAX_SEEDS),
+      DEFAULT_MITIGATION_SEEDS,
+    )
     .addOption(confidenceOption())
     .addOption(timeLimitOption())
     .addOption(jsonOption())
@@ -55,14 +60,23 @@ async function mitigate(name: string, options: MitigateOptions): Promise<ExitCod
   const timeLimitMs = parseTimeLimit(options.timeLimit);
   if (!timeLimitMs.ok) return printInputErrors([timeLimitMs.error], json);
   const comparison = new MitigationComparison(options);
-  const { errors, ended, wallMs } = await executeExperiment(comparison, mitigationJobs(source.value), options, {
-    timeLimitMs: timeLimitMs.value,
-  });
+  const { errors, ended, wallMs } = await executeExperiment(
+    comparison,
+    mitigationJobs(source.value),
+    options,
+    {
+      timeLimitMs: timeLimitMs.value,
+    },
+  );
   if (errors !== undefined) return printInputErrors(errors, json);
   const ranking = comparison.result();
   const title = comparison.plan?.title ?? name;
   if (json) {
-    const record = resultRecordOf(source.value, options, ranking.seeds === 0 ? "none" : `1 to ${ranking.seeds}`);
+    const record = resultRecordOf(
+      source.value,
+      options,
+      ranking.seeds === 0 ? "none" : `1 to ${ranking.seeds}`,
+    );
     const digest = digestResult([ranking], ended === undefined);
     printJson({ title, ...ranking, ...record, digest, ended, wallMs });
   } else printLine(describe(title, ranking), false);
@@ -88,7 +102,10 @@ function describe(title: string, ranking: MitigationRanking): string {
     title,
     `  ${headline}`,
     ...section("Diagnosis", formatDiagnosis(diagnosis)),
-    ...section("Ranking", rows.length === 0 ? [] : [...formatTable([header, ...rows]), ...formatMitigationNotes(ranking)]),
+    ...section(
+      "Ranking",
+      rows.length === 0 ? [] : [...formatTable([header, ...rows]), ...formatMitigationNotes(ranking)],
+    ),
     ...section("To apply a mitigation, add its flags to lightcone run", flags),
   ].join("\n");
 }

@@ -105,7 +105,8 @@ export class MitigationComparison implements Experiment<MitigationJob, Mitigatio
     const [first] = results;
     if (first?.kind === "plan") this.#plan = first;
     // An interrupted round is dropped, so that all variants cover the same seeds.
-    else if (results.length === this.#plan?.variants.length) this.#rounds.push(results as readonly MitigationRun[]);
+    else if (results.length === this.#plan?.variants.length)
+      this.#rounds.push(results as readonly MitigationRun[]);
   }
 
   result(): MitigationRanking {
@@ -146,7 +147,10 @@ interface Entry {
   readonly outcome: MitigationOutcome;
 }
 
-function summarize(runs: readonly MitigationRun[], confidence: number): Omit<MitigationOutcome, keyof Mitigation> {
+function summarize(
+  runs: readonly MitigationRun[],
+  confidence: number,
+): Omit<MitigationOutcome, keyof Mitigation> {
   const meanOf = (values: readonly number[], max = Infinity): SampleMean | undefined =>
     clampInterval(sampleMean(createTally(values), confidence), 0, max);
   const seriesOf = (key: "goodput" | "offered"): MeanSeries => {
@@ -162,7 +166,10 @@ function summarize(runs: readonly MitigationRun[], confidence: number): Omit<Mit
   const withinUs = verdicts.flatMap((one) => (one.kind === "not-recovered" ? one.withinUs : []));
   const fraction = proportionInterval(timesUs.length, runs.length, confidence);
   const recoveryTimeUs = meanOf(timesUs);
-  const availability = meanOf(runs.flatMap((run) => run.availability ?? []), 1);
+  const availability = meanOf(
+    runs.flatMap((run) => run.availability ?? []),
+    1,
+  );
   return {
     runs: runs.length,
     ...(verdicts.length > 0 && {
@@ -220,7 +227,12 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
   const isMoreAvailable = (one: Entry, other: Entry): boolean =>
     isLower(other, one, ({ availability }) => availability, ofMeans);
   const recoversMore = (one: Entry, other: Entry): boolean =>
-    isLower(other, one, (run) => Number(recoveryTimeOf(run) !== undefined), (pairs) => proportionDifferenceInterval(pairs, confidence));
+    isLower(
+      other,
+      one,
+      (run) => Number(recoveryTimeOf(run) !== undefined),
+      (pairs) => proportionDifferenceInterval(pairs, confidence),
+    );
   const say = (winners: readonly Entry[], singular: string, plural: string): string => {
     const names = winners.map(({ outcome }) => outcome.name);
     if (names.length === 1) return `${names[0]!} ${singular}`;

@@ -11,7 +11,8 @@ export function formatMitigationCells(
 ): Readonly<Record<"recovered" | "recoveryTime" | "availability", Cell>> {
   const { runs, recovered, recoveryTimeUs, notWithinUs, availability } = outcome;
   const percent = (fraction: number, round = Math.round): string => toPercent(fraction, 1, round).toFixed(1);
-  const unknown = recovered === undefined || recovered.inconclusive === 0 ? "" : `, ${recovered.inconclusive} inconclusive`;
+  const unknown =
+    recovered === undefined || recovered.inconclusive === 0 ? "" : `, ${recovered.inconclusive} inconclusive`;
   return {
     recovered:
       recovered === undefined
@@ -27,12 +28,17 @@ export function formatMitigationCells(
     availability:
       availability === undefined
         ? [runs === 0 ? "Exceeds the limits of a run" : "–", ""]
-        : toCell(availability, "%", (fraction) => percent(fraction, fraction > 0.999 ? Math.floor : Math.round)),
+        : toCell(availability, "%", (fraction) =>
+            percent(fraction, fraction > 0.999 ? Math.floor : Math.round),
+          ),
   };
 }
 
 function toCell({ value, low, high }: SampleMean, unit: string, format: (value: number) => string): Cell {
-  return [format(value) + unit, low === undefined || high === undefined ? "" : `[${format(low)}, ${format(high)}]`];
+  return [
+    format(value) + unit,
+    low === undefined || high === undefined ? "" : `[${format(low)}, ${format(high)}]`,
+  ];
 }
 
 /** Returns sentences that say what the numbers cover and which standard mitigations were left out. */

@@ -54,7 +54,12 @@ export function runMitigationJob(
   if (!scenario.ok) return scenario;
   const run = runToEnd(scenario.value, job.seed);
   const { recovery, exceededLimit } = run.result();
-  return ok({ kind: "run", recovery, hasStoppedEarly: exceededLimit !== undefined, ...loadOverTime(run.cluster) });
+  return ok({
+    kind: "run",
+    recovery,
+    hasStoppedEarly: exceededLimit !== undefined,
+    ...loadOverTime(run.cluster),
+  });
 }
 
 function runToEnd(scenario: Scenario, seed: string): Run {
@@ -72,7 +77,9 @@ function planMitigations(
   const scenario = parsed.value;
   const plan = { kind: "plan", title: scenario.title } as const;
   const hasLoad = clientGroupsOf(scenario.document).some(
-    ({ workload }) => (workload as { rate?: unknown }).rate !== undefined || (workload as { thinkTime?: unknown }).thinkTime !== undefined,
+    ({ workload }) =>
+      (workload as { rate?: unknown }).rate !== undefined ||
+      (workload as { thinkTime?: unknown }).thinkTime !== undefined,
   );
   if (!hasLoad) return ok({ ...plan, diagnosis: undefined, variants: [], skipped: [] });
   // Of the checks, the diagnosis needs only the one for deadlocks.
@@ -106,11 +113,16 @@ function claimedMitigations(source: SweepSource, scenario: Scenario): Mitigation
   const faultsOf = (one: Scenario) => plannedFaults(one, scenario.seed).filter(({ disabled }) => !disabled);
   const keyOf = ({ atUs, text }: ReturnType<typeof faultsOf>[number]): string => `${atUs} ${text}`;
   const problemOf = (one: Scenario): string =>
-    JSON.stringify([one.seed, one.untilUs, clientGroupsOf(one.document).map(({ workload }) => ({ ...workload, policy: undefined }))]);
+    JSON.stringify([
+      one.seed,
+      one.untilUs,
+      clientGroupsOf(one.document).map(({ workload }) => ({ ...workload, policy: undefined })),
+    ]);
   const known = new Set(faultsOf(scenario).map(keyOf));
   return scenario.variantClaims.flatMap(({ description, set }) => {
     const isRelevant = scenario.document.claims?.some(
-      (claim) => claim.description === description && /recover|availability|goodput|operations-ok/.test(claim.expect),
+      (claim) =>
+        claim.description === description && /recover|availability|goodput|operations-ok/.test(claim.expect),
     );
     const variant = isRelevant === true && set.length > 0 ? parseCombination(source, set) : undefined;
     if (variant?.ok !== true || problemOf(variant.value) !== problemOf(scenario)) return [];

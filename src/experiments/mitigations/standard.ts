@@ -141,24 +141,40 @@ function fewerAttempts(site: Site): Proposal {
   if (site.retrying.length === 0) return NO_RETRIES;
   const { capacity = 0, firstAttempts = 0 } = site.diagnosis?.bottleneck ?? {};
   const affordable = firstAttempts === 0 ? 1 : Math.floor((TARGET_UTILIZATION * capacity) / firstAttempts);
-  const attempts = Math.max(1, Math.min(affordable, ...site.retrying.map(({ policy }) => attemptsOf(policy) - 1)));
-  return changePolicies(site, site.retrying, attempts === 1 ? "No retries" : `At most ${attempts} attempts`, () => ({
-    "retry.maxAttempts": attempts,
-  }));
+  const attempts = Math.max(
+    1,
+    Math.min(affordable, ...site.retrying.map(({ policy }) => attemptsOf(policy) - 1)),
+  );
+  return changePolicies(
+    site,
+    site.retrying,
+    attempts === 1 ? "No retries" : `At most ${attempts} attempts`,
+    () => ({
+      "retry.maxAttempts": attempts,
+    }),
+  );
 }
 
 function backoff(site: Site): Proposal {
   if (site.retrying.length === 0) return NO_RETRIES;
-  const backoffUs = Math.max(site.timeoutUs, ...site.retrying.map(({ policy }) => policy.retry!.initialBackoffUs));
+  const backoffUs = Math.max(
+    site.timeoutUs,
+    ...site.retrying.map(({ policy }) => policy.retry!.initialBackoffUs),
+  );
   const calls = site.retrying.filter(({ policy: { retry } }) => {
     const isFixed = typeof retry!.jitter === "object" && retry!.jitter[0] === retry!.jitter[1];
     return retry!.initialBackoffUs < site.timeoutUs || (isFixed && retry!.additiveJitterUs === 0);
   });
-  return changePolicies(site, calls, `Backoff from ${formatTime(backoffUs)} with full jitter`, ({ retry }) => ({
-    "retry.initialBackoff": formatDuration(backoffUs),
-    "retry.jitter": "0%..100%",
-    ...(retry!.maxBackoffUs < 8 * backoffUs && { "retry.maxBackoff": formatDuration(8 * backoffUs) }),
-  }));
+  return changePolicies(
+    site,
+    calls,
+    `Backoff from ${formatTime(backoffUs)} with full jitter`,
+    ({ retry }) => ({
+      "retry.initialBackoff": formatDuration(backoffUs),
+      "retry.jitter": "0%..100%",
+      ...(retry!.maxBackoffUs < 8 * backoffUs && { "retry.maxBackoff": formatDuration(8 * backoffUs) }),
+    }),
+  );
 }
 
 /** Puts the breaker in front of an unavailable dependency, and otherwise at the callers that add the load. */
@@ -192,7 +208,8 @@ function boundedQueue({ path: [queue], diagnosis, timeoutUs }: Site): Proposal {
   const { concurrency = 1, queueSize = Infinity, maxLength, maxInFlight = Infinity } = optionsOf(queue);
   const drained = Math.round((diagnosis!.admitted! * timeoutUs) / 2e6 / queue.replicas.length);
   const size = drained > 0 ? drained : concurrency;
-  const current = maxLength ?? (typeof maxInFlight === "number" ? Math.min(queueSize, maxInFlight - concurrency) : 0);
+  const current =
+    maxLength ?? (typeof maxInFlight === "number" ? Math.min(queueSize, maxInFlight - concurrency) : 0);
   if (current <= size) return PRESENT;
   const key = kindOf(queue) === "queue" ? "maxLength" : "queueSize";
   return changeOption(queue, key, size, `Queue limit ${size}${perReplica(queue)}`);
@@ -228,7 +245,13 @@ function rateLimit(site: Site): Proposal {
   const [queue] = path;
   const admitted = TARGET_UTILIZATION * (diagnosis?.admitted ?? 0);
   const { kind } = diagnosis?.bottleneck ?? {};
-  if (queue === undefined || admitted < 1 || kind === undefined || kind === "unavailable" || kind === "deadlock")
+  if (
+    queue === undefined ||
+    admitted < 1 ||
+    kind === undefined ||
+    kind === "unavailable" ||
+    kind === "deadlock"
+  )
     return "no capacity was measured";
   const rateOf = (shares: number): number => Number((admitted / shares).toPrecision(2));
   if (kindOf(queue) === "service" || kindOf(queue) === "load-balancer") {
@@ -238,15 +261,21 @@ function rateLimit(site: Site): Proposal {
   }
   if (clientCalls.length === 0 || clientCalls.some(({ to }) => to !== queue))
     return "the system with the queue has no rate limit";
-  const rate = rateOf(clientCalls.reduce((count, { from }) => count + (isSystem(from) ? 0 : from.clients.length), 0));
+  const rate = rateOf(
+    clientCalls.reduce((count, { from }) => count + (isSystem(from) ? 0 : from.clients.length), 0),
+  );
   const calls = clientCalls.filter(({ policy }) => policy.rateLimit === undefined);
   return changePolicies(site, calls, `${rate} req/s per client`, () => ({ rateLimit: `${rate}/s` }));
 }
 
 function coalescing({ calls }: Site): Proposal {
-  const caches = Array.from(new Set(calls.flatMap(({ from }) => (isSystem(from) && kindOf(from) === "cache" ? from : []))));
+  const caches = Array.from(
+    new Set(calls.flatMap(({ from }) => (isSystem(from) && kindOf(from) === "cache" ? from : []))),
+  );
   if (caches.length === 0) return "no cache is in front of the bottleneck";
-  const plain = caches.filter((cache) => optionsOf(cache).singleFlight !== true && optionsOf(cache).leases !== true);
+  const plain = caches.filter(
+    (cache) => optionsOf(cache).singleFlight !== true && optionsOf(cache).leases !== true,
+  );
   if (plain.length === 0) return PRESENT;
   return {
     change: `One fetch per key${at(plain)}`,
@@ -263,7 +292,12 @@ function moreCapacity({ path, diagnosis }: Site): Proposal {
   const { cpuPerEvent } = bottleneck.settings;
   if (kind === "cores") return changeOption(bottleneck, "cores", 2 * cores!, "2× cores");
   if (kind === "pool")
-    return changeOption(bottleneck, `pools.${resource}.size`, 2 * pools![resource]!.size, `2× size of pool ${resource}`);
+    return changeOption(
+      bottleneck,
+      `pools.${resource}.size`,
+      2 * pools![resource]!.size,
+      `2× size of pool ${resource}`,
+    );
   if (kind === "connections" && connections !== undefined)
     return changeOption(bottleneck, "connections.max", 2 * connections.max, "2× connections");
   if (kind === "cpu" && typeof cpuPerEvent === "number" && cpuPerEvent > 1)
@@ -275,7 +309,10 @@ function moreCapacity({ path, diagnosis }: Site): Proposal {
   // With contention, more concurrency slows every request down.
   if (contention !== undefined)
     return typeof bottleneck.settings.nodes === "number"
-      ? { change: `2× replicas${at([bottleneck])}`, set: [setting(bottleneck.nodesAt, 2 * bottleneck.settings.nodes)] }
+      ? {
+          change: `2× replicas${at([bottleneck])}`,
+          set: [setting(bottleneck.nodesAt, 2 * bottleneck.settings.nodes)],
+        }
       : "its replicas are listed by name";
   const services = path.filter((system) => kindOf(system) === "service");
   return {

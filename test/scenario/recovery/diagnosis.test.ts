@@ -27,7 +27,13 @@ it("follows blocked services from the queue to the one that is saturated by its 
     headline: "Retries keep payments saturated",
     isOngoing: true,
     path: ["frontend", "checkout", "payments"],
-    bottleneck: { system: "payments", kind: "work", capacity: near(200), offered: near(300), firstAttempts: near(100) },
+    bottleneck: {
+      system: "payments",
+      kind: "work",
+      capacity: near(200),
+      offered: near(300),
+      firstAttempts: near(100),
+    },
     loop: "client-retries",
     retrying: ["users"],
   });
@@ -37,7 +43,13 @@ it("finds the saturated CPU of a cluster", () => {
   // Each request takes 2 ms of CPU time, and the clients start 350 per second.
   expect(galleryDiagnosis("overload/retry-storm")).toMatchObject({
     headline: "Retries keep the CPU of n1 saturated",
-    bottleneck: { system: "cluster", nodes: ["n1"], kind: "cpu", capacity: near(500), firstAttempts: near(350) },
+    bottleneck: {
+      system: "cluster",
+      nodes: ["n1"],
+      kind: "cpu",
+      capacity: near(500),
+      firstAttempts: near(350),
+    },
     loop: "client-retries",
   });
 });
@@ -99,7 +111,12 @@ it("names a load balancer's connection limit", () => {
 
 it("does not blame a service whose calls hang in a partition", () => {
   const services = `api: { concurrency: 5, serviceTime: 1ms, calls: db, policy: {} }, ${DB}`;
-  const diagnosis = diagnosisOf(services, "calls: api, rate: 50/s, policy: {}", "{ at: 4s, isolate: db }", 10);
+  const diagnosis = diagnosisOf(
+    services,
+    "calls: api, rate: 50/s, policy: {}",
+    "{ at: 4s, isolate: db }",
+    10,
+  );
   expect(diagnosis).toMatchObject({ path: ["api"], loop: "unknown" });
   expect(diagnosis.bottleneck).toBeUndefined();
 });
@@ -121,9 +138,15 @@ it("finds no bottleneck in a system with spare capacity", () => {
 it.each([
   ["caches/cold-cache", { loop: "cache-misses", bottleneck: { system: "database", capacity: near(400) } }],
   ["overload/health-check-cascade", { loop: "ejections" }],
-  ["overload/thread-pool-exhaustion", { isOngoing: false, bottleneck: { system: "reviews", kind: "unavailable" } }],
+  [
+    "overload/thread-pool-exhaustion",
+    { isOngoing: false, bottleneck: { system: "reviews", kind: "unavailable" } },
+  ],
   ["services/pool-deadlock", { bottleneck: { system: "orders", kind: "deadlock" } }],
-  ["messages/unbounded-queue", { path: ["jobs", "workers"], bottleneck: { capacity: near(100), offered: near(120) } }],
+  [
+    "messages/unbounded-queue",
+    { path: ["jobs", "workers"], bottleneck: { capacity: near(100), offered: near(120) } },
+  ],
   ["messages/poison-message", { loop: "redeliveries" }],
 ])("agrees with the lesson of %s", (name, expected) => {
   expect(galleryDiagnosis(name)).toMatchObject(expected);

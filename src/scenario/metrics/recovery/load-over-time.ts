@@ -36,7 +36,8 @@ export function loadOverTime(cluster: Cluster): LoadOverTime {
     );
     const totals = points.map(({ values }) => sum(columns.map((at) => values[at]!)));
     return points.map(
-      ({ timeUs }, at) => ((totals[at]! - (totals[at - 1] ?? 0)) * 1e6) / (timeUs - (points[at - 1]?.timeUs ?? 0)),
+      ({ timeUs }, at) =>
+        ((totals[at]! - (totals[at - 1] ?? 0)) * 1e6) / (timeUs - (points[at - 1]?.timeUs ?? 0)),
     );
   };
   let [succeeded, counted] = [0, 0];

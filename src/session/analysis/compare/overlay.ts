@@ -18,5 +18,9 @@ export function overlayRuns(runs: readonly (RunSoFar & { readonly label: string 
       label: run.label,
       values: seriesValues(run, name, nodesNamed(run.info, "clients"), intervalUs),
     }));
-  return { timesUs: pointTimes(untilUs, intervalUs), goodput: seriesOf("goodput"), offered: seriesOf("offered-load") };
+  return {
+    timesUs: pointTimes(untilUs, intervalUs),
+    goodput: seriesOf("goodput"),
+    offered: seriesOf("offered-load"),
+  };
 }

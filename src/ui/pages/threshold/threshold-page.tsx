@@ -129,7 +129,11 @@ function ThresholdResults({ urlParams, search }: ThresholdResultsProps): ReactNo
       <RunsChart {...{ plan, searchState }} onOpen={open} />
       <RunList runs={searchState.runs} onOpen={open} />
       <p className="threshold-more">
-        <button type="button" className="outline" onClick={() => void from.hashOf([]).then(compareMitigations)}>
+        <button
+          type="button"
+          className="outline"
+          onClick={() => void from.hashOf([]).then(compareMitigations)}
+        >
           Compare mitigations
         </button>
       </p>

@@ -65,7 +65,11 @@ function BackToMitigations({ runs }: { readonly runs: readonly RunState[] }): Re
   const baseline = runs.find(({ info }) => info !== undefined && subjectOf(info) === subject)?.info;
   if (baseline === undefined) return null;
   return (
-    <button type="button" className="outline" onClick={() => void showBranch(baseline.branch).then(() => compareWith(undefined))}>
+    <button
+      type="button"
+      className="outline"
+      onClick={() => void showBranch(baseline.branch).then(() => compareWith(undefined))}
+    >
       Back to mitigations
     </button>
   );

@@ -36,7 +36,8 @@ const CHART_HEIGHT = 232;
 /** Plots the goodput and the offered load of several variants, with the faults of the open run. */
 export function Overlay({ timesUs, goodput, offered }: OverlayProps): ReactNode {
   const { info, data, computedUs, done } = useRun((state) => state);
-  const faults = info === undefined || data === undefined ? [] : faultMarksOf({ info, data, computedUs, done });
+  const faults =
+    info === undefined || data === undefined ? [] : faultMarksOf({ info, data, computedUs, done });
   const common = { unit: "req/s", timesUs, faults, height: CHART_HEIGHT };
   return (
     <div className="compare-overlay">

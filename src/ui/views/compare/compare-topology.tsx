@@ -24,7 +24,11 @@ import { playheadNow } from "../../run/state/playhead-store.ts";
 import "./compare.css";
 
 /** Shows the topology views of both runs with a common playhead, and where the runs diverge. */
-export function CompareTopology({ hidesDivergence = false }: { readonly hidesDivergence?: boolean }): ReactNode {
+export function CompareTopology({
+  hidesDivergence = false,
+}: {
+  readonly hidesDivergence?: boolean;
+}): ReactNode {
   const [isHidden, setHidden] = useState(hidesDivergence);
   useEffect(() => {
     const cleanups = [syncComparedStores(), followDifference(), keepRunsDistinct()];

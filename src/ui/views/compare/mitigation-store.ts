@@ -53,7 +53,9 @@ export function startMitigations(info: RunInfo, seeds = useMitigations.getState(
   const onProgress = (progress: ExperimentProgress): void => {
     const computed = cache.size - cached;
     const remainingMs =
-      computed < 3 ? undefined : ((performance.now() - startMs) / computed) * (progress.expected - progress.runs);
+      computed < 3
+        ? undefined
+        : ((performance.now() - startMs) / computed) * (progress.expected - progress.runs);
     useMitigations.setState({ progress, remainingMs });
     if (comparison.progress.runs === finishedSeeds) return;
     finishedSeeds = comparison.progress.runs;

@@ -33,15 +33,23 @@ export function Mitigations({ info }: { readonly info: RunInfo }): ReactNode {
   const { baseline, mitigations = [] } = ranking ?? {};
   const names = chosen ?? mitigations.slice(0, DEFAULT_LINES).map(({ name }) => name);
   const shown =
-    baseline === undefined ? [] : [baseline, ...names.flatMap((one) => mitigations.filter(({ name }) => name === one))];
+    baseline === undefined
+      ? []
+      : [baseline, ...names.flatMap((one) => mitigations.filter(({ name }) => name === one))];
   const toggle = (name: string): void =>
-    setChosen(names.includes(name) ? names.filter((one) => one !== name) : [...names, name].slice(-MAX_LINES));
+    setChosen(
+      names.includes(name) ? names.filter((one) => one !== name) : [...names, name].slice(-MAX_LINES),
+    );
   const seriesOf = (key: "goodput" | "offered") =>
     shown.map((outcome) => ({ label: shortName(outcome.name, MAX_LABEL_LENGTH), ...outcome[key] }));
   const isRunning = useMitigations((state) => state.phase === "running");
   return (
     <>
-      <CompareHead headline={baseline === undefined && isRunning ? "Trying mitigations…" : (ranking?.headline ?? "No result yet")}>
+      <CompareHead
+        headline={
+          baseline === undefined && isRunning ? "Trying mitigations…" : (ranking?.headline ?? "No result yet")
+        }
+      >
         {ranking?.diagnosis !== undefined && `Baseline: ${ranking.diagnosis.headline}. `}
         <Progress info={info} />
       </CompareHead>
@@ -74,7 +82,9 @@ function Progress({ info }: { readonly info: RunInfo }): ReactNode {
     );
   return (
     <span className="compare-progress" role={phase === "failed" ? "alert" : undefined}>
-      {phase === "failed" ? `The comparison failed: ${error}` : `Canceled after ${pluralize(ranking?.seeds ?? 0, "seed")}.`}
+      {phase === "failed"
+        ? `The comparison failed: ${error}`
+        : `Canceled after ${pluralize(ranking?.seeds ?? 0, "seed")}.`}
       <button type="button" className="textual" onClick={() => startMitigations(info)}>
         Resume
       </button>
@@ -156,7 +166,12 @@ function Ranking({ ranking, baseline, shown, onToggle }: RankingProps): ReactNod
               <Estimate label="Availability" cell={cells.availability} />
               <td>
                 {outcome !== baseline && (
-                  <button type="button" className="outline" aria-label={`Apply: ${name}`} onClick={() => void apply(outcome)}>
+                  <button
+                    type="button"
+                    className="outline"
+                    aria-label={`Apply: ${name}`}
+                    onClick={() => void apply(outcome)}
+                  >
                     Apply
                   </button>
                 )}
@@ -169,7 +184,13 @@ function Ranking({ ranking, baseline, shown, onToggle }: RankingProps): ReactNod
   );
 }
 
-function Estimate({ label, cell }: { readonly label: string; readonly cell: readonly [string, string] }): ReactNode {
+function Estimate({
+  label,
+  cell,
+}: {
+  readonly label: string;
+  readonly cell: readonly [string, string];
+}): ReactNode {
   return (
     <td data-label={label}>
       <b>{cell[0]}</b> <span className="quiet">{cell[1]}</span>

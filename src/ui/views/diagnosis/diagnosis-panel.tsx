@@ -54,7 +54,8 @@ function KeyEvents({ diagnosis: { path, toUs } }: { readonly diagnosis: Diagnosi
   const { info, data, report } = useRun((state) => state);
   if (info === undefined || data?.samples === undefined) return null;
   const load = loadOf(info, data);
-  const events = load.group(path[0]!) === undefined ? [] : incidentTimeline(load, data, path[0]!, toUs, report);
+  const events =
+    load.group(path[0]!) === undefined ? [] : incidentTimeline(load, data, path[0]!, toUs, report);
   const shown = events.filter(({ kind }) => kind !== "alert").slice(0, MAX_EVENTS);
   if (shown.length === 0) return null;
   return (
@@ -68,7 +69,8 @@ function KeyEvents({ diagnosis: { path, toUs } }: { readonly diagnosis: Diagnosi
 function Actions(): ReactNode {
   const isRestricted = useView((state) => state.hide !== undefined);
   const hasThreshold = useRun(
-    ({ report, info }) => report?.recovery !== undefined && info?.nodes.some(({ hasRate }) => hasRate) === true,
+    ({ report, info }) =>
+      report?.recovery !== undefined && info?.nodes.some(({ hasRate }) => hasRate) === true,
   );
   if (isEmbedded || isRestricted) return null;
   const findThreshold = (): void =>

@@ -30,10 +30,7 @@ export function VariantClaims(): ReactNode {
         Try
       </button>
       <span>
-        {description}{" "}
-        <span className="quiet">
-          {describeSettings(set)}
-        </span>
+        {description} <span className="quiet">{describeSettings(set)}</span>
       </span>
     </li>
   ));

@@ -45,7 +45,11 @@ export function IncidentList({ load, service, row, timeUs: nowUs }: Props): Reac
       <h3>
         <span>{title}</span>
       </h3>
-      {outcome === "invalid" && report?.diagnosis !== undefined && <p><b>{report.diagnosis.headline}</b></p>}
+      {outcome === "invalid" && report?.diagnosis !== undefined && (
+        <p>
+          <b>{report.diagnosis.headline}</b>
+        </p>
+      )}
       {times !== undefined && <p>median latency {times.now}</p>}
       {/* Wait for the run's report before showing the median latency from before the first fault. Only the report can tell that fault apart from setup steps, such as the initial ramp up to normal load. */}
       {report !== undefined && times?.before !== undefined && times.before !== times.now && (
@@ -63,7 +67,13 @@ export function IncidentList({ load, service, row, timeUs: nowUs }: Props): Reac
 }
 
 /** Lists events. Clicking one seeks to its time. */
-export function IncidentEvents({ events, label }: { readonly events: readonly IncidentEvent[]; readonly label: string }): ReactNode {
+export function IncidentEvents({
+  events,
+  label,
+}: {
+  readonly events: readonly IncidentEvent[];
+  readonly label: string;
+}): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
     <ol className="why story" aria-label={label}>
