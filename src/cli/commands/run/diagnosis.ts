@@ -9,6 +9,7 @@ export function formatDiagnosis(diagnosis: Diagnosis | undefined, file?: string)
   return [
     headline + span,
     detail,
+    ...(path.length > 1 ? [`Path from the queue to the bottleneck: ${path.join(" → ")}`] : []),
     ...(isOngoing && file !== undefined
       ? [`To rank mitigations, run with the same settings: lightcone mitigate ${shellQuote(file)}`]
       : []),

@@ -223,7 +223,8 @@ function configuredLimit(component: Component, evidence: Evidence): Omit<Limit, 
   const limit = (found: BottleneckKind) => ({ kind: found, nodes, utilization: SATURATED });
   const fractionOf = (measure: string): number =>
     ratio(window.rate(nodes, measure), window.rate(nodes, "offered"));
-  if (fractionOf("throttled") >= MIN_REJECTED) return limit("rate-limit");
+  if (fractionOf("throttled") >= MIN_REJECTED)
+    return { ...limit("rate-limit"), nodes: nodes.filter((node) => window.rate([node], "throttled") > 0) };
   const hasWaiters = window.mean(nodes, "acquire-queue-length") >= 1;
   if (hasWaiters && hasDeadlock && evidence.isFinal && fractionOf("acquire-timeouts") === 0)
     return limit("deadlock");

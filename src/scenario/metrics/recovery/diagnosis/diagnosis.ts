@@ -73,8 +73,8 @@ const BASELINE_US = 5_000_000;
 const MAX_FAULTS = 3;
 
 /**
- * Diagnoses a finished run. Examines the end of the load first, then the recovery, then the latest faults, and reports
- * the first of these in which a system is congested.
+ * Diagnoses a finished run. Examines the end of the load first. If nothing is congested then, examines the recovery
+ * and the latest faults.
  *
  * @param deadlock - The description of the deadlock that the run's checks found, if any.
  * @returns Undefined if the run has too little load, or has neither services nor a saturated node.
@@ -105,33 +105,41 @@ export function diagnose(
     drain === undefined ? 0 : (drain.lastRecoveryUs ?? drain.faultEndUs + drain.recoveryTimeUs);
   const secondHalf = (fromUs: number, toUs: number) => system.window((fromUs + toUs) / 2, toUs);
   const final = secondHalf(Math.max(lastChangeUs, recoveredUs), endUs);
-  const earlier = [
-    drain && system.window(drain.faultEndUs, drain.faultEndUs + drain.recoveryTimeUs / 2),
-    ...faults
-      .slice(-MAX_FAULTS)
-      .toReversed()
-      .map(({ fromUs, toUs }) => secondHalf(fromUs, Math.min(toUs - 1, endUs))),
-  ];
   const services = system.components.filter(({ kind }) => kind === "service");
   const isSampled = services.every(({ nodes }) => final?.has(nodes, "busy-slot-time") !== false);
-  for (const window of [final, ...earlier]) {
-    const queue = window && isSampled && findQueue(system.components, window);
-    if (window === undefined || queue === undefined || queue === false) continue;
+  const examine = (window: LoadWindow | undefined): Diagnosis | undefined => {
+    const queue = isSampled && window !== undefined ? findQueue(system.components, window) : undefined;
+    if (window === undefined || queue === undefined) return undefined;
     const active = faults.filter(
       (one) => one.fromUs < window.toUs && (one.isLasting || one.toUs > window.fromUs),
     );
-    const isFinal = window === final;
-    const evidence = { window, active, isFinal, hasDeadlock: deadlock !== undefined };
+    const evidence = { window, active, isFinal: window === final, hasDeadlock: deadlock !== undefined };
     return explain(queue, evidence, baselineOf(system, faults, window), deadlock);
-  }
-  if (final === undefined || !hasServices(cluster.nodes)) return undefined;
+  };
+  // An earlier congestion does not explain an outage that lasts without one.
+  const found =
+    examine(final) ??
+    (recovery?.kind === "not-recovered"
+      ? undefined
+      : mostTelling([
+          examine(drain && system.window(drain.faultEndUs, drain.faultEndUs + drain.recoveryTimeUs / 2)),
+          ...faults
+            .slice(-MAX_FAULTS)
+            .toReversed()
+            .map(({ fromUs, toUs }) => examine(secondHalf(fromUs, Math.min(toUs - 1, endUs)))),
+        ]));
+  if (found !== undefined || final === undefined || !hasServices(cluster.nodes)) return found;
   const failed = ratio(
     totals(final.fromUs, final.toUs, "failed"),
     totals(final.fromUs, final.toUs, "requests"),
   );
   const isHealthy = failed < 0.01 && (recovery === undefined || recovery.kind === "recovered");
   return {
-    headline: !isSampled ? "Bottleneck unknown" : isHealthy ? "No bottleneck at this load" : "Cause unknown",
+    headline: !isSampled
+      ? "Bottleneck unknown"
+      : isHealthy
+        ? "No bottleneck at this load"
+        : "No bottleneck found",
     detail: isSampled
       ? describeSpareCapacity(services, final)
       : "With `run.record: metrics`, utilization is not sampled unless a metric such as `utilization` requests it.",
@@ -142,6 +150,19 @@ export function diagnose(
     loop: isHealthy && isSampled ? "none" : "unknown",
     retrying: [],
   };
+}
+
+/**
+ * Chooses among the diagnoses of past time spans. A feedback loop says the most. Next is the cause of a backlog, unless
+ * it only repeats the fault, as a queue at a paused service does.
+ */
+function mostTelling(candidates: readonly (Diagnosis | undefined)[]): Diagnosis | undefined {
+  const all = candidates.filter((one) => one !== undefined);
+  const isCause = ({ bottleneck, path }: Diagnosis): boolean =>
+    bottleneck?.kind === "unavailable"
+      ? path.length > 1
+      : (bottleneck?.offered ?? 0) > (bottleneck?.capacity ?? Infinity);
+  return all.find(({ loop }) => loop !== "none" && loop !== "unknown") ?? all.find(isCause) ?? all[0];
 }
 
 /** Returns the latest time before one of the faults that precede `window` in which nothing was congested. */
@@ -182,7 +203,9 @@ function explain(
     isOngoing,
     path: (limit?.path ?? [queue]).map(({ name }) => name),
     admitted:
-      demand !== undefined && limit?.path.length === 1
+      demand !== undefined &&
+      limit?.path.length === 1 &&
+      (limit.kind === "cpu" || limit.nodes.length === queue.nodes.length)
         ? demand.throughput
         : flowThrough(queue, window).admitted,
     retrying: demand?.repeaters.flatMap(({ callers }) => callers.map(({ name }) => name)) ?? [],
@@ -212,9 +235,7 @@ function explain(
     limit.kind === "concurrency"
       ? `Its slots ${tense("wait", "waited")} for dependencies that are not saturated.`
       : "",
-    queue === target
-      ? ""
-      : `Requests ${tense("queue", "queued")} at ${queue.name}, which ${tense("waits", "waited")} for it${limit.path.length > 2 ? ` through ${formatList(common.path.slice(1, -1))}` : ""}.`,
+    queue === target ? "" : `Requests ${tense("queue", "queued")} upstream, at ${queue.name}.`,
   ];
   const detail = sentences.filter((sentence) => sentence !== "").join(" ");
   return {
