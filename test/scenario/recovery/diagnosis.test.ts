@@ -92,7 +92,8 @@ it.each([
   ["lock", "concurrency: 50, locks: { p: { perKey: false } }, endpoints: { e: { lock: p, call: db } }"],
   ["rate-limit", "concurrency: 50, serviceTime: 1ms, rateLimit: 100/s"],
 ])("names the limit of a service: %s", (kind, options) => {
-  const services = `api: { ${options} }, db: { concurrency: 100, serviceTime: constant(10ms) }`;
+  const db = options.includes("db") ? ", db: { concurrency: 100, serviceTime: constant(10ms) }" : "";
+  const services = `api: { ${options} }${db}`;
   const target = options.includes("endpoints") ? "api.e" : "api";
   expect(diagnosisOf(services, `calls: ${target}, rate: 150/s, policy: {}`, "", 6).bottleneck).toMatchObject({
     system: "api",
