@@ -101,22 +101,23 @@ const MECHANISMS: readonly (readonly [RegExp, string])[] = [
   [/\blifo\b/, "LIFO queue"],
   [/maxInFlight|queueSize|maxLength/, "Queue limit"],
   [/singleFlight/, "Request coalescing"],
+  [/propagateDeadline/, "Deadline propagation"],
   [/concurrency/, "Concurrency"],
   [/"load":/, "Traffic change"],
+  [/policy/, "Policy change"],
 ];
 
 /**
- * Returns a short name for the variant that a claim defines, such as "Retry budget". A single plain value is named by
- * its setting. If no mechanism is recognized, the name is the claim's description.
+ * Returns a short name for a variant, such as "Retry budget". A single plain value is named by its setting, as in
+ * "maxAttempts: 1".
  */
-export function formatVariantName(
-  set: readonly (readonly [name: string, value: string])[],
-  description: string,
-): string {
-  const [first] = set;
-  if (set.length === 1 && !/^[[{]/.test(first![1]))
-    return formatSettingLabel(first![0].replace(/^.*\./, ""), first![1]);
+export function formatVariantName(set: readonly (readonly [name: string, value: string])[]): string {
+  const [name = "", value = ""] = set[0] ?? [];
+  if (set.length === 1 && !/^[[{]/.test(value)) return formatSettingLabel(name.replace(/^.*\./, ""), value);
   const text = set.flat().join(" ");
-  const mechanism = /\bfalse\b/.test(text) ? undefined : MECHANISMS.find(([pattern]) => pattern.test(text));
-  return mechanism?.[1] ?? description.replace(/^\d+\.\s+/, "").replace(/\.$/, "");
+  // A variant that turns a mechanism off must not be named after it.
+  return (
+    (/\bfalse\b/.test(text) ? undefined : MECHANISMS.find(([pattern]) => pattern.test(text))?.[1]) ??
+    "Variant"
+  );
 }

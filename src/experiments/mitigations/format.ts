@@ -55,6 +55,9 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
       ? "One seed gives no confidence interval for a mean."
       : `Means over the same ${seeds} seeds, with ${formatPercent(confidence)} confidence intervals.`,
     ...(baseline.recovered === undefined ? [] : ["Time to recovery covers only the runs that recovered."]),
+    ...([baseline, ...mitigations].some(({ recovered }) => (recovered?.inconclusive ?? 0) > 0)
+      ? ["A longer run.until may decide the inconclusive runs."]
+      : []),
     ...(stopped === 0 ? [] : [`Left out: ${pluralize(stopped, "run")} that exceeded run.limits.`]),
     ...(reasons.length === 0 ? [] : [`Not tried: ${reasons.join("; ")}.`]),
   ];

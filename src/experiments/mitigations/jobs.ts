@@ -129,7 +129,7 @@ function claimedMitigations(source: SweepSource, scenario: Scenario): Mitigation
     const faults = faultsOf(variant.value);
     const [added, ...others] = faults.filter((fault) => !known.has(keyOf(fault)));
     if (faults.length - others.length - (added === undefined ? 0 : 1) < known.size) return [];
-    const name = formatVariantName(set, description);
+    const name = formatVariantName(set);
     return {
       name: added === undefined ? name : `${name} at ${formatTime(added.atUs)}`,
       change: description.replace(/^\d+\.\s+/, "").replace(/\.$/, ""),

@@ -14,8 +14,9 @@ export function overlayRuns(runs: readonly (RunSoFar & { readonly label: string 
   const untilUs = Math.max(...runs.map(({ info }) => info.untilUs));
   const intervalUs = intervalFor(untilUs);
   const seriesOf = (name: "goodput" | "offered-load"): Series[] =>
-    runs.map((run) => ({
+    runs.map((run, index) => ({
       label: run.label,
+      ...(index === 1 && { tone: "blue", dash: "dashed" }),
       values: seriesValues(run, name, nodesNamed(run.info, "clients"), intervalUs),
     }));
   return {

@@ -8,7 +8,7 @@ import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { branchNameOf, CompareVerdicts } from "./compare-panels.tsx";
 import { CompareHead, Overlay } from "./compare-parts.tsx";
 import { CompareTopology } from "./compare-topology.tsx";
-import { subjectOf, useMitigations } from "./mitigation-store.ts";
+import { hasMitigations } from "./mitigation-store.ts";
 
 const CompareDiagram = onDemandWithoutSuspense(
   async () => (await import("./compare-diagram.tsx")).CompareDiagram,
@@ -61,15 +61,14 @@ function headlineOf(runs: readonly RunState[]): string {
 
 /** Returns to the ranking, if it was computed for one of the two branches. */
 function BackToMitigations({ runs }: { readonly runs: readonly RunState[] }): ReactNode {
-  const subject = useMitigations((state) => state.subject);
-  const baseline = runs.find(({ info }) => info !== undefined && subjectOf(info) === subject)?.info;
+  const baseline = runs.findLast(({ info }) => info !== undefined && hasMitigations(info))?.info;
   if (baseline === undefined) return null;
+  const goBack = (): void => {
+    compareWith(undefined);
+    void showBranch(baseline.branch);
+  };
   return (
-    <button
-      type="button"
-      className="outline"
-      onClick={() => void showBranch(baseline.branch).then(() => compareWith(undefined))}
-    >
+    <button type="button" className="outline" onClick={goBack}>
       Back to mitigations
     </button>
   );

@@ -34,22 +34,27 @@ export const useMitigations = create<MitigationState>(() => ({
 export const subjectOf = ({ text, seed }: RunInfo): string => `${seed}\n${text}`;
 
 let pool: WorkerPool | undefined;
-/** The finished jobs of the current subject, for resuming and for adding seeds. */
-let cache = new Map<string, MitigationOutput>();
+/** The finished jobs of the latest subjects, for resuming, for adding seeds and for returning from a branch. */
+const caches = new Map<string, Map<string, MitigationOutput>>();
+const MAX_SUBJECTS = 4;
+
+export const hasMitigations = (info: RunInfo): boolean => (caches.get(subjectOf(info))?.size ?? 0) > 0;
 
 export function startMitigations(info: RunInfo, seeds = useMitigations.getState().seeds): void {
   pool?.stop();
   const subject = subjectOf(info);
-  if (subject !== useMitigations.getState().subject) {
-    cache = new Map();
+  const cache = caches.get(subject) ?? new Map<string, MitigationOutput>();
+  caches.delete(subject);
+  caches.set(subject, cache);
+  if (caches.size > MAX_SUBJECTS) caches.delete(caches.keys().next().value!);
+  if (subject !== useMitigations.getState().subject)
     useMitigations.setState({ ranking: undefined, progress: undefined });
-  }
   useMitigations.setState({ subject, seeds, phase: "running", remainingMs: undefined });
   const own = (pool = startWorkerPool());
   const comparison = new MitigationComparison({ seeds, diagnosedSeed: info.seed });
   const jobs = mitigationJobs({ file: info.file, text: info.text, set: [] });
   const [startMs, cached] = [performance.now(), cache.size];
-  let finishedSeeds = -1;
+  let rankedRuns = -1;
   const onProgress = (progress: ExperimentProgress): void => {
     const computed = cache.size - cached;
     const remainingMs =
@@ -57,8 +62,8 @@ export function startMitigations(info: RunInfo, seeds = useMitigations.getState(
         ? undefined
         : ((performance.now() - startMs) / computed) * (progress.expected - progress.runs);
     useMitigations.setState({ progress, remainingMs });
-    if (comparison.progress.runs === finishedSeeds) return;
-    finishedSeeds = comparison.progress.runs;
+    if (comparison.progress.runs === rankedRuns) return;
+    rankedRuns = comparison.progress.runs;
     useMitigations.setState({ ranking: comparison.result() });
   };
   const executor = withCache(own.executor(jobs), cache, (job) => JSON.stringify(job));

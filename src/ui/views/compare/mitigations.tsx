@@ -18,6 +18,8 @@ import { startMitigations, stopMitigations, subjectOf, useMitigations } from "./
 /** The number of best mitigations that the charts show at first, and the most that they can tell apart. */
 const [DEFAULT_LINES, MAX_LINES] = [3, 7];
 const MAX_LABEL_LENGTH = 24;
+/** With fewer runs, the confidence bands are so wide that they flatten the lines. */
+const MIN_BAND_RUNS = 5;
 const SEED_CHOICES = [3, 10, 30, 100];
 
 /** Tries the standard mitigations on the open run, and shows them ranked and on the same axes. */
@@ -41,7 +43,10 @@ export function Mitigations({ info }: { readonly info: RunInfo }): ReactNode {
       names.includes(name) ? names.filter((one) => one !== name) : [...names, name].slice(-MAX_LINES),
     );
   const seriesOf = (key: "goodput" | "offered") =>
-    shown.map((outcome) => ({ label: shortName(outcome.name, MAX_LABEL_LENGTH), ...outcome[key] }));
+    shown.map(({ name, runs, [key]: mean }) => ({
+      label: shortName(name, MAX_LABEL_LENGTH),
+      ...(runs < MIN_BAND_RUNS ? { values: mean.values } : mean),
+    }));
   const isRunning = useMitigations((state) => state.phase === "running");
   return (
     <>

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { formatSettingLabel, formatVariantName, isDeepEqual } from "../../../base/index.ts";
+import { formatSettingLabel, formatVariantName } from "../../../base/index.ts";
 import type { RunInfo } from "../../../session/index.ts";
 import { edit, showBranch } from "../../run/engine/run-controller.ts";
 import { formatWordList } from "../../shared/format/list.ts";
@@ -59,9 +59,7 @@ export async function runWithSettings(set: Settings): Promise<void> {
     goTo(runHash({ ...view, set }));
     return;
   }
-  const claim = info?.claimsElsewhere.find((one) => isDeepEqual(one.set, set));
-  const description = claim?.description ?? set.map(([path]) => path).join(", ");
-  if (set.length > 0) await edit({ do: "variant", name: formatVariantName(set, description), set });
+  if (set.length > 0) await edit({ do: "variant", name: formatVariantName(set), set });
 }
 
 /** Lists plain values only. The claim's own sentence describes a map or a list better than YAML would. */
