@@ -73,8 +73,6 @@ function Actions(): ReactNode {
       report?.recovery !== undefined && info?.nodes.some(({ hasRate }) => hasRate) === true,
   );
   if (isEmbedded || isRestricted) return null;
-  const findThreshold = (): void =>
-    openExperiment(async () => (await import("../experiments/open-threshold.ts")).openThresholdSearch());
   const compare = (): void => {
     compareWith(undefined);
     setView({ workspace: "compare" });
@@ -82,7 +80,7 @@ function Actions(): ReactNode {
   return (
     <p className="diagnosis-actions">
       {hasThreshold && (
-        <button type="button" className="outline" onClick={findThreshold}>
+        <button type="button" className="outline" onClick={() => openExperiment("threshold")}>
           Find the recovery threshold
         </button>
       )}
