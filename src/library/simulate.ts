@@ -220,7 +220,7 @@ function evaluate(
 ): SimulationResult {
   const { scenario, cluster } = run;
   const warnings = warningsOf(scenario);
-  const result = run.result({ countsDiscarded: true, ...paused });
+  const result = run.result({ countsDiscarded: true, diagnoses: true, ...paused });
   const untriggered = outcome === "done" ? untriggeredSettings(scenario, cluster, warnings) : [];
   return { ...result, warnings, untriggered };
 }

@@ -33,6 +33,7 @@ export function evaluateBranch(branch: Branch, frontier: Cluster): RunReport {
   let extraEvents = 0;
   const evaluation = evaluateRun(branch.scenario, frontier, {
     countsDiscarded: true,
+    diagnoses: true,
     isInteractive: true,
     onProgress: () => void (extraEvents += LIMIT_CHECK_INTERVAL),
     shouldStop: () => extraEvents >= MAX_EXTRA_EVENTS,

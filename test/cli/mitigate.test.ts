@@ -22,7 +22,7 @@ it("prints a diagnosis, and the flags of a mitigation that ends the outage", asy
   expect(out).toMatch(/Baseline +0 of 2 .* Not within 8 s/);
   const [, setting] = /Load shedding: Queue timeout 200 ms at shop\n +--set (\S+)/.exec(out)!;
   expect((await run("run", file, "--set", setting!)).out).toMatch(/Recovered/);
-}, 60_000);
+});
 
 it("says that a scenario without load has nothing to mitigate", async () => {
   const { code, out } = await run("mitigate", "clocks/lamport-and-vector", "--json");

@@ -101,7 +101,7 @@ test("ranks mitigations whose settings reproduce their results", async () => {
     recovery?.kind === "recovered" ? recovery.recoveryTimeUs : NaN,
   );
   expect(best.recoveryTimeUs!.value).toBeCloseTo((timesToRecover[0]! + timesToRecover[1]!) / 2);
-}, 60_000);
+});
 
 /** Ranks variants by their recovery times in seconds, one per seed. The first variant is the baseline. */
 function rank(variants: Record<string, readonly (number | undefined)[]>) {

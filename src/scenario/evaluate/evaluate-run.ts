@@ -146,7 +146,7 @@ export interface EvaluateOptions {
    * It is reported in `RunReport.discarded`, unless the scenario already reports it as the metric `discarded-writes`.
    */
   readonly countsDiscarded?: boolean;
-  /** Whether to find the bottleneck and the feedback loop. Default: `countsDiscarded`, which standalone runs set. */
+  /** Whether to find the bottleneck and the feedback loop. Default: false. */
   readonly diagnoses?: boolean;
   /**
    * Whether the run overrides the scenario's settings. If so, a violation that the scenario expects is allowed but not
@@ -284,9 +284,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   const recovery = done ? recoveryOfView(view) : undefined;
   const deadlock = checks.find(({ name, verdict }) => name === "no-deadlock" && verdict === "invalid");
   const diagnosis =
-    done && (options.diagnoses ?? options.countsDiscarded) === true
-      ? diagnose(cluster, recovery, deadlock?.why)
-      : undefined;
+    done && options.diagnoses === true ? diagnose(cluster, recovery, deadlock?.why) : undefined;
   const unreached = scenario.metrics.map((metric) => {
     // A recovery metric without a `to` clause measures the run's last fault. In an unfinished run, more faults may
     // follow, so the metric has no value yet.

@@ -113,8 +113,8 @@ export interface RunResult {
    */
   readonly recovery?: Recovery;
   /**
-   * The bottleneck and the feedback loop that keeps it saturated. Present for a finished single run under load that has
-   * services or a saturated node.
+   * The bottleneck and the feedback loop that keeps it saturated. Present with `EvaluateOptions.diagnoses`, for a
+   * finished run under load that has services or a saturated node.
    */
   readonly diagnosis?: Diagnosis;
   /**

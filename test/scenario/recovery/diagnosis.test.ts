@@ -1,16 +1,22 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import type { Diagnosis } from "../../../src/scenario/index.ts";
-import { open, resultOf } from "../open.ts";
+import { createRun, type Diagnosis } from "../../../src/scenario/index.ts";
+import { open } from "../open.ts";
 import { SHOP } from "./shop.ts";
+
+function diagnose(text: string): Diagnosis | undefined {
+  const run = createRun(open(text));
+  run.advance();
+  return run.result({ diagnoses: true }).diagnosis;
+}
 
 function diagnosisOf(services: string, clients: string, faults = "", seconds = 20): Diagnosis {
   const text = `lightcone: 2\ntitle: T\nservices: { ${services} }\nclients: { c: { arrivals: constant, ${clients} } }\nnetwork: { latency: 100us }\nfaults: [${faults}]\nrun: { until: ${seconds}s }`;
-  return resultOf(open(text)).diagnosis!;
+  return diagnose(text)!;
 }
 
 function galleryDiagnosis(name: string): Diagnosis | undefined {
-  return resultOf(open(readFileSync(`scenarios/${name}.yaml`, "utf8"))).diagnosis;
+  return diagnose(readFileSync(`scenarios/${name}.yaml`, "utf8"));
 }
 
 /** Matches a measured rate within 10% of its theoretical value. */
@@ -23,7 +29,7 @@ const PAUSE = "{ at: 4s, pause: db, for: 2s }";
 
 it("follows blocked services from the queue to the one that is saturated by its own work", () => {
   // Payments serves 8 / 40 ms = 200 requests per second, and the clients make 3 attempts at 100 per second.
-  expect(resultOf(open(SHOP)).diagnosis).toMatchObject({
+  expect(diagnose(SHOP)).toMatchObject({
     headline: "Retries keep payments saturated",
     isOngoing: true,
     path: ["frontend", "checkout", "payments"],

@@ -174,7 +174,7 @@ async function run(name: string, options: RunOptions, cancellation: Cancellation
   const evaluationStartMs = performance.now();
   const evaluated = await evaluate(
     simulation,
-    { ...limits, shouldStop, countsDiscarded: true },
+    { ...limits, shouldStop, countsDiscarded: true, diagnoses: true },
     cancellation,
   );
   const evaluationMs = wallMsSince(evaluationStartMs);
