@@ -7,6 +7,7 @@ import {
   waitForFingerprint,
   openFaults,
   clock,
+  openCompareChooser,
   waitForRun,
   predict,
   scrubTo,
@@ -24,14 +25,6 @@ async function crashed(page: Page, node: number, share: number): Promise<void> {
   await waitForFingerprint(page, first);
 }
 
-/** Opens the comparison chooser through the search, which is also available on a phone. */
-async function choose(page: Page): Promise<void> {
-  await page.keyboard.press("Control+k");
-  await page.locator(".search-dialog input").fill("compare with another");
-  await page.locator(".search-dialog input").press("Enter");
-  await page.getByRole("heading", { name: /^Compare .* with$/ }).waitFor();
-}
-
 const begin = (page: Page): Promise<void> =>
   page.getByRole("dialog").getByRole("button", { name: "Compare" }).click();
 
@@ -43,7 +36,7 @@ browserTest(
     await predict(page);
     await crashed(page, 2, 0.15);
     await scrubTo(page, 0.24);
-    await page.getByRole("button", { name: "Compare", exact: true }).click();
+    await openCompareChooser(page);
     await begin(page);
     const bar = page.locator(".compare-parting");
     await bar.getByText("They diverge at 1.500 s").waitFor();
@@ -77,7 +70,7 @@ browserTest("explains that two seeds give different random values from the start
   const { page, problems } = await visit("#/run/consensus/first-election?seed=7");
   await waitForRun(page);
   await waitForFingerprint(page);
-  await choose(page);
+  await openCompareChooser(page);
   await page.getByRole("textbox", { name: "Seed" }).fill("8");
   await begin(page);
   await page
@@ -97,7 +90,7 @@ browserTest(
     const { page, problems } = await visit(scenario);
     await waitForRun(page);
     await waitForFingerprint(page);
-    await choose(page);
+    await openCompareChooser(page);
     const dialog = page.getByRole("dialog");
     await dialog.getByRole("combobox", { name: "Parameter" }).selectOption({ label: "heartbeatInterval" });
     await dialog.getByRole("textbox", { name: "Value" }).fill("often");
@@ -118,7 +111,7 @@ browserTest("preserves the comparison across an edit and a reload", async ({ vis
   const { page, problems } = await visit(scenario);
   await waitForRun(page);
   await crashed(page, 2, 0.15);
-  await choose(page);
+  await openCompareChooser(page);
   await begin(page);
   await page.getByText("They diverge at 1.500 s").waitFor();
   await page.getByRole("button", { name: /^Fault crash n3/ }).focus();
@@ -144,7 +137,7 @@ browserTest("deletes a compared branch from either side", async ({ visit }) => {
   const first = await waitForFingerprint(page);
   for (const isShown of [true, false]) {
     await crashed(page, 2, 0.15);
-    await choose(page);
+    await openCompareChooser(page);
     await begin(page);
     await page.getByText("They diverge at 1.500 s").waitFor();
     if (!isShown) await page.getByRole("button", { name: "Swap" }).click();

@@ -9,6 +9,7 @@ import { newPage, browserTest, screenshot } from "./browser.ts";
 import {
   waitForFingerprint,
   openFaults,
+  openCompareChooser,
   waitForRun,
   openShare,
   scrubTo,
@@ -154,7 +155,7 @@ browserTest("exports two compared runs as one image that labels each run", async
   await openFaults(page.locator(".node").nth(2));
   await page.getByRole("menuitem", { name: "Crash", exact: true }).click();
   await scrubTo(page, 0.24);
-  await page.getByRole("button", { name: "Compare", exact: true }).click();
+  await openCompareChooser(page);
   await page.getByRole("dialog").getByRole("button", { name: "Compare" }).click();
   await page.locator(".compare-parting").getByText("They diverge").waitFor();
   await until("both are drawn", async () => (await page.locator(".topology-drawing .node").count()) === 10);

@@ -12,6 +12,7 @@ import {
   waitForFingerprint,
   isFocused,
   nodeButton,
+  openCompareChooser,
   waitForRun,
   playSlowly,
   openShare,
@@ -49,7 +50,7 @@ browserTest(
     await waitForRun(page);
     await scrubTo(page, 0.4);
     await crash(page, 0);
-    await page.getByRole("button", { name: "Compare", exact: true }).click();
+    await openCompareChooser(page);
     await page.getByRole("dialog").getByRole("button", { name: "Compare" }).click();
     const bar = page.locator(".compare-parting");
     await bar.getByText(/They diverge at/).waitFor();

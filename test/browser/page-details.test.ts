@@ -10,6 +10,7 @@ import {
   openFaults,
   clock,
   nodeButton,
+  openCompareChooser,
   waitForRun,
   selectFromMenu,
   predict,
@@ -202,7 +203,7 @@ thoroughTest(
     const { page } = await visit(landing, phone);
     await waitForRun(page);
     await page.getByRole("tab", { name: "Run" }).click();
-    await page.getByRole("button", { name: "Compare", exact: true }).click();
+    await openCompareChooser(page);
     const dialog = page.getByRole("dialog");
     const { x, width } = (await dialog.boundingBox())!;
     const field = (await dialog.getByRole("textbox", { name: "Value" }).boundingBox())!;

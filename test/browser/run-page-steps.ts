@@ -256,3 +256,11 @@ export async function openFaults(mark: Locator): Promise<void> {
   await mark.click();
   await mark.page().getByRole("menu").waitFor();
 }
+
+/** Opens the comparison chooser through the search, which works in every tab and on a phone. */
+export async function openCompareChooser(page: Page): Promise<void> {
+  await page.keyboard.press("Control+k");
+  await page.locator(".search-dialog input").fill("compare with another");
+  await page.locator(".search-dialog input").press("Enter");
+  await page.getByRole("heading", { name: /^Compare .* with$/ }).waitFor();
+}

@@ -42,9 +42,16 @@ export const EXPERIMENT_TOOLS: readonly Tool[] = [
   {
     title: "Recovery threshold",
     description: "Find the highest load at which a system recovers from a fault on its own.",
-    keywords: ["breaking point", "tipping point", "safe load", "load test", "mitigations", "experiment"],
+    keywords: ["breaking point", "tipping point", "safe load", "load test", "experiment"],
     example: "#/threshold/overload/stall-tolerance",
     scenarios: { experiment: "threshold", hashOf: (name) => `#/threshold/${name}` },
+  },
+  {
+    title: "Mitigations",
+    description: "Find the bottleneck of an overload, and rank the standard mitigations.",
+    keywords: ["compare mitigations", "diagnosis", "root cause", "experiment"],
+    example: "#/run/overload/retry-storm?workspace=compare",
+    scenarios: { experiment: "threshold", hashOf: (name) => `#/run/${name}?workspace=compare` },
   },
   {
     title: "Fuzz",
