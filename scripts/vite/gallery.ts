@@ -101,6 +101,7 @@ function detailsEntry(file: string): Fields {
 /** Lists the experiments that the Analyze page offers for a lesson. A test compares them with what the engine accepts. */
 function experimentsFor({
   lesson,
+  pair,
   params,
   faults,
   workload,
@@ -108,7 +109,8 @@ function experimentsFor({
   cluster,
   checks,
 }: Fields): string[] | undefined {
-  if (lesson === undefined) return undefined;
+  // An experiment would run only the first side of a pair.
+  if (lesson === undefined || pair !== undefined) return undefined;
   const paramCount = Object.keys(asFields(params)).length;
   const hasRate = [workload, ...Object.values(asFields(clients))].some(
     (group) => typeof asFields(group)["rate"] === "string",

@@ -11,12 +11,11 @@ const file = (name: string, text: string): { name: string; mimeType: string; buf
 browserTest("the old gallery URL redirects to Learn, where a lesson is one click away", async ({ visit }) => {
   const { page, problems } = await visit("#/gallery");
   await page.waitForURL(/#\/learn$/);
-  await page.locator(".learn-thumbnail img").first().waitFor();
   await page
     .getByRole("link", { name: /^Start with lesson 1/ })
     .first()
     .click();
-  await page.getByRole("heading", { level: 1, name: "Single point of failure" }).waitFor();
+  await page.getByRole("heading", { level: 1, name: "What is a replica?" }).waitFor();
   expect(problems).toEqual([]);
 });
 

@@ -30,8 +30,11 @@ export function CourseCard({ name }: { readonly name: string }): ReactNode {
 
 export function Thumbnail({ name }: { readonly name: string }): ReactNode {
   const url = thumbnailUrl(name);
+  if (url === undefined) return null;
   return (
-    <span className="learn-thumbnail">{url !== undefined && <img src={url} alt="" loading="lazy" />}</span>
+    <span className="learn-thumbnail">
+      <img src={url} alt="" loading="lazy" />
+    </span>
   );
 }
 

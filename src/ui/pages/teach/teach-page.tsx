@@ -29,7 +29,7 @@ export function TeachPage(): ReactNode {
         <ul className="site-cards">
           <SiteCard
             title="Class link"
-            description="Share a lesson as a link or a QR code, and choose what students may see and change."
+            description="Share a lesson as a link, and choose what students may see and change."
           >
             <ScenarioChooser
               tool="Class link"

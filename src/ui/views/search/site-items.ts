@@ -18,7 +18,7 @@ const PAGES: readonly (readonly [title: string, hash: string, keywords: string])
   ["Exercises", "#/exercises", "find the bug, homework, practice"],
   ["Glossary", "#/glossary", "terms, definitions"],
   ["Create a course", "#/course", "lecture, syllabus, playlist"],
-  ["Class link", "#/teach", "share with students, assignment, QR code"],
+  ["Class link", "#/teach", "share with students, assignment"],
   ["Present a lesson", "#/teach", "projector, presentation, slides"],
   ["Write a lesson", "#/teach", "author, question"],
   ["Handout", "#/handout/start-here", "print, worksheet, PDF"],

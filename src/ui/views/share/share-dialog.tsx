@@ -235,7 +235,7 @@ function SaveRunForm({ state }: { readonly state: LinkState }): ReactNode {
             ? `Saved as “${outcome.saved}”: it is in the gallery, on this device only.`
             : isTaken
               ? "A saved run already has this name and will be replaced."
-              : "It will be in the gallery, on this device only.")}
+              : "It will be in My work, on this device only.")}
       </output>
     </form>
   );
