@@ -16,7 +16,7 @@ workload:
     - { at: 1.2s, client: c2, read: x }
     - { at: 2.1s, client: c1, write: [x, 7] }
     - { at: 3s, client: c2, write: [x, 9] }
-    - { at: 4s, client: c2, read: x }
+    - { at: 4.6s, client: c2, read: x }
     - { at: 7s, client: c1, read: x }
     - { at: 8s, client: c2, write: [x, 11] }
     - { at: 9s, client: c1, read: x }
@@ -34,7 +34,7 @@ checks: [linearizable, raft/*]
 metrics: [elections, leaderless, max-term, operations-ok, operations-info, latency p99]
 predict:
   question: This Raft cluster has two leaders. When the partition heals, what happens to the write of 7?
-  at: 3.9s
+  at: 4.55s
   choices: [It is applied after the 9, "It is discarded, unacknowledged", "It is acknowledged, then lost"]
   answer: 2
   revealAt: 7.1s

@@ -52,4 +52,4 @@ claims:
   - { description: "The partition ends before the write, so Raft serves every request.", with: { partitionDuration: 200ms }, expect: "metric(availability) == 100%" }
 lesson: ./cap.md
 next: pairs/fencing
-view: { figure: { kind: history } }
+view: { figure: { kind: history, from: 0s, to: 6500ms } }

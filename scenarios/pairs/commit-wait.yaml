@@ -42,4 +42,4 @@ claims:
   - { description: "Without commit wait, ben misses the acknowledged post.", expect: "metric(latency max) < 20ms and check(strict-serializable) == invalid" }
   - { description: "With commit wait, the commit takes over 40 ms, and the history is strictly serializable.", with: { cluster.options.commitWait: true }, expect: "metric(latency max) > 40ms and check(strict-serializable) == valid" }
 lesson: ./commit-wait.md
-view: { figure: { kind: history } }
+view: { figure: { kind: history, from: 480ms, to: 620ms } }

@@ -49,4 +49,4 @@ claims:
   - { description: "With fencing, c1's write and read do not succeed, and the history is linearizable.", with: { cluster.options.fencing: true }, expect: "outcome(c1, 2) == info and outcome(c1, 3) == fail and check(linearizable) == valid" }
 lesson: ./fencing.md
 next: pairs/lww-or-merge
-view: { figure: { kind: history } }
+view: { figure: { kind: history, from: 0s, to: 4500ms } }

@@ -47,4 +47,4 @@ claims:
   - { description: "n1 cannot reach a majority, so it does not serve the read, whatever its clock shows.", with: { reads: read-index }, expect: "outcome(c1, 2) != ok and check(linearizable) == valid" }
 lesson: ./leases.md
 next: pairs/prevote
-view: { figure: { kind: history } }
+view: { figure: { kind: history, from: 0s, to: 2s } }

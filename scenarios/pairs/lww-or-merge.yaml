@@ -57,4 +57,4 @@ claims:
   - { description: "The skew is less than the time between the writes, so last write wins keeps the bread.", with: { skew: 500ms }, expect: 'result(c2, 2) == "bread, milk"' }
 lesson: ./lww-or-merge.md
 next: pairs/leases
-view: { figure: { kind: history } }
+view: { figure: { kind: history, from: 0s, to: 3s } }

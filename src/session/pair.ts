@@ -8,6 +8,8 @@ export interface PairOutcome {
   /** The answer to a yes-or-no row. Undefined for a quantity, or if the answer is unknown. */
   readonly holds: boolean | undefined;
   readonly text: string;
+  /** A shorter text, for a cell that also shows the row's label and `holds`. */
+  readonly brief: string;
 }
 
 /** Returns the branch that holds a pair's second run. */
@@ -27,13 +29,12 @@ export function pairOutcome(
   if (check !== undefined) return checkOutcome(check, report);
   if (metric === "availability") {
     const { ok, invoke } = report.operations;
-    return {
-      holds: ok === invoke,
-      text: `${groupDigits(ok)} of ${groupDigits(invoke)} operations succeeded`,
-    };
+    const count = `${groupDigits(ok)} of ${groupDigits(invoke)}`;
+    return { holds: ok === invoke, text: `${count} operations succeeded`, brief: `${count} succeeded` };
   }
   const value = metricValue(metric, report);
-  return { holds: undefined, text: value === undefined ? "No value" : formatMetric(metric, value) };
+  const text = value === undefined ? "No value" : formatMetric(metric, value);
+  return { holds: undefined, text, brief: text };
 }
 
 /** Summarizes each run by the first row that it fails, or else by the last row: `CP: not available · AP: not consistent`. */
@@ -52,14 +53,19 @@ export function pairHeadline(
 
 function checkOutcome(name: string, report: RunReport): PairOutcome {
   const verdict = report.checks.find((check) => check.name === name)?.verdict;
-  if (verdict !== "valid" && verdict !== "invalid") return { holds: undefined, text: "Unknown" };
+  if (verdict !== "valid" && verdict !== "invalid")
+    return { holds: undefined, text: "Unknown", brief: "Unknown" };
   const words = name.replace(/^strict-/, "strictly-").replaceAll("-", " ");
   const label = words.charAt(0).toUpperCase() + words.slice(1);
   const isAdjective = name.endsWith("able");
-  if (verdict === "valid") return { holds: true, text: isAdjective ? label : `${label} holds` };
-  const stale = metricValue("stale-reads", report) ?? 0;
-  const evidence = stale === 0 ? "" : `: ${groupDigits(stale)} stale ${stale === 1 ? "read" : "reads"}`;
-  return { holds: false, text: (isAdjective ? `Not ${words}` : `${label} is violated`) + evidence };
+  const holds = verdict === "valid";
+  const [kept, violated] = isAdjective ? [label, `Not ${words}`] : [`${label} holds`, `${label} is violated`];
+  const stale = holds ? 0 : (metricValue("stale-reads", report) ?? 0);
+  const text = holds ? kept : violated;
+  const evidence = `${groupDigits(stale)} stale ${stale === 1 ? "read" : "reads"}`;
+  return stale === 0
+    ? { holds, text, brief: text }
+    : { holds, text: `${text}: ${evidence}`, brief: evidence };
 }
 
 function metricValue(metric: string, { metrics }: RunReport): number | undefined {

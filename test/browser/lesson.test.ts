@@ -41,7 +41,10 @@ browserTest(
     const controls = page.locator(
       ":is(a[href], button, input, select, [role=slider], [role=button]):visible",
     );
-    expect(await controls.count()).toBeLessThanOrEqual(20);
+    // The slider that makes a chart accessible by keyboard is transparent.
+    expect((await controls.count()) - (await page.locator(".plot-body > input").count())).toBeLessThanOrEqual(
+      20,
+    );
     await page.getByRole("slider", { name: "Time in the run" }).press("End");
     await until("the run stops at the question", async () => (await playedTime(page)) === "2.200 s");
     await goToStep(page, "Predict");

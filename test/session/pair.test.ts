@@ -32,7 +32,7 @@ async function runPair(name: string) {
 // The CAP script has six operations, and two of them are reads on the side that is cut off.
 test("CP gives up availability, and AP gives up consistency", async () => {
   const { pair, reports } = await runPair("cap");
-  expect(reports.map((report) => pair.outcomes.map((row) => pairOutcome(row, report)))).toEqual([
+  expect(reports.map((report) => pair.outcomes.map((row) => pairOutcome(row, report)))).toMatchObject([
     [
       { holds: false, text: "4 of 6 operations succeeded" },
       { holds: true, text: "Linearizable" },

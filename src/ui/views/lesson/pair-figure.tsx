@@ -1,5 +1,5 @@
 import { useEffect, type ReactNode } from "react";
-import { pairOutcome, type PairInfo } from "../../../session/index.ts";
+import { figureOf, pairOutcome, type PairInfo } from "../../../session/index.ts";
 import { compareWith, showBranch } from "../../run/engine/run-controller.ts";
 import { noDifference, useDifference } from "../../run/state/difference-store.ts";
 import { isExplained, useLesson } from "../../run/state/lesson-store.ts";
@@ -8,6 +8,7 @@ import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
+import { useTheme } from "../../shared/theme/theme-store.ts";
 import { KeyFigure } from "../charts/key-figure.tsx";
 import { ComparedRunProvider, syncComparedStores } from "../compare/compared-run-provider.tsx";
 import { TopologyView } from "../topology/topology-view.tsx";
@@ -20,13 +21,16 @@ export function PairFigure({ pair }: { readonly pair: PairInfo }): ReactNode {
   const hasFigure = !useIsHidden("views");
   const isPhone = useIsPhone();
   const hidesDetails = useIsHidden("details");
+  const figureTitle = useRun(({ info }) =>
+    info && figureOf(info).kind === "history" ? "History" : "Over time",
+  );
   const shared = { outcomes: hidesDetails ? [] : pair.outcomes, hasFigure: hasFigure && !isPhone };
   return (
-    <div className="pair">
+    <div className="pair" data-figure={figureTitle}>
       <div className="pair-side pair-labels" aria-hidden="true">
         <span className="pair-heading" />
-        <span className="pair-topology">System</span>
-        {shared.hasFigure && <span className="pair-key-figure">Over time</span>}
+        <span className="pair-topology">Nodes</span>
+        {shared.hasFigure && <span className="pair-key-figure">{figureTitle}</span>}
         {shared.outcomes.map(({ label }) => (
           <span key={label} className="pair-outcome">
             {label}
@@ -74,6 +78,7 @@ function Outcome({ row }: { readonly row: PairInfo["outcomes"][number] }): React
   const report = useRun((state) => state.report);
   const seenUs = usePlayhead((state) => state.seenUs);
   const isRevealed = useLesson((state) => isExplained(state, seenUs));
+  const isProjector = useTheme((state) => state.isProjector);
   const outcome = report !== undefined && isRevealed ? pairOutcome(row, report) : undefined;
   return (
     <p className="pair-outcome">
@@ -82,7 +87,7 @@ function Outcome({ row }: { readonly row: PairInfo["outcomes"][number] }): React
         <VerdictMark verdict={outcome.holds ? "valid" : "invalid"} label={outcome.holds ? "Yes" : "No"} />
       )}{" "}
       <span className={outcome === undefined ? "quiet" : undefined}>
-        {outcome?.text ?? (isRevealed ? "Computing…" : "Not known yet")}
+        {(isProjector ? outcome?.brief : outcome?.text) ?? (isRevealed ? "Computing…" : "Not known yet")}
       </span>
     </p>
   );
