@@ -108,6 +108,8 @@ function experimentsFor({
   clients,
   cluster,
   checks,
+  services,
+  nemesis,
 }: Fields): string[] | undefined {
   // An experiment would run only the first side of a pair.
   if (lesson === undefined || pair !== undefined) return undefined;
@@ -117,11 +119,22 @@ function experimentsFor({
   );
   const hasFault = Array.isArray(faults) && faults.some((fault) => asFields(fault)["disabled"] !== true);
   const hasChecks = cluster !== undefined && Array.isArray(checks) && checks.length > 0;
+  const hasConstantLoad =
+    hasRate &&
+    Object.values(asFields(clients)).every((group) => {
+      const { rate, from, until, script, maxOperations } = asFields(group);
+      return typeof rate === "string" && (from ?? until ?? script ?? maxOperations) === undefined;
+    });
+  // An invariant's name starts with that of its program, as in `raft/election-safety`.
+  const hasInvariants =
+    hasChecks && JSON.stringify(checks).includes(`"${String(asFields(cluster)["program"])}/`);
   const applies = {
     sweep: paramCount > 0,
     sensitivity: paramCount > 1,
     threshold: hasRate && hasFault,
+    "rare-event": services !== undefined && hasConstantLoad && !hasFault && nemesis === undefined,
     fuzz: hasChecks,
+    "model-check": hasInvariants && services === undefined,
     models:
       hasChecks &&
       workload !== undefined &&

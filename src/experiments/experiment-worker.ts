@@ -9,6 +9,22 @@ import {
   type HistoryQuery,
 } from "./find-history/find-history.ts";
 import { planLoadSearch, type LoadSearchPlan } from "./load-search.ts";
+import {
+  checkModel,
+  countAllInterleavings,
+  readModelBounds,
+  type InterleavingCount,
+  type ModelBounds,
+  type ModelCheckReport,
+} from "./model-check/check-model.ts";
+import type { RarePath } from "./rare-event/flux.ts";
+import {
+  findRareGauges,
+  prepareRare,
+  rareScenarioText,
+  type RareEventQuery,
+  type RareSetup,
+} from "./rare-event/rare-job.ts";
 import { BatchRunner, type JobBatch } from "./runner/jobs.ts";
 import type { BatchResult } from "./runner/run-experiment.ts";
 import {
@@ -60,6 +76,20 @@ export interface ExperimentWorker {
   findKeyEvent(source: SweepSource, job: SweepJob, resultName: string): RunPosition;
   /** Returns the fuzz target of a scenario, with its title and the engine version. */
   readFuzzTarget(source: SweepSource): Result<FuzzedScenario, readonly InputError[]>;
+  /** Returns the gauges that a rare-event search can watch in a valid scenario, or why the search does not apply. */
+  findRareGauges(source: SweepSource): Result<readonly string[], string>;
+  prepareRare(source: SweepSource, query: RareEventQuery): Result<RareSetup, readonly InputError[]>;
+  /** Returns the text of a scenario that reproduces a rare event. */
+  rareScenarioText(setup: RareSetup, path: RarePath): string;
+  /** Returns the model checking bounds of a valid scenario, or why it cannot be model checked. */
+  readModelBounds(source: SweepSource): Result<ModelBounds, string>;
+  /** Model checks a scenario. `onProgress` receives the number of states found so far. */
+  checkModel(
+    source: SweepSource,
+    maxStates: number,
+    onProgress: (states: number) => void,
+  ): Result<ModelCheckReport, readonly InputError[]>;
+  countInterleavings(source: SweepSource): Result<InterleavingCount, readonly InputError[]>;
 }
 
 export interface FuzzedScenario {
@@ -91,23 +121,41 @@ export function createExperimentWorker(now: () => number): ExperimentWorker {
         ? ok({ title: read.value.title, engine: ENGINE, target: fuzzTargetOf(read.value) })
         : read;
     },
+    findRareGauges: (source) => findRareGauges(unwrap(parseCombination(source, []))),
+    prepareRare(source, query) {
+      const prepared = prepareRare(source, query);
+      if (!prepared.ok) return prepared;
+      const { seed, nonstationaryReason, heavyTail, timeUntilMetric } = prepared.value;
+      return ok({ source, query, seed, nonstationaryReason, heavyTail, timeUntilMetric });
+    },
+    rareScenarioText: ({ source, query }, path) => rareScenarioText(unwrap(prepareRare(source, query)), path),
+    readModelBounds: (source) => readModelBounds(unwrap(parseCombination(source, []))),
+    checkModel(source, maxStates, onProgress) {
+      const read = parseCombination(source, []);
+      return read.ok ? ok(checkModel(read.value, maxStates, throttle(onProgress, now))) : read;
+    },
+    countInterleavings(source) {
+      const read = parseCombination(source, []);
+      return read.ok ? ok(countAllInterleavings(read.value)) : read;
+    },
     findHistory(query, budgetMs, onProgress) {
       const endMs = now() + budgetMs;
-      let reportedMs = 0;
-      return findHistory(query, {
-        shouldStop: () => now() > endMs,
-        onProgress(progress) {
-          if (now() - reportedMs < PROGRESS_INTERVAL_MS) return;
-          reportedMs = now();
-          onProgress(progress);
-        },
-      });
+      return findHistory(query, { shouldStop: () => now() > endMs, onProgress: throttle(onProgress, now) });
     },
   };
 }
 
 /** Minimum interval between progress reports. */
 const PROGRESS_INTERVAL_MS = 100;
+
+function throttle<T>(onProgress: (progress: T) => void, now: () => number): (progress: T) => void {
+  let reportedMs = 0;
+  return (progress) => {
+    if (now() - reportedMs < PROGRESS_INTERVAL_MS) return;
+    reportedMs = now();
+    onProgress(progress);
+  };
+}
 
 function unwrap<T>(result: Result<T, readonly InputError[]>): T {
   assert(result.ok, result.ok ? "" : result.error.map(formatInputError).join("\n"));

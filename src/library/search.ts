@@ -2,6 +2,7 @@
 import * as z from "zod";
 import {
   formatScenarioYaml,
+  MAX_MODEL_STATES,
   ModelChecker,
   FUZZ_JOBS,
   Fuzzer,
@@ -81,8 +82,6 @@ export interface ModelCheckResult extends ModelCheckerResult {
   readonly counterexample?: string;
 }
 
-const MAX_STATES = 2 ** 30;
-
 /** Searches random faults and operations for a violation and shrinks it, like `lightcone fuzz`. */
 export async function fuzz(scenario: ScenarioInput, options: FuzzOptions = {}): Promise<FuzzResult> {
   const parsed = parseOptions(
@@ -141,7 +140,7 @@ export async function modelCheck(
   options: ModelCheckOptions = {},
 ): Promise<ModelCheckResult> {
   const parsed = parseOptions(
-    { ...scenarioShape, maxStates: z.int().min(1).max(MAX_STATES).default(MAX_STATES) },
+    { ...scenarioShape, maxStates: z.int().min(1).max(MAX_MODEL_STATES).default(MAX_MODEL_STATES) },
     options,
   );
   return withScenario(scenario, parsed, function* (source) {

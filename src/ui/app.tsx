@@ -30,6 +30,12 @@ const ThresholdPage = onDemand(
   async () => (await import("./pages/threshold/threshold-page.tsx")).ThresholdPage,
 );
 const FuzzPage = onDemand(async () => (await import("./pages/fuzz/fuzz-page.tsx")).FuzzPage);
+const RareEventPage = onDemand(
+  async () => (await import("./pages/form-experiments/rare-event-page.tsx")).RareEventPage,
+);
+const ModelCheckPage = onDemand(
+  async () => (await import("./pages/form-experiments/model-check-page.tsx")).ModelCheckPage,
+);
 const SweepPage = onDemand(async () => (await import("./pages/sweep/sweep-page.tsx")).SweepPage);
 const AnswersPage = onDemand(async () => (await import("./pages/answers/answers-page.tsx")).AnswersPage);
 const ClassPage = onDemand(async () => (await import("./pages/answers/class-page.tsx")).ClassPage);
@@ -116,6 +122,10 @@ function renderRoute(route: Route, visit: Visit): ReactElement {
       return <ThresholdPage key={visit.count} {...route} />;
     case "fuzz":
       return <FuzzPage key={visit.count} {...route} />;
+    case "rare-event":
+      return <RareEventPage key={visit.count} {...route} />;
+    case "model-check":
+      return <ModelCheckPage key={visit.count} {...route} />;
     case "sweep":
       return <SweepPage key={visit.count} {...route} />;
     case "answers":

@@ -46,7 +46,14 @@ declare module "virtual:gallery-details" {
     /** The experiments that apply to a lesson's scenario. */
     readonly experiments?: readonly ExperimentName[];
   }
-  export type ExperimentName = "sweep" | "sensitivity" | "threshold" | "fuzz" | "models";
+  export type ExperimentName =
+    | "sweep"
+    | "sensitivity"
+    | "threshold"
+    | "fuzz"
+    | "rare-event"
+    | "model-check"
+    | "models";
   /** A question to answer before the run is shown. The session uses the same type for scenarios outside the gallery. */
   export type Prediction = NonNullable<import("../session/index.ts").RunInfo["predict"]>;
   /** A course: an ordered list of lessons. The course for a topic contains every lesson in that topic's folder. */

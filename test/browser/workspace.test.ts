@@ -87,7 +87,13 @@ browserTest(
     await seeds.fill("1");
     const kinds = page.getByRole("navigation", { name: "Experiments" }).getByRole("link");
     // A cluster without a request rate has no recovery threshold.
-    expect(await kinds.allTextContents()).toEqual(["Sweep", "Sensitivity analysis", "Optimization", "Fuzz"]);
+    expect(await kinds.allTextContents()).toEqual([
+      "Sweep",
+      "Sensitivity analysis",
+      "Optimization",
+      "Fuzz",
+      "Model checking",
+    ]);
     await kinds.getByText("Optimization").click();
     await page.getByLabel("Constraint").waitFor();
     expect(await axeFindings(page)).toEqual([]);

@@ -1,8 +1,13 @@
 import { Option, type Command } from "commander";
-import { pluralize, formatInstant, formatPercent, validateSeed, type InputError } from "../../base/index.ts";
+import { formatInstant } from "../../base/index.ts";
 import {
   CONFIDENCE,
+  formatRareHeadline,
+  MAX_RARE_COUNT,
+  MAX_RARE_LEVEL,
   prepareRare,
+  RARE_DEFAULTS,
+  rareDetails,
   RARE_EVENT_JOBS,
   rareScenarioText,
   RareSearch,
@@ -15,7 +20,7 @@ import { startUp, STOP_REASON_TEXT, GRACE_MS, type StopReason } from "../cancell
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import { addExecutorOptions, parseTimeLimit, type ExecutorFlags } from "../options/experiment-options.ts";
 import { confidenceOption, parsePrecision, integerParser } from "../options/precision-options.ts";
-import { printInputErrors, printJson, printLine, formatThousands } from "../output/print.ts";
+import { printInputErrors, printJson, printLine } from "../output/print.ts";
 import { executeExperiment } from "../execution/run-experiment.ts";
 import { settingsOption, type Settings } from "../options/settings.ts";
 import { readSource } from "../input/open-scenario.ts";
@@ -49,26 +54,36 @@ export function defineRareEvent(command: Command, exit: (code: ExitCode) => void
     .requiredOption(
       "--threshold <n>",
       "Gauge value that defines the rare event",
-      integerParser(1_000_000_000),
+      integerParser(MAX_RARE_LEVEL),
     )
     .addOption(
       new Option("--baseline <n>", "Gauge value at or below which the system has recovered")
-        .argParser(integerParser(1_000_000_000, 0))
-        .default(0),
+        .argParser(integerParser(MAX_RARE_LEVEL, 0))
+        .default(RARE_DEFAULTS.baseline),
     )
     .addOption(settingsOption())
     .option("--seed <seed>", "Seed from which all others are derived (default: the scenario's)")
-    .option("--splits <n>", "Number of branches to run from each level", integerParser(1_000_000), 200)
+    .option(
+      "--splits <n>",
+      "Number of branches to run from each level",
+      integerParser(MAX_RARE_COUNT),
+      RARE_DEFAULTS.splits,
+    )
     .addOption(
       new Option(
         "--precision <percent>",
         "Maximum half-width of the confidence interval, relative to the estimate",
       )
         .argParser(parsePrecision)
-        .default(0.25, "25%"),
+        .default(RARE_DEFAULTS.precision, "25%"),
     )
     .addOption(confidenceOption())
-    .option("--max-runs <n>", "Maximum number of independent estimates", integerParser(1_000_000), 1_000)
+    .option(
+      "--max-runs <n>",
+      "Maximum number of independent estimates",
+      integerParser(MAX_RARE_COUNT),
+      RARE_DEFAULTS.maxRuns,
+    )
     .addOption(timeLimitOption())
     .option("--out <file>", "Write a scenario that reproduces the event to a .yaml file")
     .addOption(jsonOption())
@@ -89,19 +104,12 @@ async function runRareEvent(name: string, options: RareEventFlags): Promise<Exit
     out,
     seed,
   } = options;
-  const seedError = seed === undefined ? undefined : validateSeed(seed);
-  if (seedError !== undefined) return printInputErrors([flagError("--seed", seedError)], json);
   const reserved = { ...RESERVED_BY_RARE, seed: "use --seed" };
   const source = await startUp(() => readSource(name, options.set, { reserved }));
   if (!source.ok) return printInputErrors(source.error, json);
   const query = { gauge, baseline, threshold, splits, ...(seed === undefined ? {} : { seed }) };
   const prepared = await startUp(() => prepareRare(source.value, query));
   if (!prepared.ok) return printInputErrors(prepared.error, json);
-  if (threshold <= baseline)
-    return printInputErrors(
-      [flagError("--threshold", `${threshold} must be greater than --baseline ${baseline}`)],
-      json,
-    );
   const timeLimitMs = parseTimeLimit(options.timeLimit);
   if (!timeLimitMs.ok) return printInputErrors([timeLimitMs.error], json);
   const outputError = out === undefined ? undefined : AtomicFile.check("--out", out);
@@ -141,21 +149,9 @@ function describe(
   result: RareResult,
   { ended, wallMs }: { readonly ended: StopReason | undefined; readonly wallMs: number },
 ): string {
-  const { method, inapplicable, observed, estimates, probability, meanTimeS, isPrecise, path } = result;
+  const { path } = result;
   const details = {
-    between:
-      meanTimeS &&
-      `${formatSpan(meanTimeS.low, Math.floor)} and ${formatSpan(meanTimeS.high, Math.ceil)}, with ${formatPercent(confidence)} confidence`,
-    precision: meanTimeS === undefined || isPrecise ? undefined : `worse than ±${formatPercent(precision)}`,
-    probability:
-      probability && `${probability.value.toPrecision(3)} each time the gauge rises above ${baseline}`,
-    "direct run": observed && formatObserved(observed),
-    splitting:
-      inapplicable === undefined
-        ? method === "direct" && isPrecise
-          ? "not needed: the direct run is precise enough"
-          : pluralize(estimates, "independent estimate")
-        : `not applicable: ${inapplicable}`,
+    ...rareDetails(result, { baseline, confidence, precision }),
     "wall time": formatWallTime(wallMs),
     status: ended && `stopped early: ${STOP_REASON_TEXT[ended]}`,
     scenario:
@@ -164,42 +160,8 @@ function describe(
   return [
     title,
     "",
-    meanTimeS === undefined
-      ? `  Inconclusive: ${result.inconclusive!}.`
-      : `  ${gauge} first reaches ${threshold} after about ${formatSpan(meanTimeS.value)} on average${method === "direct" ? ", as observed in direct runs" : ""}.`,
+    `  ${formatRareHeadline(result, { gauge, threshold })}`,
     "",
     ...Object.entries(details).flatMap(([name, text]) => (text === undefined ? [] : formatField(name, text))),
   ].join("\n");
-}
-
-function formatObserved({
-  durationUs,
-  hits,
-  firstHitUs,
-  maxLevel,
-}: NonNullable<RareResult["observed"]>): string {
-  const span = formatSpan(durationUs / 1e6);
-  return firstHitUs === undefined
-    ? `not reached in ${span}; the maximum was ${maxLevel}`
-    : `reached ${pluralize(hits, "time")} in ${span}, first after ${formatSpan(firstHitUs / 1e6)}`;
-}
-
-const SPANS = [
-  [365.25 * 86_400, "years"],
-  [86_400, "days"],
-  [3_600, "hours"],
-  [60, "minutes"],
-  [1, "s"],
-] as const;
-
-/** Formats a duration with two significant digits, such as `3.2 years` or `41 s`. */
-function formatSpan(seconds: number, round = Math.round): string {
-  const [length, unit] = SPANS.find(([one]) => seconds >= 2 * one) ?? SPANS.at(-1)!;
-  const [mantissa, exponent] = (seconds / length).toExponential(12).split("e");
-  const rounded = Number(`${round(Number(`${mantissa}e1`))}e${Number(exponent) - 1}`);
-  return `${rounded < 10 ? rounded : formatThousands(rounded)} ${unit}`;
-}
-
-function flagError(file: string, problem: string): InputError {
-  return { file, line: 0, column: 0, problem };
 }

@@ -7,6 +7,23 @@ import { MOVE_WIDTH } from "./cells.ts";
 /** The sections that are copied unchanged from the checked scenario into the generated counterexample scenario. */
 const PRESERVED_SECTIONS = ["cluster", "services"] as const;
 
+/** One step of a counterexample, in words. */
+export interface CounterexampleStep {
+  readonly node: string;
+  /** What happens at the node, such as `receives Vote from n2`. */
+  readonly action: string;
+  /** The messages that the node sends in this step, such as `Vote to n2`. Empty if there are none. */
+  readonly sends: string;
+  /** The time by which the counterexample's scenario has executed the step. */
+  readonly atUs: number;
+}
+
+export interface Counterexample {
+  /** The text of a scenario that replays the steps. */
+  readonly text: string;
+  readonly steps: readonly CounterexampleStep[];
+}
+
 /**
  * Formats the steps that lead to a violation as a scenario that replays them. The scenario uses `scheduling: manual`,
  * in which messages arrive and timers fire only when an entry in `faults` says so. It has one such entry per
@@ -19,11 +36,12 @@ export function formatCounterexample(
   search: Search,
   steps: readonly PathStep[],
   { description, check }: { readonly description: string; readonly check?: string },
-): string {
+): Counterexample {
   const data = dataOf(scenario.text);
-  const faults = new FaultPlanWriter(scenario, search).write(steps);
+  const entries = new FaultPlanWriter(scenario, search).write(steps);
+  const faults = entries.flat();
   const hasOperations = steps.some(({ event }) => search.cells.events.all[event]!.do === "operation");
-  return formatYaml({
+  const text = formatYaml({
     lightcone: 2,
     title: `${scenario.title.slice(0, 180)}: counterexample`,
     ...(scenario.concept === "" ? {} : { concept: scenario.concept }),
@@ -46,6 +64,48 @@ export function formatCounterexample(
     run: { until: `${faults.length + 5}ms`, scheduling: "manual" },
     ...(check === undefined ? {} : { checks: [check] }),
   });
+  let atUs = 0;
+  return {
+    text,
+    steps: steps.map((step, index) => {
+      atUs += 1_000 * entries[index]!.length;
+      return {
+        node: scenario.replicas[step.node]!,
+        action: describeAction(scenario, search.cells.events.all[step.event]!, step.isCopy),
+        sends: describeSends(scenario, search, step),
+        atUs,
+      };
+    }),
+  };
+}
+
+const ACTIONS = {
+  sync: "completes an fsync",
+  crash: "crashes",
+  restart: "restarts",
+  lose: "loses an incoming message",
+} as const;
+
+function describeAction({ replicas }: Scenario, event: NodeEvent, isCopy: boolean): string {
+  switch (event.do) {
+    case "deliver":
+      return `receives ${isCopy ? "a duplicate of " : ""}${event.message.kind} from ${replicas[event.from]!}`;
+    case "timer":
+      return `fires its ${event.name} timer`;
+    case "operation":
+      return `receives a client's ${event.request.f} request`;
+    default:
+      return ACTIONS[event.do];
+  }
+}
+
+function describeSends({ replicas }: Scenario, { cells }: Search, { sent }: PathStep): string {
+  const receivers = new Map<string, string[]>();
+  for (const id of sent) {
+    const { message, to } = cells.events.all[id] as Extract<NodeEvent, { do: "deliver" }>;
+    receivers.set(message.kind, [...(receivers.get(message.kind) ?? []), replicas[to]!]);
+  }
+  return Array.from(receivers, ([kind, names]) => `${kind} to ${names.join(", ")}`).join("; ");
 }
 
 type Entry = Readonly<Record<string, unknown>>;
@@ -73,8 +133,9 @@ class FaultPlanWriter {
     search.sentAtStart.forEach((list, node) => this.#send(node, search.cells.messagesIn(list)));
   }
 
-  write(steps: readonly PathStep[]): Entry[] {
-    return steps.flatMap((step, index) => {
+  /** Returns the entries of each step. */
+  write(steps: readonly PathStep[]): Entry[][] {
+    return steps.map((step, index) => {
       const isDeliveredAgain = steps.slice(index + 1).some(({ event }) => event === step.event);
       const entries = this.#entriesOf(step, isDeliveredAgain);
       this.#send(step.node, step.sent);

@@ -125,7 +125,8 @@ function ghostId({ ghosts, ids }: Monitor, ghost: unknown): number {
  * Returns a monitor for each invariant that the scenario's checks request, provided that the program guarantees it with
  * its current options.
  */
-function monitorsOf({ nodes, invariants }: ClusterSpec): Monitor[] {
+/** Returns a monitor for each invariant that applies to a cluster. */
+export function monitorsOf({ nodes, invariants }: ClusterSpec): Monitor[] {
   return [...replicasByGroup(nodes).values()].flatMap((ids) => {
     const members = ids.map((id) => nodes[id]!);
     const { program } = members[0]!;

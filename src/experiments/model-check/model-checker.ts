@@ -9,7 +9,13 @@ import {
 } from "../../scenario/index.ts";
 import { NO_BOUNDS, type Bounds } from "./bounds.ts";
 import { Condition, findLivenessViolation } from "./conditions.ts";
-import { formatCounterexample, pathTo, type PathStep } from "./counterexample.ts";
+import {
+  formatCounterexample,
+  pathTo,
+  type Counterexample,
+  type CounterexampleStep,
+  type PathStep,
+} from "./counterexample.ts";
 import { Search } from "./search.ts";
 
 export type Finding = "holds" | "violated" | "unknown";
@@ -62,6 +68,9 @@ export function modelCheckVerdict({ properties }: ModelCheckResult): Verdict {
   return findings.length === 0 || findings.includes("unknown") ? "unknown" : "valid";
 }
 
+/** The highest state limit that the model checker accepts. */
+export const MAX_MODEL_STATES = 1_073_741_824;
+
 /** Maximum number of states that one call to `advanceWithin` expands. */
 const MAX_BATCH = 500;
 
@@ -86,7 +95,7 @@ export class ModelChecker {
   readonly #initialGhosts: readonly number[];
   #checked = 0;
   #isViolated = false;
-  #counterexample: string | undefined;
+  #counterexample: Counterexample | undefined;
 
   constructor(scenario: Scenario) {
     this.#scenario = scenario;
@@ -161,7 +170,12 @@ export class ModelChecker {
 
   /** The shortest counterexample, as scenario text. */
   get counterexample(): string | undefined {
-    return this.#counterexample;
+    return this.#counterexample?.text;
+  }
+
+  /** The steps of the shortest counterexample, in words. Empty if there is none. */
+  get counterexampleSteps(): readonly CounterexampleStep[] {
+    return this.#counterexample?.steps ?? [];
   }
 
   get #ignored(): readonly string[] {

@@ -1,11 +1,19 @@
-import { err, formatDuration, ok, type InputError, type Result } from "../../base/index.ts";
+import { err, formatDuration, ok, validateSeed, type InputError, type Result } from "../../base/index.ts";
 import type { ClusterSpec } from "../../runtime/index.ts";
-import { compile, createRun, dataOf, errorInFlag, type Scenario } from "../../scenario/index.ts";
+import {
+  compile,
+  createRun,
+  dataOf,
+  errorInFlag,
+  findMetric,
+  findSlowCycle,
+  type Scenario,
+} from "../../scenario/index.ts";
 import { formatScenarioYaml, withoutLesson } from "../fuzz/fuzz-target.ts";
-import { findScheduledChange, findTemporaryLoad } from "../steady-state/stationarity.ts";
+import { findHeavyTail, findScheduledChange, findTemporaryLoad } from "../steady-state/stationarity.ts";
 import { parseCombination, type SweepSource } from "../sweep/sweep.ts";
 import { estimateRareEvent, startRun, type RareEstimate, type RarePath, type RarePlan } from "./flux.ts";
-import { parseWatchedGauge } from "./watched-gauge.ts";
+import { listGauges, parseWatchedGauge, type WatchedGauge } from "./watched-gauge.ts";
 import { findRareBranch } from "./rare-branch.ts";
 
 /**
@@ -63,10 +71,20 @@ export const RESERVED_BY_RARE = Object.fromEntries(
   ]),
 );
 
-export interface PreparedRare {
+/** What `RareSearch` needs to know about a scenario. It is plain data, so a worker can prepare it for another thread. */
+export interface RareSetup {
   readonly source: SweepSource;
   readonly query: RareEventQuery;
   readonly seed: string;
+  /** Why the scenario is not stationary, if it is not. */
+  readonly nonstationaryReason: string | undefined;
+  /** Describes a distribution whose tail is too heavy for splitting, if there is one. */
+  readonly heavyTail: string | undefined;
+  /** The metric that measures the time until the event in an ordinary run. It exists only for one gauge of one node. */
+  readonly timeUntilMetric: string | undefined;
+}
+
+export interface PreparedRare extends RareSetup {
   /**
    * The scenario as the user wrote it, with `--set` overrides applied. The `scenario` field below is the version that
    * the search runs, which may have its time limit, checks, metrics and claims removed.
@@ -79,23 +97,17 @@ export interface PreparedRare {
   readonly scenario: Scenario;
   readonly spec: ClusterSpec;
   readonly plan: RarePlan;
-  /** Why the scenario is not stationary, if it is not. */
-  readonly nonstationaryReason: string | undefined;
 }
 
 export function prepareRare(
   source: SweepSource,
   query: RareEventQuery,
 ): Result<PreparedRare, readonly InputError[]> {
+  const seedError = query.seed === undefined ? undefined : validateSeed(query.seed);
+  if (seedError !== undefined) return err([flagError("--seed", seedError)]);
   const written = parseCombination(source, []);
   if (!written.ok) return written;
-  // The search is valid only if the load and configuration never change. It simulates past the scenario's `run.until`,
-  // so clients that stop sending after that time are a change too. To detect them, give `findTemporaryLoad` a scenario
-  // that never ends.
-  const nonstationaryReason =
-    findScheduledChange(written.value) ??
-    findTemporaryLoad({ ...written.value, untilUs: Infinity }) ??
-    findReseed(written.value);
+  const nonstationaryReason = findNonstationarity(written.value);
   const endless =
     nonstationaryReason === undefined
       ? parseCombination({ ...source, set: [...source.set, ...UNBOUNDED_RUN_SETTINGS] }, [])
@@ -106,6 +118,8 @@ export function prepareRare(
   const { gauge, baseline, threshold, splits } = query;
   const watched = parseWatchedGauge(gauge, spec.nodes);
   if (!watched.ok) return err([errorInFlag("--gauge", watched.error)]);
+  if (threshold <= baseline)
+    return err([flagError("--threshold", `${threshold} must be greater than --baseline ${baseline}`)]);
   return ok({
     source,
     query,
@@ -114,8 +128,39 @@ export function prepareRare(
     scenario,
     spec,
     nonstationaryReason,
+    heavyTail: findHeavyTail(scenario),
+    timeUntilMetric: timeUntilMetricOf(watched.value, threshold),
     plan: { watched: watched.value, baseline, threshold, splits },
   });
+}
+
+/** Returns the gauges that a rare-event search can watch, or the reason that the search does not apply. */
+export function findRareGauges(scenario: Scenario): Result<readonly string[], string> {
+  const reason = findNonstationarity(scenario);
+  if (reason !== undefined) return err(`The load and the configuration must be constant, but ${reason}.`);
+  const gauges = listGauges(compile(scenario).nodes);
+  return gauges.length === 0 ? err("The scenario has no gauge, such as a queue length.") : ok(gauges);
+}
+
+function findNonstationarity(scenario: Scenario): string | undefined {
+  // The search is valid only if the load and configuration never change. It simulates past the scenario's `run.until`,
+  // so clients that stop sending after that time are a change too. To detect them, give `findTemporaryLoad` a scenario
+  // that never ends.
+  return (
+    findScheduledChange(scenario) ??
+    findTemporaryLoad({ ...scenario, untilUs: Infinity }) ??
+    findReseed(scenario)
+  );
+}
+
+function timeUntilMetricOf({ expression, nodes }: WatchedGauge, threshold: number): string | undefined {
+  if (expression.kind !== "reference" || nodes.length !== 1) return undefined;
+  const metric = `time-until ${expression.target}`;
+  return findMetric(metric) === undefined ? undefined : `${metric} >= ${threshold} of ${nodes[0]!}`;
+}
+
+function flagError(file: string, problem: string): InputError {
+  return { file, line: 0, column: 0, problem };
 }
 
 function findReseed(scenario: Scenario): string | undefined {
@@ -211,6 +256,8 @@ export interface DirectRun {
    * a very low `probability`. Undefined if there is none. See `findRareBranch`.
    */
   readonly rareBranch: string | undefined;
+  /** Describes a periodic effect, such as rare pauses or a long TTL, that is too slow for splitting to observe. */
+  readonly slowCycle?: string | undefined;
   /**
    * How to reproduce the rare event: the seed of the first simulation run, and the time at which the event occurred in
    * it. Undefined if it did not occur in that run.
@@ -299,5 +346,8 @@ function observeDirectly(
   const untilUs = Math.ceil(durationUs * Math.min(1, BRANCH_SAMPLE_EVENTS / Math.max(1, events)));
   const sample = createRun(scenario, { seed, record: "full", untilUs });
   sample.advance({ maxEvents: 10 * BRANCH_SAMPLE_EVENTS });
-  return { ...observed, rareBranch: findRareBranch(sample, "extreme", durationUs) };
+  // Each `estimateRareEvent` call observes normal operation only until the gauge has left its healthy range `splits`
+  // times, so it could miss a slower cycle.
+  const slowCycle = findSlowCycle(scenario, (durationUs * splits) / Math.max(1, heights.length))?.description;
+  return { ...observed, slowCycle, rareBranch: findRareBranch(sample, "extreme", durationUs) };
 }

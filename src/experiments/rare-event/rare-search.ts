@@ -1,6 +1,4 @@
-import { findMetric, findSlowCycle } from "../../scenario/index.ts";
 import type { Experiment, ExperimentProgress } from "../experiment.ts";
-import { findHeavyTail } from "../steady-state/stationarity.ts";
 import { halfWidth, type Estimate } from "../statistics/estimate.ts";
 import {
   MIN_EFFECTIVE_SAMPLES,
@@ -8,7 +6,7 @@ import {
   ratioInterval,
   type RatioSample,
 } from "../statistics/confidence-intervals.ts";
-import type { DirectRun, PreparedRare, RareJob, RareJobResult } from "./rare-job.ts";
+import type { DirectRun, RareJob, RareJobResult, RareSetup } from "./rare-job.ts";
 import type { RareEstimate, RarePath } from "./flux.ts";
 
 export interface RareResult {
@@ -53,6 +51,11 @@ interface Limits {
   readonly maxEstimates: number;
 }
 
+/** The defaults and upper limits of the search's options, which the CLI and the web app share. */
+export const RARE_DEFAULTS = { baseline: 0, splits: 200, precision: 0.25, maxRuns: 1_000 } as const;
+export const MAX_RARE_LEVEL = 1_000_000_000;
+export const MAX_RARE_COUNT = 1_000_000;
+
 type Finding = Pick<RareResult, "method" | "probability" | "meanTimeS" | "isPrecise">;
 
 /** The search gives up if the rare event has not occurred in any run after this many calls to `estimateRareEvent`. */
@@ -82,7 +85,7 @@ const UNFINISHED = "the direct run did not finish; allow more time";
  */
 export class RareSearch implements Experiment<RareJob, RareJobResult> {
   readonly isPipelined = true;
-  readonly #prepared: PreparedRare;
+  readonly #prepared: RareSetup;
   readonly #limits: Limits;
   #direct: DirectRun | undefined;
   readonly #estimates: RareEstimate[] = [];
@@ -91,14 +94,22 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
   #started = 0;
   #isOver = false;
 
-  constructor(prepared: PreparedRare, limits: Limits) {
+  constructor(prepared: RareSetup, limits: Limits) {
     this.#prepared = prepared;
     this.#limits = limits;
   }
 
-  /** Progress is the number of completed calls to `estimateRareEvent`. Their final number is not known in advance. */
+  /**
+   * Progress is the number of completed calls to `estimateRareEvent`. The expected number assumes that the confidence
+   * interval shrinks with its square root. Until there is an interval, it is the typical number that one requires.
+   */
   get progress(): ExperimentProgress {
-    return { runs: this.#estimates.length, expected: this.#estimates.length + 1 };
+    const runs = this.#estimates.length;
+    const { precision, maxEstimates } = this.#limits;
+    const mean = this.#fromSplitting()?.meanTimeS;
+    const excess = mean && halfWidth(mean) / (precision * mean.value);
+    const needed = excess === undefined ? 2 * MIN_EFFECTIVE_SAMPLES : Math.ceil(runs * excess * excess);
+    return { runs, expected: Math.max(runs + 1, Math.min(needed, maxEstimates)) };
   }
 
   /**
@@ -202,7 +213,7 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
     if (estimates.length < MIN_EFFECTIVE_SAMPLES)
       return `a confidence interval needs at least ${MIN_EFFECTIVE_SAMPLES} estimates; allow more time or more --max-runs`;
     const highest = estimates.reduce((max, one) => Math.max(max, one.maxLevel), maxLevel);
-    return highest < this.#prepared.plan.threshold
+    return highest < this.#prepared.query.threshold
       ? `no run exceeded level ${highest}; unless the scenario limits the level, try a larger --splits`
       : "a few estimates dominate the mean; try a larger --splits, or allow more time or more --max-runs";
   }
@@ -216,10 +227,9 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
    * changes.
    */
   #alternative(): string {
-    const { expression, nodes } = this.#prepared.plan.watched;
-    const metric = expression.kind === "reference" ? `time-until ${expression.target}` : undefined;
-    return nodes.length === 1 && metric !== undefined && findMetric(metric) !== undefined
-      ? `measure the time until a periodic sample shows the level instead, as in \`lightcone run FILE --precision 10% --metric "${metric} >= ${this.#prepared.plan.threshold} of ${nodes[0]!}"\``
+    const metric = this.#prepared.timeUntilMetric;
+    return metric !== undefined
+      ? `measure the time until a periodic sample shows the level instead, as in \`lightcone run FILE --precision 10% --metric "${metric}"\``
       : "remove its scheduled changes";
   }
 
@@ -228,9 +238,10 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
     timeAtBaselineUs,
     excursions,
     rareBranch,
+    slowCycle,
   }: DirectRun): string | undefined {
-    const { nonstationaryReason, scenario, plan } = this.#prepared;
-    const { baseline, splits } = plan;
+    const { nonstationaryReason, heavyTail, query } = this.#prepared;
+    const { baseline, splits } = query;
     if (nonstationaryReason !== undefined) return nonstationaryReason;
     if (durationUs === 0 && excursions > 0) return `the level is above ${baseline} from the start`;
     if (excursions === 0) return `the level never rises above ${baseline} in the direct run`;
@@ -238,14 +249,10 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
       return 2 * timeAtBaselineUs > durationUs
         ? `the level seldom rises above ${baseline}: --baseline is above its usual level, or the load is very low`
         : `the level seldom returns to ${baseline}: the system is overloaded, or --baseline is below its usual level`;
-    // Reject a scenario with a slow periodic effect, such as rare pauses or a long TTL. Each `estimateRareEvent` call
-    // observes normal operation only briefly, so it could miss such an effect. The second argument is that observation
-    // time: how long the watched value, such as a queue length, takes to leave its healthy range `splits` times.
-    const cycle = findSlowCycle(scenario, (durationUs * splits) / excursions);
-    if (cycle !== undefined) return `${cycle.description}, so the risk varies over time`;
+    if (slowCycle !== undefined) return `${slowCycle}, so the risk varies over time`;
     // Reject a scenario in which a single rare event, such as one extremely slow request, could push the watched value
     // to the threshold. `estimateRareEvent` assumes that the value climbs gradually, so it would miss such a jump.
-    const jump = findHeavyTail(scenario) ?? rareBranch;
+    const jump = heavyTail ?? rareBranch;
     if (jump !== undefined) return `a single rare event may raise the level to the threshold: ${jump}`;
     return this.#estimates.some(({ isStuck }) => isStuck)
       ? `some runs neither reach the threshold nor return to ${baseline}: the system can stay in between, so try a lower --threshold`

@@ -84,6 +84,16 @@ export function parseWatchedGauge(text: string, nodes: Nodes): Result<WatchedGau
   return ok({ expression: parsed.value, nodes: measured.map(({ name }) => name) });
 }
 
+/** Lists the gauges of each system, such as `queue-length of orders`. Queue lengths come first. */
+export function listGauges(nodes: Nodes): string[] {
+  const replicas = nodes.filter(({ kind }) => kind === "replica");
+  const gauges = replicas.flatMap((node) =>
+    gaugesOf(node).map((gauge) => `${gauge} of ${node.group ?? node.name}`),
+  );
+  const rank = (gauge: string): number => (gauge.startsWith("queue-length ") ? 0 : 1);
+  return Array.from(new Set(gauges)).sort((a, b) => rank(a) - rank(b));
+}
+
 function gaugesOf({ program }: Pick<Nodes[number], "program">): string[] {
   return Object.entries(program.metrics?.measures ?? {}).flatMap(([name, { kind }]) =>
     kind === "gauge" ? [name] : [],

@@ -1,6 +1,11 @@
 import { Option, type Command } from "commander";
 import {
-  countInterleavings,
+  countAllInterleavings,
+  MAX_MODEL_STATES,
+  MODEL_CHECK_ENDS,
+  modelCheckCaveats,
+  formatInterleavingCount,
+  formatPropertyName,
   ModelChecker,
   modelCheckVerdict,
   resultRecordOf,
@@ -45,8 +50,8 @@ export function defineModelCheck(command: Command, exit: (code: ExitCode) => voi
     .option(
       "--max-states <n>",
       "Maximum number of states; the scenario's memory limit also applies",
-      integerParser(2 ** 30),
-      2 ** 30,
+      integerParser(MAX_MODEL_STATES),
+      MAX_MODEL_STATES,
     )
     .addOption(
       new Option(
@@ -98,9 +103,6 @@ async function runModelCheck(name: string, options: ModelCheckFlags): Promise<Ex
   return exitCodeOf(modelCheckVerdict(result));
 }
 
-/** Maximum number of steps for counting interleavings. Reaching it takes a few seconds. */
-const MAX_COUNTING_STEPS = 2_000_000;
-
 async function printInterleavingCount(
   scenario: Scenario,
   record: ResultRecord,
@@ -121,29 +123,8 @@ async function printInterleavingCount(
   });
   const digest = digestResult(interleavings, interleavings !== null);
   if (json) printJson({ title: scenario.title, ...record, digest, interleavings, why });
-  else if (interleavings === null) printLine(`The number of interleavings is unknown: ${why!}`, false);
-  else
-    printLine(
-      `${formatThousands(interleavings)} ${interleavings === 1 ? "interleaving" : "interleavings"} of the events at each node, within the bounds of \`modelCheck\`. Operations and timers that change nothing, such as local reads, are not counted.`,
-      false,
-    );
+  else printLine(formatInterleavingCount({ interleavings, why }), false);
   return interleavings === null ? EXIT.unknown : EXIT.valid;
-}
-
-function countAllInterleavings(scenario: Scenario): {
-  readonly interleavings: number | null;
-  readonly why?: string;
-} {
-  const { search } = new ModelChecker(scenario);
-  const interleavings = countInterleavings(search, MAX_COUNTING_STEPS);
-  if (interleavings < 0)
-    return {
-      interleavings: null,
-      why: `too many interleavings to count: more than ${formatThousands(MAX_COUNTING_STEPS)} steps, or a run that may never end`,
-    };
-  return search.locals.randomizedNodes.size > 0
-    ? { interleavings: null, why: "a program makes random choices, and only one of them is explored" }
-    : { interleavings };
 }
 
 /** Explores states until the search ends, reaches a limit or is interrupted. */
@@ -180,13 +161,10 @@ interface FormatContext {
   readonly out: string | undefined;
 }
 
-const END_REASONS: Readonly<Record<ModelCheckEnd, string>> = {
-  complete: "all states within the bounds were explored",
-  violation: "the search stopped at the first violation",
-  states: "the state limit was reached (--max-states)",
-  memory: "the memory limit was reached (run.limits.memory)",
-  time: "the time limit was reached (--time-limit)",
-  interrupted: "the search was interrupted",
+const LIMIT_NAMES: Partial<Record<ModelCheckEnd, string>> = {
+  states: " (--max-states)",
+  memory: " (run.limits.memory)",
+  time: " (--time-limit)",
 };
 
 /** Formats a model-checking result for the terminal. */
@@ -195,8 +173,7 @@ function describeModelCheck(
   result: ModelCheckResult,
   { wallMs, counterexample, out }: FormatContext,
 ): string {
-  const { states, transitions, depth, bytes, ended, reachedBounds, properties, randomizedNodes, ignored } =
-    result;
+  const { states, transitions, depth, bytes, ended, properties } = result;
   const perSecond = formatThousands((1_000 * states) / Math.max(1, wallMs));
   return [
     title,
@@ -207,24 +184,19 @@ function describeModelCheck(
     ),
     formatField("transitions", formatThousands(transitions)),
     formatField("depth", formatThousands(depth)),
-    formatField("ended", END_REASONS[ended]),
-    ...(reachedBounds.length === 0
-      ? []
-      : [formatField("bounds met", `${reachedBounds.join(", ")}: higher bounds would reach more states`)]),
-    ...randomizedNodes.map((name) =>
-      formatField("randomness", `${name} makes random choices; only one choice was explored`),
-    ),
-    ...(ignored.length === 0 ? [] : [formatField("ignored", `${ignored.join(", ")} (for runs only)`)]),
+    formatField("ended", MODEL_CHECK_ENDS[ended] + (LIMIT_NAMES[ended] ?? "")),
+    ...modelCheckCaveats(result).map(([name, text]) => formatField(name, text)),
     "",
     ...(properties.length === 0 ? ["  There is no property to check."] : properties.map(describeProperty)),
     ...describeCounterExample(counterexample, out),
   ].join("\n");
 }
 
-function describeProperty({ kind, name, finding, why, steps }: Property): string {
+function describeProperty(property: Property): string {
+  const { finding, why, steps } = property;
   const mark = { holds: "✓ holds   ", violated: "✗ violated", unknown: "? unknown " }[finding];
   const after = steps === undefined ? "" : `, after ${pluralize(steps, "step")}`;
-  return `  ${mark}  ${kind === "invariant" ? "" : `${kind} `}${name}${why === undefined ? "" : `: ${why}`}${after}`;
+  return `  ${mark}  ${formatPropertyName(property)}${why === undefined ? "" : `: ${why}`}${after}`;
 }
 
 function describeCounterExample(text: string | undefined, out: string | undefined): string[] {

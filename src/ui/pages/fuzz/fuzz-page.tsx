@@ -15,19 +15,22 @@ import { ExperimentHeader } from "../../views/experiments/experiment-header.tsx"
 import { useSweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { goTo } from "../../shared/navigation/url.ts";
-import { fuzzHash, parseFuzzUrl } from "../../views/experiments/experiment-urls.ts";
-import { DEFAULT_SAVED_VIEW } from "../../run/link/link-state.ts";
-import { linkHash } from "../../run/link/write-link.ts";
+import { fuzzHash, parseScenarioRef } from "../../views/experiments/experiment-urls.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
-import { loadRunSource, type RunSource, type ScenarioRef } from "../../run/worker-pool/run-source.ts";
+import {
+  generatedRunHash,
+  loadRunSource,
+  type RunSource,
+  type ScenarioRef,
+} from "../../run/worker-pool/run-source.ts";
 import "../threshold/threshold.css";
 import "./fuzz.css";
 
 /** Fuzzes faults, operations, and seeds to find a run that violates one of the scenario's properties. */
 export function FuzzPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
-  const [urlParams] = useState(() => parseFuzzUrl(of, query));
+  const [urlParams] = useState(() => parseScenarioRef(of, query));
   const search = useFailures(urlParams);
   const { document, found, phase, error } = search;
   const hasNoProperties = document !== undefined && checkedProperties(document.target).length === 0;
@@ -202,21 +205,9 @@ function FailureList({ failures, engine }: Props): ReactNode {
 /** Returns a URL fragment that opens the failing run at the time of the violation. */
 function failureHash({ data, atUs }: Failure, engine: string): Promise<string> {
   const { seed } = data;
-  const run = {
-    lightcone: "run",
-    version: 1,
-    engine,
-    file: "failure.yaml",
-    text: formatScenarioYaml(data),
-    seed: typeof seed === "string" || typeof seed === "number" ? String(seed) : "1",
-    set: [],
-    branches: [],
-    shown: 0,
-  } as const;
-  return linkHash(
-    { run, position: { timeUs: atUs, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW } },
-    undefined,
-  );
+  const text = formatScenarioYaml(data);
+  const seedText = typeof seed === "string" || typeof seed === "number" ? String(seed) : "1";
+  return generatedRunHash({ engine, file: "failure.yaml", text, seed: seedText }, atUs);
 }
 
 /** Wall-clock duration of a search. */

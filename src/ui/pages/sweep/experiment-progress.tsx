@@ -4,20 +4,32 @@ import { startWorkerPool, type WorkerPool } from "../../run/worker-pool/worker-p
 
 interface Props {
   readonly experiment: ExperimentState<{ readonly runs: number; readonly expected: number }>;
+  /** What the experiment counts. Default: runs. */
+  readonly unit?: string;
+  /** Whether `expected` is a limit that the experiment may not reach, instead of an estimate. */
+  readonly isLimit?: boolean;
 }
 
 /** Shows the progress of an experiment whose total number of runs is only an estimate. */
-export function ExperimentProgress({ experiment }: Props): ReactNode {
+export function ExperimentProgress({ experiment, unit = "runs", isLimit = false }: Props): ReactNode {
   const { phase, results, elapsedMs, error, cancel } = experiment;
   const { runs, expected } = results;
   const remainingMs = runs === 0 ? undefined : (Math.max(0, expected - runs) * elapsedMs) / runs;
   return (
     <div className={`sweep-progress ${phase}`} role={phase === "failed" ? "alert" : undefined}>
-      <progress max={expected} value={phase === "done" ? expected : runs} aria-label="Runs computed" />
+      <progress
+        max={expected}
+        value={phase === "done" ? expected : runs}
+        aria-label={unit === "runs" ? "Runs computed" : "Progress"}
+      />
       <p>
-        {formatInteger(runs)} {phase === "running" && `of about ${formatInteger(Math.max(runs, expected))} `}
-        runs
-        {phase === "running" && remainingMs !== undefined && `, ${formatTimeEstimate(remainingMs)} left`}
+        {formatInteger(runs)}{" "}
+        {phase === "running" &&
+          `of ${isLimit ? "at most" : "about"} ${formatInteger(Math.max(runs, expected))} `}
+        {unit}
+        {phase === "running" &&
+          remainingMs !== undefined &&
+          `, ${formatTimeEstimate(remainingMs)} ${isLimit ? "until the limit" : "left"}`}
       </p>
       {phase === "failed" && <p>{error}</p>}
       {phase === "running" && (
@@ -30,7 +42,7 @@ export function ExperimentProgress({ experiment }: Props): ReactNode {
 }
 
 /** State of an experiment that runs once, starting on mount. */
-interface ExperimentState<Found> {
+export interface ExperimentState<Found> {
   readonly phase: "running" | "done" | "canceled" | "failed";
   readonly results: Found;
   /** The wall-clock time from the start of the experiment to the last update of `results`. */
@@ -48,11 +60,13 @@ const finished = new Map<string, unknown>();
  * failure.
  *
  * @param inputs - Everything that determines the results.
+ * @param maxWorkers - Default: as many as the machine supports.
  */
 export function useExperiment<Found>(
   inputs: readonly unknown[],
   initial: Found,
   work: (pool: WorkerPool, onProgress: (patch: Partial<Found>) => void) => Promise<string | undefined>,
+  maxWorkers?: number,
 ): ExperimentState<Found> {
   type State = Omit<ExperimentState<Found>, "cancel">;
   const key = JSON.stringify(inputs);
@@ -65,7 +79,7 @@ export function useExperiment<Found>(
   const end = useRef<(phase: ExperimentState<Found>["phase"], error?: string) => void>(() => undefined);
   useEffect(() => {
     if (state.phase === "done") return undefined;
-    const pool = startWorkerPool();
+    const pool = startWorkerPool(maxWorkers);
     const startMs = performance.now();
     let isStopped = false;
     end.current = (phase, error) => {

@@ -21,7 +21,7 @@ import {
 } from "./measure.ts";
 import type { SweepRuns } from "./sweep-runs.ts";
 import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
-import { goTo } from "../../shared/navigation/url.ts";
+import { visitRun } from "./visit-run.ts";
 import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
 
 interface Props extends SweepRunContext {
@@ -266,7 +266,8 @@ async function openRun(
   cachedPosition: RunPosition | undefined,
 ): Promise<void> {
   const position = cachedPosition ?? (await findKeyEvent(source, row, measureName));
-  goTo(await document.from.hashOf(row.set, row.seed, position));
+  const settings = [formatCombination(row.set), `seed ${row.seed}`].filter(Boolean).join(", ");
+  visitRun(await document.from.hashOf(row.set, row.seed, position), `A run of the sweep, with ${settings}.`);
 }
 
 async function findKeyEvent(

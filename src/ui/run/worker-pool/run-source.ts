@@ -75,6 +75,18 @@ async function fromLink({ of, set: common = [] }: ScenarioRef): Promise<Result<R
   });
 }
 
+/** Returns a URL fragment that opens a scenario that an experiment has generated, such as a counterexample. */
+export function generatedRunHash(
+  scenario: Readonly<Record<"engine" | "file" | "text" | "seed", string>>,
+  timeUs: number,
+): Promise<string> {
+  const run = { lightcone: "run", version: 1, ...scenario, set: [], branches: [], shown: 0 } as const;
+  return linkHash(
+    { run, position: { timeUs, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW } },
+    undefined,
+  );
+}
+
 function positionParams({ atUs, event }: RunPosition): { readonly at: string; readonly event?: string } {
   return { at: `${atUs / 1e6}s`, ...(event === undefined ? {} : { event: String(event) }) };
 }

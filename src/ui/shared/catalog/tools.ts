@@ -54,11 +54,41 @@ export const EXPERIMENT_TOOLS: readonly Tool[] = [
     scenarios: { experiment: "threshold", hashOf: (name) => `#/run/${name}?workspace=compare` },
   },
   {
+    title: "Rare events",
+    description: "Estimate the mean time until a queue overflows, even if that happens once a year.",
+    keywords: [
+      "rare event",
+      "forward flux sampling",
+      "splitting",
+      "first-passage time",
+      "MTTF",
+      "experiment",
+    ],
+    example:
+      "#/rare-event/overload/utilization-and-latency?gauge=queue-length+of+till&threshold=15&splits=100&precision=50&run=true",
+    scenarios: { experiment: "rare-event", hashOf: (name) => `#/rare-event/${name}` },
+  },
+  {
     title: "Fuzz",
     description: "Search random faults for a violation, and shrink it to a minimal scenario.",
     keywords: ["fuzzer", "fuzzing", "chaos testing", "simulation testing", "shrinking", "experiment"],
     example: "#/fuzz/consensus/leader-partition?set=cluster.options.bug=skip-log-check",
     scenarios: { experiment: "fuzz", hashOf: (name) => `#/fuzz/${name}` },
+  },
+  {
+    title: "Model checking",
+    description: "Check every interleaving of a protocol within bounds, and get the shortest counterexample.",
+    keywords: [
+      "model checker",
+      "model-check",
+      "state space",
+      "formal verification",
+      "TLA+",
+      "TLC",
+      "experiment",
+    ],
+    example: "#/model-check/transactions/two-phase-commit-blocking?run=true",
+    scenarios: { experiment: "model-check", hashOf: (name) => `#/model-check/${name}` },
   },
 ];
 

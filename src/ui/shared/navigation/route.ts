@@ -12,6 +12,8 @@ export type Route =
   | ({ readonly page: "find" } & FindUrlParams)
   | { readonly page: "threshold"; readonly of: string; readonly query: string }
   | { readonly page: "fuzz"; readonly of: string; readonly query: string }
+  | { readonly page: "rare-event"; readonly of: string; readonly query: string }
+  | { readonly page: "model-check"; readonly of: string; readonly query: string }
   | { readonly page: "sweep"; readonly of: string; readonly query: string }
   | ({ readonly page: "run"; readonly isFirst: boolean } & RunUrlParams)
   | { readonly page: "file" }
@@ -38,11 +40,15 @@ const REDIRECTS: ReadonlyMap<string, string> = new Map([
   ["sweep", "analyze"],
   ["threshold", "analyze"],
   ["fuzz", "analyze"],
+  ["rare-event", "analyze"],
+  ["model-check", "analyze"],
   ["handout", "teach"],
   ["saved", "work"],
   ["exercise", "exercises"],
   ["help", "docs"],
 ]);
+
+const EXPERIMENT_PAGES = ["sweep", "threshold", "fuzz", "rare-event", "model-check"] as const;
 
 const RUN_PAGES = ["run", "file", "new", "link", "saved", "exercise"] as const;
 
@@ -138,9 +144,8 @@ export function parseRoute(hash: string, defaultScenario: string): Route {
       group: new URLSearchParams(query).get("class") ?? undefined,
     };
   if (path.startsWith("handout/")) return { page: "handout", of: path.slice(8) };
-  if (path.startsWith("threshold/")) return { page: "threshold", of: path.slice(10), query };
-  if (path.startsWith("fuzz/")) return { page: "fuzz", of: path.slice(5), query };
-  if (path.startsWith("sweep/")) return { page: "sweep", of: path.slice(6), query };
+  const experiment = EXPERIMENT_PAGES.find((page) => path.startsWith(`${page}/`));
+  if (experiment !== undefined) return { page: experiment, of: path.slice(experiment.length + 1), query };
   const [, kind, rest = ""] = /^(run|lesson|x|saved|class|course|exercise|history)\/?(.*)$/.exec(path) ?? [];
   const workspace = kind === "lesson" ? kind : new URLSearchParams(query).get("workspace");
   const tab = workspace === null ? {} : { workspace };

@@ -16,7 +16,9 @@ const EXPERIMENTS: readonly (readonly [ExperimentKind, string, ((scenario: Sweep
   ["sensitivity", "Sensitivity analysis"],
   ["optimize", "Optimization"],
   ["threshold", "Recovery threshold", ({ hasThreshold }) => hasThreshold],
+  ["rare-event", "Rare events", ({ gauges }) => gauges.ok],
   ["fuzz", "Fuzz", ({ isFuzzable }) => isFuzzable],
+  ["model-check", "Model checking", ({ modelBounds }) => modelBounds.ok],
 ];
 
 interface Props {

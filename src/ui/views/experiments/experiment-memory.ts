@@ -2,9 +2,16 @@ import { hashValue } from "../../../base/index.ts";
 import type { ScenarioRef } from "../../run/worker-pool/run-source.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 import type { Settings } from "../../shared/navigation/route.ts";
-import { fuzzHash, sweepHash, thresholdHash } from "./experiment-urls.ts";
+import { formHash, fuzzHash, sweepHash, thresholdHash } from "./experiment-urls.ts";
 
-export type ExperimentKind = "sweep" | "sensitivity" | "optimize" | "threshold" | "fuzz";
+export type ExperimentKind =
+  | "sweep"
+  | "sensitivity"
+  | "optimize"
+  | "threshold"
+  | "fuzz"
+  | "rare-event"
+  | "model-check";
 
 /** State of the sweep form before the runs start. */
 export interface Draft {
@@ -56,6 +63,7 @@ export function experimentHash(scenario: ScenarioRef, kind = recall(scenario).la
   const remembered = recall(scenario).hashes?.[kind];
   if (remembered !== undefined) return remembered;
   if (kind === "fuzz") return fuzzHash(scenario);
+  if (kind === "rare-event" || kind === "model-check") return formHash(kind, scenario, {});
   if (kind === "threshold") return thresholdHash(scenario);
   return sweepHash({ ...scenario, vary: [], ...(kind === "sweep" ? {} : { form: kind }) });
 }

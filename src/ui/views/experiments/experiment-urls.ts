@@ -2,16 +2,25 @@ import type { ScenarioRef } from "../../run/worker-pool/run-source.ts";
 import { parseRunUrlParams, type Settings } from "../../shared/navigation/route.ts";
 import { migrateSweepQuery } from "../../../scenario/migrate/v1-names.ts";
 
-export function fuzzHash({ of, seed, set = [] }: ScenarioRef): string {
-  const query = new URLSearchParams();
+export function fuzzHash(scenario: ScenarioRef): string {
+  return formHash("fuzz", scenario, {});
+}
+
+/** Returns the URL fragment of an experiment whose form is a flat list of fields. */
+export function formHash(
+  page: string,
+  { of, seed, set = [] }: ScenarioRef,
+  fields: Readonly<Record<string, string>>,
+): string {
+  const query = new URLSearchParams(fields);
   if (seed !== undefined) query.set("seed", seed);
   for (const [path, value] of set) query.append("set", `${path}=${value}`);
   const text = query.toString();
-  return `#/fuzz/${of}${text === "" ? "" : `?${text}`}`;
+  return `#/${page}/${of}${text === "" ? "" : `?${text}`}`;
 }
 
-/** Parses the path after `#/fuzz/` and its query string. Inverse of `fuzzHash`. */
-export function parseFuzzUrl(of: string, query: string): ScenarioRef {
+/** Parses the scenario in an experiment's URL: the path after a prefix such as `#/fuzz/`, and the query string. */
+export function parseScenarioRef(of: string, query: string): ScenarioRef {
   const { seed, set } = parseRunUrlParams(of, query);
   return { of, ...(seed === undefined ? {} : { seed }), ...(set === undefined ? {} : { set }) };
 }

@@ -1,6 +1,6 @@
 import { useEffect, useState } from "react";
-import { formatInputError } from "../../../base/index.ts";
-import type { SweepFormInfo } from "../../../experiments/index.ts";
+import { formatInputError, type Result } from "../../../base/index.ts";
+import type { ModelBounds, SweepFormInfo } from "../../../experiments/index.ts";
 import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
 import { loadRunSource, type ScenarioRef, type RunSource } from "../../run/worker-pool/run-source.ts";
 
@@ -11,6 +11,10 @@ export interface SweepScenario extends SweepFormInfo {
   readonly hasThreshold: boolean;
   /** Whether the scenario has a property that the fuzzer could find violated. */
   readonly isFuzzable: boolean;
+  /** The gauges that a rare-event search can watch, or why that search does not apply. */
+  readonly gauges: Result<readonly string[], string>;
+  /** The scenario's model checking bounds, or why it cannot be model checked. */
+  readonly modelBounds: Result<ModelBounds, string>;
 }
 
 /** The scenario that was loaded last. Keeping it makes switching between its experiments instant. */
@@ -47,12 +51,17 @@ async function loadSweepScenario(
   if (!from.ok) return from.error;
   const { source } = from.value;
   const info = await pool.call((api) => api.readSweepFormInfo(source));
+  if (!info.ok) {
+    pool.stop();
+    return info.error.map((error) => formatInputError(error)).join("\n");
+  }
+  const gauges = await pool.call((api) => api.findRareGauges(source));
+  const modelBounds = await pool.call((api) => api.readModelBounds(source));
   const search = await pool.call((api) => api.planLoadSearch(source));
   const fuzzed = await pool.call((api) => api.readFuzzTarget(source));
   pool.stop();
-  if (!info.ok) return info.error.map((error) => formatInputError(error)).join("\n");
   const target = fuzzed.ok ? fuzzed.value.target : undefined;
   const isFuzzable =
     target !== undefined && (target.requiredChecks.length > 0 || target.workload !== undefined);
-  return { from: from.value, ...info.value, hasThreshold: search.ok, isFuzzable };
+  return { from: from.value, ...info.value, hasThreshold: search.ok, isFuzzable, gauges, modelBounds };
 }

@@ -1,7 +1,12 @@
 import { readFileSync } from "node:fs";
 import type { ExperimentName } from "virtual:gallery-details";
 import { expect, test } from "vitest";
-import { fuzzTargetOf, planLoadSearch, type SweepSource } from "../../../../src/experiments/index.ts";
+import {
+  createExperimentWorker,
+  fuzzTargetOf,
+  planLoadSearch,
+  type SweepSource,
+} from "../../../../src/experiments/index.ts";
 import { parseCombination } from "../../../../src/experiments/sweep/sweep.ts";
 import { CONSISTENCY_TOOLS, EXPERIMENT_TOOLS } from "../../../../src/ui/shared/catalog/tools.ts";
 import { shownEntries } from "../../../../src/ui/views/scenario-list/entries.ts";
@@ -31,8 +36,14 @@ test("offers the fuzzer only for scenarios with a property that can fail", () =>
   expect(pointless).toEqual([]);
 });
 
+test("offers rare events and model checking only for scenarios that the engine accepts", () => {
+  const worker = createExperimentWorker(() => 0);
+  expect(offered("rare-event").filter((name) => !worker.findRareGauges(sourceOf(name)).ok)).toEqual([]);
+  expect(offered("model-check").filter((name) => !worker.readModelBounds(sourceOf(name)).ok)).toEqual([]);
+});
+
 test("opens each tool's example on a scenario to which the tool applies", () => {
   for (const { example, scenarios } of [...EXPERIMENT_TOOLS, ...CONSISTENCY_TOOLS])
     if (scenarios !== undefined)
-      expect(offered(scenarios.experiment)).toContain(/^#\/\w+\/([^?]+)/.exec(example)![1]);
+      expect(offered(scenarios.experiment)).toContain(/^#\/[\w-]+\/([^?]+)/.exec(example)![1]);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { fuzzHash, parseFuzzUrl } from "../../../../src/ui/views/experiments/experiment-urls.ts";
+import { fuzzHash, parseScenarioRef } from "../../../../src/ui/views/experiments/experiment-urls.ts";
 import { parseRoute } from "../../../../src/ui/shared/navigation/route.ts";
 
 test.each([
@@ -8,5 +8,5 @@ test.each([
   { of: "x/pVJNb9s-_w" },
 ])("round-trips a fuzz URL: %j", (urlParams) => {
   const route = parseRoute(fuzzHash(urlParams), "");
-  expect(route.page === "fuzz" && parseFuzzUrl(route.of, route.query)).toEqual(urlParams);
+  expect(route.page === "fuzz" && parseScenarioRef(route.of, route.query)).toEqual(urlParams);
 });

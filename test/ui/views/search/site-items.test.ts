@@ -21,6 +21,9 @@ test.each(
 test.each([
   ["sweep", "Sweep"],
   ["optimize", "Optimization"],
+  ["rare event", "Rare events"],
+  ["model checking", "Model checking"],
+  ["model checker", "Model checking"],
   ["fuzz", "Fuzz"],
   ["fuzzer", "Fuzz"],
   ["exam", "Exam sheet"],

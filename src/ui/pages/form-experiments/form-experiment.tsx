@@ -1,0 +1,249 @@
+import { Fragment, useEffect, useId, useMemo, useState, type ReactNode } from "react";
+import type { Result } from "../../../base/index.ts";
+import type { ScenarioRef } from "../../run/worker-pool/run-source.ts";
+import { CopyButton } from "../../shared/components/copy-button.tsx";
+import { DownloadButton } from "../../shared/components/download-button.tsx";
+import { historyEntryState, replaceUrl } from "../../shared/navigation/url.ts";
+import { ExperimentHeader } from "../../views/experiments/experiment-header.tsx";
+import type { ExperimentKind } from "../../views/experiments/experiment-memory.ts";
+import { formHash, parseScenarioRef } from "../../views/experiments/experiment-urls.ts";
+import { useSweepScenario, type SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
+import { changedValues, readValues, validateField, type Field, type Values } from "./fields.ts";
+import "../sweep/sweep.css";
+import "./form-experiment.css";
+
+/** An experiment whose inputs are a flat list of fields. */
+export interface FormExperiment {
+  readonly kind: ExperimentKind;
+  readonly title: string;
+  /** Shown until the experiment starts. */
+  readonly explanation: string;
+  /** Returns the form's fields, or why the experiment does not apply. */
+  readonly fieldsOf: (scenario: SweepScenario, ref: ScenarioRef) => Result<readonly Field[], string>;
+  readonly commandOf: (inputs: Inputs) => string;
+  /** Starts the experiment on mount, and shows its progress and result. */
+  readonly Outcome: (inputs: Inputs) => ReactNode;
+}
+
+/** A scenario and a valid form. */
+export interface Inputs {
+  readonly scenario: SweepScenario;
+  readonly fields: readonly Field[];
+  readonly values: Values;
+}
+
+interface Props {
+  readonly experiment: FormExperiment;
+  readonly of: string;
+  readonly query: string;
+}
+
+/** The page of an experiment, with the form on the left and the result on the right. */
+export function FormExperimentPage({ experiment, of, query }: Props): ReactNode {
+  const [urlParams] = useState(() => parseScenarioRef(of, query));
+  const { kind, title, fieldsOf } = experiment;
+  const [hash, setHash] = useState(`#/${kind}/${of}${query === "" ? "" : `?${query}`}`);
+  useEffect(() => replaceUrl(hash, historyEntryState()), [hash]);
+  const scenario = useSweepScenario(urlParams);
+  const fields = useMemo(
+    () => (typeof scenario === "object" ? fieldsOf(scenario, urlParams) : undefined),
+    [scenario, fieldsOf, urlParams],
+  );
+  return (
+    <>
+      <ExperimentHeader {...{ kind, urlParams, hash }} document={scenario} />
+      {scenario === undefined ? (
+        <main className="sweep-error">
+          <p className="quiet">Reading the scenario…</p>
+        </main>
+      ) : typeof scenario === "string" ? (
+        <Unavailable title="The scenario could not be opened." why={scenario} />
+      ) : fields!.ok ? (
+        <Workbench
+          {...{ experiment, scenario, query }}
+          fields={fields!.value}
+          onChange={(values) => setHash(formHash(kind, urlParams, values))}
+        />
+      ) : (
+        <Unavailable title={`${title}: not applicable to this scenario.`} why={fields!.error} />
+      )}
+    </>
+  );
+}
+
+function Unavailable({ title, why }: { readonly title: string; readonly why: string }): ReactNode {
+  return (
+    <main className="sweep-error">
+      <h2 className="sweep-result">{title}</h2>
+      <p role="alert">{why.replaceAll("`", "")}</p>
+      <a href="#/analyze">Choose another scenario</a>
+    </main>
+  );
+}
+
+interface WorkbenchProps extends Omit<Props, "of">, Omit<Inputs, "values"> {
+  /** Receives the fields for the URL. They include `run` if the form matches the result on the page. */
+  readonly onChange: (values: Values) => void;
+}
+
+function Workbench({ experiment, scenario, fields, query, onChange }: WorkbenchProps): ReactNode {
+  const { title, explanation, commandOf, Outcome } = experiment;
+  const [values, setValues] = useState(() => readValues(fields, query));
+  const isInvalid = (field: Field): boolean => validateField(field, values[field.name]!) !== undefined;
+  const isValid = !fields.some(isInvalid);
+  const [started, setStarted] = useState(() =>
+    isValid && new URLSearchParams(query).has("run") ? { values, count: 0 } : undefined,
+  );
+  const [opensAdvanced] = useState(() =>
+    fields.some(({ name, initial = "", isAdvanced }) => isAdvanced === true && values[name] !== initial),
+  );
+  const isStarted = (form: Values): boolean => JSON.stringify(form) === JSON.stringify(started?.values);
+  const publish = (form: Values, isRun: boolean): void =>
+    onChange({ ...changedValues(fields, form), ...(isRun ? { run: "true" } : {}) });
+  const inputs = (isAdvanced: boolean): ReactNode =>
+    fields
+      .filter((field) => (field.isAdvanced ?? false) === isAdvanced)
+      .map((field) => (
+        <FieldInput
+          key={field.name}
+          field={field}
+          value={values[field.name]!}
+          onChange={(value) => {
+            const next = { ...values, [field.name]: value };
+            setValues(next);
+            publish(next, isStarted(next));
+          }}
+        />
+      ));
+  return (
+    <div className="sweep-page form-experiment">
+      <aside aria-label="What to run">
+        <h2>{title}</h2>
+        <form
+          className="sweep-form"
+          onSubmit={(event) => {
+            event.preventDefault();
+            setStarted({ values, count: (started?.count ?? 0) + 1 });
+            publish(values, true);
+          }}
+        >
+          <div className="form-fields">{inputs(false)}</div>
+          <details open={opensAdvanced}>
+            <summary>More options</summary>
+            <div className="form-fields">{inputs(true)}</div>
+          </details>
+          <p className="sweep-actions">
+            <button type="submit" className={isStarted(values) ? "outline" : "primary"} disabled={!isValid}>
+              {isStarted(values) ? "Run again" : "Run"}
+            </button>
+            {started !== undefined && !isStarted(values) && (
+              <span className="quiet">The result is for earlier values.</span>
+            )}
+          </p>
+        </form>
+        {isValid && <Command scenario={scenario} command={commandOf({ scenario, fields, values })} />}
+      </aside>
+      <main>
+        {started === undefined ? (
+          <p className="sweep-empty">{explanation}</p>
+        ) : (
+          <Outcome key={started.count} {...{ scenario, fields }} values={started.values} />
+        )}
+      </main>
+    </div>
+  );
+}
+
+interface FieldProps {
+  readonly field: Field;
+  readonly value: string;
+  readonly onChange: (value: string) => void;
+}
+
+function FieldInput({ field, value, onChange }: FieldProps): ReactNode {
+  const id = useId();
+  const { label, hint, placeholder, range, choices, suggestions } = field;
+  const error = validateField(field, value);
+  const note = error ?? hint;
+  const common = { id, value, "aria-invalid": error !== undefined, "aria-describedby": note && `${id}-note` };
+  return (
+    <div className={range === undefined || hint !== undefined ? "wide" : undefined}>
+      <label htmlFor={id}>{label}</label>
+      {choices === undefined ? (
+        <input
+          type="text"
+          spellCheck={false}
+          autoComplete="off"
+          inputMode={range && "numeric"}
+          list={suggestions && `${id}-list`}
+          placeholder={placeholder}
+          onChange={(event) => onChange(event.currentTarget.value)}
+          {...common}
+        />
+      ) : (
+        <select onChange={(event) => onChange(event.currentTarget.value)} {...common}>
+          {error !== undefined && <option>{value}</option>}
+          {choices.map(([choice, text]) => (
+            <option key={choice} value={choice}>
+              {text}
+            </option>
+          ))}
+        </select>
+      )}
+      {suggestions !== undefined && (
+        <datalist id={`${id}-list`}>
+          {suggestions.map((text) => (
+            <option key={text}>{text}</option>
+          ))}
+        </datalist>
+      )}
+      {note !== undefined && (
+        <p id={`${id}-note`} className={error === undefined ? "vary-values" : "vary-values has-error"}>
+          {note}
+        </p>
+      )}
+    </div>
+  );
+}
+
+function Command({
+  scenario,
+  command,
+}: {
+  readonly scenario: SweepScenario;
+  readonly command: string;
+}): ReactNode {
+  const { isInGallery, source } = scenario.from;
+  return (
+    <>
+      <h3>Same result from a terminal</h3>
+      <pre className="mono">{command.replaceAll(" --", " \\\n  --")}</pre>
+      <p className="sweep-files">
+        <CopyButton text={command} itemName="command" />
+        {!isInGallery && (
+          <DownloadButton text={source.text} fileName={source.file.replace(/^.*\//, "")}>
+            Download the scenario
+          </DownloadButton>
+        )}
+      </p>
+    </>
+  );
+}
+
+/** Lists the evidence behind a result. */
+export function Details({
+  entries,
+}: {
+  readonly entries: readonly (readonly [label: string, text: string])[];
+}): ReactNode {
+  return (
+    <dl className="outcome-details">
+      {entries.map(([label, text]) => (
+        <Fragment key={label + text}>
+          <dt>{label}</dt>
+          <dd>{text}</dd>
+        </Fragment>
+      ))}
+    </dl>
+  );
+}

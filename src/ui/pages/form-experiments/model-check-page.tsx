@@ -1,0 +1,239 @@
+import { proxy } from "comlink";
+import type { ReactNode } from "react";
+import {
+  formatInterleavingCount,
+  formatModelCheckHeadline,
+  formatPropertyName,
+  MODEL_CHECK_ENDS,
+  modelCheckCaveats,
+  type CounterexampleStep,
+  type InterleavingCount,
+  type ModelCheckReport,
+  type Property,
+} from "../../../experiments/index.ts";
+import { generatedRunHash } from "../../run/worker-pool/run-source.ts";
+import { DownloadButton } from "../../shared/components/download-button.tsx";
+import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
+import { formatInteger } from "../../shared/format/time.ts";
+import { ExperimentProgress, useExperiment } from "../sweep/experiment-progress.tsx";
+import { visitRun } from "../sweep/visit-run.ts";
+import { formatFormErrors, withLabels, type Field } from "./fields.ts";
+import { Details, FormExperimentPage, type FormExperiment, type Inputs } from "./form-experiment.tsx";
+import { modelCheckCommand, modelCheckFields, withBounds } from "./model-check-form.ts";
+
+const MODEL_CHECKING: FormExperiment = {
+  kind: "model-check",
+  title: "Model checking",
+  explanation:
+    "Explores every order of messages, timeouts and crashes within the bounds, and reports the shortest counterexample. Start with tight bounds, because each additional timeout, crash or operation multiplies the number of states. An empty field keeps the value shown in gray.",
+  fieldsOf: modelCheckFields,
+  commandOf: ({ scenario, fields, values }) => modelCheckCommand(scenario.from.source, fields, values),
+  Outcome,
+};
+
+/** Checks all interleavings within bounds, like `lightcone model-check`. */
+export function ModelCheckPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
+  return <FormExperimentPage experiment={MODEL_CHECKING} {...{ of, query }} />;
+}
+
+interface ModelCheckState {
+  /** The number of states found, and its limit. */
+  readonly runs: number;
+  readonly expected: number;
+  readonly report?: ModelCheckReport;
+  readonly count?: InterleavingCount;
+}
+
+function Outcome({ scenario, fields, values }: Inputs): ReactNode {
+  const source = withBounds(scenario.from.source, fields, values);
+  const maxStates = Number(values["maxStates"]);
+  const isCounting = values["task"] === "count";
+  const experiment = useExperiment<ModelCheckState>(
+    ["model-check", source, maxStates, isCounting],
+    { runs: 0, expected: maxStates },
+    async (pool, onProgress) => {
+      const onStates = proxy((runs: number) => onProgress({ runs }));
+      const outcome = isCounting
+        ? await pool.call((api) => api.countInterleavings(source))
+        : await pool.call((api) => api.checkModel(source, maxStates, onStates));
+      if (!outcome.ok) return formatFormErrors(outcome.error);
+      onProgress("result" in outcome.value ? { report: outcome.value } : { count: outcome.value });
+      return undefined;
+    },
+    // The search has one table of visited states, so it runs on one thread.
+    1,
+  );
+  const { phase, error, results, cancel } = experiment;
+  const { report, count, runs } = results;
+  if (report !== undefined) return <Report {...{ report, fields }} engine={scenario.engine} />;
+  if (count !== undefined)
+    return <h2 className="sweep-result">{withLabels(formatInterleavingCount(count), fields)}</h2>;
+  if (phase === "failed")
+    return (
+      <>
+        <h2 className="sweep-result">The model checker could not run.</h2>
+        <div className="sweep-progress failed" role="alert">
+          <p>{withLabels(error!, fields)}</p>
+        </div>
+      </>
+    );
+  if (phase === "canceled")
+    return (
+      <h2 className="sweep-result">
+        Canceled{!isCounting && ` after ${formatInteger(runs)} states, without a verdict`}.
+      </h2>
+    );
+  return isCounting ? (
+    <>
+      <h2 className="sweep-result">Counting the interleavings…</h2>
+      <p className="sweep-actions">
+        This takes a few seconds.
+        <button type="button" className="textual" onClick={cancel}>
+          Cancel
+        </button>
+      </p>
+    </>
+  ) : (
+    <>
+      <h2 className="sweep-result">Exploring the states…</h2>
+      <ExperimentProgress experiment={experiment} unit="states" isLimit />
+    </>
+  );
+}
+
+interface ReportProps {
+  readonly report: ModelCheckReport;
+  readonly fields: readonly Field[];
+  readonly engine: string;
+}
+
+function Report({ report: { result, counterexample, steps }, fields, engine }: ReportProps): ReactNode {
+  const { properties, ended, states, transitions, depth } = result;
+  const why = properties.find(({ finding }) => finding === "violated")?.why;
+  const advice = ended === "complete" ? "" : ". Tighten the bounds, or raise the limit";
+  const labelOf = (bound: string): string => fields.find(({ name }) => name === bound)?.label ?? bound;
+  const caveats = modelCheckCaveats({ ...result, reachedBounds: result.reachedBounds.map(labelOf) });
+  return (
+    <>
+      <h2 className="sweep-result">{formatModelCheckHeadline(result)}</h2>
+      {/* A violation can start with a node's name, which must not be capitalized. */}
+      <p className="outcome-lead">
+        {why === undefined ? MODEL_CHECK_ENDS[ended] + advice : `Violation: ${why.replace(/\.$/, "")}`}.
+      </p>
+      {counterexample !== undefined && <Counterexample text={counterexample} {...{ steps, engine }} />}
+      {properties.length > 0 && <Properties {...{ properties, fields }} />}
+      <Details
+        entries={[
+          [
+            "explored",
+            `${formatInteger(states)} states and ${formatInteger(transitions)} transitions, to depth ${depth}`,
+          ],
+          ...caveats,
+        ]}
+      />
+    </>
+  );
+}
+
+interface CounterexampleProps {
+  readonly text: string;
+  readonly steps: readonly CounterexampleStep[];
+  readonly engine: string;
+}
+
+function Counterexample({ text, steps, engine }: CounterexampleProps): ReactNode {
+  const file = "counterexample.yaml";
+  const open = async (count: number): Promise<void> =>
+    visitRun(
+      await generatedRunHash({ engine, file, text, seed: "1" }, steps[count - 1]?.atUs ?? 0),
+      `The model checker's counterexample, opened after step ${count} of ${steps.length}.`,
+    );
+  return (
+    <>
+      <table className="outcome-table">
+        <caption>Shortest counterexample</caption>
+        <thead>
+          <tr>
+            <th scope="col">Step</th>
+            <th scope="col">Event</th>
+            <th scope="col">Sends</th>
+          </tr>
+        </thead>
+        <tbody>
+          {steps.map(({ node, action, sends }, index) => (
+            // oxlint-disable-next-line react/no-array-index-key
+            <tr key={index}>
+              <th scope="row">
+                <button
+                  type="button"
+                  className="textual"
+                  title="Open the run at this step"
+                  onClick={() => void open(index + 1)}
+                >
+                  Step {index + 1}
+                </button>
+              </th>
+              <td>
+                <b>{node}</b> {action}
+              </td>
+              <td>{sends === "" ? "–" : sends}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      <p className="sweep-actions">
+        <button type="button" className="outline" onClick={() => void open(steps.length)}>
+          Open as a run
+        </button>
+        <DownloadButton text={text} fileName={file}>
+          Download the counterexample
+        </DownloadButton>
+      </p>
+    </>
+  );
+}
+
+const MARKS = {
+  holds: ["valid", "Holds"],
+  violated: ["invalid", "Violated"],
+  unknown: ["unknown", "Undecided"],
+} as const;
+
+function Properties({
+  properties,
+  fields,
+}: {
+  readonly properties: readonly Property[];
+  readonly fields: readonly Field[];
+}): ReactNode {
+  return (
+    <table className="outcome-table" aria-label="Properties">
+      <thead>
+        <tr>
+          <th scope="col">Property</th>
+          <th scope="col">Result</th>
+        </tr>
+      </thead>
+      <tbody>
+        {properties.map((property, index) => {
+          const { finding, why, steps } = property;
+          const [verdict, label] = MARKS[finding];
+          const note = why ?? (steps === undefined ? undefined : `first true after step ${steps}`);
+          return (
+            // Two systems can have the same invariant.
+            // oxlint-disable-next-line react/no-array-index-key
+            <tr key={index}>
+              <th scope="row">{formatPropertyName(property)}</th>
+              <td>
+                <VerdictMark {...{ verdict, label }} />{" "}
+                {finding !== "violated" && note !== undefined && (
+                  <span className="quiet">{withLabels(note, fields)}</span>
+                )}
+              </td>
+            </tr>
+          );
+        })}
+      </tbody>
+    </table>
+  );
+}
