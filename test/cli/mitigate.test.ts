@@ -19,7 +19,7 @@ it("prints a diagnosis, and the flags of a mitigation that ends the outage", asy
   expect((await run("run", file)).out).toMatch(/^Diagnosis\n {2}Retries keep shop saturated/m);
   const { code, out } = await run("mitigate", file, "--seeds", "2", "--workers", "1");
   expect(code).toBe(0);
-  expect(out).toMatch(/Baseline +0 of 2 .* Not within 8 s/);
+  expect(out).toMatch(/Baseline +0 of 2\b.* Not within 8 s/);
   const [, setting] = /Load shedding: Queue timeout 200 ms at shop\n +--set (\S+)/.exec(out)!;
   expect((await run("run", file, "--set", setting!)).out).toMatch(/Recovered/);
 });
