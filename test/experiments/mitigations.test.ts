@@ -66,6 +66,7 @@ test("skips what is already in place", () => {
 
 test("changes the clients and the CPU of a cluster, and keeps a default policy", () => {
   const text = gallery("retry-storm");
+  expect(planOf(text).variants[0]!.change).toBe("Timeout 200 ms, unlimited attempts");
   expect(settingsOf(planOf(text))).toMatchObject({ "More capacity": { "cluster.cpuPerEvent": "1ms" } });
   const withoutPolicy = text.replace(/^ {2}policy: .*\n/m, "").replace(/^ {2}maxAttempts: .*\n/m, "");
   expect(settingsOf(planOf(withoutPolicy))["Retry budget"]).toMatchObject({

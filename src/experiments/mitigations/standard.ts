@@ -92,7 +92,7 @@ export function describeBaseline(scenario: Scenario): string {
   const policies = siteOf(scenario, undefined).clientCalls.map(({ policy }) => {
     const timeoutUs = timeoutOf(policy);
     const attempts = attemptsOf(policy);
-    return `${timeoutUs === Infinity ? "No timeout" : `Timeout ${formatTime(timeoutUs)}`}, ${attempts === Infinity ? "unlimited attempts" : pluralize(attempts, "attempt")}`;
+    return `${timeoutUs === Infinity ? "No timeout" : `Timeout ${formatTime(timeoutUs)}`}, ${attempts >= Number.MAX_SAFE_INTEGER ? "unlimited attempts" : pluralize(attempts, "attempt")}`;
   });
   return new Set(policies).size === 1 ? policies[0]! : "The current settings";
 }
