@@ -33,7 +33,7 @@ export {
   medianLatency,
 } from "./load/bottleneck.ts";
 export { sumResources } from "./load/resources.ts";
-export { callGraphOf, isMeasured, layersOf, type CallGroup } from "./load/call-graph.ts";
+export { callGraphOf, isMeasured, type CallGroup } from "./load/call-graph.ts";
 export {
   cacheLoad,
   hitRatio,

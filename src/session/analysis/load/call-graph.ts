@@ -1,4 +1,4 @@
-import { addToGroup, groupBy } from "../../../base/index.ts";
+import { addToGroup } from "../../../base/index.ts";
 import type { RunInfo } from "../../api.ts";
 
 /** A system or client group in the call graph. */
@@ -21,8 +21,6 @@ export interface CallGroup {
    * name.
    */
   readonly through: ReadonlyMap<string, string>;
-  /** Length of the longest call path from a root of the graph. Clients are at layer 0. */
-  readonly layer: number;
 }
 
 /** Returns all groups of a run in scenario order. As in the node list, clients come last. */
@@ -47,7 +45,7 @@ export function callGraphOf({ nodes, calls }: RunInfo): readonly CallGroup[] {
   const direct = edges
     .filter(({ from }) => !isBalancer(from))
     .map((edge) => resolveBackend(edge, edges, isBalancer));
-  const layers = layersOf(names, direct);
+
   const outgoing = new Map<string, typeof direct>();
   for (const edge of direct) addToGroup(outgoing, edge.from, edge);
   return names.map((name) => {
@@ -60,7 +58,6 @@ export function callGraphOf({ nodes, calls }: RunInfo): readonly CallGroup[] {
       nodes: own,
       calls: called.flatMap(({ to }) => (members.has(to) ? [to] : [])),
       through: new Map(called.flatMap(({ to, by }) => (by === undefined ? [] : [[to, by]]))),
-      layer: kind === "clients" ? 0 : Math.max(1, layers.get(name)!),
     };
   });
 }
@@ -83,32 +80,4 @@ function resolveBackend(
   const next = isBalancer(to) ? edges.find((edge) => edge.from === to) : undefined;
   if (next === undefined) return { from, to };
   return { by: to, ...resolveBackend({ from, to: next.to }, edges, isBalancer) };
-}
-
-/**
- * Returns the layer of each named group in the call graph, which is the length of the longest chain of calls that leads
- * to the group. The call that closes a cycle is ignored, so a cycle starts at the group through which it is entered.
- */
-export function layersOf(names: readonly string[], edges: readonly Edge[]): ReadonlyMap<string, number> {
-  const outgoing = groupBy(edges, ({ from }) => from);
-  const called = new Set(edges.map(({ to }) => to));
-  const visited = new Set<string>();
-  const postorder: string[] = [];
-  const visit = (name: string): void => {
-    if (visited.has(name)) return;
-    visited.add(name);
-    for (const { to } of outgoing.get(name) ?? []) visit(to);
-    postorder.push(name);
-  };
-  for (const name of [...outgoing.keys()].sort((a, b) => Number(called.has(a)) - Number(called.has(b))))
-    visit(name);
-  // In reverse postorder, only the calls that close a cycle lead to an earlier group.
-  const layers = new Map(names.map((name) => [name, 0]));
-  for (const name of postorder.toReversed()) {
-    visited.delete(name);
-    for (const { to } of outgoing.get(name) ?? [])
-      if (visited.has(to) && layers.has(to))
-        layers.set(to, Math.max(layers.get(to)!, (layers.get(name) ?? 0) + 1));
-  }
-  return layers;
 }

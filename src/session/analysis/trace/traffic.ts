@@ -6,18 +6,14 @@ import { flightsAt, type Flight } from "./in-flight.ts";
 import { isActiveLeader } from "./node-history.ts";
 import { Operations, type Operation } from "./operations.ts";
 
-/** Number of a client's operations that are searched for a response. */
-const SEARCHED_OPERATIONS = 20;
-
 /**
- * Returns the replica that a client relies on from `event` on: the first to serve one of its operations, or else the
+ * Returns the replica that a client relies on from `event` on: the one that serves its next operation, or else the
  * first that it ever calls. Returns −1 if the client has sent nothing.
  */
 export function usualContactOf(data: RunData, client: number, event: number): number {
   const own = data.operations.ofNode(client);
-  const from = Operations.countUntil(own, event);
-  const served = own.slice(from, from + SEARCHED_OPERATIONS).find(({ outcome }) => outcome === "ok");
-  if (served !== undefined) return contactOf(data, served, served.completeEvent);
+  const next = own[Operations.countUntil(own, event)];
+  if (next?.outcome === "ok") return contactOf(data, next, next.completeEvent);
   return data.classes.list.find(({ kind, peer }) => peer === client && isMessage(kind))?.node ?? -1;
 }
 

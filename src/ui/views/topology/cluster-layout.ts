@@ -166,7 +166,7 @@ function spread(wanted: readonly number[], gap: number, min: number, max: number
   );
 }
 
-export interface Box {
+interface Box {
   readonly x0: number;
   readonly y0: number;
   readonly x1: number;

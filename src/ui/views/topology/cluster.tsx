@@ -46,7 +46,8 @@ export function Cluster(props: DrawingProps & { readonly partitions: readonly Pa
       home: homeOf(node, first[node]!, split.sides, partitions),
     }));
     const hasLongNames = replicas.some((node) => info.nodes[node]!.name.length > 6);
-    const labelHeight = (1 + valueLines + Number(hasLongNames)) * LINE_HEIGHT + (isFigure ? 2 : LOG_HEIGHT);
+    const labelHeight =
+      (1 + valueLines + Number(hasLongNames)) * LINE_HEIGHT + (isFigure ? 2 : LOG_HEIGHT + 3);
     const prefersRow =
       isFigure && Object.keys(info.positions).length === 0 && (replicas.length <= 3 || height < 300);
     const found = layoutCluster({ ...split, clients, width, height, labelHeight, prefersRow });

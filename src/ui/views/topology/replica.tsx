@@ -66,7 +66,10 @@ export const Replica = memo(function Replica({ info, data, node, place, isInGrou
   const all = values === undefined ? [] : formatValues(values, 40, 3);
   const fits = all.every((text) => textWidth(text) <= r * 1.85 && text.length <= MAX_INSIDE_CHARS);
   const inside = fits && r >= (all.length > 1 ? 30 : 21) && all.length <= 2 ? all : [];
-  const outside = values === undefined || inside.length > 0 ? [] : formatValues(values, labelWidth / 6.6, 2);
+  const outside =
+    values === undefined || inside.length > 0
+      ? []
+      : formatValues(values, labelWidth / 6.6, isInGroup ? 1 : 2);
   const valueSize = inside.length > 1 ? 12 : Math.min(20, (r * 1.5) / textWidth(inside[0] ?? "", 0.95));
 
   const load = data.samples === undefined ? undefined : loadOf(info, data);
@@ -78,7 +81,8 @@ export const Replica = memo(function Replica({ info, data, node, place, isInGrou
     ...(load?.isEjected(node, load.rowAt(frameUs)) === true ? [["ejected", "tf tb"] as const] : []),
     ...outside.map((text): Line => [text, isStale ? "tf tb" : "tb"]),
   ];
-  const log = isFigure ? [] : (frame?.log?.slice(-Math.min(9, Math.floor(labelWidth / 10))) ?? []);
+  const log =
+    isFigure || isInGroup ? [] : (frame?.log?.slice(-Math.min(9, Math.floor(labelWidth / 10))) ?? []);
   const logHeight = log.length > 0 ? LOG_HEIGHT : 0;
   const isAbove = place.label !== "below";
   const top = isAbove ? -r - 7 - logHeight - lines.length * LINE_HEIGHT : r + 6;

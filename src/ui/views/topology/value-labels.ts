@@ -1,4 +1,4 @@
-import type { Value } from "../../../history/index.ts";
+import { TRANSACTION, type Value } from "../../../history/index.ts";
 import {
   formatClientOperation,
   outcomeAt,
@@ -46,10 +46,12 @@ const TIMEOUTS = ["timeout", "deadline-exceeded"];
 export function describeResult(operation: Operation, event: number, isStale: boolean): ClientResult {
   const outcome = outcomeAt(operation, event);
   const { f, key, input, endpoint, error } = operation;
-  const text =
+  const plain =
     f === "write" && input !== null && endpoint === undefined
       ? `write ${key} = ${formatValue(input as Value, 20)}`
       : formatClientOperation(operation, outcome).replace(/ = null$/, " = ∅");
+  // A transaction wraps only between its steps.
+  const text = f === TRANSACTION ? plain.replaceAll(/(?<!,) /g, "\u00A0") : plain;
   if (outcome === "open") return { headline: text, detail: "pending", tone: "pending" };
   if (outcome === "ok") {
     const headline = text.replace(/^read /, "Reads ").replace(/^write /, "Writes ");

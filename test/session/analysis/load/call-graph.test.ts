@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { abridgeGroups } from "../../../../src/ui/views/services/data/shown-groups.ts";
+import { abridgeGroups } from "../../../../src/ui/views/topology/graph/shown-groups.ts";
 import { callGraphOf } from "../../../../src/session/analysis/load/call-graph.ts";
 import { infoOf } from "../run-info.ts";
 import { loadInfo } from "./load-info.ts";
 
-test("puts a system in the layer of its longest call path", () => {
+test("lists the kind, nodes and calls of each group", () => {
   const graph = callGraphOf(
     loadInfo([
       { name: "shop", kind: "service", nodes: 2, calls: ["store", "stock"] },
@@ -13,16 +13,16 @@ test("puts a system in the layer of its longest call path", () => {
       { name: "people", kind: "clients", calls: ["shop"] },
     ]),
   );
-  expect(graph.map(({ name, kind, layer }) => `${name} ${kind} ${layer}`)).toEqual([
-    "shop service 1",
-    "stock service 2",
-    "store store 3",
-    "people clients 0",
+  expect(graph.map(({ name, kind, calls }) => [name, kind, ...calls].join(" "))).toEqual([
+    "shop service store stock",
+    "stock service store",
+    "store store",
+    "people clients shop",
   ]);
   expect(graph[0]!.nodes).toEqual([0, 1]);
 });
 
-test("assigns layers to services that call each other in a cycle", () => {
+test("lists services that call each other in a cycle", () => {
   const graph = callGraphOf(
     loadInfo([
       { name: "a", kind: "service", calls: ["b"] },
@@ -30,7 +30,7 @@ test("assigns layers to services that call each other in a cycle", () => {
       { name: "people", kind: "clients", calls: ["a"] },
     ]),
   );
-  expect(graph.map(({ name, layer }) => `${name} ${layer}`)).toEqual(["a 1", "b 2", "people 0"]);
+  expect(graph.map(({ name, calls }) => `${name} ${calls.join()}`)).toEqual(["a b", "b a", "people a"]);
 });
 
 test("connects clients to a single ungrouped service", () => {
@@ -51,13 +51,12 @@ test("connects the callers of a load balancer to the system behind it", () => {
     { name: "shop", kind: "service" },
     { name: "people", kind: "clients", calls: ["gate"] },
   ]);
-  const [gate, shop, people] = callGraphOf(info);
+  const [gate, , people] = callGraphOf(info);
   expect([gate!.kind, gate!.calls]).toEqual(["load-balancer", []]);
   expect([people!.calls, Array.from(people!.through)]).toEqual([["shop"], [["shop", "gate"]]]);
-  expect(shop!.layer).toBe(1);
 });
 
-test("truncates 5,000 pairs to 30 complete pairs that include the selected group", () => {
+test("truncates 5,000 pairs to 100 complete pairs that include the selected group", () => {
   const ids = Array.from({ length: 5_000 }, (_, id) => id);
   const graph = callGraphOf(
     loadInfo([
@@ -65,7 +64,7 @@ test("truncates 5,000 pairs to 30 complete pairs that include the selected group
       ...ids.map((id) => ({ name: `c${id}`, kind: "clients" as const, calls: [`s${id}`] })),
     ]),
   );
-  const shown = [...ids.slice(0, 29), 4_000];
+  const shown = [...ids.slice(0, 99), 4_000];
   expect(abridgeGroups(graph, "s4000").map(({ name }) => name)).toEqual([
     ...shown.map((id) => `s${id}`),
     ...shown.map((id) => `c${id}`),

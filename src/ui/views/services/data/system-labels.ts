@@ -12,7 +12,6 @@ import {
 import { formatTime, pluralize, toPercent } from "../../../../base/index.ts";
 import { formatInteger, formatMean, formatRate } from "../../../shared/format/time.ts";
 import type { SampledFact } from "./load-labels.ts";
-import { scaleTop } from "./scale-top.ts";
 
 /** Variants of a label, from longest to shortest. */
 type LabelVariants = readonly string[];
@@ -71,28 +70,6 @@ export function cacheFacts(now: CacheLoad): readonly SampledFact[] {
       ? [{ label: "unflushed writes", isGauge: true, value: formatInteger(now.unwritten) }]
       : []),
   ];
-}
-
-/**
- * A queue's bar is normally scaled to the queue's capacity. If the capacity is at least this many times the queue's
- * peak length, the bar would look empty, so it is scaled to the peak length instead.
- */
-const MAX_CAPACITY_RATIO = 100;
-
-/**
- * Returns the scale for drawing a queue as a bar. `full` is the queue length at which the bar reaches its full size:
- *
- * - Normally, `full` is the queue's capacity, and `isBound` is true.
- * - If the queue is unbounded or its capacity is far greater than `longest`, `full` is `longest` rounded up.
- *
- * @param longest - The greatest length that the queue has reached.
- */
-export function queueFullScale(
-  { capacity }: Pick<QueueLoad, "capacity">,
-  longest: number,
-): { readonly full: number; readonly isBound: boolean } {
-  const isBound = capacity > 0 && capacity < MAX_CAPACITY_RATIO * Math.max(1, longest);
-  return { full: isBound ? capacity : scaleTop(longest), isBound };
 }
 
 function formatQueueLabels(now: QueueLoad): readonly LabelVariants[] {

@@ -9,19 +9,22 @@ import {
 } from "../../../../session/index.ts";
 import { isWithheld, useLesson } from "../../../run/state/lesson-store.ts";
 import { useRun } from "../../../run/state/run-store.ts";
+import { useSelection } from "../../../run/state/selection-store.ts";
 import { useSide } from "../../../run/state/sides.ts";
 import type { Size } from "../../../shared/browser/use-size.ts";
 import type { Point } from "../../../shared/components/glyphs.ts";
-import { formatMean } from "../../../shared/format/time.ts";
+import { formatInteger, formatMean } from "../../../shared/format/time.ts";
 import { useLoad } from "../../services/data/use-load.ts";
 import { Canvas, type DrawingProps } from "../canvas.tsx";
 import { useTopologyEdit } from "../editing/edit-store.ts";
 import { Arrowhead, Cross } from "../links.tsx";
 import type { Partition } from "../partition-sides.ts";
 import { IsFigure } from "../pressable.tsx";
+import type { Place } from "../scene.ts";
 import { graphLayouts, type Call, type GraphGroup, type GraphLayout, type Route } from "./graph-layout.ts";
 import { GroupMark, QUEUE_WIDTH } from "./group-mark.tsx";
 import { groupState, type GroupState } from "./group-state.ts";
+import { abridgeGroups } from "./shown-groups.ts";
 import "./graph.css";
 
 /** Draws the systems and client groups of a run and the calls between them. A group can be expanded to its nodes. */
@@ -32,8 +35,10 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
   const isEditing = useTopologyEdit((state) => state.isEditing) && isMain;
   const preview = useTopologyEdit((state) => (isMain ? state.preview : undefined));
   const [toggled, setToggled] = useState<readonly string[]>([]);
+  const everyGroup = useMemo(() => callGraphOf(info), [info]);
+  const selected = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
+  const all = useMemo(() => abridgeGroups(everyGroup, selected), [everyGroup, selected]);
   const { fit, calls } = useMemo(() => {
-    const all = callGraphOf(info);
     const groups = all.map((group): GraphGroup => ({
       ...group,
       title:
@@ -57,8 +62,11 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
     const edges = direct.filter(({ from, to }) => from !== to && names.has(from) && names.has(to));
     const distinct: Call[] = [...new Map(edges.map((call) => [`${call.from} ${call.to}`, call])).values()];
     return { fit: graphLayouts([...groups, ...added], distinct), calls: distinct };
-  }, [info, preview, toggled, isFigure, isEditing]);
-  const layout = useMemo(() => fit(width, height, partitions), [fit, width, height, partitions]);
+  }, [info, all, preview, toggled, isFigure, isEditing]);
+  const layout = useMemo(() => {
+    const found = fit(width, height, partitions);
+    return { ...found, places: info.nodes.map((_, node) => found.places[node] ?? OMITTED) };
+  }, [info, fit, width, height, partitions]);
   const groups = useMemo(() => {
     const toggle = (name: string): void =>
       setToggled((names) => (names.includes(name) ? names.filter((one) => one !== name) : [...names, name]));
@@ -68,12 +76,24 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
   const isFaultShown = (link: LinkFrame): boolean => !calls.some((call) => isOn(info, call, link));
   const hasMessages = data.samples === undefined || layout.groups.some(({ group }) => group.isExpanded);
   return (
-    <Canvas {...props} scene={layout} isGraph {...{ hasMessages, isFaultShown }}>
-      {groups}
-      {data.samples !== undefined && !isScripted(info) && <Legend layout={layout} view={{ width, height }} />}
-    </Canvas>
+    <>
+      {all.length < everyGroup.length && (
+        <p className="topology-note quiet">
+          {all.length} of {formatInteger(everyGroup.length)} groups shown. Select another in the inspector.
+        </p>
+      )}
+      <Canvas {...props} scene={layout} isGraph {...{ hasMessages, isFaultShown }}>
+        {groups}
+        {data.samples !== undefined && !isScripted(info) && (
+          <Legend layout={layout} view={{ width, height }} />
+        )}
+      </Canvas>
+    </>
   );
 }
+
+/** The place of a node whose group is not shown. */
+const OMITTED: Place = { x: 0, y: 0, r: 0, labelWidth: 0, isHidden: true };
 
 const MAX_EXPANDED_NODES = 6;
 
@@ -198,14 +218,9 @@ function Edge({ route, rate, peak, target, isOnlyCaller, className, fault }: Edg
     .slice(1)
     .map((to, index) => curve(points[index]!, to))
     .join("")}`;
-  // The label goes where the edge passes a column, or else in its bend, or else halfway.
-  const isBent = points.length === 4 && Math.abs(points[2]!.y - points[1]!.y) >= 24;
-  const [a, b] =
-    points.length > 4
-      ? [points[2]!, points[3]!]
-      : isBent
-        ? [points[1]!, points[2]!]
-        : [points[0]!, points[3]!];
+  // The label goes in the first gap between columns.
+  const isBent = Math.abs(points[2]!.y - points[1]!.y) >= 24;
+  const [a, b] = isBent || points.length > 4 ? [points[1]!, points[2]!] : [points[0]!, points[3]!];
   const at = { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 };
   const label = !isBent
     ? { x: at.x, y: at.y - width / 2 - 6, className: "mid halo" }

@@ -63,7 +63,7 @@ const MAX_FITTED_GROUPS = 30;
 export const TITLE_HEIGHT = 20;
 const MARGIN = 5;
 /** A small graph is spread over the view, up to this multiple of its size. */
-const MAX_STRETCH = { x: 1.6, y: 1.35 };
+const MAX_STRETCH = { x: 1.9, y: 1.35 };
 
 /**
  * Returns a function that fits a call graph to a view, with calls running from left to right. Dagre runs at most once
@@ -97,13 +97,17 @@ function runDagre(groups: readonly GraphGroup[], calls: readonly Call[], density
   graph.setGraph({
     rankdir: "LR",
     nodesep: 4,
-    edgesep: 14,
+    edgesep: 8,
     ranksep: density.gap,
     marginx: MARGIN,
     marginy: MARGIN,
   });
   for (const group of groups) graph.setNode(idOf(group.name), sizeOf(group, density));
-  for (const { from, to } of calls) graph.setEdge(idOf(from), idOf(to), {});
+  for (const { from, to } of calls) {
+    // Keep a group next to its only caller.
+    const isOnlyCaller = calls.every((other) => other.to !== to || other.from === from);
+    graph.setEdge(idOf(from), idOf(to), { weight: isOnlyCaller ? 3 : 1 });
+  }
   layout(graph);
   return graph;
 }
@@ -121,7 +125,7 @@ function sizeOf(group: GraphGroup, { r, captions, minWidth }: Density): { width:
   if (!isExpanded)
     return {
       width: Math.max(minWidth, titleWidth),
-      height: 2 * r + TITLE_HEIGHT + captions * LINE_HEIGHT + 2,
+      height: 2 * r + TITLE_HEIGHT + captions * LINE_HEIGHT,
     };
   if (isRing(group)) {
     const side = nodes.length > MAX_LABELED_NODES ? nodes.length * 10 + 60 : 170 + nodes.length * 22;
@@ -187,7 +191,7 @@ function place(graph: Graph, density: Density, input: PlaceInput): GraphLayout {
     const passes = points
       .slice(1, -1)
       .filter((_, index) => index % 2 === 1)
-      .map(toScene);
+      .map(({ x, y }) => ({ x: x * stretchX, y: y * stretchY }));
     const half = (direction * density.minWidth) / 2;
     const [fromY, toY] = [
       source.y + portOf(call, "from", input.calls, byName),

@@ -1,7 +1,7 @@
 import type { CallGroup } from "../../../../session/index.ts";
 
-/** Maximum number of systems and client groups, in total, that the topology view or a list shows. */
-export const MAX_SHOWN_GROUPS = 60;
+/** Maximum number of systems and client groups, in total, that are laid out. More would take seconds. */
+const MAX_SHOWN_GROUPS = 200;
 
 /**
  * Returns at most `MAX_SHOWN_GROUPS` groups, in their original order. Groups are chosen by priority:
