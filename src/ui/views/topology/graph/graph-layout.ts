@@ -183,6 +183,12 @@ function place(graph: Graph, density: Density, input: PlaceInput): GraphLayout {
       ];
     }),
   );
+  // Order the ends of edges by where the edges lead next, so that they do not cross.
+  const headingOf = (call: Call, end: keyof Call): number => {
+    const { points } = graph.edge(idOf(call.from), idOf(call.to)) as { points: Point[] };
+    const other = byName.get(end === "from" ? call.to : call.from)!;
+    return points.length > 3 ? points.at(end === "from" ? 2 : -3)!.y * stretchY : other.y;
+  };
   const routes = input.calls.map((call): Route => {
     const [source, target] = [byName.get(call.from)!, byName.get(call.to)!];
     const direction = Math.sign(target.x - source.x);
@@ -194,8 +200,8 @@ function place(graph: Graph, density: Density, input: PlaceInput): GraphLayout {
       .map(({ x, y }) => ({ x: x * stretchX, y: y * stretchY }));
     const half = (direction * density.minWidth) / 2;
     const [fromY, toY] = [
-      source.y + portOf(call, "from", input.calls, byName),
-      target.y + portOf(call, "to", input.calls, byName),
+      source.y + portOf(call, "from", input.calls, byName, headingOf),
+      target.y + portOf(call, "to", input.calls, byName, headingOf),
     ];
     return {
       ...call,
@@ -242,11 +248,11 @@ function portOf(
   end: keyof Call,
   calls: readonly Call[],
   places: ReadonlyMap<string, GroupPlace>,
+  headingOf: (call: Call, end: keyof Call) => number,
 ): number {
-  const other = end === "from" ? "to" : "from";
   const siblings = calls
     .filter((one) => one[end] === call[end])
-    .toSorted((a, b) => places.get(a[other])!.y - places.get(b[other])!.y);
+    .toSorted((a, b) => headingOf(a, end) - headingOf(b, end));
   const step = Math.min(11, (places.get(call[end])!.r * 1.2) / siblings.length);
   return (siblings.indexOf(call) - (siblings.length - 1) / 2) * step;
 }

@@ -107,8 +107,11 @@ export function GroupMark({ place, state, isBottleneck, onToggle }: Props): Reac
           {state.queued > 0 && (
             <Queue length={state.queued} r={r} label={kind === "stream" ? "Lag" : "Queue"} />
           )}
-          {badges > 0 && (
-            <g className="bottleneck-badge" transform={`translate(0 ${top + 1})`}>
+          {isBottleneck && (
+            <g
+              className="bottleneck-badge"
+              transform={badges > 0 ? `translate(0 ${top + 1})` : `translate(${r + 44} -8)`}
+            >
               <rect x="-38" width="76" height="16" rx="3" />
               <text className="mid tb" y="12">
                 Bottleneck
