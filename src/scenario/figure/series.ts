@@ -89,7 +89,7 @@ export const SERIES = {
   "sagas-compensated": define("Compensated", "sagas", "replicas", "Sagas rolled back so far.", "holders"),
   "sagas-unfinished": define("Unfinished", "sagas", "replicas", "Sagas in progress or lost.", "holders"),
   availability: define("Availability", "%", "clients", "Completed operations that succeeded."),
-  utilization: define("Utilization", "%", "replicas", "Concurrency in use.", "busy-slot-time"),
+  utilization: define("Slots in use", "%", "replicas", "Concurrency in use.", "busy-slot-time"),
   "hit-ratio": define("Hit ratio", "%", "replicas", "Reads served from the cache.", "hits"),
   attempts: define("Attempts", "per request", "clients", "Attempts per completed operation."),
   "burn-rate": define("Burn rate", "× budget", "clients", "Rate at which the error budget is spent."),

@@ -175,7 +175,7 @@ function limitsOf(info: RunInfo, name: SeriesName, nodes: readonly number[]): Li
 const SYSTEM_CHARTS: Partial<Record<CallGroup["kind"], readonly (readonly [string, ...SeriesName[]])[]>> = {
   service: [
     ["Throughput", "offered-load", "capacity", "throughput", "retries"],
-    ["Utilization", "utilization"],
+    ["Slots in use", "utilization"],
     ["Time in system", "time-in-system"],
     ["Rejections and errors", "rejected", "server-errors"],
     ["Pools and locks", "resource-holders", "resource-waiters", "pool-size"],

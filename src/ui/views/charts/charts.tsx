@@ -136,7 +136,7 @@ function LatencyDistribution({
     <HeatMap
       title="Latency distribution"
       unit="operations"
-      columns={{ title: "Time (s)", labels: times }}
+      columns={{ title: "Time (s)", labels: times, tickEvery: times.length > 60 ? 20 : 10 }}
       rows={{ title: "Latency", labels: latencies }}
       scale={heatScale(counts, false)}
       format={formatValue}

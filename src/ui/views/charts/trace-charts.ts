@@ -11,6 +11,7 @@ import { runNow, useRun } from "../../run/state/run-store.ts";
 import { useSeenUs } from "./use-run-so-far.ts";
 
 export interface Chart extends TimeSeries {
+  readonly remarks?: readonly string[];
   /** Goes to a representative event of a point, such as the completion of its slowest operation. */
   readonly onPick?: (point: number) => void;
 }
@@ -121,6 +122,7 @@ function chartsOf(bins: RunBins, untilUs: number): Chart[] {
     },
     {
       title: "Highest term",
+      remarks: timesUs.map((_, bin) => bins.leader(bin)),
       unit: "",
       series: gauge("Term", bins.terms(), { isStepped: true }),
       onPick: (bin) => goTo(bins.roleEvent(bin)),

@@ -39,8 +39,14 @@ export function valueScale(
     return { y: scaleLog([10 ** from, 10 ** to], [bottom, top]).clamp(true), ticks };
   }
   const from = Math.min(0, low);
-  const y = scaleLinear([from, high > from ? high : from + 1], [bottom, top]).nice(count);
-  return { y: y.clamp(true), ticks: y.ticks(count).filter((tick) => !isInteger || Number.isInteger(tick)) };
+  const scales = [count, count + 1, count + 2]
+    .map((wanted) => {
+      const y = scaleLinear([from, high > from ? high : from + 1], [bottom, top]).nice(wanted);
+      return { y: y.clamp(true), ticks: y.ticks(wanted).filter((tick) => !isInteger || Number.isInteger(tick)) };
+    })
+    .filter(({ ticks }, index) => index === 0 || (ticks.length - 1) * 1.6 * textSize <= bottom - top);
+  // More ticks are worth their space only if they make the axis fit the values more tightly.
+  return scales.reduce((best, one) => (one.y.domain()[1]! < best.y.domain()[1]! ? one : best));
 }
 
 /** Returns the left margin that fits the labels of a y axis. */

@@ -58,7 +58,7 @@ export function CurveChart(props: Props): ReactNode {
     ...x.labels.map((value, at) => [value, ...columns.map(({ values }) => values[at])]),
   ];
   return (
-    <ChartFrame {...{ title, unit, note, height, rows, stepper }} minHeightEm={12}>
+    <ChartFrame {...{ title, unit, note, height, rows, stepper }} minHeightEm={11}>
       {(surface) => <Drawing {...props} surface={surface} />}
     </ChartFrame>
   );

@@ -16,6 +16,8 @@ export interface HeatCell {
 interface Axis {
   readonly title: string;
   readonly labels: readonly string[];
+  /** For the columns, the number of them per tick. Default: 1. */
+  readonly tickEvery?: number;
 }
 
 type Position = readonly [column: number, row: number];
@@ -92,6 +94,9 @@ function Drawing(props: Props & { readonly surface: Surface }): ReactNode {
   );
   const hasText =
     cellHeight > textSize && cells.every(({ text }) => textWidth(text, textSize) < cellWidth - gap);
+  const ticks = valueTicks(columns.labels, xs, selected?.[0] ?? -1).filter(
+    ({ at, isSelected }) => isSelected === true || (xs.indexOf(at) + 1) % (columns.tickEvery ?? 1) === 0,
+  );
   const tabStop = String(selected ?? cells[0]?.at);
   const onKeyDown = (event: KeyboardEvent<SVGElement>, [column, row]: Position): void => {
     const [right, up] = STEPS[event.key] ?? [0, 0];
@@ -131,7 +136,7 @@ function Drawing(props: Props & { readonly surface: Surface }): ReactNode {
         )}
         <XAxis
           {...{ plot, width }}
-          ticks={valueTicks(columns.labels, xs, selected?.[0] ?? -1)}
+          ticks={ticks}
           title={columns.title}
         />
       </g>

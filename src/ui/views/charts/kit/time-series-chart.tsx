@@ -28,6 +28,8 @@ export interface TimeSeriesChartProps extends TimeSeries {
   readonly height?: number | undefined;
   /** Explains the marks, below the title. */
   readonly note?: string | undefined;
+  /** A short text for each point, shown next to the title. */
+  readonly remarks?: readonly string[] | undefined;
   /** Draws a playhead. The labels then show the values at that time. */
   readonly playhead?: Clock | undefined;
   /** Called with the time of a point when the user clicks it or moves to it with the keyboard. */
@@ -69,8 +71,8 @@ export function TimeSeriesChart(props: TimeSeriesChartProps): ReactNode {
     return value === undefined ? [] : `${name} ${format(value)} ${unit}`.trim();
   });
   const coverage = props.coverage?.[point] ?? 100;
-  const remark = coverage > 0 && coverage < 100 ? `${Math.floor(coverage)}% of completed` : undefined;
-  if (remark !== undefined) readings.push(remark);
+  const remark = coverage > 0 && coverage < 100 ? `${Math.floor(coverage)}% of completed` : props.remarks?.[point];
+  if (remark) readings.push(remark);
   const stepper = {
     label: `${title} over time`,
     count: timesUs.length,
@@ -126,7 +128,9 @@ function Drawing(props: DrawingProps): ReactNode {
     ? Math.min(props.top || 1, ...values.filter((value) => value > 0))
     : Math.min(0, ...values);
   const isInteger = props.top >= 1 && values.every(Number.isInteger);
-  const { y, ticks } = valueScale([low, props.top || low], vertical, { isLogarithmic, isInteger });
+  // Labels inside the plot need room above the lines.
+  const headroom = layout.place === "inside" && props.unit !== "%" ? 1.15 : 1;
+  const { y, ticks } = valueScale([low, headroom * props.top || low], vertical, { isLogarithmic, isInteger });
   const plot = { ...vertical, left: marginFor(ticks.map(format), textSize), right: width - layout.right };
   const x = scaleLinear([fromUs, untilUs], [plot.left, plot.right]);
   const xs = timesUs.map(x);
