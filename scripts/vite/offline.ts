@@ -30,7 +30,8 @@ export function offline(): PluginOption {
       ],
     },
     workbox: {
-      globPatterns: ["**/*.{js,css,html,json,woff2}", "assets/*.svg"],
+      // One pattern, because Workbox warns about one without a match, and a build may have no thumbnails.
+      globPatterns: ["{**/*.{js,css,html,json,woff2},assets/*.svg}"],
       globIgnores: [SINGLE_FILE_NAME],
       maximumFileSizeToCacheInBytes: 8_000_000,
       // Serve the app for any query string, but do not intercept navigation to other files in the same folder.
