@@ -45,7 +45,7 @@ async function loadRenderer(): Promise<typeof import("./draw-thumbnail.ts")> {
   const outDir = `${CACHE}/renderer`;
   await build({
     configFile: false,
-    logLevel: "warn",
+    logLevel: "error",
     ssr: { noExternal: true },
     build: { ssr: RENDERER, outDir, copyPublicDir: false, rolldownOptions: { checks } },
   });
