@@ -6,12 +6,12 @@ browserTest("a concept page draws both runs and opens the selected one", async (
   await page.getByRole("heading", { level: 1, name: "Queues and streams" }).waitFor();
   const drawing = page.locator(".concept-drawing");
   await drawing
-    .getByText(/With a dead-letter queue/)
+    .getByText(/With a delivery limit/)
     .first()
     .waitFor();
   await drawing.getByRole("progressbar").waitFor({ state: "detached" });
   expect(await axeFindings(page)).toEqual([]);
-  await page.getByRole("button", { name: "With a dead-letter queue" }).click();
+  await page.getByRole("button", { name: "With a delivery limit" }).click();
   await page.getByText("After five deliveries, the message is set aside.").waitFor();
   await page.getByRole("link", { name: "Open this run" }).click();
   await page.waitForURL(/#\/run\/messages\/poison-message\?.*set=maxDeliveries%3D5/);

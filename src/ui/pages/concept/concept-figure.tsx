@@ -28,7 +28,10 @@ export function ConceptFigure({ variants, figureSettings, children }: Props): Re
   const { name, set, result } = variants[shown];
   const error = runs[0].error ?? runs[1].error;
   const isBusy = error === undefined && runs.some(({ checks }) => checks === undefined);
-  const progress = runs.reduce((sum, { run }) => sum + (run ? run.computedUs / run.info.untilUs : 0), 0);
+  const progress = runs.reduce(
+    (sum, { run }) => sum + (run ? run.computedUs / (run.info.figure?.to ?? run.info.untilUs) : 0),
+    0,
+  );
   return (
     <figure className="concept-figure">
       <header>
@@ -84,8 +87,8 @@ function Drawing(props: {
     return <RunFigure {...{ run, figure, checks }} seenUs={run.computedUs} />;
   const series: Series[] = [
     ...chart.series.filter((one) => one !== line),
-    { label: other.label, values: otherLine?.values ?? [], tone: "muted", dash: "dotted" },
-    { label, values: line.values, tone: shown === 0 ? "fault" : "ok", area: {} },
+    { label: other.label, values: otherLine?.values ?? [], tone: "muted", dash: "dashed" },
+    { label, values: line.values, ...(shown === 0 ? { tone: "fault" } : { tone: "ok", area: {} }) },
   ];
   return (
     <TimeSeriesChart

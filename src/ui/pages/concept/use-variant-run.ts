@@ -53,7 +53,9 @@ async function compute(
   const info = opened.value;
   let branch = newRun(info);
   const { samples } = branch.data;
-  while (!isOver(branch)) {
+  // A history needs the verdict of the whole run, but a time series can stop where its axis ends.
+  const endUs = (info.figure?.kind === "time-series" ? info.figure.to : undefined) ?? Infinity;
+  while (!isOver(branch) && branch.computedUs <= endUs) {
     const responses = await engine.send((api) =>
       Promise.all([api.advance(ADVANCE_MS), samples && api.samples(samples.length)]),
     );
