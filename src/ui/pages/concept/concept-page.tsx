@@ -16,7 +16,10 @@ export function ConceptPage({ name }: { readonly name: string }): ReactNode {
   const concept = concepts.find((one) => one.name === name);
   const [text, setText] = useState<ConceptText | "failed">();
   useEffect(() => void readConcept(name).then(setText, () => setText("failed")), [name]);
-  useLayoutEffect(() => scrollTo({ top: 0 }), []);
+  useLayoutEffect(() => {
+    // Some browsers return a promise from `scrollTo`, which React would call as a cleanup function.
+    scrollTo({ top: 0 });
+  }, []);
   if (concept === undefined) return <NotFoundPage what={`There is no concept "${name}"`} />;
   return (
     <>
