@@ -73,6 +73,7 @@ export function CallTables({ group: { name } }: Props): ReactNode {
       {served.length + calls.length === 0 && <p className="quiet">No call has ended yet.</p>}
       <TotalsTable label={`Endpoints of ${name}`} counted="finished" rows={served} />
       <TotalsTable label={`Calls to and from ${name}`} counted="calls" rows={calls} />
+      <p className="quiet">Latencies cover only successes, and are accurate to 1%.</p>
     </details>
   );
 }
