@@ -71,8 +71,8 @@ describe("no-deadlock", () => {
 
   it.each([
     ["concurrency: 1, blocking: true", "deadlock at 3 ms: worker slots of a1 → worker slots of a1"],
-    ["concurrency: 2, blocking: true", "no requests ever waited"],
-    ["concurrency: 1, blocking: false", "no requests ever waited"],
+    ["concurrency: 2, blocking: true", "no set of requests ever waited"],
+    ["concurrency: 1, blocking: false", "no set of requests ever waited"],
   ])("follows a call back to the same service with %s", (workers, why) => {
     const services = [
       `a: { ${workers}, endpoints: { front: b.relay, back: { serviceTime: 1ms } } }`,
@@ -83,8 +83,8 @@ describe("no-deadlock", () => {
 
   it.each([
     [1, 1, 1, "deadlock at 3 ms: connections of lb1 → connections of lb1"],
-    [2, 1, 1, "no requests ever waited"],
-    [1, 2, 1, "no requests ever waited"],
+    [2, 1, 1, "no set of requests ever waited"],
+    [1, 2, 1, "no set of requests ever waited"],
     [1, 2, 2, "deadlock at 3 ms: connections of lb1"],
   ])("follows %i connections to each of %i backends with %i requests", (connections, nodes, count, why) => {
     const services = [
@@ -107,7 +107,7 @@ describe("no-deadlock", () => {
         /^deadlock at 3 ms: bulkhead for b of a1 → bulkhead .*end of the run$/,
       );
       expect(why("maxConcurrent: 1, queueTimeout: 100ms")).toContain('"bulkhead-full" broke it at 103 ms');
-      expect(why("maxConcurrent: 2")).toContain("no requests ever waited");
+      expect(why("maxConcurrent: 2")).toContain("no set of requests ever waited");
     },
   );
 
