@@ -1,6 +1,7 @@
 import { expose } from "comlink";
 import { checkHistoryFile, type HistoryCheckOptions } from "../src/checkers/report/index.ts";
-import type { Value } from "../src/history/index.ts";
+
+type Value = Required<CheckOptions>["initial"];
 
 interface HistoryCheck {
   readonly result: ReturnType<typeof checkHistoryFile>;

@@ -11,7 +11,6 @@ import {
   openShare,
   predict,
   scrubTo,
-  until,
   playedEvent,
   openInspector,
   clickPlaybackOption,

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import { axeFindings, browserTest } from "./browser.ts";
 import { goToStep } from "./lesson-steps.ts";
-import { escape, waitForRun, predict, until } from "./run-page-steps.ts";
+import { escape, waitForRun, predict } from "./run-page-steps.ts";
 
 browserTest("a course leads from lesson to lesson and remembers which ones were read", async ({ visit }) => {
   const { page, problems } = await visit("#/courses");

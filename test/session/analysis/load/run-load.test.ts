@@ -1,6 +1,6 @@
 import { expect, test, vi } from "vitest";
 import { RunData } from "../../../../src/session/analysis/run-data.ts";
-import { exchangeOf } from "../../../../src/ui/views/services/exchange.ts";
+import { exchangeOf } from "../../../../src/session/analysis/load/exchange.ts";
 import { GroupSeries } from "../../../../src/session/analysis/load/alerts.ts";
 import { RunLoad } from "../../../../src/session/analysis/load/run-load.ts";
 import { loadInfo, samplesOf } from "./load-info.ts";

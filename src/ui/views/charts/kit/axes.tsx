@@ -42,7 +42,10 @@ export function valueScale(
   const scales = [count, count + 1, count + 2]
     .map((wanted) => {
       const y = scaleLinear([from, high > from ? high : from + 1], [bottom, top]).nice(wanted);
-      return { y: y.clamp(true), ticks: y.ticks(wanted).filter((tick) => !isInteger || Number.isInteger(tick)) };
+      return {
+        y: y.clamp(true),
+        ticks: y.ticks(wanted).filter((tick) => !isInteger || Number.isInteger(tick)),
+      };
     })
     .filter(({ ticks }, index) => index === 0 || (ticks.length - 1) * 1.6 * textSize <= bottom - top);
   // More ticks are worth their space only if they make the axis fit the values more tightly.

@@ -134,11 +134,7 @@ function Drawing(props: Props & { readonly surface: Surface }): ReactNode {
               </text>
             ),
         )}
-        <XAxis
-          {...{ plot, width }}
-          ticks={ticks}
-          title={columns.title}
-        />
+        <XAxis {...{ plot, width }} ticks={ticks} title={columns.title} />
       </g>
       <g className="heat-map">
         {cells.map(({ at, value, text, description }) => (

@@ -71,7 +71,8 @@ export function TimeSeriesChart(props: TimeSeriesChartProps): ReactNode {
     return value === undefined ? [] : `${name} ${format(value)} ${unit}`.trim();
   });
   const coverage = props.coverage?.[point] ?? 100;
-  const remark = coverage > 0 && coverage < 100 ? `${Math.floor(coverage)}% of completed` : props.remarks?.[point];
+  const remark =
+    coverage > 0 && coverage < 100 ? `${Math.floor(coverage)}% of completed` : props.remarks?.[point];
   if (remark) readings.push(remark);
   const stepper = {
     label: `${title} over time`,
