@@ -1,7 +1,7 @@
 import { expose } from "comlink";
 import { checkHistoryFile, type HistoryCheckOptions } from "../src/checkers/report/index.ts";
 
-type Value = Required<CheckOptions>["initial"];
+type Value = Required<HistoryCheckOptions>["initial"];
 
 interface HistoryCheck {
   readonly result: ReturnType<typeof checkHistoryFile>;
