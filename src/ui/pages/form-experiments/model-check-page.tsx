@@ -109,7 +109,8 @@ interface ReportProps {
 
 function Report({ report: { result, counterexample, steps }, fields, engine }: ReportProps): ReactNode {
   const { properties, ended, states, transitions, depth } = result;
-  const why = properties.find(({ finding }) => finding === "violated")?.why;
+  const violated = properties.find(({ finding }) => finding === "violated");
+  const why = violated?.why;
   const advice = ended === "complete" ? "" : ". Tighten the bounds, or raise the limit";
   const labelOf = (bound: string): string => fields.find(({ name }) => name === bound)?.label ?? bound;
   const caveats = modelCheckCaveats({ ...result, reachedBounds: result.reachedBounds.map(labelOf) });
@@ -120,7 +121,13 @@ function Report({ report: { result, counterexample, steps }, fields, engine }: R
       <p className="outcome-lead">
         {why === undefined ? MODEL_CHECK_ENDS[ended] + advice : `Violation: ${why.replace(/\.$/, "")}`}.
       </p>
-      {counterexample !== undefined && <Counterexample text={counterexample} {...{ steps, engine }} />}
+      {counterexample !== undefined && (
+        <Counterexample
+          text={counterexample}
+          {...{ steps, engine }}
+          isInvariant={violated?.kind === "invariant"}
+        />
+      )}
       {properties.length > 0 && <Properties {...{ properties, fields }} />}
       <Details
         entries={[
@@ -138,15 +145,17 @@ function Report({ report: { result, counterexample, steps }, fields, engine }: R
 interface CounterexampleProps {
   readonly text: string;
   readonly steps: readonly CounterexampleStep[];
+  /** Whether an invariant of the program is violated. A run checks no other kind of property. */
+  readonly isInvariant: boolean;
   readonly engine: string;
 }
 
-function Counterexample({ text, steps, engine }: CounterexampleProps): ReactNode {
+function Counterexample({ text, steps, engine, isInvariant }: CounterexampleProps): ReactNode {
   const file = "counterexample.yaml";
   const open = async (count: number): Promise<void> =>
     visitRun(
       await generatedRunHash({ engine, file, text, seed: "1" }, steps[count - 1]?.atUs ?? 0),
-      `The model checker's counterexample, opened after step ${count} of ${steps.length}.`,
+      `The model checker's counterexample, opened after step ${count} of ${steps.length}.${isInvariant ? "" : " The run's verdict does not cover the violated property."}`,
     );
   return (
     <>

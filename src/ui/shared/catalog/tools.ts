@@ -65,7 +65,7 @@ export const EXPERIMENT_TOOLS: readonly Tool[] = [
       "experiment",
     ],
     example:
-      "#/rare-event/overload/utilization-and-latency?gauge=queue-length+of+till&threshold=15&splits=100&precision=50&run=true",
+      "#/rare-event/overload/utilization-and-latency?gauge=queue-length+of+till&threshold=12&splits=40&precision=50&run=true",
     scenarios: { experiment: "rare-event", hashOf: (name) => `#/rare-event/${name}` },
   },
   {
