@@ -54,7 +54,9 @@ export function valueScale(
 
 /** Returns the left margin that fits the labels of a y axis. */
 export function marginFor(labels: readonly string[], textSize: number): number {
-  return Math.ceil(Math.max(2 * textSize, ...labels.map((label) => textWidth(label, textSize))) + 8);
+  // Short labels such as `100%` and `20ms` are wider than the estimate, which assumes average characters.
+  const widths = labels.map((label) => textWidth(label, textSize) + textSize / 2);
+  return Math.ceil(Math.max(2 * textSize, ...widths) + 8);
 }
 
 export function YAxis({ plot, ticks }: { readonly plot: Plot; readonly ticks: readonly Tick[] }): ReactNode {
