@@ -38,8 +38,8 @@ export function cachedReads(
 }
 
 /**
- * Reports a write-through or write-behind cache in front of a service with named endpoints or updates. Such a cache answers reads
- * with the value that was last written, but an endpoint's response can differ from that value.
+ * Reports a write-through or write-behind cache in front of a service with named endpoints or updates. Such a cache
+ * serves reads with the value that was last written, but an endpoint's response can differ from that value.
  */
 export function checkCachedWrites(cache: System, graph: EndpointGraph): Diagnostic[] {
   const setting = cache.program.forwarding?.cachesWrites?.(cache.settings.options);

@@ -89,8 +89,7 @@ export const onLease: Handler<StepOf<"lease">> = (execution, task, frame, step, 
   }
   if (frame.phase === LEASE.claim && error !== undefined && task.result!.type === "info") {
     // The store may have applied the claim, which would block the lease until it expires.
-    closeSpan(execution, task, frame, error);
-    return sendRelease(execution, task, frame, step, error);
+    return releaseLease(execution, task, frame, step, error);
   }
   if (error !== undefined) return error;
   if (frame.phase === LEASE.claim && task.result!.type === "ok") return hold(execution, task, frame, step);
@@ -188,18 +187,6 @@ function releaseLease(
   closeSpan(execution, task, frame, error);
   task.fence = lease.outerFence;
   if (lease.renewer !== undefined) abort(execution, execution.state.tasks.items[lease.renewer]!);
-  return sendRelease(execution, task, frame, step, error);
-}
-
-/** Frees the lock's record if it is still this task's. The step then ends with `error`. */
-function sendRelease(
-  execution: Execution,
-  task: Task,
-  frame: Frame,
-  step: StepOf<"lease">,
-  error: Frame["error"],
-): Next {
-  const lease = frame.data as Lease;
   frame.phase = LEASE.release;
   frame.error = error;
   return swapOwn(execution, task, step, lease, `${lease.token}@0`);
