@@ -47,8 +47,11 @@ export const setSpeed = (page: Page, exponent: number): Promise<void> =>
     options.getByRole("slider", { name: "Speed" }).fill(String(exponent)),
   );
 
-/** Timeout that guards against hangs. It is generous because a busy machine can be very slow. */
-export const MAX_WAIT_MS = 180_000;
+/**
+ * Timeout that guards against hangs. It is generous because a busy machine can be very slow. Set `MAX_WAIT_MS` to make
+ * a broken test fail sooner.
+ */
+export const MAX_WAIT_MS = Number(process.env["MAX_WAIT_MS"] ?? 180_000);
 
 const POLL_MS = 50;
 
