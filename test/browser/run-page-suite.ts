@@ -34,8 +34,8 @@ export function testRunPage(name: string, page: () => DrivenPage): void {
     page()
       .evaluate(`document.querySelector(${JSON.stringify(selector)})?.textContent ?? ""`)
       .then((found) => String(found));
-  const attribute = async (selector: string, name: string): Promise<string> =>
-    String(await page().evaluate(`document.querySelector("${selector}")?.getAttribute("${name}") ?? ""`));
+  const attribute = async (selector: string, key: string): Promise<string> =>
+    String(await page().evaluate(`document.querySelector("${selector}")?.getAttribute("${key}") ?? ""`));
   const clock = async (): Promise<number> => Number(await attribute(".timeline", "aria-valuenow")) / 1e6;
   const fingerprint = (): Promise<string> => attribute(".run-page", "data-fingerprint");
   const openOptions = async (): Promise<void> => {

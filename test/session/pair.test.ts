@@ -24,7 +24,7 @@ async function runPair(name: string) {
   const report = async (index: number): Promise<RunReport> => {
     const { branch } = await session.show(restored.value.branches[index]!.id, true);
     for (let done = false; !done;) ({ done } = await session.advance(50, branch));
-    return (await session.evaluate())!;
+    return session.evaluate();
   };
   return { pair, reports: [await report(0), await report(1)] as const };
 }

@@ -124,7 +124,7 @@ function claimedMitigations(source: SweepSource, scenario: Scenario): Mitigation
       (claim) =>
         claim.description === description && /recover|availability|goodput|operations-ok/.test(claim.expect),
     );
-    const variant = isRelevant === true && set.length > 0 ? parseCombination(source, set) : undefined;
+    const variant = isRelevant && set.length > 0 ? parseCombination(source, set) : undefined;
     if (variant?.ok !== true || problemOf(variant.value) !== problemOf(scenario)) return [];
     const faults = faultsOf(variant.value);
     const [added, ...others] = faults.filter((fault) => !known.has(keyOf(fault)));

@@ -21,7 +21,8 @@ import "./course-page.css";
 
 /** Course editor. Opens a course from a link or creates a new one, and exports it as a link or a file. */
 export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
-  const [course, showCourse] = useState(packed === "" ? useCourseDraft.getState().course : EMPTY_COURSE);
+  const draft = useCourseDraft((state) => state.course);
+  const [course, showCourse] = useState(packed === "" ? draft : EMPTY_COURSE);
   const setCourse = (edited: Omit<Course, "name">): void => {
     showCourse(edited);
     useCourseDraft.setState({ course: edited });

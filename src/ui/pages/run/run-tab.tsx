@@ -59,7 +59,7 @@ export function RunTab(): ReactNode {
 function Views({ isStacked }: { readonly isStacked: boolean }): ReactNode {
   const views = isStacked ? VIEWS.slice(1) : VIEWS;
   const tab = useView((state) => state.tab);
-  const { id, Component, showsEvents } = views.find((view) => view.id === tab) ?? views[0]!;
+  const { id, Component, showsEvents } = views.find((view) => view.id === tab) ?? views[0];
   const isCounted = useRun((state) => state.info?.isCounted) === true;
   const isCompared = useCompared((state) => state.info !== undefined);
   const isPhone = useIsPhone();

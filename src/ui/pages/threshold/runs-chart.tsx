@@ -46,7 +46,7 @@ function RecoveryCurve(props: Omit<Props, "plan"> & { readonly columns: readonly
   const estimates = columns.map(({ recovered, conclusive }) =>
     proportionInterval(recovered, conclusive, CONFIDENCE),
   );
-  const percent = (field: "value" | "low" | "high") => estimates.map((one) => one && 100 * one[field]!);
+  const percent = (field: "value" | "low" | "high") => estimates.map((one) => one && 100 * one[field]);
   const { safe, point } = searchState.result ?? {};
   const markers = (
     [

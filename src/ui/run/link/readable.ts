@@ -34,7 +34,11 @@ export function viewOf(urlParams: Partial<RunUrlParams>): SavedViewState {
   const inspector = INSPECTOR_TABS.find((name) => name === urlParams.inspector);
   return {
     ...DEFAULT_SAVED_VIEW,
-    ...{ tab, models, course, hide, group: urlParams.class },
+    tab,
+    models,
+    course,
+    hide,
+    group: urlParams.class,
     step: LESSON_STEPS.find((name) => name === urlParams.step),
     ...(workspace === undefined ? {} : { workspace }),
     ...(inspector === undefined ? {} : { inspector }),

@@ -130,7 +130,9 @@ function Ranking({ ranking, baseline, shown, onToggle }: RankingProps): ReactNod
           {hasFault && <th scope="col">Runs recovered</th>}
           {hasFault && <th scope="col">Time to recovery</th>}
           <th scope="col">Availability</th>
-          <td />
+          <th scope="col">
+            <span className="visually-hidden">Action</span>
+          </th>
         </tr>
       </thead>
       <tbody>

@@ -22,7 +22,8 @@ interface Props {
  * text, and links are limited to HTTP(S) URLs and fragments.
  */
 export function Markdown(props: Props): ReactNode {
-  return <div className="prose">{renderMarkdown(props)}</div>;
+  beginDocument(props);
+  return <div className="prose">{blocks(marked.lexer(props.text))}</div>;
 }
 
 /**
@@ -36,18 +37,16 @@ let isInLink = false;
 let renderTryCode: Props["codeToTry"];
 let linksTerms = true;
 
-function renderMarkdown({ text, codeToTry, hasGlossary = true }: Props): ReactNode {
+function beginDocument({ text, codeToTry, hasGlossary = true }: Props): void {
   linksTerms = hasGlossary;
   explainedTerms = new Set();
   lesson = text;
   renderTryCode = codeToTry;
-  return blocks(marked.lexer(text));
 }
 
 /** Renders the sections of one document. Each glossary term is explained only at its first occurrence. */
 export function renderMarkdownSections(texts: readonly string[]): ReactNode[] {
-  renderMarkdown({ text: "" });
-  lesson = texts.join("\n");
+  beginDocument({ text: texts.join("\n") });
   return texts.map((text) => blocks(marked.lexer(text)));
 }
 

@@ -184,10 +184,10 @@ function Shape({
       ) : kind === "store" && nodes.length > 1 && nodes.length <= MAX_DRAWN_NODES ? (
         nodes.map((status, index) => {
           const angle = (index / nodes.length) * 2 * Math.PI;
-          // The order of the nodes never changes.
-          // oxlint-disable-next-line react/no-array-index-key
           return (
             <circle
+              // The order of the nodes never changes.
+              // oxlint-disable-next-line react/no-array-index-key
               key={index}
               className={`pip ${status}`}
               cx={r * 0.56 * Math.sin(angle)}
@@ -239,9 +239,9 @@ function Replicas({ nodes, y }: { readonly nodes: GroupState["nodes"]; readonly 
   if (nodes.length > MAX_DRAWN_NODES)
     return <Lines lines={[[pluralize(nodes.length, "replica"), "t2"]]} y={y + 9} />;
   return nodes.map((status, index) => (
-    // The order of the nodes never changes.
-    // oxlint-disable-next-line react/no-array-index-key
     <rect
+      // The order of the nodes never changes.
+      // oxlint-disable-next-line react/no-array-index-key
       key={index}
       className={`pip replica-pip ${status}`}
       x={(index - nodes.length / 2) * 12 + 1.5}

@@ -88,9 +88,9 @@ export function RetryLoopFigure({
   const middle = (top + boxBottom) / 2;
   const offset = `${((view.width - width * fit) / 2) * unit} ${((view.height - height * fit) / 2) * unit}`;
   return (
-    // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
     <svg
       className={`topology-drawing retry-loop ${isNarrow ? "narrow" : ""}`}
+      // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
       role="img"
       aria-label={summary}
     >
