@@ -15,7 +15,7 @@ export function AnalyzePage(): ReactNode {
       title="Analyze"
       lead="Each tool opens with an example. To analyze your own system, open it and choose Experiments."
     >
-      <section className="drop-zone" aria-label="Open a file">
+      <section className="drop-zone actions" aria-label="Open a file">
         <div>
           <b>Drop a file here. It stays in this browser.</b>
           <p className="second">You can open {ACCEPTED_FORMATS}.</p>

@@ -24,7 +24,7 @@ export function AnswersPage(): ReactNode {
   return (
     <>
       <SiteHeader />
-      <main className="answers-page">
+      <main className="answers-page page narrow">
         <h1>Your answers</h1>
         {given.length === 0 ? (
           <p className="read">

@@ -33,7 +33,7 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
   return (
     <>
       <SiteHeader place="teach" />
-      <main className="answers-page">
+      <main className="answers-page page narrow">
         <h1>Class answers</h1>
         <PasteForm onImport={setImported} />
         {all.length === 0 && (
@@ -109,7 +109,7 @@ function ImportStatus({ result: { students, errors } }: { readonly result: Impor
           : `Imported the answers of ${pluralize(students, "student")}.`}
       </p>
       {errors.map((problem) => (
-        <p key={uniqueKey(problem)} className="answers-error">
+        <p key={uniqueKey(problem)} className="has-error">
           {problem} Ask the student to resend it.
         </p>
       ))}

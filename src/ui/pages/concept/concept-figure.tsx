@@ -35,7 +35,7 @@ export function ConceptFigure({ variants, figureSettings, children }: Props): Re
   return (
     <figure className="concept-figure">
       <header>
-        <fieldset className="concept-switch" aria-label="Run to show">
+        <fieldset className="concept-switch segments" aria-label="Run to show">
           {([0, 1] as const).map((index) => (
             <button key={index} type="button" aria-pressed={index === shown} onClick={() => setShown(index)}>
               {variants[index].label}

@@ -45,7 +45,7 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
   return (
     <>
       <SiteHeader place="teach" />
-      <main className="course-page">
+      <main className="course-page fields page narrow">
         <h1 className="visually-hidden">Course</h1>
         {problem !== "" && (
           <p role="alert">
@@ -95,7 +95,7 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
           </button>
         )}
         {validated.ok && (
-          <p className="course-actions">
+          <p className="actions">
             {!isFile() && (
               <CopyButton className="primary" text={link} itemName="the link to this course">
                 Copy link

@@ -31,7 +31,7 @@ export function OwnCourses(): ReactNode {
             description={pluralize(course.steps.length, "lesson")}
             href={`#/courses/${course.name}`}
           >
-            <div className="course-actions">
+            <div className="actions">
               <button
                 type="button"
                 className="textual"

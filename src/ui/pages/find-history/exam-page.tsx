@@ -18,9 +18,9 @@ export function ExamPage(): ReactNode {
   return (
     <>
       <SiteHeader place="teach" />
-      <main className="handout">
+      <main className="handout page narrow">
         <h1 className="handout-title">Exam questions</h1>
-        <p className="handout-tools">
+        <p className="handout-tools actions">
           <label>
             Questions{" "}
             <select value={count} onChange={(event) => setCount(Number(event.currentTarget.value))}>

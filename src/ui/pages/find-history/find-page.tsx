@@ -54,7 +54,7 @@ export function FindPage(urlParams: FindUrlParams): ReactNode {
   return (
     <>
       <SiteHeader place="analyze" />
-      <main className="find-page">
+      <main className="find-page page">
         <h1>{isQuestion ? "A question" : "Compare consistency models"}</h1>
         {!isQuestion && (
           <p className="read">
@@ -64,7 +64,7 @@ export function FindPage(urlParams: FindUrlParams): ReactNode {
           </p>
         )}
         {!isQuestion && (
-          <form className="find-form" onSubmit={(event) => event.preventDefault()}>
+          <form className="find-form fields" onSubmit={(event) => event.preventDefault()}>
             <label>
               A history of
               <select
@@ -205,7 +205,7 @@ function FoundHistory({ found, family, holds, broken, isQuestion }: FoundProps &
             No smaller history exists: {formatInteger(found.checked)} histories were checked.
           </p>
         )}
-        <div className="find-actions">
+        <div className="find-actions actions">
           {isQuestion ? (
             <a className="button outline" href={findHash(urlParams)}>
               Show the answer

@@ -132,7 +132,7 @@ function Workbench({ experiment, scenario, fields, query, onChange }: WorkbenchP
             <summary>More options</summary>
             <div className="form-fields">{inputs(true)}</div>
           </details>
-          <p className="sweep-actions">
+          <p className="sweep-actions actions">
             <button type="submit" className={isStarted(values) ? "outline" : "primary"} disabled={!isValid}>
               {isStarted(values) ? "Run again" : "Run"}
             </button>
@@ -218,7 +218,7 @@ function Command({
     <>
       <h3>Same result from a terminal</h3>
       <pre className="mono">{command.replaceAll(" --", " \\\n  --")}</pre>
-      <p className="sweep-files">
+      <p className="actions">
         <CopyButton text={command} itemName="command" />
         {!isInGallery && (
           <DownloadButton text={source.text} fileName={source.file.replace(/^.*\//, "")}>

@@ -86,7 +86,7 @@ function Outcome({ scenario, fields, values }: Inputs): ReactNode {
   return isCounting ? (
     <>
       <h2 className="sweep-result">Counting the interleavings…</h2>
-      <p className="sweep-actions">
+      <p className="sweep-actions actions">
         This takes a few seconds.
         <button type="button" className="textual" onClick={cancel}>
           Cancel
@@ -190,7 +190,7 @@ function Counterexample({ text, steps, engine, isInvariant }: CounterexampleProp
           ))}
         </tbody>
       </table>
-      <p className="sweep-actions">
+      <p className="sweep-actions actions">
         <button type="button" className="outline" onClick={() => void open(steps.length)}>
           Open as a run
         </button>

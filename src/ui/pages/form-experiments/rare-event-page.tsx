@@ -91,7 +91,7 @@ function Outcome({ scenario, fields, values }: Inputs): ReactNode {
         )}
       />
       {example !== undefined && path !== undefined && (
-        <p className="sweep-actions">
+        <p className="sweep-actions actions">
           <button type="button" className="outline" onClick={() => void open(example, path)}>
             Open a run with the event
           </button>

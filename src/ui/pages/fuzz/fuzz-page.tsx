@@ -81,7 +81,7 @@ function Progress({ search }: { readonly search: ReturnType<typeof useFailures> 
   const runs = pluralize(found?.runs ?? 0, "run");
   if (phase === "running")
     return (
-      <p className="threshold-progress">
+      <p className="threshold-progress actions">
         <progress max={SEARCH_MS} value={elapsedMs} aria-label="Time searched" />
         {runs}, {Math.max(0, Math.ceil((SEARCH_MS - elapsedMs) / 1_000))} s left
         <button type="button" className="textual" onClick={stop}>
@@ -90,7 +90,7 @@ function Progress({ search }: { readonly search: ReturnType<typeof useFailures> 
       </p>
     );
   return (
-    <p className="threshold-progress">
+    <p className="threshold-progress actions">
       {runs} in {Math.round(elapsedMs / 1_000)} s
       <button type="button" className="textual" onClick={searchAgain}>
         Try another seed
@@ -184,7 +184,7 @@ function FailureList({ failures, engine }: Props): ReactNode {
           </h3>
           <p>{failure.why}</p>
           <pre className="mono">{formatScenarioYaml(failure.data)}</pre>
-          <p className="failure-actions">
+          <p className="actions">
             <button
               type="button"
               className="outline"

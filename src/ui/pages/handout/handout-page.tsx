@@ -53,9 +53,9 @@ export function HandoutPage({ of }: Props): ReactNode {
   return (
     <>
       <SiteHeader place="teach" />
-      <main className="handout">
+      <main className="handout page narrow">
         <h1 className="handout-title">Handout</h1>
-        <p className="handout-tools">
+        <p className="handout-tools actions">
           <label>
             <input type="checkbox" checked={hasAnswers} onChange={() => setAnswers(!hasAnswers)} /> With
             answers

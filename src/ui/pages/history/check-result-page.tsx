@@ -45,7 +45,7 @@ export function CheckResultPage({ opened }: { readonly opened: LinkedHistory }):
       optionsForm={
         <>
           {suggestedInitial !== undefined && phase === "done" && (
-            <p className="initial-hint">
+            <p className="initial-hint actions">
               The verdict assumes that the initial value is null. With the initial value{" "}
               {JSON.stringify(suggestedInitial)}, the history is valid.
               <button

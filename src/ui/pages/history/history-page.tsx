@@ -37,7 +37,7 @@ export function HistoryPage({ packed }: { readonly packed: string }): ReactNode 
   return (
     <>
       <SiteHeader place="analyze" />
-      <main className="history-page">
+      <main className="page">
         {typeof opened === "object" ? (
           <CheckResultPage opened={opened} />
         ) : (
@@ -66,7 +66,7 @@ function ChooseHistory({ problem }: { readonly problem: string | undefined }): R
   const checkText = (name: string, content: string): void =>
     openHistory({ name, content: new Blob([content]) });
   return (
-    <div className="choose-history">
+    <div className="choose-history fields">
       <h1>Check a recorded history</h1>
       <p className="read">
         Drop a history that your test recorded to see which consistency levels hold. For each violation, the
@@ -74,7 +74,7 @@ function ChooseHistory({ problem }: { readonly problem: string | undefined }): R
         this browser.
       </p>
       {problem !== undefined && <p role="alert">{problem}</p>}
-      <p className="choose-actions">
+      <p className="actions">
         <OpenFile className="primary" />
         <button type="button" className="outline" onClick={() => goTo("#/history?example")}>
           Try an example

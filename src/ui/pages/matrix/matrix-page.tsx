@@ -21,13 +21,13 @@ export function MatrixPage({ seed = "1" }: { readonly seed?: string }): ReactNod
   return (
     <>
       <SiteHeader place="analyze" />
-      <main className="matrix-page">
+      <main className="matrix-page page">
         <h1>The strongest consistency of each store under each fault</h1>
         <p className="read">
           One workload, five replicas, four clients. The fault is active from 3 s to 7 s. Each cell is a run,
           computed in this browser and checked against ten models. Click a cell to open its run.
         </p>
-        <div className="matrix-tools">
+        <div className="matrix-tools actions">
           <SeedForm key={seed} seed={seed} onSeed={setSeed} />
           <MatrixProgress matrix={matrix} onCancel={matrix.cancel} onRestart={matrix.restart} />
         </div>
@@ -51,14 +51,15 @@ function SeedForm({
   const problem = validateSeed(text);
   return (
     <form
-      className="matrix-seed"
+      className="matrix-seed actions"
       onSubmit={(event) => {
         event.preventDefault();
         if (problem === undefined) onSeed(text);
       }}
     >
       <label>
-        Seed <input value={text} size={8} onChange={(event) => setText(event.currentTarget.value)} />
+        Seed{" "}
+        <input type="text" value={text} size={8} onChange={(event) => setText(event.currentTarget.value)} />
       </label>
       <button type="submit" className="outline small" disabled={problem !== undefined || text === seed}>
         Run all again

@@ -18,7 +18,7 @@ export function NotFoundPage({ what, name, suggestion = nearestScenario(name) }:
   return (
     <>
       <SiteHeader />
-      <main className="unknown-page">
+      <main className="unknown-page page narrow">
         <h1>{what}</h1>
         {suggestion === undefined ? (
           <p>
@@ -30,7 +30,7 @@ export function NotFoundPage({ what, name, suggestion = nearestScenario(name) }:
             Did you mean <a href={suggestion.href}>{suggestion.label}</a>?
           </p>
         )}
-        <p className="unknown-actions">
+        <p className="actions">
           <a className="button primary" href="#/courses">
             See all lessons
           </a>

@@ -21,7 +21,7 @@ export function QuizPage({ course: name, group }: Props): ReactNode {
   return (
     <>
       <SiteHeader place="learn" />
-      <main className="quiz">
+      <main className="quiz page narrow">
         <h1>{course.title}: quiz</h1>
         {course.summary !== undefined && (
           <section className="prose">
@@ -90,7 +90,7 @@ function Quiz({ title, questions, group }: QuizProps): ReactNode {
           )}
         </fieldset>
       ))}
-      <p className="quiz-end">
+      <p className="quiz-end actions">
         <output>{given !== undefined && `${score} of ${questions.length} correct`}</output>
         {given === undefined ? (
           <button type="submit" className="primary">

@@ -15,7 +15,7 @@ export function ReportPage({ reports }: { readonly reports: readonly CheckReport
   const report = reports[selectedIndex];
   const common = commonFolder(reports.map(({ file }) => file));
   return (
-    <main className="report-page">
+    <main className="page">
       {reports.length > 1 && (
         <nav className="report-files" aria-label="Histories">
           {reports.map(({ file, verdict }, index) => (

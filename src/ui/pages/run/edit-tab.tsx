@@ -30,7 +30,7 @@ export function EditTab(): ReactNode {
         onValueChange={(next) => setView({ editor: next === "yaml" ? next : "diagram" })}
       >
         <main className="center">
-          <div className="view-bar">
+          <div className="view-bar actions">
             <Tabs.List className="segments" aria-label="Editors">
               <Tabs.Trigger value="diagram">Diagram</Tabs.Trigger>
               <Tabs.Trigger value="yaml">YAML</Tabs.Trigger>

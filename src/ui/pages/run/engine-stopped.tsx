@@ -38,7 +38,7 @@ export function EngineStopped(): ReactNode {
           <p>
             Your work is kept. If the engine stops again, download the scenario or restart without your edits.
           </p>
-          <p className="error-panel-actions">
+          <p className="error-panel-actions actions">
             <button type="button" className="primary" onClick={() => void restartEngine()}>
               Restart the engine
             </button>

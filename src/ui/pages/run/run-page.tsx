@@ -56,11 +56,10 @@ export function RunPage({ route, visit }: Props): ReactNode {
   useWarnings();
   useQuestionAnnouncement();
   useMapHistory();
-  const hide = useView((state) => state.hide);
   const fingerprint = useRun((state) => state.fingerprint);
   const isOwn = useRun(({ info }) => info !== undefined && scenarioName(info.file) === undefined);
   return (
-    <div className="run-page" data-hide={hide} data-fingerprint={fingerprint}>
+    <div className="run-page" data-fingerprint={fingerprint}>
       <SiteHeader place={isOwn ? "build" : "learn"} />
       <RunBar />
       <div className="workspace-body">

@@ -65,7 +65,7 @@ function Views({ isStacked }: { readonly isStacked: boolean }): ReactNode {
   const isPhone = useIsPhone();
   return (
     <Tabs.Root className="views" data-view={id} value={id} onValueChange={(next) => setView({ tab: next })}>
-      <div className="view-bar">
+      <div className="view-bar actions">
         <Tabs.List className="segments" aria-label="Views of this run">
           {views.map((view) => (
             <Tabs.Trigger key={view.id} value={view.id} onKeyDown={handlePageKeys}>

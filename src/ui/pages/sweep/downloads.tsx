@@ -51,7 +51,7 @@ export function Downloads({ document, sweep, command, record }: Props): ReactNod
     ["JSON", json],
   ] as const;
   return (
-    <p className="sweep-files">
+    <p className="actions">
       {formats.map(([label, download]) => (
         <button key={label} type="button" className="textual" onClick={download}>
           {label}

@@ -161,7 +161,7 @@ function MeasureChoice({
   const id = useId();
   const others = results.filter(({ name }) => name !== measure.name);
   return (
-    <p className="sweep-choice">
+    <p className="sweep-choice actions">
       <label htmlFor={id}>Show</label>
       <select
         id={id}

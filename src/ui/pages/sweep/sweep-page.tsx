@@ -261,7 +261,7 @@ function SweepDetails({ document, urlParams, sweep, onChange }: Props): ReactNod
       <DefinitionList entries={[["seeds", seeds === 1 ? "1" : `1 to ${formatInteger(seeds)}`]]} />
       <RunLength {...{ document, vary }} />
       <Progress sweep={sweep} />
-      <p className="sweep-actions">
+      <p className="sweep-actions actions">
         <button type="button" className="outline" onClick={onChange}>
           {sweep.phase === "running" ? "Cancel and change" : "Change and run again"}
         </button>

@@ -153,7 +153,7 @@ function Progress({ search }: Pick<ThresholdResultsProps, "search">): ReactNode 
   if (phase === "done") return null;
   if (phase === "running")
     return (
-      <p className="threshold-progress">
+      <p className="threshold-progress actions">
         {searchState?.isFinished === true ? (
           <>
             <progress aria-label="Further runs" />
@@ -172,7 +172,7 @@ function Progress({ search }: Pick<ThresholdResultsProps, "search">): ReactNode 
       </p>
     );
   return (
-    <p className="threshold-progress" role={phase === "failed" ? "alert" : undefined}>
+    <p className="threshold-progress actions" role={phase === "failed" ? "alert" : undefined}>
       {phase === "failed" ? `The computation failed: ${error}.` : `Canceled after ${pluralize(runs, "run")}.`}
       <button type="button" className="textual" onClick={resume}>
         Resume
@@ -264,7 +264,7 @@ function ThresholdDetails({ search }: { readonly search: ThresholdPageState }): 
       {searchState?.result !== undefined && (
         <>
           <h3>Download</h3>
-          <p className="threshold-files">
+          <p className="actions">
             <DownloadButton
               text={formatThresholdCsv(vary, searchState.result)}
               fileName={`${name}.threshold.csv`}

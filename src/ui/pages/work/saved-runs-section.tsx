@@ -39,7 +39,7 @@ export function SavedRunsSection(): ReactNode {
   return (
     <>
       {error !== undefined && (
-        <p className="saved-runs-error" role="alert">
+        <p className="saved-runs-error has-error" role="alert">
           {error}
         </p>
       )}
@@ -142,7 +142,7 @@ function SavedRunRow({ run, isDeleted, onDelete, onUndo, onRename }: Props): Rea
       )}
       <span className="second">{formatDetails(run)}</span>
       {!isNaming && (
-        <span className="saved-runs-tools">
+        <span className="actions">
           <button
             type="button"
             className="textual"

@@ -16,7 +16,7 @@ export function BranchList({ children }: { readonly children: ReactNode }): Reac
       <Popover.Anchor asChild>{children}</Popover.Anchor>
       <Popover.Portal>
         <Popover.Content
-          className="branch-list"
+          className="branch-list popover"
           align="start"
           side="top"
           collisionPadding={8}

@@ -88,7 +88,7 @@ function Wiring({ component, all }: Props): ReactNode {
         </p>
       )}
       {hasEditableCalls(kind) && !hasEndpoints(component) && others.length > 0 && (
-        <fieldset className="build-calls">
+        <fieldset className="build-calls actions">
           <legend>{name} calls</legend>
           {others.map(({ name: to }) => (
             <button

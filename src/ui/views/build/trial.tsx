@@ -80,7 +80,7 @@ function Result({
     setSummary({ text, label: `${faultDescription}: ${recoveryText}`, previousLabel: summary?.label });
   const verdict = VERDICTS[report?.recovery?.kind ?? "inconclusive"];
   return (
-    <output className="trial-result">
+    <output className="trial-result actions">
       <span className="xs second">{faultDescription}: </span>
       {recoveryText === undefined ? (
         <span className="second">computed to {formatSeconds(computedUs, 0)} s</span>

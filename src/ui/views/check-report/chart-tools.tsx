@@ -29,7 +29,7 @@ export function ChartTools({
   showAll,
 }: Props): ReactNode {
   return (
-    <figcaption className="chart-tools">
+    <figcaption className="chart-tools actions">
       {onKind === undefined ? (
         <span className="quiet">No timestamps: the axis shows entry order</span>
       ) : (

@@ -165,7 +165,7 @@ function LevelList({ levels, chosen, onChoose }: LevelListProps): ReactNode {
   const all = Object.entries(levels);
   if (isNarrow)
     return (
-      <label className="level-choice">
+      <label className="level-choice field">
         Consistency level
         <select value={chosen} onChange={(event) => onChoose(event.currentTarget.value)}>
           {all.map(([name, { verdict }]) => (

@@ -28,7 +28,7 @@ export function CheckedHistory({ report, children, optionsForm }: Props): ReactN
   const countOf = (wanted: string): number => verdicts.filter((verdict) => verdict === wanted).length;
   return (
     <>
-      <header className="check-head">
+      <header className="check-head actions">
         <h1 title={report.file}>{name}</h1>
         <VerdictMark verdict={report.verdict} label={formatLevelVerdict(decisive, report.verdict)} />
         {verdicts.length > 1 && (
@@ -38,7 +38,7 @@ export function CheckedHistory({ report, children, optionsForm }: Props): ReactN
               : `${countOf("invalid") || "none"} of ${verdicts.length} levels violated`}
           </span>
         )}
-        <p className="check-actions">
+        <p className="check-actions actions">
           <CopyButton
             className="outline"
             itemName="report as text"

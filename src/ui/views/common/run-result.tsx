@@ -30,7 +30,7 @@ export function RunResult({ side, isLink = false }: Props): ReactNode {
     return (
       <span className="run-result" title={headline}>
         <span className="visually-hidden">Result: </span>
-        <b className="pair-result">{headline}</b>
+        <b className="pair-result truncate">{headline}</b>
       </span>
     );
   }

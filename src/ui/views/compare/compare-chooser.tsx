@@ -139,11 +139,11 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
           </>,
         )}
       {problem !== "" && (
-        <p className="compare-problem" role="alert">
+        <p className="has-error" role="alert">
           {problem}
         </p>
       )}
-      <p className="compare-ends">
+      <p className="compare-ends actions">
         <button type="submit" className="primary">
           Compare
         </button>

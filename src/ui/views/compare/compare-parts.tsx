@@ -14,7 +14,7 @@ interface HeadProps {
 
 export function CompareHead({ headline, children, actions }: HeadProps): ReactNode {
   return (
-    <header className="compare-head">
+    <header className="compare-head actions">
       <h2>{headline}</h2>
       {actions}
       <button type="button" className="outline" onClick={() => setCompareChooser(true)}>

@@ -16,7 +16,7 @@ export function ConeLine(): ReactNode {
   const event = hovered >= 0 ? hovered : selection.kind === "event" ? selection.event : -1;
   return (
     <div className={`cone-line ${event >= 0 || readout !== "" ? "has-event" : ""}`}>
-      <p className="cone-event">
+      <p className="cone-event truncate">
         {readout !== "" ? (
           readout
         ) : event >= 0 ? (
@@ -80,7 +80,7 @@ function GlyphLegend(): ReactNode {
       )}
       <li>
         <svg viewBox="-6 -6 12 12" aria-hidden="true">
-          <path className="message-cross" d={crossPath(4)} />
+          <path stroke="var(--fault)" strokeWidth="2" d={crossPath(4)} />
         </svg>
         dropped
       </li>

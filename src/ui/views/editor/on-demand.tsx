@@ -28,7 +28,7 @@ function SeedButton({ seed, onClick }: { readonly seed: string; readonly onClick
   return (
     <button
       type="button"
-      className="seed-open"
+      className="textual"
       aria-haspopup="dialog"
       aria-label={`Seed ${seed}: change`}
       onClick={onClick}

@@ -101,7 +101,7 @@ function Conflict(): ReactNode {
   const theirs = useDraft((state) => state.theirs);
   if (theirs === undefined) return null;
   return (
-    <div className="editor-conflict" role="alert">
+    <div className="editor-conflict actions" role="alert">
       <p>The run’s text changed elsewhere; your edits here have not been applied.</p>
       <button type="button" className="outline small" onClick={keepMine}>
         Keep mine

@@ -16,11 +16,11 @@ export function SeedField({ seed }: { readonly seed: string }): ReactNode {
   };
   return (
     <Popover.Root open={isOpen} onOpenChange={setOpen}>
-      <Popover.Trigger className="seed-open" disabled={isReadOnly} aria-label={`Seed ${seed}: change`}>
+      <Popover.Trigger className="textual" disabled={isReadOnly} aria-label={`Seed ${seed}: change`}>
         <b>{seed}</b>
       </Popover.Trigger>
       <Popover.Portal>
-        <Popover.Content className="seed-form" sideOffset={4} align="start" aria-label="Seed">
+        <Popover.Content className="seed-form popover" sideOffset={4} align="start" aria-label="Seed">
           {/* Using the seed as the React `key` remounts the form when the run's seed changes, which resets the text field. */}
           <form key={seed} onSubmit={onSubmit}>
             <label htmlFor="seed-text">Seed: decides every random choice of the run</label>
@@ -33,11 +33,11 @@ export function SeedField({ seed }: { readonly seed: string }): ReactNode {
               autoComplete="off"
             />
             {error !== "" && (
-              <p className="seed-error" role="alert">
+              <p className="has-error" role="alert">
                 {error}
               </p>
             )}
-            <p className="seed-buttons">
+            <p className="seed-buttons actions">
               <button type="submit" className="outline">
                 Run with it
               </button>

@@ -176,7 +176,7 @@ function FaultFormPanel(): ReactNode {
       </Popover.Anchor>
       <Popover.Portal>
         <Popover.Content
-          className="menu fault-form"
+          className="popover fault-form"
           align="start"
           collisionPadding={8}
           aria-label={form.title}
@@ -223,11 +223,11 @@ function Fields({ form }: { readonly form: FaultForm }): ReactNode {
         />
       ))}
       {problem !== "" && (
-        <p className="fault-form-problem" role="alert">
+        <p className="fault-form-problem has-error" role="alert">
           {problem}
         </p>
       )}
-      <p className="fault-form-ends">
+      <p className="fault-form-ends actions">
         <button type="submit" className="primary" disabled={isBusy}>
           {form.submitLabel}
         </button>

@@ -118,7 +118,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
           ? formatPartitionSides(sides, names, groups)
           : "A partition needs replicas on both sides"}
       </p>
-      <label className="partition-lasts">
+      <label className="partition-lasts actions">
         for
         <input
           type="text"
@@ -128,11 +128,11 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
         />
       </label>
       {problem !== "" && (
-        <p className="fault-form-problem" role="alert">
+        <p className="fault-form-problem has-error" role="alert">
           {problem}
         </p>
       )}
-      <p className="fault-form-ends">
+      <p className="fault-form-ends actions">
         <button type="submit" className="primary" disabled={!isPartition(sides, isReplica)}>
           Inject
         </button>

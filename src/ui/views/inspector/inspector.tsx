@@ -169,7 +169,7 @@ function ClusterList(): ReactNode {
         <ServiceGroups groups={groups} button={button} />
       ) : (
         groups.map((group) => (
-          <div key={group.name} className="cluster-group">
+          <div key={group.name} className="cluster-group actions">
             <span className="quiet">{group.name}</span>
             {group.nodes.filter(isListed).map(button)}
           </div>

@@ -42,7 +42,7 @@ export function LessonColumn(): ReactNode {
   useRemote(back, forward);
   return (
     <aside className="lesson" aria-label="Lesson">
-      <div className="lesson-head">
+      <div className="lesson-head actions">
         <output>
           Step {index + 1} of {steps.length}: {STEP_TITLES[step]}
         </output>

@@ -35,7 +35,7 @@ export function WriteLesson(): ReactNode {
   }, []);
   return (
     <aside className="lesson" aria-label="Lesson">
-      <div className="lesson-text write-lesson">
+      <div className="lesson-text write-lesson fields">
         {file !== undefined && <Question file={file} />}
         <label>
           <span>Text, in Markdown, with the sections Setup, Watch, Explain and Try</span>

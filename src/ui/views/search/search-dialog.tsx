@@ -19,7 +19,7 @@ export function SearchDialog(): ReactNode {
       <Dialog.Portal>
         <Dialog.Overlay className="dialog-ground" />
         <Dialog.Content
-          className="search-dialog"
+          className="search-dialog dialog"
           aria-describedby={undefined}
           onCloseAutoFocus={restoreFocus}
         >
@@ -122,9 +122,9 @@ function ResultList({ items, activeIndex, listId }: ResultListProps): ReactNode 
           aria-selected={index === activeIndex}
           onClick={() => runItem(item)}
         >
-          <span className="search-title">{item.title}</span>
+          <span className="truncate">{item.title}</span>
           {item.detail !== undefined && item.detail !== "" && (
-            <span className="search-detail">{item.detail}</span>
+            <span className="search-detail truncate">{item.detail}</span>
           )}
           <span className="search-kind">{item.kind}</span>
         </div>

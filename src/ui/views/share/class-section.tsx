@@ -92,7 +92,7 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
           onChange={(event) => setGroup(event.currentTarget.value)}
         />
       </label>
-      <p className="share-actions">
+      <p className="share-actions actions">
         <ClassLinkButton state={prepared} />
         <a className="textual second" href="#/class" onClick={() => setShareOpen(false)}>
           Collect answers

@@ -48,7 +48,7 @@ function Files({ shared: { state } }: { readonly shared: Shared }): ReactNode {
   return (
     <section>
       <h3>Files</h3>
-      <p className="share-actions">
+      <p className="share-actions actions">
         <DownloadRun className="outline" state={state}>
           Download run
         </DownloadRun>
@@ -121,7 +121,7 @@ function LinkSection({ shared }: { readonly shared: Shared }): ReactNode {
       {why !== undefined ? (
         <>
           <p>{why}</p>
-          <p className="share-actions">
+          <p className="share-actions actions">
             <DownloadRun state={shared.state}>Download run</DownloadRun>
           </p>
         </>
@@ -139,7 +139,7 @@ function LinkSection({ shared }: { readonly shared: Shared }): ReactNode {
               Copy link
             </CopyButton>
           </p>
-          <p className="share-actions">
+          <p className="share-actions actions">
             <label>
               <input
                 type="checkbox"

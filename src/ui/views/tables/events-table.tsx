@@ -29,7 +29,7 @@ export function EventsTable(): ReactNode {
   const found = useMatches(isMatch, Math.min(seenEvent + 1, data?.columns.length ?? 0));
   return (
     <div className="table-view">
-      <div className="table-tools">
+      <div className="table-tools actions">
         <input
           type="search"
           value={search}

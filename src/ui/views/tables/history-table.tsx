@@ -52,7 +52,7 @@ export function HistoryTable(): ReactNode {
   const found = useMatches(isMatch, played);
   return (
     <div className="table-view">
-      <div className="table-tools">
+      <div className="table-tools actions">
         <input
           type="search"
           value={search}

@@ -179,7 +179,7 @@ export function SweepForm({
           isValid={parsed.every(({ ok }) => ok)}
         />
       )}
-      <p className="sweep-actions">
+      <p className="sweep-actions actions">
         <button type="submit" className="primary" disabled={!isReady}>
           Run
         </button>

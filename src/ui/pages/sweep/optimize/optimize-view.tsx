@@ -60,7 +60,7 @@ export function OptimizeView({ document, urlParams, vary, onChange }: Props): Re
         <h3>Minimize</h3>
         <p>{cost}</p>
         <ExperimentProgress experiment={experiment} />
-        <p className="sweep-actions">
+        <p className="sweep-actions actions">
           <button type="button" className="outline" onClick={onChange}>
             Change
           </button>

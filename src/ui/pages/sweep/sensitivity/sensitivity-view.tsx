@@ -107,7 +107,7 @@ function Analysis({
         </dl>
         <RunLength {...{ document, vary }} />
         <ExperimentProgress experiment={experiment} />
-        <p className="sweep-actions">
+        <p className="sweep-actions actions">
           <button type="button" className="outline" onClick={onChange}>
             Change
           </button>
@@ -123,7 +123,7 @@ function Analysis({
           </p>
         ) : (
           <>
-            <p className="sweep-choice">
+            <p className="sweep-choice actions">
               <label htmlFor={id}>What changes</label>
               <select id={id} value={metric} onChange={(event) => onShow(event.currentTarget.value)}>
                 {names.map((name) => (
@@ -132,7 +132,7 @@ function Analysis({
               </select>
             </p>
             <Effects {...{ factors, result, metric, units }} />
-            <p className="sweep-actions">
+            <p className="sweep-actions actions">
               <button type="button" className="outline" onClick={() => onVary(top)}>
                 Sweep {top.map(([name]) => name).join(" and ")}
               </button>

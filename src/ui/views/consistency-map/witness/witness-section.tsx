@@ -36,7 +36,7 @@ export function WitnessSection({
       </h3>
       <WitnessDrawing witness={witness} callerOf={callerOf} />
       <p className="read model-why">{why}</p>
-      <div className="model-go">
+      <div className="model-go actions">
         {culprit !== undefined && (
           <button type="button" className="outline" onClick={() => show(witness, culprit)}>
             Show in the run at {formatSeconds(culprit.completeUs)} s

@@ -25,7 +25,7 @@ import "./filter-bar.css";
 /** Toolbar above the diagram: event search, message and node filters, timestamp kind, and lane height. */
 export function FilterBar(): ReactNode {
   return (
-    <search className="filter-bar" aria-label="Search and filter of the diagram">
+    <search className="filter-bar actions" aria-label="Search and filter of the diagram">
       <SearchField />
       <MessageFilter />
       <NodeFilter />
@@ -174,7 +174,7 @@ function VectorOrder(): ReactNode {
   const nodes = useRun((state) => state.info?.nodes);
   const names = nodes?.map(({ name }) => name).join(" ") ?? "";
   return (
-    <span className="vector-order" title={names}>
+    <span className="vector-order truncate" title={names}>
       counts of {names}
     </span>
   );
@@ -261,7 +261,7 @@ function Menu({ label, hidden, onShowAll, children }: MenuProps): ReactNode {
       </Popover.Trigger>
       <Popover.Portal>
         <Popover.Content
-          className="filter-menu"
+          className="popover"
           align="end"
           sideOffset={4}
           aria-label={`${label} in the diagram`}
