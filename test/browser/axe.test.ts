@@ -289,7 +289,7 @@ function testWalks(on: string, viewport: typeof wide, walks: Walks, first: 0 | 1
         await scrubTo(page, 0.45);
         const walk = new Walk(page);
         await steps(walk);
-        expect(walk.findings).toEqual([]);
+        expect(walk.findings, walk.findings.join("\n")).toEqual([]);
       });
 }
 
