@@ -1,5 +1,5 @@
 import { assert, formatInputError, ok, type InputError, type Result } from "../base/index.ts";
-import { ENGINE, findKeyEvent, type RunPosition } from "../scenario/index.ts";
+import { createRun, ENGINE, findKeyEvent, type RunPosition, type Summary } from "../scenario/index.ts";
 import { resolveFactors, type Factor } from "./sampling/factor.ts";
 import { fuzzTargetOf, type FuzzTarget } from "./fuzz/fuzz-target.ts";
 import {
@@ -74,6 +74,8 @@ export interface ExperimentWorker {
    * of the slowest operation.
    */
   findKeyEvent(source: SweepSource, job: SweepJob, resultName: string): RunPosition;
+  /** Runs a valid scenario once and returns its main result. Default seed: the scenario's. */
+  summarize(source: SweepSource, seed?: string): Summary;
   /** Returns the fuzz target of a scenario, with its title and the engine version. */
   readFuzzTarget(source: SweepSource): Result<FuzzedScenario, readonly InputError[]>;
   /** Returns the gauges that a rare-event search can watch in a valid scenario, or why the search does not apply. */
@@ -115,6 +117,12 @@ export function createExperimentWorker(now: () => number): ExperimentWorker {
     },
     findKeyEvent: (source, { set, seed }, resultName) =>
       findKeyEvent(unwrap(parseCombination(source, set)), seed, resultName),
+    summarize(source, seed) {
+      const scenario = unwrap(parseCombination(source, []));
+      const run = createRun(scenario, { seed: seed ?? scenario.seed, trace: "off" });
+      run.advance();
+      return run.result().summary;
+    },
     readFuzzTarget(source) {
       const read = parseCombination(source, []);
       return read.ok

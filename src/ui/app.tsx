@@ -1,4 +1,4 @@
-import { Suspense, useEffect, type ReactElement, type ReactNode } from "react";
+import { Component, Suspense, useEffect, type ReactElement, type ReactNode } from "react";
 import { useVisit, type Visit } from "./shared/navigation/url.ts";
 import { onDemand } from "./shared/components/on-demand.tsx";
 import { Announcer } from "./shared/components/announcer.tsx";
@@ -11,6 +11,7 @@ import { DropFile } from "./views/file-import/open-file.tsx";
 import { Notices } from "./shared/notice/notices.tsx";
 import { useRouteError } from "./shared/navigation/route-error-store.ts";
 import { isRunRoute, parseRoute, type Route } from "./shared/navigation/route.ts";
+import { dismiss } from "./shared/notice/notice-store.ts";
 import { isEmbedded } from "./shared/navigation/is-embedded.ts";
 
 // These pages load on demand so that they do not delay opening a run.
@@ -75,6 +76,11 @@ function Page(): ReactNode {
   const visit = useVisit();
   const routeError = useRouteError((state) => state.routeError);
   const route = parseRoute(visit.hash, firstScenario?.name ?? "");
+  const hasRun = isRunRoute(route);
+  useEffect(() => {
+    // These notices are about the run that the user has left.
+    if (!hasRun) for (const subject of ["engine", "result", "end", "class"]) dismiss(subject);
+  }, [hasRun]);
   const page =
     routeError?.visit === visit.count ? <NotFoundPage what={routeError.why} /> : renderRoute(route, visit);
   // The React `key` unmounts the previous page as soon as the user navigates. Otherwise, a run could keep playing while
@@ -82,7 +88,39 @@ function Page(): ReactNode {
   //
   // All run routes use the same key, so the run page stays mounted between scenarios. If the next scenario is invalid,
   // the current run is then still open.
-  return <Suspense key={page?.type === RunPage ? "workspace" : route.page}>{page}</Suspense>;
+  return (
+    <Suspense key={page?.type === RunPage ? "workspace" : route.page}>
+      <ErrorBoundary visit={visit}>{page}</ErrorBoundary>
+    </Suspense>
+  );
+}
+
+interface BoundaryProps {
+  readonly visit: Visit;
+  readonly children: ReactNode;
+}
+
+interface BoundaryState {
+  readonly visit?: Visit;
+  readonly error?: string | undefined;
+}
+
+/** Shows an error page until the next navigation if rendering throws, which would otherwise leave the window blank. */
+class ErrorBoundary extends Component<BoundaryProps, BoundaryState> {
+  override state: BoundaryState = {};
+
+  static getDerivedStateFromProps({ visit }: BoundaryProps, state: BoundaryState): BoundaryState {
+    return visit === state.visit ? state : { visit, error: undefined };
+  }
+
+  static getDerivedStateFromError(error: unknown): BoundaryState {
+    return { error: error instanceof Error ? error.message : String(error) };
+  }
+
+  override render(): ReactNode {
+    const { error } = this.state;
+    return error === undefined ? this.props.children : <NotFoundPage what={`This page failed: ${error}`} />;
+  }
 }
 
 function renderRoute(route: Route, visit: Visit): ReactElement {

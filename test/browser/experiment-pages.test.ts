@@ -7,7 +7,7 @@ import { clickWhenPresent, waitForRun, until, fingerprintOf } from "./run-page-s
 browserTest("the matrix computes the same result as Node, and a cell opens its run", async ({ visit }) => {
   const { page, problems } = await visit("#/matrix");
   const all = MATRIX_STORES.length * MATRIX_FAULTS.length;
-  if (isThorough) await page.getByText(`${all} of ${all} runs, all computed`).waitFor();
+  if (isThorough) await page.getByText(`${all} runs in`).waitFor();
   const raft = MATRIX_STORES.find(({ id }) => id === "raft")!;
   const crash = MATRIX_FAULTS.find(({ id }) => id === "crash")!;
   const cell = runCell({ store: raft.id, fault: crash.id, seed: "1" });
@@ -61,3 +61,33 @@ browserTest(
     expect(problems).toEqual([]);
   },
 );
+
+browserTest("experiments on a pair run its first side, and only where they apply", async ({ visit }) => {
+  const { page, problems } = await visit(
+    "#/sweep/pairs/cap?vary=partitionDuration=200ms,4500ms&constraint=metric(availability)>0.9&cost=availability&lightcone=2",
+  );
+  await page.getByText("Experiments run the first side of this pair: CP: Raft").waitFor();
+  await page.getByText(/^The cheapest .*partitionDuration 200ms/).waitFor();
+  await page.locator(".workspace-bar .verdict").waitFor();
+  expect(await page.getByRole("link", { name: "Recovery threshold" }).count()).toBe(0);
+  await page.evaluate(() => void (location.hash = "#/threshold/pairs/cap"));
+  await page.getByRole("heading", { name: "Recovery threshold: not applicable to this scenario." }).waitFor();
+  expect(problems).toEqual([]);
+});
+
+browserTest("a crashed worker is reported, and the computation can be resumed", async ({ openPage }) => {
+  const { page } = await openPage("#/matrix?seed=5");
+  await page.getByRole("button", { name: /^Single node, No fault/ }).waitFor();
+  await page.workers()[0]!.evaluate(() => {
+    setTimeout(() => {
+      throw new Error("planted");
+    });
+  });
+  await page
+    .getByRole("alert")
+    .getByText(/^Failed: .*planted/)
+    .waitFor();
+  await page.getByRole("button", { name: "Resume" }).click();
+  await page.getByRole("alert").waitFor({ state: "detached" });
+  expect(await page.getByRole("button", { name: /^Single node, No fault/ }).count()).toBe(1);
+});

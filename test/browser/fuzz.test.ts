@@ -8,7 +8,7 @@ browserTest("fuzzing finds a bug and opens the run at the violation", async ({ v
   );
   const open = page.getByRole("button", { name: /^Open at/ }).first();
   await open.waitFor();
-  await clickIfPresent(page, "Stop");
+  await clickIfPresent(page, "Cancel");
   expect(await axeFindings(page)).toEqual([]);
   await screenshot(page, "failures");
   await open.click();
@@ -18,6 +18,6 @@ browserTest("fuzzing finds a bug and opens the run at the violation", async ({ v
   await page.goBack();
   // The result is cached, so the search does not run again.
   await page.getByRole("button", { name: "Try another seed" }).click();
-  await clickWhenPresent(page, "Stop");
+  await clickWhenPresent(page, "Cancel");
   expect(problems).toEqual([]);
 });

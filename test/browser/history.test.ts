@@ -83,4 +83,7 @@ browserTest("reports the line of an error in a history", async ({ visit }) => {
   await page.getByRole("textbox", { name: "Or paste it" }).fill(`${history}\n${history.split("\n")[1]!}`);
   await page.getByRole("button", { name: "Check", exact: true }).click();
   await page.getByRole("alert").getByText("pasted history:7:1").waitFor();
+  await page.getByRole("link", { name: "Check another" }).click();
+  await page.reload();
+  expect(await page.getByRole("textbox", { name: "Or paste it" }).inputValue()).toContain(history);
 });

@@ -100,7 +100,7 @@ browserTest("offers unsaved work after its tab is closed, until it is saved", as
     .getByRole("region", { name: "Saved runs" })
     .getByRole("link", { name: "First election" })
     .waitFor();
-  await unsaved.waitFor({ state: "detached" });
+  await unsaved.getByText("None yet").waitFor();
   expect(problems).toEqual([]);
 });
 

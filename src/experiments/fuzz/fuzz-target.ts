@@ -199,6 +199,7 @@ const LESSON_KEYS = [
   "summary",
   "keywords",
   "metrics",
+  "pair",
   "params",
   "predict",
   "lesson",

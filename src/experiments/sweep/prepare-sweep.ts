@@ -35,6 +35,8 @@ export interface SweepFormInfo {
   /** Descriptions of the faults. */
   readonly faults: readonly string[];
   readonly untilUs: number;
+  /** If the scenario is a pair, the name of its first side, which is the one that experiments run. */
+  readonly side?: string | undefined;
 }
 
 export function readSweepFormInfo(source: SweepSource): Result<SweepFormInfo, readonly InputError[]> {
@@ -50,6 +52,7 @@ export function readSweepFormInfo(source: SweepSource): Result<SweepFormInfo, re
     metrics: metricNames(),
     faults: faults.map(({ text }) => formatFaultLabel(text)),
     untilUs,
+    side: document.pair?.sides[0].name,
   });
 }
 

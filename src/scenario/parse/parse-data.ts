@@ -38,7 +38,10 @@ export function validateScenarioData(
   const { values: written, problems } = parseSections(yaml.data as Record<string, unknown>);
   const linked = linkSections(written, yaml.data);
   const values = expandRegions(linked.values);
-  const checked = checkNames(values, { ...yaml, parseValue }, options.readLesson);
+  // Experiments replace the checks and metrics that a pair's outcome table refers to, and run only its first side.
+  const isRemeasured = options.set?.some(([path]) => path === "checks" || path === "metrics") === true;
+  const named = isRemeasured ? { ...values, pair: undefined } : values;
+  const checked = checkNames(named, { ...yaml, parseValue }, options.readLesson);
   const all = [...problems, ...linked.problems, ...checked.problems];
   return all.length > 0
     ? { problems: all }

@@ -50,7 +50,12 @@ export function ConceptFigure({ variants, figureSettings, children }: Props): Re
         {result}
       </p>
       <div className="concept-drawing">
-        {isBusy && <progress aria-label="Simulating both runs" max={runs.length} value={progress} />}
+        {isBusy && (
+          <label className="concept-progress">
+            Simulating both runs: {Math.min(99, Math.floor((100 * progress) / runs.length))}%
+            <progress max={runs.length} value={progress} />
+          </label>
+        )}
         {error === undefined ? (
           <Drawing runs={runs} shown={shown} />
         ) : (
@@ -76,7 +81,7 @@ function Drawing(props: {
   const { runs, shown } = props;
   const { run, checks, label } = runs[shown];
   const other = runs[1 - shown]!;
-  if (run === undefined) return <p className="concept-status">Simulating…</p>;
+  if (run === undefined) return <div className="concept-status" />;
   const figure = figureOf(run.info);
   const chart = chartOf(runs[shown]);
   const otherChart = chartOf(other);

@@ -5,6 +5,7 @@ import { WitnessDrawing } from "../../views/consistency-map/witness/witness-draw
 import { EXAM_PAIRS, examSheet } from "./exam-pairs.ts";
 import { callerOf, formatExamQuestion, HistoryExplanation, toPageWitness } from "./history-explanation.tsx";
 import { useSearch } from "./use-search.ts";
+import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
 import "../../views/consistency-map/map.css";
 import "./find.css";
 import "../handout/handout.css";
@@ -52,7 +53,7 @@ export function ExamPage(): ReactNode {
         <ol className="exam">
           {/* Run one search at a time. */}
           {examSheet(sheet, Math.min(count, readyCount + 1)).map((wanted, index) => (
-            <li key={`${wanted.holds} ${wanted.broken}`}>
+            <li key={`${sheet} ${wanted.holds} ${wanted.broken}`}>
               <Question
                 query={wanted}
                 showsAnswerKey={hasKey}
@@ -76,14 +77,15 @@ function Question({ query, showsAnswerKey, onReady }: QuestionProps): ReactNode 
   // Search for the question's example history without a time limit. With a limit, the same exam could have different
   // questions on a slower machine.
   const search = useSearch(query, Infinity);
-  const isOver = search.phase === "done" || search.phase === "failed";
+  const { found, progress } = search.results;
+  const isOver = found !== undefined;
   useEffect(() => {
     if (isOver) onReady();
     // Notify the parent only once, even if `onReady` changes.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [isOver]);
-  if (search.phase !== "done") return <progress aria-label="Searching" />;
-  const { found } = search;
+  if (!isOver)
+    return <ExperimentProgress experiment={search} runs={progress?.checked ?? 0} unit="candidate" />;
   if (found.kind !== "found") return <p>No small history distinguishes these two models.</p>;
   return (
     <>

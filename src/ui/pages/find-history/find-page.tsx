@@ -2,7 +2,6 @@ import type { ReactNode } from "react";
 import { levelsOf, type Family } from "../../../checkers/index.ts";
 import type { HistorySearchResult } from "../../../experiments/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
-import { SiteHeader } from "../../views/site/site-header.tsx";
 import { WitnessDrawing } from "../../views/consistency-map/witness/witness-drawing.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import {
@@ -20,7 +19,9 @@ import {
   operationLines,
   toPageWitness,
 } from "./history-explanation.tsx";
-import { useSearch, type Search } from "./use-search.ts";
+import { useSearch } from "./use-search.ts";
+import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
+import { SitePage } from "../../views/site/site-page.tsx";
 import "../../views/consistency-map/map.css";
 import "./find.css";
 
@@ -48,63 +49,67 @@ export function FindPage(urlParams: FindUrlParams): ReactNode {
   const holds = modelOrDefault(props.holds, DEFAULT_MODELS[family].holds);
   const broken = modelOrDefault(props.broken, DEFAULT_MODELS[family].broken);
   const search = useSearch({ family, holds, broken });
+  const { found, progress } = search.results;
   const choose = (changes: Partial<FindUrlParams>): void => {
     location.hash = findHash({ family, holds, broken, ...changes });
   };
   return (
-    <>
-      <SiteHeader place="analyze" />
-      <main className="find-page page">
-        <h1>{isQuestion ? "A question" : "Compare consistency models"}</h1>
-        {!isQuestion && (
-          <p className="read">
+    <SitePage
+      place="analyze"
+      title={isQuestion ? "A question" : "Compare consistency models"}
+      lead={
+        !isQuestion && (
+          <>
             Finds the smallest history that satisfies one consistency model and violates another, by trying
             all histories in order of size. <a href="#/exam">A series of exam questions</a> is generated from
             the results.
-          </p>
-        )}
-        {!isQuestion && (
-          <form className="find-form fields" onSubmit={(event) => event.preventDefault()}>
-            <label>
-              A history of
-              <select
-                value={family}
-                onChange={(event) => {
-                  const chosen = familyOf(event.currentTarget.value);
-                  choose({ family: chosen, ...DEFAULT_MODELS[chosen] });
-                }}
-              >
-                {FAMILIES.map(([name, title]) => (
-                  <option key={name} value={name}>
-                    {title}
-                  </option>
-                ))}
-              </select>
-            </label>
-            <ModelChoice
-              family={family}
-              label="that satisfies"
-              value={holds}
-              onChange={(name) => choose({ holds: name })}
-            />
-            <ModelChoice
-              family={family}
-              label="and violates"
-              value={broken}
-              onChange={(name) => choose({ broken: name })}
-            />
-            <button
-              type="button"
-              className="outline"
-              onClick={() => choose({ holds: broken, broken: holds })}
+          </>
+        )
+      }
+    >
+      {!isQuestion && (
+        <form className="find-form fields actions" onSubmit={(event) => event.preventDefault()}>
+          <label>
+            A history of
+            <select
+              value={family}
+              onChange={(event) => {
+                const chosen = familyOf(event.currentTarget.value);
+                choose({ family: chosen, ...DEFAULT_MODELS[chosen] });
+              }}
             >
-              Swap
-            </button>
-          </form>
-        )}
-        <SearchResult search={search} family={family} holds={holds} broken={broken} isQuestion={isQuestion} />
-      </main>
-    </>
+              {FAMILIES.map(([name, title]) => (
+                <option key={name} value={name}>
+                  {title}
+                </option>
+              ))}
+            </select>
+          </label>
+          <ModelChoice
+            family={family}
+            label="that satisfies"
+            value={holds}
+            onChange={(name) => choose({ holds: name })}
+          />
+          <ModelChoice
+            family={family}
+            label="and violates"
+            value={broken}
+            onChange={(name) => choose({ broken: name })}
+          />
+          <button type="button" className="outline" onClick={() => choose({ holds: broken, broken: holds })}>
+            Swap
+          </button>
+        </form>
+      )}
+      {found === undefined ? (
+        <ExperimentProgress experiment={search} runs={progress?.checked ?? 0} unit="candidate" />
+      ) : found.kind === "found" ? (
+        <FoundHistory key={`${holds} ${broken}`} {...{ found, family, holds, broken, isQuestion }} />
+      ) : (
+        <output>{explainNoResult(found, { family, holds, broken, isQuestion })}</output>
+      )}
+    </SitePage>
   );
 }
 
@@ -130,48 +135,12 @@ function ModelChoice({ family, label, value, onChange }: ChoiceProps): ReactNode
   );
 }
 
-interface ResultProps {
-  readonly search: Search;
+interface Models {
   readonly family: Family;
   readonly holds: string;
   readonly broken: string;
   /** Whether to present the history as a question, with the answer hidden. */
   readonly isQuestion: boolean;
-}
-
-function SearchResult({ search, ...models }: ResultProps): ReactNode {
-  switch (search.phase) {
-    case "idle":
-      return <p className="find-status">Canceled. Choose two models.</p>;
-    case "searching":
-      return (
-        <p className="find-status">
-          <progress aria-label="Searching" />{" "}
-          {search.progress === undefined
-            ? "Searching…"
-            : `Histories of ${search.progress.operations} reads and writes, ${formatInteger(search.progress.checked)} checked.`}{" "}
-          <button type="button" className="textual" onClick={search.cancel}>
-            Cancel
-          </button>
-        </p>
-      );
-    case "failed":
-      return (
-        <p className="find-status" role="alert">
-          The search failed: {search.error}. Choose the models again to restart it.
-        </p>
-      );
-    case "done":
-      return <Answer found={search.found} {...models} />;
-  }
-}
-
-type Models = Omit<ResultProps, "search">;
-
-function Answer({ found, ...models }: { readonly found: HistorySearchResult } & Models): ReactNode {
-  if (found.kind === "found")
-    return <FoundHistory key={`${models.holds} ${models.broken}`} found={found} {...models} />;
-  return <output className="find-status">{explainNoResult(found, models)}</output>;
 }
 
 function explainNoResult(

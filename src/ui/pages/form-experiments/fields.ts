@@ -1,5 +1,4 @@
-import { formatInputError, groupDigits, shellQuote, type InputError } from "../../../base/index.ts";
-import type { SweepSource } from "../../../experiments/index.ts";
+import { formatInputError, groupDigits, type InputError } from "../../../base/index.ts";
 
 /** A field of an experiment's form. */
 export interface Field {
@@ -68,17 +67,4 @@ export function formatFormErrors(errors: readonly InputError[]): string {
   return errors
     .map((error) => formatInputError({ ...error, file: error.file.replace(/^--set /, ""), line: 0 }))
     .join("\n");
-}
-
-/** Returns a command line. A flag whose value is undefined takes none. */
-export function commandLine(
-  command: string,
-  { file, set }: SweepSource,
-  flags: readonly (readonly [flag: string, value?: string])[],
-): string {
-  const settings = set.map(([path, value]) => ["--set", `${path}=${value}`] as const);
-  const words = [...settings, ...flags].map(([flag, value]) =>
-    value === undefined ? flag : `${flag} ${shellQuote(value)}`,
-  );
-  return ["npx lightcone", command, shellQuote(file), ...words].join(" ");
 }

@@ -1,15 +1,12 @@
-import { Fragment, useEffect, useId, useMemo, useState, type ReactNode } from "react";
+import { Fragment, useId, useState, type ReactNode } from "react";
 import type { Result } from "../../../base/index.ts";
 import type { ScenarioRef } from "../../run/worker-pool/run-source.ts";
-import { CopyButton } from "../../shared/components/copy-button.tsx";
-import { DownloadButton } from "../../shared/components/download-button.tsx";
-import { historyEntryState, replaceUrl } from "../../shared/navigation/url.ts";
-import { ExperimentHeader } from "../../views/experiments/experiment-header.tsx";
 import type { ExperimentKind } from "../../views/experiments/experiment-memory.ts";
 import { formHash, parseScenarioRef } from "../../views/experiments/experiment-urls.ts";
-import { useSweepScenario, type SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
+import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
 import { changedValues, readValues, validateField, type Field, type Values } from "./fields.ts";
-import "../sweep/sweep.css";
+import { ExperimentPage } from "../../views/experiments/experiment-page.tsx";
+import { Command } from "../../views/experiments/experiment-parts.tsx";
 import "./form-experiment.css";
 
 /** An experiment whose inputs are a flat list of fields. */
@@ -41,43 +38,18 @@ interface Props {
 /** The page of an experiment, with the form on the left and the result on the right. */
 export function FormExperimentPage({ experiment, of, query }: Props): ReactNode {
   const [urlParams] = useState(() => parseScenarioRef(of, query));
-  const { kind, title, fieldsOf } = experiment;
+  const { kind, fieldsOf } = experiment;
   const [hash, setHash] = useState(`#/${kind}/${of}${query === "" ? "" : `?${query}`}`);
-  useEffect(() => replaceUrl(hash, historyEntryState()), [hash]);
-  const scenario = useSweepScenario(urlParams);
-  const fields = useMemo(
-    () => (typeof scenario === "object" ? fieldsOf(scenario, urlParams) : undefined),
-    [scenario, fieldsOf, urlParams],
-  );
+  const onChange = (values: Values): void => setHash(formHash(kind, urlParams, Object.entries(values)));
   return (
-    <>
-      <ExperimentHeader {...{ kind, urlParams, hash }} document={scenario} />
-      {scenario === undefined ? (
-        <main className="sweep-error">
-          <p className="quiet">Reading the scenario…</p>
-        </main>
-      ) : typeof scenario === "string" ? (
-        <Unavailable title="The scenario could not be opened." why={scenario} />
-      ) : fields!.ok ? (
-        <Workbench
-          {...{ experiment, scenario, query }}
-          fields={fields!.value}
-          onChange={(values) => setHash(formHash(kind, urlParams, values))}
-        />
-      ) : (
-        <Unavailable title={`${title}: not applicable to this scenario.`} why={fields!.error} />
-      )}
-    </>
-  );
-}
-
-function Unavailable({ title, why }: { readonly title: string; readonly why: string }): ReactNode {
-  return (
-    <main className="sweep-error">
-      <h2 className="sweep-result">{title}</h2>
-      <p role="alert">{why.replaceAll("`", "")}</p>
-      <a href="#/analyze">Choose another scenario</a>
-    </main>
+    <ExperimentPage {...{ kind, urlParams, hash }}>
+      {(scenario) => {
+        const fields = fieldsOf(scenario, urlParams);
+        return (
+          fields.ok && <Workbench {...{ experiment, scenario, query, onChange }} fields={fields.value} />
+        );
+      }}
+    </ExperimentPage>
   );
 }
 
@@ -116,11 +88,11 @@ function Workbench({ experiment, scenario, fields, query, onChange }: WorkbenchP
         />
       ));
   return (
-    <div className="sweep-page form-experiment">
+    <>
       <aside aria-label="What to run">
         <h2>{title}</h2>
         <form
-          className="sweep-form"
+          className="field-form"
           onSubmit={(event) => {
             event.preventDefault();
             setStarted({ values, count: (started?.count ?? 0) + 1 });
@@ -132,7 +104,7 @@ function Workbench({ experiment, scenario, fields, query, onChange }: WorkbenchP
             <summary>More options</summary>
             <div className="form-fields">{inputs(true)}</div>
           </details>
-          <p className="sweep-actions actions">
+          <p className="actions">
             <button type="submit" className={isStarted(values) ? "outline" : "primary"} disabled={!isValid}>
               {isStarted(values) ? "Run again" : "Run"}
             </button>
@@ -141,16 +113,16 @@ function Workbench({ experiment, scenario, fields, query, onChange }: WorkbenchP
             )}
           </p>
         </form>
-        {isValid && <Command scenario={scenario} command={commandOf({ scenario, fields, values })} />}
+        {isValid && <Command from={scenario.from} command={commandOf({ scenario, fields, values })} />}
       </aside>
       <main>
         {started === undefined ? (
-          <p className="sweep-empty">{explanation}</p>
+          <p className="experiment-lead">{explanation}</p>
         ) : (
           <Outcome key={started.count} {...{ scenario, fields }} values={started.values} />
         )}
       </main>
-    </div>
+    </>
   );
 }
 
@@ -198,35 +170,11 @@ function FieldInput({ field, value, onChange }: FieldProps): ReactNode {
         </datalist>
       )}
       {note !== undefined && (
-        <p id={`${id}-note`} className={error === undefined ? "vary-values" : "vary-values has-error"}>
+        <p id={`${id}-note`} className={error === undefined ? "field-note" : "field-note has-error"}>
           {note}
         </p>
       )}
     </div>
-  );
-}
-
-function Command({
-  scenario,
-  command,
-}: {
-  readonly scenario: SweepScenario;
-  readonly command: string;
-}): ReactNode {
-  const { isInGallery, source } = scenario.from;
-  return (
-    <>
-      <h3>Same result from a terminal</h3>
-      <pre className="mono">{command.replaceAll(" --", " \\\n  --")}</pre>
-      <p className="actions">
-        <CopyButton text={command} itemName="command" />
-        {!isInGallery && (
-          <DownloadButton text={source.text} fileName={source.file.replace(/^.*\//, "")}>
-            Download the scenario
-          </DownloadButton>
-        )}
-      </p>
-    </>
   );
 }
 

@@ -1,7 +1,8 @@
 import { ok, type Result } from "../../../base/index.ts";
 import { MAX_MODEL_STATES, type SweepSource } from "../../../experiments/index.ts";
 import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
-import { commandLine, type Field, type Values } from "./fields.ts";
+import { type Field, type Values } from "./fields.ts";
+import { commandLine } from "../../views/experiments/command-line.ts";
 
 /** Exploring this many states takes well under a minute, and fits in the memory of a browser tab. */
 const DEFAULT_MAX_STATES = 2_000_000;

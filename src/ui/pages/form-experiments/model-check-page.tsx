@@ -15,11 +15,12 @@ import { generatedRunHash } from "../../run/worker-pool/run-source.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { formatInteger } from "../../shared/format/time.ts";
-import { ExperimentProgress, useExperiment } from "../sweep/experiment-progress.tsx";
-import { visitRun } from "../sweep/visit-run.ts";
 import { formatFormErrors, withLabels, type Field } from "./fields.ts";
 import { Details, FormExperimentPage, type FormExperiment, type Inputs } from "./form-experiment.tsx";
 import { modelCheckCommand, modelCheckFields, withBounds } from "./model-check-form.ts";
+import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
+import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
+import { visitRun } from "../../views/experiments/visit-run.ts";
 
 const MODEL_CHECKING: FormExperiment = {
   kind: "model-check",
@@ -37,9 +38,7 @@ export function ModelCheckPage({ of, query }: { readonly of: string; readonly qu
 }
 
 interface ModelCheckState {
-  /** The number of states found, and its limit. */
-  readonly runs: number;
-  readonly expected: number;
+  readonly states: number;
   readonly report?: ModelCheckReport;
   readonly count?: InterleavingCount;
 }
@@ -50,53 +49,39 @@ function Outcome({ scenario, fields, values }: Inputs): ReactNode {
   const isCounting = values["task"] === "count";
   const experiment = useExperiment<ModelCheckState>(
     ["model-check", source, maxStates, isCounting],
-    { runs: 0, expected: maxStates },
+    { states: 0 },
     async (pool, onProgress) => {
-      const onStates = proxy((runs: number) => onProgress({ runs }));
+      const onStates = proxy((states: number) => onProgress({ states }));
       const outcome = isCounting
         ? await pool.call((api) => api.countInterleavings(source))
         : await pool.call((api) => api.checkModel(source, maxStates, onStates));
-      if (!outcome.ok) return formatFormErrors(outcome.error);
+      if (!outcome.ok) return withLabels(formatFormErrors(outcome.error), fields);
       onProgress("result" in outcome.value ? { report: outcome.value } : { count: outcome.value });
       return undefined;
     },
     // The search has one table of visited states, so it runs on one thread.
-    1,
+    { maxWorkers: 1 },
   );
-  const { phase, error, results, cancel } = experiment;
-  const { report, count, runs } = results;
+  const { report, count, states } = experiment.results;
   if (report !== undefined) return <Report {...{ report, fields }} engine={scenario.engine} />;
   if (count !== undefined)
-    return <h2 className="sweep-result">{withLabels(formatInterleavingCount(count), fields)}</h2>;
-  if (phase === "failed")
-    return (
-      <>
-        <h2 className="sweep-result">The model checker could not run.</h2>
-        <div className="sweep-progress failed" role="alert">
-          <p>{withLabels(error!, fields)}</p>
-        </div>
-      </>
-    );
-  if (phase === "canceled")
-    return (
-      <h2 className="sweep-result">
-        Canceled{!isCounting && ` after ${formatInteger(runs)} states, without a verdict`}.
-      </h2>
-    );
-  return isCounting ? (
+    return <h2 className="experiment-result">{withLabels(formatInterleavingCount(count), fields)}</h2>;
+  const headlines = {
+    running: isCounting ? "Counting the interleavings…" : "Exploring the states…",
+    canceled: "Canceled without a verdict.",
+    failed: "The model checker could not run.",
+    done: "",
+  };
+  return (
     <>
-      <h2 className="sweep-result">Counting the interleavings…</h2>
-      <p className="sweep-actions actions">
-        This takes a few seconds.
-        <button type="button" className="textual" onClick={cancel}>
-          Cancel
-        </button>
-      </p>
-    </>
-  ) : (
-    <>
-      <h2 className="sweep-result">Exploring the states…</h2>
-      <ExperimentProgress experiment={experiment} unit="states" isLimit />
+      <h2 className="experiment-result">{headlines[experiment.phase]}</h2>
+      <ExperimentProgress
+        experiment={experiment}
+        runs={states}
+        expected={isCounting ? undefined : maxStates}
+        bound="at most"
+        unit="state"
+      />
     </>
   );
 }
@@ -116,9 +101,9 @@ function Report({ report: { result, counterexample, steps }, fields, engine }: R
   const caveats = modelCheckCaveats({ ...result, reachedBounds: result.reachedBounds.map(labelOf) });
   return (
     <>
-      <h2 className="sweep-result">{formatModelCheckHeadline(result)}</h2>
+      <h2 className="experiment-result">{formatModelCheckHeadline(result)}</h2>
       {/* A violation can start with a node's name, which must not be capitalized. */}
-      <p className="outcome-lead">
+      <p className="experiment-lead outcome">
         {why === undefined ? MODEL_CHECK_ENDS[ended] + advice : `Violation: ${why.replace(/\.$/, "")}`}.
       </p>
       {counterexample !== undefined && (
@@ -159,7 +144,7 @@ function Counterexample({ text, steps, engine, isInvariant }: CounterexampleProp
     );
   return (
     <>
-      <table className="outcome-table">
+      <table>
         <caption>Shortest counterexample</caption>
         <thead>
           <tr>
@@ -190,7 +175,7 @@ function Counterexample({ text, steps, engine, isInvariant }: CounterexampleProp
           ))}
         </tbody>
       </table>
-      <p className="sweep-actions actions">
+      <p className="actions">
         <button type="button" className="outline" onClick={() => void open(steps.length)}>
           Open as a run
         </button>
@@ -216,7 +201,7 @@ function Properties({
   readonly fields: readonly Field[];
 }): ReactNode {
   return (
-    <table className="outcome-table" aria-label="Properties">
+    <table aria-label="Properties">
       <thead>
         <tr>
           <th scope="col">Property</th>

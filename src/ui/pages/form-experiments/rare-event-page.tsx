@@ -9,8 +9,6 @@ import {
 import { generatedRunHash } from "../../run/worker-pool/run-source.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { CurveChart } from "../../views/charts/kit/curve-chart.tsx";
-import { ExperimentProgress, useExperiment } from "../sweep/experiment-progress.tsx";
-import { visitRun } from "../sweep/visit-run.ts";
 import { withLabels } from "./fields.ts";
 import { Details, FormExperimentPage, type FormExperiment, type Inputs } from "./form-experiment.tsx";
 import {
@@ -20,6 +18,9 @@ import {
   runRareEvent,
   type RareEventState,
 } from "./run-rare-event.ts";
+import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
+import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
+import { visitRun } from "../../views/experiments/visit-run.ts";
 
 const RARE_EVENTS: FormExperiment = {
   kind: "rare-event",
@@ -42,25 +43,20 @@ function Outcome({ scenario, fields, values }: Inputs): ReactNode {
   const experiment = useExperiment<RareEventState>(
     ["rare-event", source, query, limits],
     { runs: 0, expected: 1 },
-    (pool, onProgress) => runRareEvent(pool, source, values, onProgress),
+    async (pool, onProgress) => {
+      const error = await runRareEvent(pool, source, values, onProgress);
+      return error && withLabels(error, fields);
+    },
   );
-  const { phase, error, results } = experiment;
-  const { result, example } = results;
-  if (phase === "failed")
-    return (
-      <>
-        <h2 className="sweep-result">The search could not run.</h2>
-        <div className="sweep-progress failed" role="alert">
-          <p>{withLabels(error!, fields)}</p>
-        </div>
-      </>
-    );
+  const { phase, results } = experiment;
+  const { result, example, runs, expected } = results;
   const hasEstimate = result?.meanTimeS !== undefined;
   const { between, ...details } = result === undefined ? {} : rareDetails(result, { ...query, ...limits });
   const event = `${query.gauge} reaches ${query.threshold}`;
   const withoutEstimate = {
     running: `Estimating the time until ${event}…`,
     canceled: "Canceled before the first estimate.",
+    failed: "The search could not run.",
     done: "Inconclusive.",
   };
   const path = result?.path;
@@ -71,19 +67,18 @@ function Outcome({ scenario, fields, values }: Inputs): ReactNode {
     );
   return (
     <>
-      <h2 className="sweep-result">
+      <h2 className="experiment-result">
         {hasEstimate ? formatRareHeadline(result, query) : withoutEstimate[phase]}
       </h2>
       {between !== undefined && (
-        <p className="outcome-lead">
+        <p className="experiment-lead">
           The mean time is between {between}.{phase === "running" && " This is a preliminary estimate."}
-          {phase === "canceled" && " The search was canceled."}
         </p>
       )}
       {phase === "done" && result?.inconclusive !== undefined && (
-        <p className="outcome-lead">{withLabels(result.inconclusive, fields)}.</p>
+        <p className="experiment-lead outcome">{withLabels(result.inconclusive, fields)}.</p>
       )}
-      {phase === "running" && <ExperimentProgress experiment={experiment} unit="estimates" />}
+      {phase !== "done" && <ExperimentProgress {...{ experiment, runs, expected }} unit="estimate" />}
       {result !== undefined && <Risk result={result} confidence={limits.confidence} />}
       <Details
         entries={Object.entries(details).flatMap(([label, text]) =>
@@ -91,7 +86,7 @@ function Outcome({ scenario, fields, values }: Inputs): ReactNode {
         )}
       />
       {example !== undefined && path !== undefined && (
-        <p className="sweep-actions actions">
+        <p className="actions">
           <button type="button" className="outline" onClick={() => void open(example, path)}>
             Open a run with the event
           </button>

@@ -12,7 +12,8 @@ import {
 import type { ScenarioRef } from "../../run/worker-pool/run-source.ts";
 import type { WorkerPool } from "../../run/worker-pool/worker-pool.ts";
 import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
-import { commandLine, formatFormErrors, type Field, type Values } from "./fields.ts";
+import { formatFormErrors, type Field, type Values } from "./fields.ts";
+import { commandLine } from "../../views/experiments/command-line.ts";
 
 type Source = SweepScenario["from"]["source"];
 

@@ -5,6 +5,7 @@ import { SiteHeader } from "../../views/site/site-header.tsx";
 import { readHistoryLink, type LinkedHistory } from "./history-link.ts";
 import { CheckResultPage } from "./check-result-page.tsx";
 import { openedHistory, openHistory } from "../../views/file-import/opened-history.ts";
+import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 import "./history.css";
 
 /**
@@ -60,11 +61,15 @@ const EXAMPLE = [
   '{"process":"carol","type":"ok","f":"read","value":1,"time":13000000}',
 ].join("\n");
 
+const draft = createPersistedStore("lightcone-history-draft", { text: "" });
+
+/** A longer text comes from a file that the user still has, and would use up the storage that saved work needs. */
+const MAX_DRAFT_LENGTH = 200_000;
+
 /** Lets the user open or paste a history. `problem` is the error from the previous attempt. */
 function ChooseHistory({ problem }: { readonly problem: string | undefined }): ReactNode {
-  const [text, setText] = useState("");
-  const checkText = (name: string, content: string): void =>
-    openHistory({ name, content: new Blob([content]) });
+  const [text, setText] = useState(draft.getState().text);
+  useEffect(() => draft.setState({ text: text.length > MAX_DRAFT_LENGTH ? "" : text }), [text]);
   return (
     <div className="choose-history fields">
       <h1>Check a recorded history</h1>
@@ -94,7 +99,7 @@ function ChooseHistory({ problem }: { readonly problem: string | undefined }): R
         type="button"
         className="outline"
         disabled={text.trim() === ""}
-        onClick={() => checkText("pasted history", text)}
+        onClick={() => openHistory({ name: "pasted history", content: new Blob([text]) })}
       >
         Check
       </button>

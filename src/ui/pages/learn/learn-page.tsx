@@ -1,11 +1,13 @@
 import type { ReactNode } from "react";
 import { concepts } from "virtual:concepts";
-import { courses } from "virtual:gallery-details";
+import { courses, details } from "virtual:gallery-details";
 import { useCompletedLessons } from "../../views/courses/course-storage.ts";
-import { SitePage, SiteSection } from "../../views/site/site-page.tsx";
+import { SiteCard, SitePage, SiteSection } from "../../views/site/site-page.tsx";
 import { CourseCard, DoneMark } from "./cards.tsx";
+import { findCourse, stepOf } from "../../views/courses/courses.ts";
 
 const FEATURED_COURSES = ["start-here", "consensus", "overload", "caches"];
+const FEATURED_PAIRS = 4;
 
 /** Shows the main courses and the catalog of concepts. */
 export function LearnPage(): ReactNode {
@@ -26,6 +28,7 @@ export function LearnPage(): ReactNode {
           ))}
         </ul>
       </SiteSection>
+      <Pairs />
       <SiteSection
         title="Concepts"
         actions={
@@ -60,5 +63,29 @@ export function LearnPage(): ReactNode {
         </ul>
       </SiteSection>
     </SitePage>
+  );
+}
+
+/** Lists the first lessons that compare two systems, each under the term that it teaches. */
+function Pairs(): ReactNode {
+  const course = findCourse("pairs")!;
+  return (
+    <SiteSection
+      title={course.title}
+      actions={
+        <a className="site-link" href="#/courses/pairs">
+          All {course.steps.length} comparisons
+        </a>
+      }
+    >
+      <ul className="site-cards">
+        {course.steps.slice(0, FEATURED_PAIRS).map((step) => {
+          const { title, href } = stepOf(course, step)!;
+          const { keywords: [term = title] = [], summary = "" } = details[step.lesson]!;
+          const heading = term[0]!.toUpperCase() + term.slice(1);
+          return <SiteCard key={href} title={heading} description={summary} href={href} />;
+        })}
+      </ul>
+    </SiteSection>
   );
 }

@@ -1,42 +1,80 @@
 import { useState, type ReactNode } from "react";
-import { classifyCap, MATRIX_FAULTS, MATRIX_STORES, type MatrixCell } from "../../../experiments/index.ts";
+import {
+  classifyCap,
+  fixedExperiment,
+  MATRIX_FAULTS,
+  MATRIX_JOBS,
+  MATRIX_STORES,
+  runExperiment,
+  type MatrixCell,
+} from "../../../experiments/index.ts";
 import { formatPercent, validateSeed } from "../../../base/index.ts";
-import { SiteHeader } from "../../views/site/site-header.tsx";
-import { CELL_COUNT, cellId, useMatrix, type Matrix } from "./use-matrix.ts";
-import { DEFAULT_SAVED_VIEW } from "../../run/link/link-state.ts";
-import { linkHash } from "../../run/link/write-link.ts";
 import { formatMetric } from "../../../session/index.ts";
 import { OBJECT_LEVELS } from "../../../checkers/index.ts";
+import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
+import { withCache } from "../../run/worker-pool/worker-pool.ts";
+import { goTo } from "../../shared/navigation/url.ts";
+import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
+import { SitePage } from "../../views/site/site-page.tsx";
+import { generatedRunHash } from "../../run/worker-pool/run-source.ts";
 import "./matrix.css";
 
 /** The store whose fault-free run is the baseline for the PACELC classification of the other stores. */
 const BASELINE_STORE = "single-node";
 
+const CELLS = MATRIX_FAULTS.flatMap((fault) =>
+  MATRIX_STORES.map((store) => ({ store: store.id, fault: fault.id })),
+);
+
+const cellId = (store: string, fault: string): string => `${store} ${fault}`;
+
+interface Matrix {
+  /** The cells computed so far, keyed by `cellId`. */
+  readonly cells: Map<string, MatrixCell>;
+}
+
 /** Shows the strongest model satisfied, availability, and latency for every store under every fault. */
 export function MatrixPage({ seed = "1" }: { readonly seed?: string }): ReactNode {
-  const setSeed = (chosen: string): void => {
-    location.hash = `#/matrix?${new URLSearchParams({ seed: chosen }).toString()}`;
-  };
-  const matrix = useMatrix(seed);
+  const experiment = useExperiment<Matrix>(
+    ["matrix", seed],
+    { cells: new Map() },
+    async (pool, onProgress, previous) => {
+      const cache = new Map(previous.cells);
+      await runExperiment(
+        fixedExperiment([CELLS.map((cell) => ({ ...cell, seed }))]),
+        withCache(pool.executor(MATRIX_JOBS), cache, ({ store, fault }) => cellId(store, fault)),
+        { signal: pool.signal, onProgress: () => onProgress({ cells: new Map(cache) }) },
+      );
+    },
+  );
+  const { cells } = experiment.results;
   return (
-    <>
-      <SiteHeader place="analyze" />
-      <main className="matrix-page page">
-        <h1>The strongest consistency of each store under each fault</h1>
-        <p className="read">
-          One workload, five replicas, four clients. The fault is active from 3 s to 7 s. Each cell is a run,
-          computed in this browser and checked against ten models. Click a cell to open its run.
-        </p>
+    <SitePage
+      place="analyze"
+      title="The strongest consistency of each store under each fault"
+      lead="One workload, five replicas, four clients. The fault is active from 3 s to 7 s. Each cell is a run, computed in this browser and checked against ten models. Click a cell to open its run."
+    >
+      <div>
         <div className="matrix-tools actions">
-          <SeedForm key={seed} seed={seed} onSeed={setSeed} />
-          <MatrixProgress matrix={matrix} onCancel={matrix.cancel} onRestart={matrix.restart} />
+          <SeedForm
+            key={seed}
+            seed={seed}
+            onSeed={(chosen) => goTo(`#/matrix?seed=${encodeURIComponent(chosen)}`)}
+          />
+          <ExperimentProgress
+            experiment={experiment}
+            runs={cells.size}
+            expected={CELLS.length}
+            bound="exactly"
+            isResumable
+          />
         </div>
         <section className="matrix-scroll" aria-label="The matrix">
-          <MatrixTable cells={matrix.cells} />
+          <MatrixTable cells={cells} />
         </section>
-        <MatrixGuide />
-      </main>
-    </>
+      </div>
+      <MatrixGuide />
+    </SitePage>
   );
 }
 
@@ -58,8 +96,7 @@ function SeedForm({
       }}
     >
       <label>
-        Seed{" "}
-        <input type="text" value={text} size={8} onChange={(event) => setText(event.currentTarget.value)} />
+        Seed <input type="text" value={text} onChange={(event) => setText(event.currentTarget.value)} />
       </label>
       <button type="submit" className="outline small" disabled={problem !== undefined || text === seed}>
         Run all again
@@ -69,35 +106,7 @@ function SeedForm({
   );
 }
 
-interface ProgressProps {
-  readonly matrix: Matrix;
-  readonly onCancel: () => void;
-  readonly onRestart: () => void;
-}
-
-function MatrixProgress({ matrix: { cells, phase, error }, onCancel, onRestart }: ProgressProps): ReactNode {
-  const count = `${cells.size} of ${CELL_COUNT} runs`;
-  if (phase === "done") return <p className="quiet">{count}, all computed on this machine.</p>;
-  if (phase === "running")
-    return (
-      <p>
-        <progress max={CELL_COUNT} value={cells.size} aria-label="Runs computed" /> {count}{" "}
-        <button type="button" className="textual" onClick={onCancel}>
-          Cancel
-        </button>
-      </p>
-    );
-  return (
-    <p role={phase === "failed" ? "alert" : undefined}>
-      {phase === "failed" ? `The computation failed: ${error}.` : `Canceled after ${count}.`}{" "}
-      <button type="button" className="textual" onClick={onRestart}>
-        Compute again
-      </button>
-    </p>
-  );
-}
-
-function MatrixTable({ cells }: { readonly cells: Matrix["cells"] }): ReactNode {
+function MatrixTable({ cells }: Matrix): ReactNode {
   return (
     <table className="matrix">
       <thead>
@@ -147,18 +156,13 @@ function MatrixTable({ cells }: { readonly cells: Matrix["cells"] }): ReactNode 
 function Cell({ cell, of }: { readonly cell: MatrixCell | undefined; readonly of: string }): ReactNode {
   if (cell === undefined) return <span className="matrix-waiting">…</span>;
   const labels = formatCellLabels(cell);
-  const open = (): void => {
-    void cellHash(cell).then((hash) => {
-      location.hash = hash;
-    });
-  };
   return (
     <button
       type="button"
       className="matrix-cell"
       data-strength={Math.round(labels.strength * 5)}
       title={labels.sentence}
-      onClick={open}
+      onClick={() => void cellHash(cell).then(goTo)}
     >
       <span className="visually-hidden">{of}: </span>
       <b>{labels.strongest}</b>
@@ -226,28 +230,11 @@ function cellHash({
   fingerprint,
   keyEventUs,
 }: MatrixCell): Promise<string> {
-  return linkHash(
-    {
-      run: {
-        lightcone: "run",
-        version: 1,
-        engine,
-        file: `${store}-${fault}.yaml`,
-        text,
-        seed,
-        set: [],
-        branches: [],
-        shown: 0,
-        fingerprint,
-      },
-      position: { timeUs: keyEventUs, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW },
-    },
-    undefined,
-  );
+  return generatedRunHash({ engine, file: `${store}-${fault}.yaml`, text, seed, fingerprint }, keyEventUs);
 }
 
 /** Short labels for one cell of the matrix, which shows the results of running one store under one fault. */
-export interface CellLabels {
+interface CellLabels {
   /**
    * The strongest consistency model that the run satisfied. If there are several and none implies another, the label
    * names the first and counts the rest, as in "PRAM + 1".
@@ -284,12 +271,7 @@ function formatCellLabels(cell: MatrixCell): CellLabels {
     availability,
     p99,
     lost,
-    sentence: [
-      `strongest model satisfied: ${models}`,
-      availability,
-      p99,
-      ...(lost === "" ? [] : [lost]),
-    ].join("; "),
+    sentence: [`strongest model satisfied: ${models}`, availability, p99, lost].join("; "),
   };
 }
 

@@ -8,14 +8,14 @@ import {
   unitsOf,
   type ResultRecord,
 } from "../../../experiments/index.ts";
-import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { saveFile } from "../../shared/browser/save-file.ts";
 import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
-import type { Sweep } from "./use-sweep.ts";
+import type { SweepResults } from "./use-sweep.ts";
+import { resultFileName } from "../../views/experiments/experiment-parts.tsx";
 
 interface Props {
   readonly document: SweepScenario;
-  readonly sweep: Sweep;
+  readonly sweep: SweepResults;
   /** The command line that produces the same rows. */
   readonly command: string;
   readonly record: ResultRecord;
@@ -26,10 +26,8 @@ export function Downloads({ document, sweep, command, record }: Props): ReactNod
   const { runs, prepared } = sweep;
   if (runs === undefined || prepared === undefined) return null;
   const { columns } = runs;
-  const { isInGallery, source } = document.from;
-  const name = source.file.replace(/^.*\//, "").replace(/\.ya?ml$/, "");
   const save = (extension: string, content: BlobPart): void =>
-    saveFile(`${name}.sweep.${extension}`, new Blob([content]));
+    saveFile(resultFileName(document.from, `sweep.${extension}`), new Blob([content]));
   const csv = (): void => {
     const { engine, scenario } = record;
     const from = csvFormatRow([engine, scenario]);
@@ -57,11 +55,6 @@ export function Downloads({ document, sweep, command, record }: Props): ReactNod
           {label}
         </button>
       ))}
-      {!isInGallery && (
-        <DownloadButton text={source.text} fileName={source.file.replace(/^.*\//, "")}>
-          Scenario
-        </DownloadButton>
-      )}
     </p>
   );
 }

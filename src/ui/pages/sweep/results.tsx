@@ -25,7 +25,7 @@ import type { SweepRuns } from "./sweep-runs.ts";
 import { TradeOff } from "./charts/trade-off.tsx";
 import { toValuesForm } from "./form/values-form.ts";
 import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
-import { Warnings } from "./warnings.tsx";
+import { Warnings } from "../../views/experiments/experiment-parts.tsx";
 
 interface ResultsProps {
   readonly document: SweepScenario;
@@ -60,7 +60,7 @@ export function Results({
   const measure = results.find(({ name }) => name === urlParams.show) ?? results[0];
   if (measure === undefined)
     return (
-      <p className="sweep-empty">
+      <p className="experiment-lead">
         This scenario has no metrics, checks or claims, so there is nothing to compare. Add{" "}
         <code>metrics</code> to it.
       </p>
@@ -73,27 +73,21 @@ export function Results({
   const summary = summaries[selected]!;
   const stoppedEarly = summaries.reduce((sum, one) => sum + one.stoppedEarly, 0);
   const censored = summaries.filter(({ metrics }) => metrics[measure.name]?.isCensored).length;
+  const warnings = [
+    stoppedEarly > 0 &&
+      `${formatInteger(stoppedEarly)} of ${formatInteger(runs.done)} runs stopped early and are left out, which can bias the results. Raise run.limits.`,
+    censored > 0 &&
+      `In ${pluralize(censored, "combination")}, ${measure.name} may be far off: it leaves out many requests that were still in flight at the end.`,
+    ...prepared.warnings,
+    ...(runs.done === runs.total ? runs.runWarnings.warnings() : []),
+  ];
   return (
     <>
       <MeasureChoice {...{ results, measure, against, onViewChange }} hasSeveral={runs.points.length > 1} />
-      {stoppedEarly > 0 && (
-        <p className="sweep-warning">
-          <b>Warning:</b> {formatInteger(stoppedEarly)} of {formatInteger(runs.done)} runs stopped early and
-          are left out, which can bias the results. Raise <code>run.limits</code>.
-        </p>
-      )}
       {[measure, ...(against === undefined ? [] : [against])].map((shown) => (
         <LowestCoverage key={shown.name} {...{ runs, summaries }} measure={shown} />
       ))}
-      {censored > 0 && (
-        <p className="sweep-warning">
-          <b>Warning:</b> In {pluralize(censored, "combination")}, {measure.name} may be far off: it leaves
-          out many requests that were still in flight at the end.
-        </p>
-      )}
-      <Warnings
-        warnings={[...prepared.warnings, ...(runs.done === runs.total ? runs.runWarnings.warnings() : [])]}
-      />
+      <Warnings warnings={warnings.filter((warning) => warning !== false)} />
       <div className="sweep-pictures">
         {isSample && (
           <Scatters

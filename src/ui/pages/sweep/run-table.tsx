@@ -1,4 +1,4 @@
-import { useEffect, useState, type ReactNode } from "react";
+import { useState, type ReactNode } from "react";
 import {
   labelOfCheck,
   observedValue,
@@ -21,8 +21,9 @@ import {
 } from "./measure.ts";
 import type { SweepRuns } from "./sweep-runs.ts";
 import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
-import { visitRun } from "./visit-run.ts";
 import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
+import { DEBOUNCED, useExperiment } from "../../run/worker-pool/use-experiment.ts";
+import { visitRun } from "../../views/experiments/visit-run.ts";
 
 interface Props extends SweepRunContext {
   readonly runs: SweepRuns;
@@ -83,7 +84,7 @@ export function RunTable(props: Props): ReactNode {
           </button>
         )}
       </p>
-      <div className="sweep-runs-frame">
+      <div className="experiment-table">
         <table>
           <thead>
             <tr>
@@ -208,9 +209,6 @@ interface RunOpener {
   readonly open: (row: SweepRow) => void;
 }
 
-/** Debounce delay, since the user may move through several combinations quickly. */
-const DEBOUNCE_MS = 200;
-
 /**
  * Returns a function that opens a run of the sweep at its most interesting time, and precomputes that time for each run
  * in `rows`.
@@ -225,34 +223,20 @@ function useRunOpener(
   rows: readonly SweepRow[],
   measureName: string,
 ): RunOpener {
-  const [found, setFound] = useState<{ of: string; openingTimes: RunOpener["openingTimes"] }>({
-    of: "",
-    openingTimes: new Map(),
-  });
-  const of = JSON.stringify([measureName, rows.map(({ index }) => index)]);
-  useEffect(() => {
-    if (rows.length === 0) return;
-    let pool: ReturnType<typeof startWorkerPool> | undefined;
-    const timer = setTimeout(() => {
-      const activePool = (pool = startWorkerPool(1));
-      const openingTimes = new Map<number, RunPosition>();
-      const locate = async (row: SweepRow): Promise<void> => {
-        const position = await activePool.call((api) => api.findKeyEvent(source, row, measureName));
-        setFound({ of, openingTimes: new Map(openingTimes.set(row.index, position)) });
-      };
-      Promise.all(rows.map(locate))
-        .catch(() => undefined)
-        .finally(() => activePool.stop());
-    }, DEBOUNCE_MS);
-    return () => {
-      clearTimeout(timer);
-      pool?.stop();
-    };
-    // `rows` can be a new array on every render, so depend on `of`, a string that encodes the row indexes and the
-    // measure's name.
-    // oxlint-disable-next-line react/exhaustive-deps
-  }, [of, source]);
-  const openingTimes = found.of === of ? found.openingTimes : new Map<number, RunPosition>();
+  const { openingTimes } = useExperiment<Pick<RunOpener, "openingTimes">>(
+    rows.length === 0
+      ? undefined
+      : ["openings", source, measureName, rows.map(({ index, seed, set }) => [index, seed, set])],
+    { openingTimes: new Map() },
+    async (pool, onProgress) => {
+      const found = new Map<number, RunPosition>();
+      for (const row of rows) {
+        found.set(row.index, await pool.call((api) => api.findKeyEvent(source, row, measureName)));
+        onProgress({ openingTimes: new Map(found) });
+      }
+    },
+    DEBOUNCED,
+  ).results;
   return {
     openingTimes,
     open: (row) => void openRun({ document, source }, row, measureName, openingTimes.get(row.index)),

@@ -1,4 +1,3 @@
-import { shellQuote } from "../../../base/index.ts";
 import {
   constantSettings,
   resultRecordOf,
@@ -8,6 +7,7 @@ import {
 } from "../../../experiments/index.ts";
 import { toFactorTexts } from "./form/values-form.ts";
 import type { SweepUrl } from "../../views/experiments/experiment-urls.ts";
+import { commandLine } from "../../views/experiments/command-line.ts";
 
 type SweepInput = Pick<SweepUrl, "vary" | "sample" | "metrics" | "seeds">;
 
@@ -17,8 +17,7 @@ export function sweepCommand(
   input: SweepInput,
   params: SweepFormInfo["params"],
 ): string {
-  const flags = sweepFlags(set, input, params).map(([flag, value]) => `${flag} ${shellQuote(value)}`);
-  return ["npx lightcone sweep", shellQuote(file), ...flags].join(" ");
+  return commandLine("sweep", { file, set: [] }, sweepFlags(set, input, params));
 }
 
 /** Returns the provenance record stored in a downloaded sweep, which lets `lightcone rerun` repeat the sweep. */
@@ -36,7 +35,7 @@ export function sweepRecord(
   );
 }
 
-function sweepFlags(
+export function sweepFlags(
   set: SweepSource["set"],
   { vary, sample, metrics = [], seeds }: SweepInput,
   params: SweepFormInfo["params"],

@@ -1,16 +1,5 @@
-import {
-  Fragment,
-  useCallback,
-  useEffect,
-  useMemo,
-  useState,
-  type Dispatch,
-  type ReactNode,
-  type SetStateAction,
-} from "react";
-import { ExperimentHeader } from "../../views/experiments/experiment-header.tsx";
+import { useCallback, useMemo, useState, type Dispatch, type ReactNode, type SetStateAction } from "react";
 import { recall, remember, type Draft } from "../../views/experiments/experiment-memory.ts";
-import { historyEntryState, linkTo, replaceUrl } from "../../shared/navigation/url.ts";
 import { OptimizeView } from "./optimize/optimize-view.tsx";
 import { SensitivityView } from "./sensitivity/sensitivity-view.tsx";
 import { parseSamplePlan, parseSweepPlan } from "./form/parse-plan.ts";
@@ -18,45 +7,30 @@ import { Results } from "./results.tsx";
 import { useVariations } from "./sample/use-variations.ts";
 import { parseSweepUrl, sweepHash, type SweepUrl } from "../../views/experiments/experiment-urls.ts";
 import { metricsOf, SweepForm } from "./form/sweep-form.tsx";
-import { useSweepScenario, type SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
-import { useSweep, type Sweep } from "./use-sweep.ts";
+import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
+import { useSweep } from "./use-sweep.ts";
 import { initialParamValues, toFactorTexts } from "./form/values-form.ts";
-import { formatTime } from "../../../base/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
-import { CopyButton } from "../../shared/components/copy-button.tsx";
 import type { Settings } from "../../shared/navigation/route.ts";
 import { Downloads } from "./downloads.tsx";
 import { RunLength } from "./form/run-length.tsx";
 import { SAMPLE_METHOD_LABELS } from "./sample/choose-sample.tsx";
-import { formatTimeEstimate } from "./experiment-progress.tsx";
 import { sweepCommand, sweepRecord } from "./sweep-command.ts";
 import "./sweep.css";
 import { findParam } from "../../../scenario/migrate/v1-params.ts";
+import { ExperimentPage } from "../../views/experiments/experiment-page.tsx";
+import { Command, SettingList } from "../../views/experiments/experiment-parts.tsx";
+import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
 
 /** Runs a sweep (every combination of values, each with many seeds), a sensitivity analysis, or an optimization. */
 export function SweepPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
   const [urlParams, setUrlParams] = useState(() => parseSweepUrl(of, query));
-  const document = useSweepScenario(urlParams);
-  const hash = sweepHash(urlParams);
-  useEffect(() => replaceUrl(hash, historyEntryState()), [hash]);
   const { form = "sweep", sensitivity, constraint } = urlParams;
   const kind = constraint === undefined ? (sensitivity === true ? "sensitivity" : form) : "optimize";
   return (
-    <>
-      <ExperimentHeader {...{ kind, urlParams, hash, document }} />
-      {typeof document === "string" ? (
-        <main className="sweep-error">
-          <p className="sweep-result">There is nothing to sweep.</p>
-          <p role="alert">{document}</p>
-        </main>
-      ) : document === undefined ? (
-        <main className="sweep-error">
-          <p className="quiet">Reading the scenario…</p>
-        </main>
-      ) : (
-        <Experiment {...{ document, urlParams, setUrlParams }} />
-      )}
-    </>
+    <ExperimentPage {...{ kind, urlParams }} hash={sweepHash(urlParams)}>
+      {(document) => <Experiment {...{ document, urlParams, setUrlParams }} />}
+    </ExperimentPage>
   );
 }
 
@@ -75,7 +49,7 @@ function Experiment({ document, urlParams, setUrlParams }: ExperimentProps): Rea
   // A sensitivity analysis ranks all of the scenario's parameters unless the URL names some.
   const factors = rest.vary.length > 0 ? rest.vary : initialVary(document.params);
   return (
-    <div className="sweep-page">
+    <>
       {plan !== undefined ? (
         <OptimizeView
           {...{ document, urlParams }}
@@ -95,7 +69,7 @@ function Experiment({ document, urlParams, setUrlParams }: ExperimentProps): Rea
       ) : (
         <SweepView {...{ document, urlParams, setUrlParams }} />
       )}
-    </div>
+    </>
   );
 }
 
@@ -120,7 +94,7 @@ function SweepView({ document, urlParams, setUrlParams }: ExperimentProps): Reac
   const [draft, setDraft] = useState(() => initialDraft(document, urlParams));
   const [goal, setGoal] = useState(() => recall(urlParams).goal ?? { constraint: "", cost: "" });
   const { vary, seeds, metrics, sample } = urlParams;
-  const { variations, isPending, accept } = useVariations(document.from.source, vary, seeds ?? 1, sample);
+  const { variations, isPending = false } = useVariations(document.from.source, vary, seeds ?? 1, sample);
   const plan = useMemo(() => {
     if (variations === undefined || seeds === undefined) return undefined;
     return { vary: variations, seeds, ...(metrics === undefined ? {} : { metrics }) };
@@ -129,6 +103,7 @@ function SweepView({ document, urlParams, setUrlParams }: ExperimentProps): Reac
     plan === undefined && (sample === undefined || seeds === undefined),
   );
   const sweep = useSweep(document, plan);
+  const { runs, prepared, isRefused = false } = sweep.results;
   const begin = (patch: Partial<SweepUrl>): void => {
     const { cell: _, sample: __, form: ___, ...rest } = urlParams;
     const extraMetrics = metricsOf(draft);
@@ -152,7 +127,7 @@ function SweepView({ document, urlParams, setUrlParams }: ExperimentProps): Reac
         <h2>{title}</h2>
         {isPending && !isEditing ? (
           <p className="quiet">Reading the combinations…</p>
-        ) : isEditing || sweep === undefined || sweep.phase === "refused" ? (
+        ) : isEditing || plan === undefined || isRefused ? (
           <SweepForm
             {...{ document, draft, form, goal }}
             onChange={(next) => {
@@ -165,34 +140,33 @@ function SweepView({ document, urlParams, setUrlParams }: ExperimentProps): Reac
               setGoal(next);
               remember(urlParams, { goal: next });
             }}
-            onRun={(planned) => {
+            onRun={() => {
               if (form === "sensitivity") return begin({ sensitivity: true });
               if (form === "optimize")
                 return begin({ constraint: goal.constraint.trim(), cost: goal.cost.trim() });
-              accept(draft.vary, draft.sample, planned!);
               begin({ seeds: draft.seeds });
+              // An unchanged plan continues where it was canceled.
+              sweep.retry();
             }}
-            onLeave={sweep?.runs === undefined ? undefined : () => setEditing(false)}
+            onLeave={runs === undefined ? undefined : () => setEditing(false)}
           />
         ) : (
           <SweepDetails
             {...{ document, urlParams, sweep }}
             onChange={() => {
-              sweep.pause();
+              sweep.cancel();
               setEditing(true);
             }}
           />
         )}
       </aside>
       <main>
-        {plan === undefined || sweep?.runs === undefined || sweep.prepared === undefined ? (
-          <p className="sweep-empty">{explanation}</p>
+        {plan === undefined || runs === undefined || prepared === undefined ? (
+          <p className="experiment-lead">{explanation}</p>
         ) : (
           <Results
-            {...{ document, urlParams }}
+            {...{ document, urlParams, runs, prepared }}
             vary={plan.vary}
-            runs={sweep.runs}
-            prepared={sweep.prepared}
             isIdle={sweep.phase !== "running"}
             onViewChange={updateView}
           />
@@ -224,7 +198,7 @@ function initialDraft({ params }: SweepScenario, urlParams: SweepUrl): Draft {
 interface Props {
   readonly document: SweepScenario;
   readonly urlParams: SweepUrl;
-  readonly sweep: Sweep;
+  readonly sweep: ReturnType<typeof useSweep>;
   readonly onChange: () => void;
 }
 
@@ -245,107 +219,43 @@ function SweepDetails({ document, urlParams, sweep, onChange }: Props): ReactNod
     ([name, values]) => [name, values.replace(/,\s*/g, ", ")] as const,
   );
   const command = sweepCommand(from.source, urlParams, params);
+  const { runs, cached } = sweep.results;
   return (
     <>
-      {vary.length > 0 && <h3>Varied</h3>}
-      <DefinitionList
+      <SettingList
+        title="Varied"
         entries={
           plan === undefined
             ? lists
             : [...lists, ["a sample", `${formatInteger(plan.points)}, ${SAMPLE_METHOD_LABELS[plan.method]}`]]
         }
       />
-      {fixedSettings.length > 0 && <h3>Fixed</h3>}
-      <DefinitionList entries={fixedSettings} />
-      <h3>Replications</h3>
-      <DefinitionList entries={[["seeds", seeds === 1 ? "1" : `1 to ${formatInteger(seeds)}`]]} />
+      <SettingList title="Fixed" entries={fixedSettings} />
+      <SettingList
+        title="Replications"
+        entries={[["seeds", seeds === 1 ? "1" : `1 to ${formatInteger(seeds)}`]]}
+      />
       <RunLength {...{ document, vary }} />
-      <Progress sweep={sweep} />
-      <p className="sweep-actions actions">
+      <ExperimentProgress
+        experiment={sweep}
+        runs={runs?.done ?? 0}
+        expected={runs?.total}
+        cached={cached}
+        bound="exactly"
+        isResumable
+      />
+      <p className="actions">
         <button type="button" className="outline" onClick={onChange}>
           {sweep.phase === "running" ? "Cancel and change" : "Change and run again"}
         </button>
-        <CopyButton text={linkTo(location.hash)} itemName="link" className="textual">
-          Copy link
-        </CopyButton>
       </p>
-      {sweep.prepared !== undefined && (
-        <>
-          <h3>Download, with provenance</h3>
-          <Downloads {...{ document, sweep, command }} record={sweepRecord(from.source, urlParams, params)} />
-        </>
-      )}
-      <h3>Same result from a terminal</h3>
-      <pre className="mono">{withBreaks(command.replaceAll(" --", " \\\n  --"))}</pre>
-      <CopyButton text={command} itemName="command" />
+      {runs !== undefined && <h3>Download, with provenance</h3>}
+      <Downloads
+        {...{ document, command }}
+        sweep={sweep.results}
+        record={sweepRecord(from.source, urlParams, params)}
+      />
+      <Command {...{ from, command }} />
     </>
   );
-}
-
-/** Lets a long argument wrap between its values rather than within one. */
-function withBreaks(text: string): ReactNode {
-  return text.split(/(?<=[,=/])/).map((part, index) => (
-    // oxlint-disable-next-line react/no-array-index-key
-    <Fragment key={index}>
-      {part}
-      <wbr />
-    </Fragment>
-  ));
-}
-
-function DefinitionList({ entries }: { readonly entries: Settings }): ReactNode {
-  if (entries.length === 0) return null;
-  return (
-    <dl>
-      {entries.map(([name, value]) => (
-        <div key={name}>
-          <dt>{name}</dt>
-          <dd>{value}</dd>
-        </div>
-      ))}
-    </dl>
-  );
-}
-
-function Progress({ sweep }: Pick<Props, "sweep">): ReactNode {
-  const { phase, runs, error, pause, resume } = sweep;
-  const [done, total] = [runs?.done ?? 0, runs?.total ?? 1];
-  const isOver = phase === "done";
-  return (
-    <div className={`sweep-progress ${phase}`} role={phase === "failed" ? "alert" : undefined}>
-      <progress max={total} value={done} aria-label="Runs computed" />
-      <p>
-        {runs === undefined
-          ? "Reading the combinations…"
-          : isOver
-            ? `${formatInteger(total)} ${total === 1 ? "run" : "runs"}${formatElapsed(sweep)}`
-            : `${formatInteger(done)} of ${formatInteger(total)} runs${formatRemaining(sweep)}`}
-      </p>
-      {phase === "failed" && <p>{error}</p>}
-      {phase === "running" && (
-        <button type="button" className="textual" onClick={pause}>
-          Pause
-        </button>
-      )}
-      {(phase === "paused" || phase === "failed") && (
-        <button type="button" className="textual" onClick={resume}>
-          Resume
-        </button>
-      )}
-    </div>
-  );
-}
-
-/** Formats the elapsed time if the sweep ran without interruption. */
-function formatElapsed({ runs, sinceResume, workers }: Sweep): string {
-  if (sinceResume.runs < (runs?.total ?? Infinity)) return "";
-  return ` in ${formatTime(sinceResume.ms * 1_000)} on ${workers} ${workers === 1 ? "core" : "cores"}`;
-}
-
-/** Formats the remaining time, estimated from the rate since the sweep last started or resumed. */
-function formatRemaining({ phase, runs, sinceResume }: Sweep): string {
-  if (phase === "paused") return ", paused";
-  if (phase !== "running" || runs === undefined || sinceResume.runs === 0) return "";
-  const remainingMs = ((runs.total - runs.done) * sinceResume.ms) / sinceResume.runs;
-  return `, ${formatTimeEstimate(remainingMs)} left`;
 }

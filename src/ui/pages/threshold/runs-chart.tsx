@@ -1,45 +1,23 @@
 import { scaleLinear } from "d3";
-import { useRef, useState, type ReactNode } from "react";
-import { CONFIDENCE, proportionInterval, type LoadSearchPlan } from "../../../experiments/index.ts";
-import { useSize } from "../../shared/browser/use-size.ts";
+import { useState, type ReactNode } from "react";
+import { CONFIDENCE, proportionInterval } from "../../../experiments/index.ts";
 import { CurveChart } from "../../views/charts/kit/curve-chart.tsx";
 import { formatRequestRate, formatTestedLoad } from "./threshold-labels.ts";
-import { BAND_HEIGHT, BandLegend, LoadBand, topOfBand } from "./load-band.tsx";
-import { columnsNear, runColumns, type RunColumn } from "./chart-data.ts";
+import { columnsNear, runColumns } from "./chart-data.ts";
 import type { ThresholdSearchState, ThresholdRun } from "./search-threshold.ts";
 
 const MAX_POINTS = 24;
 
 interface Props {
-  readonly plan: LoadSearchPlan;
   readonly searchState: ThresholdSearchState;
   readonly onOpen: (run: ThresholdRun) => void;
 }
 
-/** Draws the load axis with its recovery zones and, below it, the fraction of runs that recover near the threshold. */
-export function RunsChart({ plan, searchState, onOpen }: Props): ReactNode {
-  const frame = useRef<HTMLDivElement>(null);
-  const { width } = useSize(frame);
-  const top = topOfBand(plan, searchState);
+/** Plots the fraction of runs that recover at the loads near the threshold. */
+export function RunsChart({ searchState, onOpen }: Props): ReactNode {
   const columns = columnsNear(runColumns(searchState.runs), searchState.result?.point, MAX_POINTS);
-  return (
-    <>
-      <div ref={frame} className="runs-picture">
-        {width > 0 && (
-          <svg width={width} height={BAND_HEIGHT} aria-hidden="true">
-            <LoadBand {...{ plan, searchState, top }} scale={scaleLinear([0, top], [0, width])} />
-          </svg>
-        )}
-        <BandLegend load={plan.load} />
-      </div>
-      {columns.length > 0 && <RecoveryCurve {...{ columns, searchState, onOpen }} />}
-    </>
-  );
-}
-
-function RecoveryCurve(props: Omit<Props, "plan"> & { readonly columns: readonly RunColumn[] }): ReactNode {
-  const { columns, searchState, onOpen } = props;
   const [selectedLoad, setSelectedLoad] = useState<number>();
+  if (columns.length === 0) return null;
   const selected = columns.findIndex(({ at }) => at === selectedLoad);
   const column = columns[selected];
   const toPosition = scaleLinear([columns[0]!.at, columns.at(-1)!.at], [0, 1]);
@@ -67,7 +45,7 @@ function RecoveryCurve(props: Omit<Props, "plan"> & { readonly columns: readonly
     return run === undefined ? [] : { run, text };
   });
   return (
-    <div className="recovery-curve">
+    <>
       <CurveChart
         title="Runs that recover"
         unit="%"
@@ -95,7 +73,7 @@ function RecoveryCurve(props: Omit<Props, "plan"> & { readonly columns: readonly
         onSelect={(index) => setSelectedLoad(columns[index]!.at)}
         {...{ markers, selected, description }}
       />
-      <p className="threshold-more">
+      <p className="actions second">
         {description}
         {examples.map(({ run, text }) => (
           <button key={text} type="button" className="textual" onClick={() => onOpen(run)}>
@@ -103,7 +81,7 @@ function RecoveryCurve(props: Omit<Props, "plan"> & { readonly columns: readonly
           </button>
         ))}
       </p>
-    </div>
+    </>
   );
 }
 

@@ -11,6 +11,7 @@ import { savedFileName, serializeRunFile } from "../../run/link/run-file.ts";
 import { saveText } from "../../shared/browser/save-file.ts";
 import { storedRunHash } from "../../shared/navigation/route.ts";
 import { loadStoredRun } from "../../run/saved-runs/load-stored-run.ts";
+import { notify } from "../../shared/notice/notice-store.ts";
 import { SiteSection } from "../../views/site/site-page.tsx";
 import "./saved-runs-section.css";
 
@@ -217,7 +218,8 @@ function formatDetails({ name, title, timeUs, branches, savedMs }: StoredRun): s
 
 async function download(run: StoredRun): Promise<void> {
   const read = await loadStoredRun(run.id);
-  if (!read.ok) return;
+  if (!read.ok)
+    return notify({ subject: "file", text: `“${nameOf(run)}” cannot be downloaded: ${read.error}` });
   const { state } = read.value;
   saveText(savedFileName(state.run), serializeRunFile(state));
 }

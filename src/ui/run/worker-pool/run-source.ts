@@ -77,7 +77,7 @@ async function fromLink({ of, set: common = [] }: ScenarioRef): Promise<Result<R
 
 /** Returns a URL fragment that opens a scenario that an experiment has generated, such as a counterexample. */
 export function generatedRunHash(
-  scenario: Readonly<Record<"engine" | "file" | "text" | "seed", string>>,
+  scenario: Readonly<Record<"engine" | "file" | "text" | "seed", string>> & { readonly fingerprint?: string },
   timeUs: number,
 ): Promise<string> {
   const run = { lightcone: "run", version: 1, ...scenario, set: [], branches: [], shown: 0 } as const;

@@ -43,7 +43,9 @@ export const EXPERIMENT_TOOLS: readonly Tool[] = [
     title: "Recovery threshold",
     description: "Find the highest load at which a system recovers from a fault on its own.",
     keywords: ["breaking point", "tipping point", "safe load", "load test", "experiment"],
-    example: "#/threshold/overload/stall-tolerance",
+    // A slower database at a lower load shows the same effect with far fewer events.
+    example:
+      "#/threshold/overload/stall-tolerance?set=services.db.serviceTime=40ms&set=load=15/s&set=run.until=30s&range=3/s..24/s",
     scenarios: { experiment: "threshold", hashOf: (name) => `#/threshold/${name}` },
   },
   {

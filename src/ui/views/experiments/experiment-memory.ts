@@ -2,7 +2,7 @@ import { hashValue } from "../../../base/index.ts";
 import type { ScenarioRef } from "../../run/worker-pool/run-source.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 import type { Settings } from "../../shared/navigation/route.ts";
-import { formHash, fuzzHash, sweepHash, thresholdHash } from "./experiment-urls.ts";
+import { formHash, sweepHash } from "./experiment-urls.ts";
 
 export type ExperimentKind =
   | "sweep"
@@ -23,6 +23,12 @@ export interface Draft {
   readonly metrics: string;
 }
 
+/** The constraint that an optimization must meet, and the cost that it minimizes. */
+export interface Goal {
+  readonly constraint: string;
+  readonly cost: string;
+}
+
 /** Where the user left off in the experiments of one scenario. */
 interface Memory {
   /** URL fragment of the run that the user came from, with its branches and position. */
@@ -32,7 +38,7 @@ interface Memory {
   readonly hashes?: Partial<Record<ExperimentKind, string>>;
   /** The form that sweeps, sensitivity analyses, and optimizations share. */
   readonly draft?: Draft;
-  readonly goal?: { readonly constraint: string; readonly cost: string };
+  readonly goal?: Goal;
 }
 
 const MAX_SCENARIOS = 5;
@@ -62,8 +68,7 @@ export function remember(scenario: ScenarioRef, change: Memory): void {
 export function experimentHash(scenario: ScenarioRef, kind = recall(scenario).lastKind ?? "sweep"): string {
   const remembered = recall(scenario).hashes?.[kind];
   if (remembered !== undefined) return remembered;
-  if (kind === "fuzz") return fuzzHash(scenario);
-  if (kind === "rare-event" || kind === "model-check") return formHash(kind, scenario, {});
-  if (kind === "threshold") return thresholdHash(scenario);
-  return sweepHash({ ...scenario, vary: [], ...(kind === "sweep" ? {} : { form: kind }) });
+  return kind === "sensitivity" || kind === "optimize"
+    ? sweepHash({ ...scenario, vary: [], form: kind })
+    : formHash(kind, scenario);
 }

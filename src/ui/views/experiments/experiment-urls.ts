@@ -2,19 +2,15 @@ import type { ScenarioRef } from "../../run/worker-pool/run-source.ts";
 import { parseRunUrlParams, type Settings } from "../../shared/navigation/route.ts";
 import { migrateSweepQuery } from "../../../scenario/migrate/v1-names.ts";
 
-export function fuzzHash(scenario: ScenarioRef): string {
-  return formHash("fuzz", scenario, {});
-}
-
-/** Returns the URL fragment of an experiment whose form is a flat list of fields. */
+/** Returns the URL fragment of an experiment. Fields whose value is undefined are left out. */
 export function formHash(
   page: string,
   { of, seed, set = [] }: ScenarioRef,
-  fields: Readonly<Record<string, string>>,
+  fields: Iterable<readonly [name: string, value: string | undefined]> = [],
 ): string {
-  const query = new URLSearchParams(fields);
-  if (seed !== undefined) query.set("seed", seed);
+  const query = new URLSearchParams(seed === undefined ? {} : { seed });
   for (const [path, value] of set) query.append("set", `${path}=${value}`);
+  for (const [name, value] of fields) if (value !== undefined) query.append(name, value);
   const text = query.toString();
   return `#/${page}/${of}${text === "" ? "" : `?${text}`}`;
 }
@@ -53,25 +49,25 @@ export interface SweepUrl extends ScenarioRef {
   readonly form?: "sensitivity" | "optimize";
 }
 
-export function sweepHash({ of, seed, set = [], vary, metrics = [], ...rest }: SweepUrl): string {
-  const query = new URLSearchParams();
-  if (seed !== undefined) query.set("seed", seed);
-  for (const [path, value] of set) query.append("set", `${path}=${value}`);
-  for (const [path, values] of vary) query.append("vary", `${path}=${values}`);
-  for (const metric of metrics) query.append("metric", metric);
-  for (const [name, value] of Object.entries(rest))
-    if (value !== undefined && value !== "") query.set(name, String(value));
+export function sweepHash(url: SweepUrl): string {
+  const { of: _, seed: __, set: ___, vary, metrics = [], ...rest } = url;
+  const fields = [
+    ...vary.map(([path, values]) => ["vary", `${path}=${values}`] as const),
+    ...metrics.map((metric) => ["metric", metric] as const),
+    ...Object.entries(rest).flatMap(([name, value]) =>
+      value === undefined || value === "" ? [] : [[name, String(value)] as const],
+    ),
+  ];
   // If the URL contains metric names, add `lightcone=2` to mark them as names from version 2 of the scenario format.
   // Otherwise, `parseSweepUrl` would treat them as version 1 names and translate them.
-  if (["metric", "show", "against", "constraint", "cost"].some((name) => query.has(name)))
-    query.set("lightcone", "2");
-  const text = query.toString();
-  return `#/sweep/${of}${text === "" ? "" : `?${text}`}`;
+  const hasMetrics = fields.some(([name]) =>
+    ["metric", "show", "against", "constraint", "cost"].includes(name),
+  );
+  return formHash("sweep", url, [...fields, ["lightcone", hasMetrics ? "2" : undefined]]);
 }
 
 /** Parses the path after `#/sweep/` and its query string. Inverse of `sweepHash`. */
 export function parseSweepUrl(of: string, query: string): SweepUrl {
-  const { seed, set } = parseRunUrlParams(of, query);
   const fields = new URLSearchParams(migrateSweepQuery([...new URLSearchParams(query)]));
   const vary = fields.getAll("vary").flatMap((text): [string, string][] => {
     const at = text.indexOf("=");
@@ -85,10 +81,8 @@ export function parseSweepUrl(of: string, query: string): SweepUrl {
     return text === null ? [] : [[name, text] as const];
   });
   return {
-    of,
+    ...parseScenarioRef(of, query),
     vary,
-    ...(seed === undefined ? {} : { seed }),
-    ...(set === undefined ? {} : { set }),
     ...(metrics.length === 0 ? {} : { metrics }),
     ...(seeds === undefined || seeds === 0 ? {} : { seeds }),
     ...(cell === undefined ? {} : { cell }),
@@ -108,23 +102,12 @@ export interface ThresholdUrl extends ScenarioRef {
   readonly range?: string;
 }
 
-export function thresholdHash({ of, seed, set = [], range }: ThresholdUrl): string {
-  const query = new URLSearchParams();
-  if (seed !== undefined) query.set("seed", seed);
-  for (const [path, value] of set) query.append("set", `${path}=${value}`);
-  if (range !== undefined) query.set("range", range);
-  const text = query.toString();
-  return `#/threshold/${of}${text === "" ? "" : `?${text}`}`;
+export function thresholdHash(url: ThresholdUrl): string {
+  return formHash("threshold", url, [["range", url.range]]);
 }
 
 /** Parses the path after `#/threshold/` and its query string. Inverse of `thresholdHash`. */
 export function parseThresholdUrl(of: string, query: string): ThresholdUrl {
-  const { seed, set } = parseRunUrlParams(of, query);
   const range = new URLSearchParams(query).get("range");
-  return {
-    of,
-    ...(seed === undefined ? {} : { seed }),
-    ...(set === undefined ? {} : { set }),
-    ...(range === null ? {} : { range }),
-  };
+  return { ...parseScenarioRef(of, query), ...(range === null ? {} : { range }) };
 }

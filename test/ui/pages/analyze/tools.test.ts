@@ -2,12 +2,17 @@ import { readFileSync } from "node:fs";
 import type { ExperimentName } from "virtual:gallery-details";
 import { expect, test } from "vitest";
 import {
+  conditionSettings,
   createExperimentWorker,
+  formatScenarioYaml,
   fuzzTargetOf,
   planLoadSearch,
+  RECOVERED_CONDITION,
   type SweepSource,
 } from "../../../../src/experiments/index.ts";
 import { parseCombination } from "../../../../src/experiments/sweep/sweep.ts";
+import { withoutLesson } from "../../../../src/experiments/fuzz/fuzz-target.ts";
+import { dataOf } from "../../../../src/scenario/index.ts";
 import { CONSISTENCY_TOOLS, EXPERIMENT_TOOLS } from "../../../../src/ui/shared/catalog/tools.ts";
 import { shownEntries } from "../../../../src/ui/views/scenario-list/entries.ts";
 
@@ -43,7 +48,24 @@ test("offers rare events and model checking only for scenarios that the engine a
 });
 
 test("opens each tool's example on a scenario to which the tool applies", () => {
-  for (const { example, scenarios } of [...EXPERIMENT_TOOLS, ...CONSISTENCY_TOOLS])
-    if (scenarios !== undefined)
-      expect(offered(scenarios.experiment)).toContain(/^#\/[\w-]+\/([^?]+)/.exec(example)![1]);
+  const misplaced = [...EXPERIMENT_TOOLS, ...CONSISTENCY_TOOLS].filter(
+    ({ example, scenarios }) =>
+      scenarios !== undefined &&
+      !offered(scenarios.experiment).includes(/^#\/[\w-]+\/([^?]+)/.exec(example)![1]!),
+  );
+  expect(misplaced.map(({ title }) => title)).toEqual([]);
 });
+
+test.each(shownEntries.filter(({ name }) => name.startsWith("pairs/")))(
+  "a search can replace the checks and metrics of $name, and the fuzzer can drop its lesson",
+  ({ name }) => {
+    const source = sourceOf(name);
+    const measured = parseCombination(source, conditionSettings(RECOVERED_CONDITION));
+    expect(measured.ok ? [] : measured.error).toEqual([]);
+    const shrunk = parseCombination(
+      { ...source, text: formatScenarioYaml(withoutLesson(dataOf(source.text))) },
+      [],
+    );
+    expect(shrunk.ok ? [] : shrunk.error).toEqual([]);
+  },
+);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { fuzzHash, parseScenarioRef } from "../../../../src/ui/views/experiments/experiment-urls.ts";
+import { formHash, parseScenarioRef } from "../../../../src/ui/views/experiments/experiment-urls.ts";
 import { parseRoute } from "../../../../src/ui/shared/navigation/route.ts";
 
 test.each([
@@ -7,6 +7,6 @@ test.each([
   { of: "consensus/split-vote", seed: "7", set: [["loss", "0.1"]] as const },
   { of: "x/pVJNb9s-_w" },
 ])("round-trips a fuzz URL: %j", (urlParams) => {
-  const route = parseRoute(fuzzHash(urlParams), "");
+  const route = parseRoute(formHash("fuzz", urlParams), "");
   expect(route.page === "fuzz" && parseScenarioRef(route.of, route.query)).toEqual(urlParams);
 });

@@ -36,13 +36,14 @@ test("routes packed links and saved runs", () => {
 test("routes any other URL to the unknown page", () => {
   expect(parseRoute("#/gallery", "a/b")).toEqual({ page: "redirect", hash: "#/learn" });
   expect(parseRoute("#/sweep", "a/b")).toEqual({ page: "redirect", hash: "#/analyze" });
+  expect(parseRoute("#/saved/", "a/b")).toEqual({ page: "redirect", hash: "#/work" });
   expect(parseRoute("#/courses/caches", "a/b")).toEqual({ page: "courses", name: "caches" });
   expect(parseRoute("#/docs/faults/partitions", "a/b")).toEqual({
     page: "docs",
     name: "faults",
     anchor: "partitions",
   });
-  for (const hash of ["#/run/", "#/run/../../etc", "#/nowhere", "#/run/a b", "#/saved/"]) {
+  for (const hash of ["#/run/", "#/run/../../etc", "#/nowhere", "#/run/a b"]) {
     expect(parseRoute(hash, "a/b").page).toBe("unknown");
   }
 });

@@ -1,4 +1,4 @@
-import { useEffect, useId, useState, type ReactNode } from "react";
+import { useId, type ReactNode } from "react";
 import {
   combinationAt,
   countCombinations,
@@ -8,10 +8,8 @@ import {
   type SweepSource,
   type Variations,
 } from "../../../../experiments/index.ts";
-import { startWorkerPool, workerPoolSize, type WorkerPool } from "../../../run/worker-pool/worker-pool.ts";
+import { workerPoolSize, type WorkerPool } from "../../../run/worker-pool/worker-pool.ts";
 import { formatInteger } from "../../../shared/format/time.ts";
-import { formatTimeEstimate } from "../experiment-progress.tsx";
-import { OptimizeForm, type Goal } from "../optimize/optimize-form.tsx";
 import {
   canVaryMore,
   MAX_SWEEP_RUNS,
@@ -24,13 +22,15 @@ import {
 import { ChooseSample } from "../sample/choose-sample.tsx";
 import { useVariations } from "../sample/use-variations.ts";
 import type { SweepUrl } from "../../../views/experiments/experiment-urls.ts";
-import type { Draft } from "../../../views/experiments/experiment-memory.ts";
+import type { Draft, Goal } from "../../../views/experiments/experiment-memory.ts";
 import { sweepCommand } from "../sweep-command.ts";
 import type { SweepScenario } from "../../../views/experiments/use-sweep-scenario.ts";
 import { initialParamValues } from "./values-form.ts";
 import { VaryField } from "./vary-field.tsx";
 import { InvalidInputError, type Result } from "../../../../base/index.ts";
 import { findParam } from "../../../../scenario/migrate/v1-params.ts";
+import { DEBOUNCED, useExperiment } from "../../../run/worker-pool/use-experiment.ts";
+import { formatTimeEstimate } from "../../../views/experiments/experiment-progress.tsx";
 
 /** Returns the metrics to measure in addition to the scenario's own. */
 export function metricsOf({ metrics }: Pick<Draft, "metrics">): readonly string[] {
@@ -44,8 +44,7 @@ interface Props {
   readonly goal: Goal;
   readonly onChange: (draft: Draft) => void;
   readonly onGoalChange: (goal: Goal) => void;
-  /** Starts the experiment. A sensitivity analysis chooses its own combinations, so it has no `variations`. */
-  readonly onRun: (variations?: Variations) => void;
+  readonly onRun: () => void;
   /** Returns to the existing results. */
   readonly onLeave?: (() => void) | undefined;
 }
@@ -77,13 +76,13 @@ export function SweepForm({
   const isReady =
     form === "sensitivity"
       ? vary.length >= 2 && parsed.every(({ ok }) => ok)
-      : plan !== undefined && preview?.prepared?.ok === true && hasGoal;
+      : plan !== undefined && preview.prepared?.ok === true && hasGoal;
   return (
     <form
       className="sweep-form"
       onSubmit={(event) => {
         event.preventDefault();
-        if (isReady) onRun(plan);
+        if (isReady) onRun();
       }}
     >
       <datalist id={`${id}-names`}>
@@ -153,33 +152,40 @@ export function SweepForm({
           <option key={name}>{name}</option>
         ))}
       </datalist>
-      {form !== "optimize" && (
-        <label className="sweep-metrics">
-          Extra metrics
-          <input
-            type="text"
-            list={`${id}-metrics`}
-            spellCheck={false}
-            autoComplete="off"
-            placeholder="such as time-to-leader"
-            value={draft.metrics}
-            onChange={(event) => onChange({ ...draft, metrics: event.currentTarget.value })}
+      {form === "optimize" ? (
+        <>
+          <TextField
+            label="Constraint"
+            placeholder="metric(latency p50) < 50ms"
+            value={goal.constraint}
+            onChange={(constraint) => onGoalChange({ ...goal, constraint })}
           />
-        </label>
-      )}
-      {form === "optimize" && (
-        <OptimizeForm goal={goal} example={vary[0]?.[0] ?? "a setting"} onChange={onGoalChange} />
+          <TextField
+            label="Minimize"
+            placeholder={`${vary[0]?.[0] ?? "a setting"}, or a metric`}
+            value={goal.cost}
+            onChange={(cost) => onGoalChange({ ...goal, cost })}
+          />
+        </>
+      ) : (
+        <TextField
+          label="Extra metrics"
+          placeholder="such as time-to-leader"
+          list={`${id}-metrics`}
+          value={draft.metrics}
+          onChange={(text) => onChange({ ...draft, metrics: text })}
+        />
       )}
       {form === "sensitivity" && vary.length < 2 && <p className="second">Vary at least two settings.</p>}
       {(form === undefined ||
-        (form === "optimize" && (error !== undefined || preview?.prepared?.ok === false))) && (
+        (form === "optimize" && (error !== undefined || preview.prepared?.ok === false))) && (
         <Forecast
           {...{ document, draft, plan }}
           preview={error === undefined ? preview : { error }}
           isValid={parsed.every(({ ok }) => ok)}
         />
       )}
-      <p className="sweep-actions actions">
+      <p className="actions">
         <button type="submit" className="primary" disabled={!isReady}>
           Run
         </button>
@@ -193,8 +199,28 @@ export function SweepForm({
   );
 }
 
+interface TextFieldProps extends Readonly<Record<"label" | "placeholder" | "value", string>> {
+  readonly list?: string;
+  readonly onChange: (text: string) => void;
+}
+
+function TextField({ label, onChange, ...input }: TextFieldProps): ReactNode {
+  return (
+    <label className="sweep-field">
+      {label}
+      <input
+        type="text"
+        spellCheck={false}
+        autoComplete="off"
+        onChange={(event) => onChange(event.currentTarget.value)}
+        {...input}
+      />
+    </label>
+  );
+}
+
 interface ForecastProps extends Pick<Props, "document" | "draft"> {
-  readonly preview: Preview | undefined;
+  readonly preview: Preview;
   readonly plan: Variations | undefined;
   readonly isValid: boolean;
 }
@@ -230,7 +256,7 @@ function Forecast({ document, draft, plan, preview, isValid }: ForecastProps): R
       </div>
     );
   }
-  const { prepared, runMs, error } = preview ?? {};
+  const { prepared, runMs, error } = preview;
   if (error !== undefined || prepared?.ok === false)
     return (
       <p className="sweep-forecast has-error" role="alert">
@@ -274,45 +300,22 @@ interface Preview {
   /** Wall-clock time per run. */
   readonly runMs?: number;
   /** The error message if validating the sweep, or timing a few of its runs for the estimate, threw an exception. */
-  readonly error?: string;
+  readonly error?: string | undefined;
 }
 
-/** Debounce delay for typing. */
-const DEBOUNCE_MS = 250;
-
 /** Validates the combinations and times a few trial runs. Does nothing while `vary` is undefined. */
-function usePreview(
-  source: SweepSource | undefined,
-  vary: Variations | undefined,
-  metrics: readonly string[],
-): Preview | undefined {
-  const [{ of, preview }, setFound] = useState<{ of: string; preview?: Preview }>({ of: "" });
-  const key = JSON.stringify([vary, metrics]);
-  useEffect(() => {
-    if (source === undefined || vary === undefined) return;
-    const setPreview = (found: Preview): void => setFound({ of: key, preview: found });
-    let pool: WorkerPool | undefined;
-    const computePreview = async (activePool: WorkerPool): Promise<void> => {
-      const prepared = await activePool.call((api) => api.prepareSweep(source, vary, metrics));
-      setPreview({ prepared });
-      if (!prepared.ok) return;
-      const runMs = await timeRuns(activePool, prepared.value.source, vary);
-      setPreview({ prepared, runMs });
-    };
-    const timer = setTimeout(() => {
-      const activePool = (pool = startWorkerPool(1));
-      computePreview(activePool)
-        .catch((error: unknown) => setPreview({ error: String(error) }))
-        .finally(() => activePool.stop());
-    }, DEBOUNCE_MS);
-    return () => {
-      clearTimeout(timer);
-      pool?.stop();
-    };
-    // Depend on the contents of the arrays instead of their identity.
-    // oxlint-disable-next-line react/exhaustive-deps
-  }, [source, key]);
-  return of === key ? preview : undefined;
+function usePreview(source: SweepSource, vary: Variations | undefined, metrics: readonly string[]): Preview {
+  const { results, error } = useExperiment<Preview>(
+    vary && ["preview", source, vary, metrics],
+    {},
+    async (pool, onProgress) => {
+      const prepared = await pool.call((api) => api.prepareSweep(source, vary!, metrics));
+      onProgress({ prepared });
+      if (prepared.ok) onProgress({ runMs: await timeRuns(pool, prepared.value.source, vary!) });
+    },
+    DEBOUNCED,
+  );
+  return { ...results, error };
 }
 
 /**

@@ -115,7 +115,7 @@ export function VaryField({
           ))}
         </p>
       )}
-      <p id={`${id}-values`} className={values.ok ? "vary-values" : "vary-values has-error"}>
+      <p id={`${id}-values`} className={values.ok ? "field-note" : "field-note has-error"}>
         {values.ok
           ? isSampled && form.kind !== "list"
             ? "Any value in the range"

@@ -1,5 +1,4 @@
 import type { ReactNode } from "react";
-import { shellQuote } from "../../../../base/index.ts";
 import {
   COUNTING_NOTE,
   formatOptimizeResult,
@@ -10,21 +9,22 @@ import {
   type Variations,
 } from "../../../../experiments/index.ts";
 import { formatInteger } from "../../../shared/format/time.ts";
-import { CopyButton } from "../../../shared/components/copy-button.tsx";
 import { VerdictMark } from "../../../shared/components/verdict-mark.tsx";
-import { goTo } from "../../../shared/navigation/url.ts";
 import { formatCombination } from "../measure.ts";
 import type { SweepUrl } from "../../../views/experiments/experiment-urls.ts";
-import { sweepCommand } from "../sweep-command.ts";
+import { sweepFlags } from "../sweep-command.ts";
 import type { SweepScenario } from "../../../views/experiments/use-sweep-scenario.ts";
-import { ExperimentProgress, useExperiment } from "../experiment-progress.tsx";
-import { Warnings } from "../warnings.tsx";
 import {
   runOptimization,
   MAX_RUNS_PER_COMBINATION,
   INITIAL_OPTIMIZATION_STATE,
   type OptimizationState,
 } from "./run-optimization.ts";
+import { useExperiment } from "../../../run/worker-pool/use-experiment.ts";
+import { commandLine } from "../../../views/experiments/command-line.ts";
+import { Command, Warnings } from "../../../views/experiments/experiment-parts.tsx";
+import { ExperimentProgress } from "../../../views/experiments/experiment-progress.tsx";
+import { visitRun } from "../../../views/experiments/visit-run.ts";
 
 interface Props {
   readonly document: SweepScenario;
@@ -43,14 +43,13 @@ export function OptimizeView({ document, urlParams, vary, onChange }: Props): Re
     INITIAL_OPTIMIZATION_STATE,
     (pool, onProgress) => runOptimization(pool, source, { vary, constraint, cost }, onProgress),
   );
-  const { result } = experiment.results;
-  const flags = [
-    `--constraint ${shellQuote(constraint)}`,
-    `--minimize ${shellQuote(cost)}`,
-    `--max-runs ${MAX_RUNS_PER_COMBINATION}`,
-  ];
-  const sweep = sweepCommand(source, { vary: urlParams.vary }, document.params);
-  const command = [sweep.replace("lightcone sweep", "lightcone optimize"), ...flags].join(" ");
+  const { result, runs, expected } = experiment.results;
+  const command = commandLine("optimize", { ...source, set: [] }, [
+    ...sweepFlags(source.set, { vary: urlParams.vary }, document.params),
+    ["--constraint", constraint],
+    ["--minimize", cost],
+    ["--max-runs", String(MAX_RUNS_PER_COMBINATION)],
+  ]);
   return (
     <>
       <aside aria-label="What was run">
@@ -59,26 +58,24 @@ export function OptimizeView({ document, urlParams, vary, onChange }: Props): Re
         <p>{constraint}</p>
         <h3>Minimize</h3>
         <p>{cost}</p>
-        <ExperimentProgress experiment={experiment} />
-        <p className="sweep-actions actions">
+        <ExperimentProgress {...{ experiment, runs, expected }} />
+        <p className="actions">
           <button type="button" className="outline" onClick={onChange}>
             Change
           </button>
         </p>
-        <h3>Same result from a terminal</h3>
-        <pre className="mono">{command.replaceAll(" --", " \\\n  --")}</pre>
-        <CopyButton text={command} itemName="command" />
+        <Command from={document.from} command={command} />
       </aside>
       <main>
         <Warnings warnings={experiment.results.warnings} />
         {result === undefined ? (
-          <p className="sweep-empty">
+          <p className="experiment-lead">
             All combinations are tried with the same few seeds. Those that clearly fail are dropped, and the
             cheaper half of the others is tried again.
           </p>
         ) : (
           <>
-            <p className="sweep-result">{formatOptimizeResult(result, formatCombination)}</p>
+            <p className="experiment-result">{formatOptimizeResult(result, formatCombination)}</p>
             {result.best?.evidence !== undefined && <p>In one example run, {result.best.evidence}.</p>}
             <CandidateTable {...{ document }} found={experiment.results} />
             {parseSearchCondition(constraint).kind === "expression" && <p>{COUNTING_NOTE}</p>}
@@ -114,9 +111,11 @@ function CandidateTable({
   const best = tried.findIndex(({ set }) => set === result?.best?.set);
   const from = Math.max(0, Math.min(best - MAX_ROWS / 2, tried.length - MAX_ROWS));
   const open = ({ set }: EvaluatedSetting): void =>
-    void document.from.hashOf(set, failed.get(JSON.stringify(set)) ?? "1").then(goTo);
+    void document.from
+      .hashOf(set, failed.get(JSON.stringify(set)) ?? "1")
+      .then((hash) => visitRun(hash, `A run of the optimization, with ${formatCombination(set)}.`));
   return (
-    <div className="sweep-runs sweep-runs-frame">
+    <div className="sweep-runs experiment-table">
       <table aria-label="Combinations, cheapest first">
         <thead>
           <tr>

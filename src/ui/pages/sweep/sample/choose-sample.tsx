@@ -19,7 +19,7 @@ export function ChooseSample({ sample, onChange }: Props): ReactNode {
     sample === undefined ? undefined : (parseSamplePlan(sample) ?? { ...DEFAULT_SAMPLE_PLAN, points: 0 });
   return (
     <>
-      <label className="sweep-metrics">
+      <label className="sweep-field">
         Combinations
         <select
           value={plan?.method ?? ""}

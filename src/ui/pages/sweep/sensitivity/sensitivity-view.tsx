@@ -1,5 +1,5 @@
 import { useId, useState, type ReactNode } from "react";
-import { shellQuote, toPercent } from "../../../../base/index.ts";
+import { toPercent } from "../../../../base/index.ts";
 import {
   constantSettings,
   detectedPairs,
@@ -9,13 +9,10 @@ import {
   type Factor,
   type SensitivityResult,
 } from "../../../../experiments/index.ts";
-import { CopyButton } from "../../../shared/components/copy-button.tsx";
 import type { Settings } from "../../../shared/navigation/route.ts";
 import { RunLength } from "../form/run-length.tsx";
 import type { SweepUrl } from "../../../views/experiments/experiment-urls.ts";
 import type { SweepScenario } from "../../../views/experiments/use-sweep-scenario.ts";
-import { ExperimentProgress, useExperiment } from "../experiment-progress.tsx";
-import { Warnings } from "../warnings.tsx";
 import { toFactorTexts } from "../form/values-form.ts";
 import {
   INITIAL_SENSITIVITY_STATE,
@@ -26,6 +23,10 @@ import {
 } from "./run-sensitivity.ts";
 import { formatEnds, formatMeasureValue, measureTitle, type Measure } from "../measure.ts";
 import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
+import { useExperiment } from "../../../run/worker-pool/use-experiment.ts";
+import { commandLine } from "../../../views/experiments/command-line.ts";
+import { Command, SettingList, Warnings } from "../../../views/experiments/experiment-parts.tsx";
+import { ExperimentProgress } from "../../../views/experiments/experiment-progress.tsx";
 
 interface SensitivityViewProps {
   readonly document: SweepScenario;
@@ -40,41 +41,10 @@ interface SensitivityViewProps {
 const SUGGESTED_PARAM_COUNT = 2;
 
 /** Ranks parameters by their effect on each metric, for when a full sweep would take too long. */
-export function SensitivityView(props: SensitivityViewProps): ReactNode {
+export function SensitivityView({ document, urlParams, onVary, onChange }: SensitivityViewProps): ReactNode {
+  // Multiplies the default numbers of Morris trajectories and Sobol samples, and with them the number of runs.
   const [effort, setEffort] = useState(1);
-  const [shown, setShown] = useState(props.urlParams.show);
-  return (
-    <Analysis
-      key={effort}
-      {...props}
-      {...{ effort, shown }}
-      onShow={setShown}
-      onMore={() => setEffort(4 * effort)}
-    />
-  );
-}
-
-interface AnalysisProps extends SensitivityViewProps {
-  /**
-   * The factor by which to multiply the default numbers of Morris trajectories and Sobol samples, and with them the
-   * number of runs. It starts at 1 and quadruples each time the user asks for more runs.
-   */
-  readonly effort: number;
-  readonly shown: string | undefined;
-  readonly onShow: (metric: string) => void;
-  readonly onMore: () => void;
-}
-
-function Analysis({
-  document,
-  urlParams,
-  onVary,
-  onChange,
-  effort,
-  shown,
-  onShow,
-  onMore,
-}: AnalysisProps): ReactNode {
+  const [shown, setShown] = useState(urlParams.show);
   const id = useId();
   const { vary, metrics = [] } = urlParams;
   const { source } = document.from;
@@ -83,7 +53,7 @@ function Analysis({
     INITIAL_SENSITIVITY_STATE,
     (pool, onProgress) => runSensitivityAnalysis(pool, source, vary, metrics, effort, onProgress),
   );
-  const { result, factors, units } = experiment.results;
+  const { result, factors, units, runs, expected } = experiment.results;
   const names = Object.keys(result?.metrics ?? {});
   const metric = names.find((name) => name === shown) ?? names[0];
   const top =
@@ -92,32 +62,35 @@ function Analysis({
       : rankFactors(factors, result, metric, String)
           .slice(0, SUGGESTED_PARAM_COUNT)
           .flatMap(({ name }) => vary.filter(([other]) => other === name));
+  const set = constantSettings(
+    source.set,
+    document.params,
+    vary.map(([name]) => name),
+  );
+  const command = commandLine("sensitivity", { ...source, set }, [
+    ...toFactorTexts(vary).map(([name, text]) => ["--vary", `${name}=${text}`] as const),
+    ...metrics.map((name) => ["--metric", name] as const),
+    ["--trajectories", String(MORRIS_TRAJECTORIES * effort)],
+    ["--samples", String(SOBOL_SAMPLES * effort)],
+  ]);
   return (
     <>
       <aside aria-label="What was run">
         <h2>Sensitivity analysis</h2>
-        <h3>Varied together</h3>
-        <dl>
-          {toFactorTexts(vary).map(([name, text]) => (
-            <div key={name}>
-              <dt>{name}</dt>
-              <dd>{text}</dd>
-            </div>
-          ))}
-        </dl>
+        <SettingList title="Varied together" entries={toFactorTexts(vary)} />
         <RunLength {...{ document, vary }} />
-        <ExperimentProgress experiment={experiment} />
-        <p className="sweep-actions actions">
+        <ExperimentProgress {...{ experiment, runs, expected }} />
+        <p className="actions">
           <button type="button" className="outline" onClick={onChange}>
             Change
           </button>
         </p>
-        <Command {...{ document, urlParams, effort }} />
+        <Command from={document.from} command={command} />
       </aside>
       <main>
         <Warnings warnings={experiment.results.warnings} />
         {result === undefined || metric === undefined ? (
-          <p className="sweep-empty">
+          <p className="experiment-lead">
             Morris screening changes one setting at a time, from many base points. Sobol indices then divide
             the variance among the settings and their interactions.
           </p>
@@ -125,19 +98,19 @@ function Analysis({
           <>
             <p className="sweep-choice actions">
               <label htmlFor={id}>What changes</label>
-              <select id={id} value={metric} onChange={(event) => onShow(event.currentTarget.value)}>
+              <select id={id} value={metric} onChange={(event) => setShown(event.currentTarget.value)}>
                 {names.map((name) => (
                   <option key={name}>{name}</option>
                 ))}
               </select>
             </p>
             <Effects {...{ factors, result, metric, units }} />
-            <p className="sweep-actions actions">
+            <p className="actions">
               <button type="button" className="outline" onClick={() => onVary(top)}>
                 Sweep {top.map(([name]) => name).join(" and ")}
               </button>
               {experiment.phase === "done" && (
-                <button type="button" className="outline" onClick={onMore}>
+                <button type="button" className="outline" onClick={() => setEffort(4 * effort)}>
                   Repeat with 4 × the runs
                 </button>
               )}
@@ -145,33 +118,6 @@ function Analysis({
           </>
         )}
       </main>
-    </>
-  );
-}
-
-function Command({
-  document,
-  urlParams,
-  effort,
-}: Pick<AnalysisProps, "document" | "urlParams" | "effort">): ReactNode {
-  const { file, set } = document.from.source;
-  const { vary, metrics = [] } = urlParams;
-  const command = [
-    `npx lightcone sensitivity ${shellQuote(file)}`,
-    ...constantSettings(
-      set,
-      document.params,
-      vary.map(([name]) => name),
-    ).map(([path, value]) => `--set ${shellQuote(`${path}=${value}`)}`),
-    ...toFactorTexts(vary).map(([name, text]) => `--vary ${shellQuote(`${name}=${text}`)}`),
-    ...metrics.map((metric) => `--metric ${shellQuote(metric)}`),
-    `--trajectories ${MORRIS_TRAJECTORIES * effort} --samples ${SOBOL_SAMPLES * effort}`,
-  ].join(" ");
-  return (
-    <>
-      <h3>Same result from a terminal</h3>
-      <pre className="mono">{command.replaceAll(" --", " \\\n  --")}</pre>
-      <CopyButton text={command} itemName="command" />
     </>
   );
 }
@@ -195,7 +141,7 @@ function Effects({ factors, result, metric, units }: EffectsProps): ReactNode {
   );
   const uniqueKey = createUniqueKeys();
   return (
-    <div className="sweep-runs-frame">
+    <div className="experiment-table">
       <table className="effects" aria-label={`What changes ${metric}`}>
         <caption>{measureTitle(measure, units)}: largest change over the values of each setting</caption>
         <thead>

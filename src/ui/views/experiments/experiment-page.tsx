@@ -1,0 +1,160 @@
+import { useEffect, type ReactNode } from "react";
+import type { Result } from "../../../base/index.ts";
+import type { Conclusion } from "../../../session/index.ts";
+import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
+import { ResultMark } from "../../shared/components/verdict-mark.tsx";
+import type { ScenarioRef } from "../../run/worker-pool/run-source.ts";
+import { copyText } from "../../shared/browser/copy-text.ts";
+import { findScenario, scenarioName } from "../../shared/catalog/scenarios.ts";
+import { withWorkspaceTab } from "../../shared/navigation/route.ts";
+import { goTo, historyEntryState, linkTo, replaceUrl } from "../../shared/navigation/url.ts";
+import { notify } from "../../shared/notice/notice-store.ts";
+import { SiteHeader } from "../site/site-header.tsx";
+import { WorkspaceBar, type BarTab } from "../workspace/workspace-bar.tsx";
+import { experimentHash, recall, remember, type ExperimentKind } from "./experiment-memory.ts";
+import { useSweepScenario, type SweepScenario } from "./use-sweep-scenario.ts";
+import "../common/run-result.css";
+import "./experiment.css";
+
+/** The title of each experiment and, unless it applies to every scenario, the test of whether it does. */
+const EXPERIMENTS: Readonly<
+  Record<ExperimentKind, readonly [string, ((scenario: SweepScenario) => Result<unknown, string>)?]>
+> = {
+  sweep: ["Sweep"],
+  sensitivity: ["Sensitivity analysis"],
+  optimize: ["Optimization"],
+  threshold: ["Recovery threshold", ({ threshold }) => threshold],
+  "rare-event": ["Rare events", ({ gauges }) => gauges],
+  fuzz: ["Fuzz", ({ fuzzed }) => fuzzed],
+  "model-check": ["Model checking", ({ modelBounds }) => modelBounds],
+};
+
+interface Props {
+  readonly kind: ExperimentKind;
+  readonly urlParams: ScenarioRef;
+  /** The URL fragment that restores the page's current state. */
+  readonly hash: string;
+  /** Renders the experiment's `aside` and `main`. Called only if the experiment applies to the scenario. */
+  readonly children: (scenario: SweepScenario) => ReactNode;
+}
+
+/** The frame of every experiment. It loads the scenario, and explains why if the experiment cannot run on it. */
+export function ExperimentPage({ kind, urlParams, hash, children }: Props): ReactNode {
+  const { results, error, retry } = useSweepScenario(urlParams);
+  const { scenario } = results;
+  const [title, check] = EXPERIMENTS[kind];
+  const applies = scenario && check?.(scenario);
+  const problem = applies?.ok === false ? applies.error : error;
+  const isOpen = scenario !== undefined && problem === undefined;
+  useEffect(() => replaceUrl(hash, historyEntryState()), [hash]);
+  useEffect(() => {
+    if (isOpen) remember(urlParams, { lastKind: kind, hashes: { [kind]: hash } });
+  }, [isOpen, urlParams, kind, hash]);
+  return (
+    <>
+      <Header {...{ kind, urlParams, hash, scenario }} hasFailed={error !== undefined} />
+      {isOpen ? (
+        <div className="experiment-page">{children(scenario)}</div>
+      ) : problem === undefined ? (
+        <main className="experiment-error quiet">Reading the scenario…</main>
+      ) : (
+        <main className="experiment-error">
+          <h2 className="experiment-result">
+            {scenario ? `${title}: not applicable to this scenario.` : "The scenario could not be opened."}
+          </h2>
+          <p className="experiment-lead" role="alert">
+            {problem.replaceAll("`", "")}
+          </p>
+          <p className="actions">
+            <a className="button outline" href="#/analyze">
+              Choose another scenario
+            </a>
+            {scenario === undefined && (
+              <button type="button" className="outline" onClick={retry}>
+                Try again
+              </button>
+            )}
+          </p>
+        </main>
+      )}
+    </>
+  );
+}
+
+interface HeaderProps extends Omit<Props, "children"> {
+  readonly scenario: SweepScenario | undefined;
+  readonly hasFailed: boolean;
+}
+
+/** The site header, the workspace bar, and the experiments that apply. */
+function Header({ kind, urlParams, hash, scenario, hasFailed }: HeaderProps): ReactNode {
+  const { of, seed, set } = urlParams;
+  const ref = { of, ...(seed === undefined ? {} : { seed }), ...(set === undefined ? {} : { set }) };
+  const entry = findScenario(scenarioName(scenario?.from.source.file ?? "") ?? of);
+  const tabs: BarTab[] = ["run", "edit", "compare", "experiments"];
+  const openTab = async (tab: BarTab): Promise<void> => {
+    if (tab === "experiments" || scenario === undefined) return;
+    goTo(withWorkspaceTab(recall(ref).runHash ?? (await scenario.from.hashOf([])), tab));
+  };
+  const offered = Object.entries(EXPERIMENTS).filter(
+    ([id, [, check]]) => id === kind || (scenario && check?.(scenario).ok !== false),
+  );
+  return (
+    <>
+      <SiteHeader place="analyze" />
+      <WorkspaceBar
+        title={scenario?.title ?? entry?.title ?? (hasFailed ? "Not opened" : "Opening…")}
+        isInGallery={scenario && entry !== undefined}
+        tabs={scenario === undefined ? [] : entry?.lesson === undefined ? tabs : ["lesson", ...tabs]}
+        current="experiments"
+        onSelect={(tab) => void openTab(tab)}
+        status={scenario && <Verdict {...{ scenario, seed }} />}
+      >
+        <button type="button" className="outline" onClick={() => void copyLink()}>
+          Share
+        </button>
+      </WorkspaceBar>
+      <nav className="experiment-kinds actions" aria-label="Experiments">
+        <div className="segments">
+          {offered.map(([id, [title]]) => (
+            <a
+              key={id}
+              className="button"
+              href={id === kind ? hash : experimentHash(ref, id as ExperimentKind)}
+              aria-current={id === kind ? "page" : undefined}
+            >
+              {title}
+            </a>
+          ))}
+        </div>
+        {scenario?.side !== undefined && (
+          <p className="second">Experiments run the first side of this pair: {scenario.side}</p>
+        )}
+      </nav>
+    </>
+  );
+}
+
+/** Shows the result of the run that the workspace's other tabs show. */
+function Verdict(props: { readonly scenario: SweepScenario; readonly seed: string | undefined }): ReactNode {
+  const { source } = props.scenario.from;
+  const { conclusion } = useExperiment<{ readonly conclusion?: Conclusion }>(
+    ["verdict", source, props.seed],
+    {},
+    async (pool, onProgress) =>
+      onProgress({ conclusion: await pool.call((api) => api.summarize(source, props.seed)) }),
+    { maxWorkers: 1 },
+  ).results;
+  if (conclusion === undefined) return null;
+  return (
+    <span className="run-result" title={conclusion.detail}>
+      <span className="visually-hidden">Result: </span>
+      <ResultMark conclusion={conclusion} />
+    </span>
+  );
+}
+
+async function copyLink(): Promise<void> {
+  if (await copyText(linkTo(location.hash), "the link"))
+    notify({ subject: "link", text: "Copied the link to this experiment." });
+}

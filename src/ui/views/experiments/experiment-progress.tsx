@@ -1,0 +1,70 @@
+import type { ReactNode } from "react";
+import { formatTime, pluralize } from "../../../base/index.ts";
+import type { ExperimentState } from "../../run/worker-pool/use-experiment.ts";
+import { workerPoolSize } from "../../run/worker-pool/worker-pool.ts";
+import { formatInteger } from "../../shared/format/time.ts";
+import "./experiment.css";
+
+interface Props {
+  readonly experiment: ExperimentState<unknown>;
+  readonly runs: number;
+  /** Undefined while the total is unknown. */
+  readonly expected?: number | undefined;
+  /** How `expected` relates to the real total. Default: `about`. */
+  readonly bound?: "about" | "at most" | "exactly";
+  /** How many of `runs` came from a cache, and thus took no time. */
+  readonly cached?: number;
+  /** What the experiment counts, in the singular. Default: run. */
+  readonly unit?: string;
+  /** Whether a new attempt keeps the finished runs. */
+  readonly isResumable?: boolean;
+}
+
+/** Shows an experiment's progress and time left, or how it ended, with a button to cancel or continue it. */
+export function ExperimentProgress(props: Props): ReactNode {
+  const { experiment, runs, expected, unit = "run", isResumable = false } = props;
+  const { phase, cancel, retry } = experiment;
+  const isRunning = phase === "running";
+  return (
+    <div className="experiment-progress actions" role={phase === "failed" ? "alert" : undefined}>
+      {isRunning && (
+        <progress
+          aria-label={`Computed ${unit}s`}
+          {...(expected !== undefined && runs > 0 && { max: expected, value: runs })}
+        />
+      )}
+      <p>{formatProgress(props)}</p>
+      {phase !== "done" && (
+        <button type="button" className="textual" onClick={isRunning ? cancel : retry}>
+          {isRunning ? "Cancel" : isResumable ? "Resume" : "Try again"}
+        </button>
+      )}
+    </div>
+  );
+}
+
+function formatProgress(props: Props): string {
+  const { experiment, runs, expected, bound = "about", cached = 0, unit = "run" } = props;
+  const { phase, elapsedMs, error = "" } = experiment;
+  const countOf = (count: number): string => `${formatInteger(count)} ${unit}${count === 1 ? "" : "s"}`;
+  if (phase === "failed") return `Failed: ${error}`;
+  if (phase === "canceled") return `Canceled after ${countOf(runs)}.`;
+  if (phase === "done")
+    return cached > 0
+      ? countOf(runs)
+      : `${countOf(runs)} in ${formatTime(elapsedMs * 1_000)} on ${pluralize(workerPoolSize(), "core")}`;
+  if (expected === undefined) return runs === 0 ? "Computing…" : `${countOf(runs)} so far`;
+  const count = `${formatInteger(runs)} of ${bound === "exactly" ? "" : `${bound} `}${countOf(Math.max(runs, expected))}`;
+  if (runs <= cached) return count;
+  const remainingMs = (Math.max(0, expected - runs) * elapsedMs) / (runs - cached);
+  return `${count}, ${formatTimeEstimate(remainingMs)} ${bound === "at most" ? "until the limit" : "left"}`;
+}
+
+/** Formats a wall-clock estimate in round numbers: `about 12 s`, `about 3 min`, `about 2 hours`. */
+export function formatTimeEstimate(ms: number): string {
+  const seconds = ms / 1_000;
+  if (seconds < 1) return "less than 1 s";
+  if (seconds < 99) return `about ${Math.round(seconds)} s`;
+  if (seconds < 5_400) return `about ${Math.round(seconds / 60)} min`;
+  return `about ${Math.round(seconds / 3_600)} hours`;
+}
