@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { formatFaultLabel } from "../../src/base/index.ts";
+import { formatFaultLabel, formatFaultName } from "../../src/base/index.ts";
 
 test.each([
   ["clock-step n2 +1s", "clock of n2 steps +1 s"],
@@ -23,4 +23,17 @@ test.each([
   ["heal all", "heal all"],
 ])("formats %s as %s", (text, words) => {
   expect(formatFaultLabel(text)).toBe(words);
+});
+
+test.each([
+  ["partition n1 n2 c1 | n3 c2 for 2s", "Partition"],
+  ["pause postgres for 3s [postgres1]", "postgres paused"],
+  ["crash n1 n2", "n1, n2 crashed"],
+  ["reconfigure orders: concurrency 8, serviceTime 40ms", "orders reconfigured"],
+  ["load people to 300/s over 2s", "Load 300/s"],
+  ["slow-link n1 to n2 ×10 +5ms", "Slow link"],
+  ["disk-stall leader for 35us [n1]", "Disk of leader stalls for 35 us"],
+  ["operation c1 write x 5", "c1 write x 5"],
+])("names %s as %s", (text, name) => {
+  expect(formatFaultName(text)).toBe(name);
 });

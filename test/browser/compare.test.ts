@@ -1,13 +1,15 @@
 import { expect } from "vitest";
 import type { Page } from "playwright-core";
-import { browserTest } from "./browser.ts";
-import { waitForUrlState, shownBranchIncludes } from "./scenario-url.ts";
+import { axeFindings, browserTest } from "./browser.ts";
+import { scenarioUrl, waitForUrlState, shownBranchIncludes } from "./scenario-url.ts";
 import {
   escape,
   waitForFingerprint,
   openFaults,
   clock,
   openCompareChooser,
+  openInspector,
+  openTab,
   waitForRun,
   predict,
   scrubTo,
@@ -47,7 +49,9 @@ browserTest(
     const table = page.locator(".compare-table", { hasText: "status" });
     await table.getByRole("row", { name: "status down up" }).waitFor();
     expect(await page.locator(".node-differs").count()).toBeGreaterThan(0);
+    await openInspector(page, "Results");
     await page.getByText("A and B over the whole run").waitFor();
+    await openInspector(page, "Selection");
 
     await bar.getByRole("button", { name: "Go to the first divergence" }).click();
     expect(await clock(page)).toBe(1.5);
@@ -150,3 +154,38 @@ browserTest("deletes a compared branch from either side", async ({ visit }) => {
   expect(await page.getByText("The engine stopped").count()).toBe(0);
   expect(problems).toEqual([]);
 });
+
+/** Serves 100 requests per second. Three attempts of 60 requests per second exceed that. */
+const RETRY_STORM = `lightcone: 2
+title: A small shop
+services: { shop: { concurrency: 2, serviceTime: constant(20ms) } }
+clients: { people: { calls: shop, rate: 60/s, policy: { timeout: 400ms, retry: { maxAttempts: 3 } } } }
+faults: [{ at: 3s, pause: shop, for: 1s }]
+run: { until: 12s }
+`;
+
+browserTest(
+  "diagnoses a system, ranks its mitigations until canceled, and applies one",
+  async ({ openPage }) => {
+    const { page, problems } = await openPage(await scenarioUrl("shop.yaml", RETRY_STORM));
+    await page.getByRole("heading", { name: "Retries keep shop saturated" }).waitFor();
+    await openTab(page, "Compare");
+    // With this many seeds, the comparison is still running when it is canceled.
+    await page.getByRole("combobox", { name: "Seeds" }).selectOption("100");
+    await page.getByRole("heading", { name: /recovers? fastest$/ }).waitFor();
+    await page.getByRole("button", { name: "Cancel" }).click();
+    await page.getByRole("button", { name: "Resume" }).waitFor();
+    expect(await page.getByRole("row", { name: /^Show Baseline/ }).textContent()).toContain("Not within 8 s");
+    await page.locator(".plot-faults").getByText("shop paused").first().waitFor();
+    expect(await axeFindings(page)).toEqual([]);
+    await page.getByRole("button", { name: "Apply: Load shedding" }).click();
+    await page
+      .getByRole("heading", { name: /^Load shedding: Recovered.* main: No recovery within 8 s$/ })
+      .waitFor();
+    for (const name of ["Load shedding", "main"])
+      expect(await page.locator(`.compare-overlay [data-series="${name}"]`).count()).toBe(2);
+    await page.getByRole("button", { name: "Back to mitigations" }).click();
+    await page.getByRole("button", { name: "Resume" }).waitFor();
+    expect(problems).toEqual([]);
+  },
+);

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
-import { createRun, parseScenario } from "../../src/scenario/index.ts";
+import { createRun, parseScenario, type Run } from "../../src/scenario/index.ts";
 import { isThorough } from "../thorough.ts";
 import { axeFindings, browserTest, screenshot, thoroughTest } from "./browser.ts";
 import {
@@ -17,6 +17,14 @@ import {
 
 const FILE = "scenarios/consensus/leader-partition.yaml";
 const calm = { reducedMotion: "reduce" } as const;
+
+function runInNode(): Run {
+  const scenario = parseScenario(readFileSync(FILE, "utf8"), FILE);
+  if (!scenario.ok) throw new Error("the scenario is not valid");
+  const run = createRun(scenario.value, { trace: "full" });
+  while (run.advance() === "running");
+  return run;
+}
 
 /** Opens the standard scenario and moves the playhead to its end. */
 async function whole(page: Page): Promise<void> {
@@ -73,7 +81,7 @@ browserTest(
     await page.keyboard.press("f");
     await until("all is shown", async () => (await shownUs(page)) === 10e6);
     expect(await page.locator(".space-time-plot").evaluate(description)).toBe(
-      "It shows 7 nodes from 0.000 to 10.000 s: 2,298 played events.",
+      `It shows 7 nodes from 0.000 to 10.000 s: ${runInNode().cluster.kernel.trace.length.toLocaleString("en-US")} played events.`,
     );
     expect(await isFollowing(page)).toBe(false);
     const { left, width, middle } = await plot(page);
@@ -119,10 +127,7 @@ browserTest("when zoomed out, event counts under the pointer match the engine's 
   await whole(page);
   await page.keyboard.press("f");
   await until("all is shown", async () => (await shownUs(page)) === 10e6);
-  const scenario = parseScenario(readFileSync(FILE, "utf8"), FILE);
-  if (!scenario.ok) throw new Error("the scenario is not valid");
-  const run = createRun(scenario.value, { trace: "full" });
-  while (run.advance() === "running");
+  const run = runInNode();
   const { trace } = run.cluster.kernel;
   const { left, width, top, middle } = await plot(page);
   let looked = 0;

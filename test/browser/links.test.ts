@@ -334,7 +334,7 @@ browserTest("stores an edit in the URL immediately, even during playback", async
   await playSlowly(page);
   await page.getByRole("button", { name: "Play", exact: true }).click();
   await openInspector(page, "Settings");
-  const loss = page.getByLabel("loss", { exact: true });
+  const loss = page.getByLabel("message loss", { exact: true });
   await loss.fill("0.2");
   await loss.press("Enter");
   await waitForUrlState(page, "the value", (packed) => shownBranchIncludes(packed, '"path":"loss"'));

@@ -202,7 +202,6 @@ thoroughTest(
   async ({ visit }) => {
     const { page } = await visit(landing, phone);
     await waitForRun(page);
-    await page.getByRole("tab", { name: "Run" }).click();
     await openCompareChooser(page);
     const dialog = page.getByRole("dialog");
     const { x, width } = (await dialog.boundingBox())!;

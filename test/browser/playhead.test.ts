@@ -21,7 +21,7 @@ import {
 
 const button = (page: Page, name: string): Locator => page.getByRole("button", { name, exact: true });
 const announced = (page: Page): Promise<string | null> => page.locator("output.announcer").textContent();
-const searchField = (page: Page): Locator => page.getByRole("combobox", { name: /^Find a command/ });
+const searchField = (page: Page): Locator => page.getByRole("combobox", { name: "Search" });
 
 browserTest("reverse playback stops at the start of the run", async ({ visit }) => {
   const { page, problems } = await visit(landing);
@@ -125,7 +125,8 @@ browserTest(
     await scrubTo(page, 0.4);
     const find = async (text: string): Promise<void> => {
       await page.keyboard.press("Control+k");
-      await searchField(page).fill(text);
+      // The placeholder changes once the run's commands have loaded.
+      await page.getByPlaceholder(/commands, nodes/).fill(text);
       await page.getByRole("option").first().waitFor();
       await page.keyboard.press("Enter");
       await page.getByRole("dialog").waitFor({ state: "detached" });
@@ -154,9 +155,9 @@ browserTest(
     await page.locator(".charts .plot").first().waitFor();
     await page.keyboard.press("Control+k");
     await searchField(page).fill("zzzzz");
-    await page.getByText("Nothing found in this run or on this page.").waitFor();
+    await page.getByText("No results.").waitFor();
     await escape(page);
-    await find("split vote scenario");
+    await find("split vote lesson");
     await until("the other scenario is open", async () =>
       /split/i.test((await page.getByRole("heading", { level: 1 }).textContent()) ?? ""),
     );

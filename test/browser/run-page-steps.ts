@@ -264,6 +264,6 @@ export async function openFaults(mark: Locator): Promise<void> {
 export async function openCompareChooser(page: Page): Promise<void> {
   await page.keyboard.press("Control+k");
   await page.locator(".search-dialog input").fill("compare with another");
-  await page.locator(".search-dialog input").press("Enter");
+  await page.getByRole("option", { name: /^Compare with another run/ }).click();
   await page.getByRole("heading", { name: /^Compare .* with$/ }).waitFor();
 }

@@ -75,7 +75,7 @@ run: { until: 61s }
   expect(await page.locator(".replica-pip.down, .call-group .cross").count()).toBe(0);
   expect(await page.locator("body").innerText()).not.toMatch(/0 of 0|0 queued/);
   expect(await inspector(page).locator("p.look-fault").count()).toBe(0);
-  expect(await inspector(page).locator(".story li").first().innerText()).toContain("crash api1: ended");
+  expect(await inspector(page).locator(".why li").first().innerText()).toContain("crash api1: ended");
   const bar = (await page.locator(".fault-bar").last().boundingBox())!;
   const line = (await page.locator("line.computed").boundingBox())!;
   expect((bar.x - line.x) / line.width).toBeGreaterThan(59 / 61);
@@ -96,7 +96,7 @@ metrics: [recovery-time]
     const { page, problems } = await visit(await scenarioUrl("paused.yaml", source, 2_000_000));
     await waitForFingerprint(page);
     await page.getByText("2 operations: 1 ok, 0 fail, 0 unknown, 1 in flight").waitFor();
-    expect(await page.locator(".facts .long", { hasText: "recovery-time" }).textContent()).toMatch(
+    expect(await page.locator(".facts > div", { hasText: "recovery-time" }).textContent()).toMatch(
       /none.+\w+ \w+/,
     );
     expect(problems).toEqual([]);

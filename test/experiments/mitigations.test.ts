@@ -151,3 +151,23 @@ test("ranks by the fraction recovered before the recovery time, and names a winn
     "No mitigation is clearly better than the baseline",
   );
 });
+
+test("lists the runs of an unfinished first seed, but names no winner", () => {
+  const comparison = new MitigationComparison({ seeds: 3 });
+  const variants = ["Baseline", "A", "B"].map((name) => ({ name, change: "", set: [] }));
+  comparison.take([{ kind: "plan", title: "", diagnosis: undefined, variants, skipped: [] }]);
+  const run = {
+    kind: "run",
+    recovery: undefined,
+    hasStoppedEarly: false,
+    timesUs: [],
+    goodput: [],
+    offered: [],
+  } as const;
+  expect(comparison.result([0.2, 0.9].map((availability) => ({ ...run, availability })))).toMatchObject({
+    headline: "No result yet",
+    seeds: 0,
+    baseline: { availability: { value: 0.2 } },
+    mitigations: [{ name: "A", availability: { value: 0.9 } }],
+  });
+});

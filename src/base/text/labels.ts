@@ -52,6 +52,39 @@ export function formatFaultLabel(description: string): string {
   );
 }
 
+/** Short names by fault kind. `$` stands for the target. */
+const FAULT_NAMES: Readonly<Record<string, string>> = {
+  partition: "Partition",
+  heal: "Network healed",
+  cut: "Link cut",
+  "slow-link": "Slow link",
+  "packet-loss": "Packet loss",
+  duplicate: "Duplicate messages",
+  reorder: "Reordered messages",
+  crash: "$ crashed",
+  restart: "$ restarted",
+  pause: "$ paused",
+  resume: "$ resumed",
+  isolate: "$ isolated",
+  reconfigure: "$ reconfigured",
+};
+
+/**
+ * Returns a short name of a fault for a timeline or chart, such as `Partition`, `postgres paused` or `Load 300/s`.
+ * `formatFaultLabel` has the details.
+ */
+export function formatFaultName(description: string): string {
+  const text = description.replace(/ \[.*\]$/, "");
+  const [, kind = "", target = ""] = /^(\S+) (.*?)(?:: .*| for \S+)?$/.exec(text) ?? [];
+  if (kind === "load") return `Load ${/ to (\S+)/.exec(target)?.[1] ?? "change"}`;
+  if (Object.hasOwn(FAULT_NAMES, kind))
+    return FAULT_NAMES[kind]!.replace("$", () => target.replaceAll(" ", ", "));
+  const label = formatFaultLabel(text);
+  return kind === "operation"
+    ? label.slice("operation ".length)
+    : label.charAt(0).toUpperCase() + label.slice(1);
+}
+
 /** Formats the end of a fault, such as `partition n1 | n2 ends after 1200ms`. */
 function formatFaultEnd(ended: string, after: string): string {
   const isPlain = !Object.hasOwn(FORMATTERS, ended.split(" ", 1)[0]!);

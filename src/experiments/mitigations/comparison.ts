@@ -55,7 +55,7 @@ export interface MitigationRanking {
   readonly confidence: number;
   /** The times of the values of `goodput` and `offered`. Each value covers the interval that ends at its time. */
   readonly timesUs: readonly number[];
-  /** Absent until the first seed has finished. */
+  /** Absent until its first run has finished. */
   readonly baseline?: MitigationOutcome;
   /** Best first: by the fraction of runs that recovered, then by recovery time, then by availability. */
   readonly mitigations: readonly MitigationOutcome[];
@@ -109,12 +109,13 @@ export class MitigationComparison implements Experiment<MitigationJob, Mitigatio
       this.#rounds.push(results as readonly MitigationRun[]);
   }
 
-  result(): MitigationRanking {
+  /** @param partial - The runs so far of the first seed, in job order. They are ranked until that seed has finished. */
+  result(partial: readonly MitigationRun[] = []): MitigationRanking {
     const { confidence = CONFIDENCE } = this.#options;
     const { variants = [], skipped = [], diagnosis } = this.#plan ?? {};
-    const rounds = this.#rounds;
+    const rounds = this.#rounds.length === 0 ? [partial] : this.#rounds;
     const timesUs = rounds.flat().find(({ hasStoppedEarly }) => !hasStoppedEarly)?.timesUs ?? [];
-    const [baseline, ...others] = (rounds.length === 0 ? [] : variants).map((variant, index): Entry => {
+    const [baseline, ...others] = variants.slice(0, rounds[0]!.length).map((variant, index): Entry => {
       const runs = rounds.map((round) => (round[index]!.hasStoppedEarly ? undefined : round[index]!));
       const finished = runs.filter((run) => run !== undefined);
       return { runs, outcome: { ...variant, ...summarize(finished, confidence) } };
@@ -122,13 +123,13 @@ export class MitigationComparison implements Experiment<MitigationJob, Mitigatio
     const ranked = others.toSorted((a, b) => compareOutcomes(a.outcome, b.outcome));
     return {
       headline:
-        baseline !== undefined
+        baseline !== undefined && this.#rounds.length > 0
           ? headlineOf(baseline, ranked, confidence)
           : this.#plan?.variants.length === 0
             ? "No client sends a steady load, so there is nothing to mitigate"
             : "No result yet",
       ...(diagnosis !== undefined && { diagnosis }),
-      seeds: rounds.length,
+      seeds: this.#rounds.length,
       confidence,
       timesUs,
       ...(baseline !== undefined && { baseline: baseline.outcome }),

@@ -43,7 +43,9 @@ function toCell({ value, low, high }: SampleMean, unit: string, format: (value: 
 
 /** Returns sentences that say what the numbers cover and which standard mitigations were left out. */
 export function formatMitigationNotes(ranking: MitigationRanking): string[] {
-  const { seeds, confidence, baseline, mitigations, skipped } = ranking;
+  const { confidence, baseline, mitigations, skipped } = ranking;
+  // A ranking can include the runs of an unfinished first seed.
+  const seeds = Math.max(1, ranking.seeds);
   if (baseline === undefined) return [];
   const stopped = [baseline, ...mitigations].reduce((count, { runs }) => count + seeds - runs, 0);
   const reasons = Array.from(

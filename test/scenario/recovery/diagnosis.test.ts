@@ -142,7 +142,20 @@ it("finds no bottleneck in a system with spare capacity", () => {
   expect(diagnosis.detail).toContain("db, at 60% utilization");
 });
 
+it("finds a burst that is too short to count as congestion", () => {
+  // During a pause of 600 ms, 60 requests per second add up to 36.
+  const db = "db: { concurrency: 20, serviceTime: constant(20ms) }";
+  const { headline, detail, path } = diagnosisOf(
+    db,
+    "calls: db, rate: 60/s, policy: {}",
+    "{ at: 4.01s, pause: db, for: 600ms }",
+  );
+  expect([headline, path]).toEqual(["Requests piled up briefly at db", ["db"]]);
+  expect(detail).toMatch(/^At 4\.6 s, db had 3[5-7] requests in flight/);
+});
+
 it.each([
+  ["caches/stampede", { headline: "Cache misses piled up briefly at pages", isOngoing: false }],
   ["caches/cold-cache", { loop: "cache-misses", bottleneck: { system: "database", capacity: near(400) } }],
   ["overload/health-check-cascade", { loop: "ejections" }],
   [

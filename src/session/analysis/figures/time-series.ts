@@ -1,5 +1,5 @@
 /** Builds the time series of a run: those that a scenario declares as its key figure, and the standard charts. */
-import { formatFaultLabel } from "../../../base/index.ts";
+import { formatFaultName } from "../../../base/index.ts";
 import { parseSeries, RATE_UNIT, SERIES, type Figure, type SeriesName } from "../../../scenario/index.ts";
 import type { RunInfo } from "../../api.ts";
 import { isMeasured, type CallGroup } from "../load/call-graph.ts";
@@ -31,7 +31,7 @@ export function faultMarksOf({ info, data }: RunSoFar): FaultMark[] {
   return data.faults.spans
     .filter(({ kind }) => !REPAIRS.includes(kind))
     .map(({ text, startUs, endUs = info.untilUs }) => ({
-      label: formatFaultLabel(text).replace(/ \[.*\]$/, ""),
+      label: formatFaultName(text),
       fromUs: startUs,
       toUs: endUs,
     }));

@@ -2,7 +2,6 @@ import { Tabs } from "radix-ui";
 import { useEffect, type ReactNode } from "react";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
-import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { BuildPanel } from "../../views/build/build-panel.tsx";
 import { ComponentPanel } from "../../views/build/component-panel.tsx";
 import { ScenarioView } from "../../views/editor/on-demand.tsx";
@@ -10,11 +9,8 @@ import { UndoRedo } from "../../views/inject/fault-tools.tsx";
 import { PlaybackBar } from "../../views/playback/playback-bar.tsx";
 import { setEditing, useTopologyEdit } from "../../views/topology/editing/edit-store.ts";
 import { TopologyView } from "../../views/topology/topology-view.tsx";
+import { Parameters } from "../../views/inspector/parameters/parameters.tsx";
 import "../../views/inspector/inspector.css";
-
-const Parameters = onDemandWithoutSuspense(
-  async () => (await import("../../views/inspector/parameters/parameters.tsx")).Parameters,
-);
 
 /** Edits the scenario as a diagram or as YAML. Every valid edit reruns the simulation. */
 export function EditTab(): ReactNode {

@@ -13,7 +13,6 @@ export function InputErrors(): ReactNode {
   const errors = useRun((state) => state.errors);
   const hasRun = useRun((state) => state.info !== undefined);
   const rejectedSource = useRun((state) => state.rejectedSource);
-  if (errors.length === 0) return null;
   const uniqueKey = createUniqueKeys();
   return (
     <>

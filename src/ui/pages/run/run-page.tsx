@@ -1,10 +1,9 @@
 import { Suspense, useEffect, type ReactNode } from "react";
-import { InputErrors } from "./input-errors-on-demand.tsx";
 import { RunBar, useWorkspaceTab } from "./run-bar.tsx";
 import { SiteHeader } from "../../views/site/site-header.tsx";
 import { scenarioName } from "../../shared/catalog/scenarios.ts";
 import { useSearchCommands, type PageCommands } from "../../views/search/search-store.ts";
-import { CompareChooser, prefetchDiagram } from "../../views/compare/on-demand.tsx";
+import { useCompareChooser } from "../../views/compare/compare-store.ts";
 import { FaultMenu, loadMenus, PartitionDialog } from "../../views/inject/on-demand.ts";
 import { useFaultMenu } from "../../views/inject/fault-menu-store.ts";
 import { usePartitioning } from "../../views/inject/partition-store.ts";
@@ -67,7 +66,6 @@ export function RunPage({ route, visit }: Props): ReactNode {
       </div>
       <Narration />
       <LazyDialogs />
-      <CompareChooser />
     </div>
   );
 }
@@ -75,17 +73,14 @@ export function RunPage({ route, visit }: Props): ReactNode {
 function Content(): ReactNode {
   const Tab = TABS[useWorkspaceTab()];
   const phase = useRun((state) => state.phase);
-  const failedToOpen = useRun((state) => state.info === undefined && state.errors.length > 0);
+  const hasErrors = useRun((state) => state.errors.length > 0);
+  const failedToOpen = useRun((state) => state.info === undefined) && hasErrors;
   const isMap = useView((state) => state.models !== undefined) && phase === "ready";
   if (failedToOpen || phase === "bug")
-    return (
-      <main className="center">
-        <Suspense fallback={null}>{phase === "bug" ? <EngineStopped /> : <InputErrors />}</Suspense>
-      </main>
-    );
+    return <main className="center">{phase === "bug" ? <EngineStopped /> : <InputErrors />}</main>;
   return (
     <>
-      <InputErrors />
+      {hasErrors && <InputErrors />}
       <Suspense fallback={loading}>{isMap ? <MapPage /> : <Tab />}</Suspense>
     </>
   );
@@ -110,7 +105,10 @@ const TABS = {
   ),
 };
 const Narration = onDemandWithoutSuspense(async () => (await import("./narration.tsx")).Story);
-const EngineStopped = onDemand(async () => (await import("./engine-stopped.tsx")).EngineStopped);
+const InputErrors = onDemandWithoutSuspense(async () => (await import("./input-errors.tsx")).InputErrors);
+const EngineStopped = onDemandWithoutSuspense(
+  async () => (await import("./engine-stopped.tsx")).EngineStopped,
+);
 const MapPage = onDemand(async () => (await import("../../views/consistency-map/map-page.tsx")).MapPage);
 const Help = onDemand(async () => (await import("./help.tsx")).Help);
 const loadCommands = async (): Promise<PageCommands> => (await import("./commands/commands.ts")).runCommands;
@@ -122,10 +120,12 @@ const loadCommands = async (): Promise<PageCommands> => (await import("./command
 function prefetchModules(): void {
   if (runNow().info !== undefined) void sendToEngine((api) => api.prepare());
   void loadRunTab().catch(() => {});
-  prefetchDiagram();
   loadMenus();
   void loadCommands().catch(() => {});
 }
+const CompareChooser = onDemand(
+  async () => (await import("../../views/compare/compare-chooser.tsx")).CompareChooser,
+);
 const ShareDialog = onDemand(async () => (await import("../../views/share/share-dialog.tsx")).ShareDialog);
 
 /** Renders the dialogs that are excluded from the initial bundle because many users never open them. */
@@ -133,6 +133,7 @@ function LazyDialogs(): ReactNode {
   const hasMenu = useFaultMenu((state) => state.target !== undefined || state.form !== undefined);
   const isPartitionDialogOpen = usePartitioning((state) => state.mode === "list");
   const isHelpOpen = useView((state) => state.isHelpOpen);
+  const isChooserOpen = useCompareChooser((state) => state.isOpen);
   useSearchCommands(loadCommands);
   const isShareOpen = useShare((state) => state.isOpen);
   useEffect(() => {
@@ -144,6 +145,7 @@ function LazyDialogs(): ReactNode {
       {hasMenu && <FaultMenu />}
       {isPartitionDialogOpen && <PartitionDialog />}
       {isHelpOpen && <Help />}
+      {isChooserOpen && <CompareChooser />}
       {isShareOpen && <ShareDialog />}
     </Suspense>
   );

@@ -1,7 +1,10 @@
 import { ChevronDownIcon, ChevronUpIcon } from "lucide-react";
 import { Tabs } from "radix-ui";
 import type { ReactNode } from "react";
-import { Diagrams, Topologies } from "../../views/compare/on-demand.tsx";
+import { CompareDiagram } from "../../views/compare/compare-diagram.tsx";
+import { CompareTopology } from "../../views/compare/compare-topology.tsx";
+import { SpaceTime } from "../../views/diagram/space-time.tsx";
+import { TopologyView } from "../../views/topology/topology-view.tsx";
 import { ZoomTools } from "../../views/diagram/zoom-tools.tsx";
 import { Inspector } from "../../views/inspector/inspector.tsx";
 import { useIsPhone, useIsTall } from "../../shared/browser/use-media.ts";
@@ -78,13 +81,23 @@ function Views({ isStacked }: { readonly isStacked: boolean }): ReactNode {
           {isStacked && <TopologyToggle />}
         </div>
       </div>
-      {isCompared && id !== "space-time" && id !== "topology" && <p>Run A only. Swap to see run B.</p>}
+      {isCompared && id !== "space-time" && id !== "topology" && (
+        <p>Run A only. Swap to see run B, or use the Compare tab to see both.</p>
+      )}
       <Tabs.Content className="view-body" value={id} tabIndex={-1}>
         {isCounted && showsEvents ? <NoEventsNotice /> : <Component />}
       </Tabs.Content>
       <Computing />
     </Tabs.Root>
   );
+}
+
+function Topologies(): ReactNode {
+  return useCompared((state) => state.info !== undefined) ? <CompareTopology /> : <TopologyView />;
+}
+
+function Diagrams(): ReactNode {
+  return useCompared((state) => state.info !== undefined) ? <CompareDiagram /> : <SpaceTime />;
 }
 
 /** Shows the topology. For a run with services, the default charts appear below it. */

@@ -4,30 +4,21 @@ import { createUniqueKeys } from "./unique-keys.ts";
 export interface Fact {
   readonly label: string;
   readonly value: ReactNode;
-  /** Whether the value gets its own row. Default: true if it is too long for one column. */
-  readonly isLong?: boolean;
 }
 
-/** Renders label-value pairs in two columns. Long values span both. */
+/** Renders one row per label and value. Skips a fact whose value is undefined. */
 export function Facts({ facts }: { readonly facts: readonly Fact[] }): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
     <dl className="facts">
-      {facts.map(({ label, value, isLong }) => (
-        <div key={uniqueKey(label)} className={(isLong ?? isTooLong(label, value)) ? "long" : ""}>
-          <dt>{label}</dt>
-          <dd>{value}</dd>
-        </div>
-      ))}
+      {facts
+        .filter(({ value }) => value !== undefined)
+        .map(({ label, value }) => (
+          <div key={uniqueKey(label)}>
+            <dt>{label}</dt>
+            <dd>{value}</dd>
+          </div>
+        ))}
     </dl>
   );
-}
-
-/** Renders the label-value rows in which a node's program reports its state. */
-export function RowFacts({ rows }: { readonly rows: readonly (readonly [string, string])[] }): ReactNode {
-  return <Facts facts={rows.map(([label, value]) => ({ label, value }))} />;
-}
-
-function isTooLong(label: string, value: ReactNode): boolean {
-  return typeof value !== "string" || label.length + value.length > 17;
 }

@@ -1,58 +1,37 @@
-import { Popover } from "radix-ui";
-import { useState, type FormEvent, type ReactNode } from "react";
+import { useState, type FormEvent, type ReactNode, type RefObject } from "react";
 import type { BranchInfo } from "../../../session/index.ts";
-import { compareWith, removeBranch, renameBranch, showBranch } from "../../run/engine/run-controller.ts";
+import { compareWith, removeBranch, renameBranch } from "../../run/engine/run-controller.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
-import { setBranchList } from "./branch-list-store.ts";
+import { setBranchList, switchBranch } from "./branch-list-store.ts";
 import type { TreeBranch } from "./branch-tree.ts";
+import { PopoverPanel } from "../../shared/components/popover-panel.tsx";
 
 /** Lists all branches in a popover, with controls to show, compare, rename, and delete them. */
-export function BranchList({ children }: { readonly children: ReactNode }): ReactNode {
+export function BranchList({ button }: { readonly button: RefObject<HTMLButtonElement | null> }): ReactNode {
   const info = useRun((state) => state.info);
   return (
-    <Popover.Root open onOpenChange={setBranchList}>
-      <Popover.Anchor asChild>{children}</Popover.Anchor>
-      <Popover.Portal>
-        <Popover.Content
-          className="branch-list popover"
-          align="start"
-          side="top"
-          collisionPadding={8}
-          aria-label="Branches of this run"
-          onOpenAutoFocus={focusShownBranch}
-          onInteractOutside={(event) => isOpener(event.target) && event.preventDefault()}
-        >
-          <h2>Branches</h2>
-          <p className="quiet">Changing the past creates a branch. The original run stays here.</p>
-          <ul>
-            {inTreeOrder(info?.branches ?? []).map(({ branch, depth }) => (
-              <Branch key={branch.id} branch={branch} depth={depth} isShown={branch.id === info?.branch} />
-            ))}
-          </ul>
-        </Popover.Content>
-      </Popover.Portal>
-    </Popover.Root>
+    <PopoverPanel
+      label="Branches of this run"
+      className="branch-list"
+      button={button}
+      onClose={() => setBranchList(false)}
+    >
+      <h2>Branches</h2>
+      <p className="quiet">Changing the past creates a branch. The original run stays here.</p>
+      <ul>
+        {inTreeOrder(info?.branches ?? []).map(({ branch, depth }) => (
+          <Branch key={branch.id} branch={branch} depth={depth} isShown={branch.id === info?.branch} />
+        ))}
+      </ul>
+    </PopoverPanel>
   );
 }
 
-/** Focuses the displayed branch and scrolls it into view. */
-function focusShownBranch(event: Event): void {
-  const list = event.currentTarget instanceof Element ? event.currentTarget : undefined;
-  const shown = list?.querySelector<HTMLElement>('[aria-current="true"]');
-  if (shown === undefined || shown === null) return;
-  event.preventDefault();
-  shown.focus();
-  shown.scrollIntoView({ block: "nearest" });
-}
-
-/**
- * Returns whether the target is the list's toggle button. A click on that button must not count as an outside click:
- * that would close the list, and the button would then reopen it.
- */
-function isOpener(target: EventTarget | null): boolean {
-  return target instanceof Element && target.closest(".branch-name.shown") !== null;
+/** Focuses the displayed branch after the popover has been positioned, which also scrolls it into view. */
+function focusSoon(button: HTMLButtonElement | null): void {
+  requestAnimationFrame(() => button?.focus());
 }
 
 interface BranchProps {
@@ -68,14 +47,20 @@ function Branch({ branch, depth, isShown }: BranchProps): ReactNode {
   const { id, name } = branch;
   const show = (): void => {
     setBranchList(false);
-    void showBranch(id).then(() => announce(`Branch ${name}, at the same time`));
+    switchBranch(id, name);
   };
   return (
     <li style={{ paddingLeft: Math.min(depth, MAX_INDENT_DEPTH) * 16 }} className={isShown ? "shown" : ""}>
       {isNaming ? (
         <NameField branch={branch} onDone={() => setNaming(false)} />
       ) : (
-        <button type="button" className="branch-show" aria-current={isShown} onClick={show}>
+        <button
+          ref={isShown ? focusSoon : undefined}
+          type="button"
+          className="branch-show"
+          aria-current={isShown}
+          onClick={show}
+        >
           {name}
         </button>
       )}

@@ -1,15 +1,15 @@
 import { ChevronDownIcon } from "lucide-react";
-import { Suspense, type ReactNode } from "react";
-import { showBranch } from "../../run/engine/run-controller.ts";
+import { useRef, type ReactNode } from "react";
 import { formatSeconds } from "../../shared/format/time.ts";
-import { announce } from "../../shared/components/announcer.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
 import type { TimelineRows } from "../common/timeline-scale.ts";
-import { setBranchList, useBranchList } from "./branch-list-store.ts";
-import { BranchList } from "./on-demand.ts";
+import { setBranchList, switchBranch, useBranchList } from "./branch-list-store.ts";
 import type { BranchRows } from "./branch-tree.ts";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import "./branches.css";
+
+const BranchList = onDemandWithoutSuspense(async () => (await import("./branch-list.tsx")).BranchList);
 
 /**
  * Labels the timeline rows with their branch names. Clicking the displayed branch's label opens the list of all
@@ -32,7 +32,7 @@ export function BranchNames({
           style={{ top: branches + index * pitch - 12 }}
           title={name === description || description === "" ? name : `${name}: ${description}`}
           aria-label={`Show branch ${name}, another run from ${formatSeconds(startUs)} seconds on`}
-          onClick={() => switchTo(id, name)}
+          onClick={() => switchBranch(id, name)}
         >
           <span>{name}</span>
         </button>
@@ -51,36 +51,31 @@ export function BranchNames({
   );
 }
 
-function switchTo(id: number, name: string): void {
-  void showBranch(id).then(() => announce(`Branch ${name}, at the same time`));
-}
-
 /** Shows the displayed branch's name as a button that opens the branch list. The list loads on first use. */
 export function BranchesButton({ top }: { readonly top?: number }): ReactNode {
   const name = useRun((state) => state.info?.branches.find(({ id }) => id === state.info?.branch)?.name);
   const count = useRun((state) => state.info?.branches.length ?? 1);
   const isOpen = useBranchList((state) => state.isOpen);
   const isHidden = useIsHidden("branches");
+  const button = useRef<HTMLButtonElement>(null);
   if (name === undefined || isHidden) return null;
-  const button = (
-    <button
-      type="button"
-      className="small branch-name shown"
-      {...(top === undefined ? {} : { style: { top } })}
-      title={name}
-      aria-haspopup="dialog"
-      aria-expanded={isOpen}
-      aria-label={`Branch ${name}, ${count} in all: list of branches`}
-      onClick={() => setBranchList(!isOpen)}
-    >
-      <span>{name}</span>
-      <ChevronDownIcon />
-    </button>
-  );
-  if (!isOpen) return button;
   return (
-    <Suspense fallback={button}>
-      <BranchList>{button}</BranchList>
-    </Suspense>
+    <>
+      <button
+        ref={button}
+        type="button"
+        className="small branch-name shown"
+        style={{ top }}
+        title={name}
+        aria-haspopup="dialog"
+        aria-expanded={isOpen}
+        aria-label={`Branch ${name}, ${count} in all: list of branches`}
+        onClick={() => setBranchList(!isOpen)}
+      >
+        <span>{name}</span>
+        <ChevronDownIcon />
+      </button>
+      {isOpen && <BranchList button={button} />}
+    </>
   );
 }

@@ -1,25 +1,19 @@
 import { useState, type ReactNode } from "react";
 import { overlayRuns } from "../../../session/index.ts";
 import { compareWith, showBranch } from "../../run/engine/run-controller.ts";
-import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { useCompared, useRun, type RunState } from "../../run/state/run-store.ts";
 import { shortName } from "../../shared/components/fit-text.ts";
-import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { branchNameOf, CompareVerdicts } from "./compare-panels.tsx";
 import { CompareHead, Overlay } from "./compare-parts.tsx";
 import { CompareTopology } from "./compare-topology.tsx";
 import { hasMitigations } from "./mitigation-store.ts";
-
-const CompareDiagram = onDemandWithoutSuspense(
-  async () => (await import("./compare-diagram.tsx")).CompareDiagram,
-);
+import { CompareDiagram } from "./compare-diagram.tsx";
 
 const MAX_LABEL_LENGTH = 24;
 
 /** Compares the open branch (A) with another (B): their outcomes, their load, and then their topologies and events. */
 export function CompareBranches(): ReactNode {
   const runs = [useRun((state) => state), useCompared()] as const;
-  const withheld = useLesson(isWithheld);
   const [hasDiagram, setHasDiagram] = useState(false);
   const sides = runs.flatMap((run) => {
     const { info, data } = run;
@@ -27,20 +21,17 @@ export function CompareBranches(): ReactNode {
       ? []
       : { ...run, info, data, label: shortName(branchNameOf(run), MAX_LABEL_LENGTH) };
   });
-  const overlay = withheld || sides.length < 2 ? undefined : overlayRuns(sides);
+  const overlay = sides.length < 2 ? undefined : overlayRuns(sides);
   const hasEvents = runs.every(({ info }) => info?.isCounted !== true);
   return (
     <>
-      <CompareHead
-        headline={withheld ? runs.map(branchNameOf).join(" and ") : headlineOf(runs)}
-        actions={<BackToMitigations runs={runs} />}
-      />
+      <CompareHead headline={headlineOf(runs)} actions={<BackToMitigations runs={runs} />} />
       {overlay !== undefined && <Overlay {...overlay} />}
       <div className={runs[0].data?.samples === undefined ? "compare-runs" : "compare-runs with-services"}>
-        <CompareVerdicts />
-        <div className="center">
-          <CompareTopology hidesDivergence />
-        </div>
+        <section className="panel">
+          <CompareVerdicts />
+        </section>
+        <CompareTopology hidesDivergence />
       </div>
       {hasEvents && (
         <details onToggle={(event) => setHasDiagram(event.currentTarget.open)}>

@@ -1,4 +1,3 @@
-import { Dialog } from "radix-ui";
 import { useState, type FormEvent, type ReactNode } from "react";
 import type { Change, RunInfo } from "../../../session/index.ts";
 import { compareWith, edit, renameBranch, showBranch } from "../../run/engine/run-controller.ts";
@@ -9,7 +8,7 @@ import { seek } from "../../run/state/player.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { setCompareChooser } from "./compare-store.ts";
 import { defaultComparisonScenario } from "./default-comparison.ts";
-import "../../shared/components/dialog.css";
+import { Dialog } from "../../shared/components/dialog.tsx";
 import "./compare.css";
 
 /**
@@ -21,15 +20,13 @@ export function CompareChooser(): ReactNode {
   if (info === undefined) return null;
   const name = info.branches.find(({ id }) => id === info.branch)?.name;
   return (
-    <Dialog.Root open onOpenChange={setCompareChooser}>
-      <Dialog.Portal>
-        <Dialog.Overlay className="dialog-ground" />
-        <Dialog.Content className="dialog compare-chooser" aria-describedby={undefined}>
-          <Dialog.Title>Compare {name} with</Dialog.Title>
-          <Choice info={info} />
-        </Dialog.Content>
-      </Dialog.Portal>
-    </Dialog.Root>
+    <Dialog
+      title={`Compare ${name} with`}
+      className="compare-chooser"
+      onClose={() => setCompareChooser(false)}
+    >
+      <Choice info={info} />
+    </Dialog>
   );
 }
 
@@ -143,12 +140,9 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
           {problem}
         </p>
       )}
-      <p className="compare-ends actions">
-        <button type="submit" className="primary">
-          Compare
-        </button>
-        <Dialog.Close type="button">Cancel</Dialog.Close>
-      </p>
+      <button type="submit" className="primary">
+        Compare
+      </button>
     </form>
   );
 }

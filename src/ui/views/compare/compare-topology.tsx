@@ -3,7 +3,6 @@ import { useEffect, useMemo, useState, type ReactNode } from "react";
 import { compareWith, findDivergence, showBranch } from "../../run/engine/run-controller.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { RunResult } from "../common/run-result.tsx";
-import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { TopologyView } from "../topology/topology-view.tsx";
 import { TopologyHeader } from "../topology/topology-header.tsx";
@@ -37,7 +36,7 @@ export function CompareTopology({
     };
   }, []);
   return (
-    <section className="topology comparing" aria-label="Topologies of two runs">
+    <section className="comparing" aria-label="Topologies of two runs">
       <TopologyHeader>
         {isHidden ? (
           <button type="button" className="textual" onClick={() => setHidden(false)}>
@@ -166,12 +165,11 @@ function useOtherOutcome(): OutcomeProps | undefined {
   const a = useRun((state) => (state.done ? state.data?.operations : undefined));
   const b = useCompared((state) => (state.done ? state.data?.operations : undefined));
   const names = useRun((state) => state.info?.nodes);
-  const withheld = useLesson(isWithheld);
   const found = useMemo(
     () => (a === undefined || b === undefined ? undefined : differingOperation(a, b)),
     [a, b],
   );
-  if (found === undefined || withheld) return undefined;
+  if (found === undefined) return undefined;
   return { ...found, client: names?.[found.node]?.name ?? "" };
 }
 

@@ -54,20 +54,22 @@ export function startMitigations(info: RunInfo, seeds = useMitigations.getState(
   const comparison = new MitigationComparison({ seeds, diagnosedSeed: info.seed });
   const jobs = mitigationJobs({ file: info.file, text: info.text, set: [] });
   const [startMs, cached] = [performance.now(), cache.size];
-  let rankedRuns = -1;
+  const outputs: MitigationOutput[] = [];
+  const onResults = (results: readonly MitigationOutput[]): void => void outputs.push(...results);
   const onProgress = (progress: ExperimentProgress): void => {
     const computed = cache.size - cached;
     const remainingMs =
       computed < 3
         ? undefined
         : ((performance.now() - startMs) / computed) * (progress.expected - progress.runs);
-    useMitigations.setState({ progress, remainingMs });
-    if (comparison.progress.runs === rankedRuns) return;
-    rankedRuns = comparison.progress.runs;
-    useMitigations.setState({ ranking: comparison.result() });
+    useMitigations.setState({
+      progress,
+      remainingMs,
+      ranking: comparison.result(outputs.filter((output) => output.kind === "run")),
+    });
   };
   const executor = withCache(own.executor(jobs), cache, (job) => JSON.stringify(job));
-  runExperiment(comparison, executor, { signal: own.signal, onProgress }).then(
+  runExperiment(comparison, executor, { signal: own.signal, onProgress, onResults }).then(
     () => own.signal.aborted || stopMitigations("done"),
     (error: unknown) =>
       own.signal.aborted || stopMitigations("failed", error instanceof Error ? error.message : String(error)),

@@ -52,7 +52,9 @@ export function Mitigations({ info }: { readonly info: RunInfo }): ReactNode {
     <>
       <CompareHead
         headline={
-          baseline === undefined && isRunning ? "Trying mitigations…" : (ranking?.headline ?? "No result yet")
+          isRunning && (ranking?.seeds ?? 0) === 0
+            ? "Trying mitigations…"
+            : (ranking?.headline ?? "No result yet")
         }
       >
         {ranking?.diagnosis !== undefined && `Baseline: ${ranking.diagnosis.headline}. `}
@@ -89,7 +91,7 @@ function Progress({ info }: { readonly info: RunInfo }): ReactNode {
     <span className="compare-progress" role={phase === "failed" ? "alert" : undefined}>
       {phase === "failed"
         ? `The comparison failed: ${error}`
-        : `Canceled after ${pluralize(ranking?.seeds ?? 0, "seed")}.`}
+        : `Canceled after ${pluralize(ranking?.seeds ?? 0, "complete seed")}.`}
       <button type="button" className="textual" onClick={() => startMitigations(info)}>
         Resume
       </button>

@@ -2,48 +2,33 @@ import type { ReactNode } from "react";
 import { formatInstant, formatNumber } from "../../../base/index.ts";
 import { loadOf, type Diagnosis } from "../../../session/index.ts";
 import { compareWith } from "../../run/engine/run-controller.ts";
-import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
 import { openExperiment } from "../experiments/open-experiment.ts";
 import { IncidentEvents } from "../services/incident-list.tsx";
 import { incidentTimeline } from "../services/incident-timeline.ts";
+import { Facts } from "../../shared/components/facts.tsx";
 import "./diagnosis-panel.css";
 
 /** Names the bottleneck and the feedback loop of the run, and leads to the experiments that address them. */
 export function DiagnosisPanel(): ReactNode {
   const diagnosis = useRun((state) => state.report?.diagnosis);
-  const withheld = useLesson(isWithheld);
-  if (diagnosis === undefined || withheld) return null;
+  if (diagnosis === undefined) return null;
   const { headline, detail, bottleneck, path, fromUs, toUs } = diagnosis;
+  const facts = [
+    { label: "Path", value: path.length > 1 ? path.join(" → ") : undefined },
+    { label: "Capacity", value: bottleneck?.capacity && `${formatNumber(bottleneck.capacity)} req/s` },
+    { label: "Measured", value: `${formatInstant(fromUs)} to ${formatInstant(toUs)}` },
+  ];
   return (
     <section className="panel diagnosis" aria-label="Diagnosis">
       <h2>{headline}</h2>
       <p className="diagnosis-detail">{detail}</p>
-      {path.length > 0 && (
-        <>
-          <KeyEvents diagnosis={diagnosis} />
-          <dl>
-            {path.length > 1 && <Fact name="Path" value={path.join(" → ")} />}
-            {bottleneck?.capacity !== undefined && (
-              <Fact name="Capacity" value={`${formatNumber(bottleneck.capacity)} req/s`} />
-            )}
-            <Fact name="Measured" value={`${formatInstant(fromUs)} to ${formatInstant(toUs)}`} />
-          </dl>
-        </>
-      )}
+      {path.length > 0 && <Facts facts={facts} />}
+      {path.length > 0 && <KeyEvents diagnosis={diagnosis} />}
       <Actions />
     </section>
-  );
-}
-
-function Fact({ name, value }: { readonly name: string; readonly value: string }): ReactNode {
-  return (
-    <div>
-      <dt>{name}</dt>
-      <dd>{value}</dd>
-    </div>
   );
 }
 

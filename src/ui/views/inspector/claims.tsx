@@ -1,8 +1,6 @@
 import type { ReactNode } from "react";
 import type { RunReport, Verdict } from "../../../session/index.ts";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
-import { isExplained, useLesson } from "../../run/state/lesson-store.ts";
-import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { VariantClaims } from "./variant-claims.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
@@ -13,17 +11,11 @@ import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
  */
 export function Claims({ claims }: Pick<RunReport, "claims">): ReactNode {
   const hasVariantClaims = useRun((state) => (state.info?.claimsElsewhere.length ?? 0) > 0);
-  const seenUs = usePlayhead((state) => state.seenUs);
-  // The claims give away the answer to the lesson's question. Hide them until the lesson itself reveals and explains
-  // that answer.
-  const isRevealed = useLesson((state) => isExplained(state, seenUs));
-  if (!isRevealed || (claims.length === 0 && !hasVariantClaims)) return null;
+  if (claims.length === 0 && !hasVariantClaims) return null;
   const uniqueKey = createUniqueKeys();
   return (
     <>
-      <h3>
-        <span>Claims</span>
-      </h3>
+      <h3>Claims</h3>
       <ul className="verdicts claims">
         {claims.map(({ description, verdict, found, expect, failed, isForOtherSettings }) => (
           <li key={uniqueKey(description)}>
@@ -40,7 +32,7 @@ export function Claims({ claims }: Pick<RunReport, "claims">): ReactNode {
                   Written for other settings. With yours, its condition is {CONDITION_LABELS[verdict]}.
                 </span>
               )}
-              <Failed failed={failed} />
+              {failed !== undefined && <span className="quiet"> Failed: {failed}.</span>}
               {verdict === "unknown" && (
                 <span className="quiet">
                   {" "}
@@ -55,10 +47,6 @@ export function Claims({ claims }: Pick<RunReport, "claims">): ReactNode {
       </ul>
     </>
   );
-}
-
-function Failed({ failed }: { readonly failed: string | undefined }): ReactNode {
-  return failed === undefined ? null : <span className="quiet"> Failed: {failed}.</span>;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { Suspense, useEffect, useState, type ReactNode } from "react";
+import { useState, type ReactNode } from "react";
 import { MoveRightIcon } from "lucide-react";
 import {
   coneCounts,
@@ -14,8 +14,6 @@ import { currentLightCone } from "../diagram/build-scene.ts";
 import { eventDetail } from "../../run/engine/run-controller.ts";
 import { formatWordList } from "../../shared/format/list.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
-import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
-import { onDemand } from "../../shared/components/on-demand.tsx";
 import { useRetry } from "../../shared/browser/use-retry.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { goToEvent } from "../../run/state/player.ts";
@@ -30,8 +28,9 @@ import { formatTime } from "../../../base/index.ts";
 import { openFaultMenu } from "../inject/fault-menu-store.ts";
 import { formatDropReason } from "../../run/data/event-labels.ts";
 import { Facts } from "../../shared/components/facts.tsx";
-
-const ViolationStory = onDemand(async () => (await import("./violation-story.tsx")).ViolationStory);
+import { useAsync } from "../../shared/browser/use-async.ts";
+import { TimedList } from "../common/timed-list.tsx";
+import { ViolationStory } from "./violation-story.tsx";
 
 /**
  * Shows an event. If the event is the delivery or drop of a message that is still in flight at the playhead, shows that
@@ -44,12 +43,14 @@ export function EventPanel({ event }: { readonly event: number }): ReactNode {
     const cause = data.columns.cause[event]!;
     return isMessage(data.columns.kind[event]!) && (cause === NO_CAUSE || cause <= state.event);
   });
-  return isInFlight ? <FlightPanel record={event} /> : <EventDetails event={event} />;
+  // The key makes the panel fetch the event's details again after an edit.
+  const text = useRun((state) => state.info?.text);
+  return isInFlight ? <FlightPanel record={event} /> : <EventDetails key={text} event={event} />;
 }
 
 /** Shows an event with its effects, its causes, and the size of its causal cone. */
 function EventDetails({ event }: { readonly event: number }): ReactNode {
-  const detail = useEventDetail(event);
+  const detail = useAsync(event, eventDetail);
   if (detail === undefined) return <p className="quiet">Loading…</p>;
   const uniqueKey = createUniqueKeys();
   return (
@@ -81,7 +82,6 @@ function EventDetails({ event }: { readonly event: number }): ReactNode {
  */
 function EventViolations({ event }: { readonly event: number }): ReactNode {
   const checks = useRun((state) => state.report?.checks);
-  const isHidden = useLesson(isWithheld);
   const violated = checks?.filter((check) => check.verdict === "invalid" && check.event === event) ?? [];
   const [first] = violated;
   // A list of reads and writes is enough to explain a violation. A list of endpoint requests also needs the check's
@@ -90,19 +90,14 @@ function EventViolations({ event }: { readonly event: number }): ReactNode {
     ({ data }) =>
       first?.witness?.some((entry) => data?.operations.ofEntry(entry)?.endpoint !== undefined) ?? true,
   );
-  if (isHidden || first === undefined) return null;
+  if (first === undefined) return null;
   return (
     <section className="violated">
       <h3>
-        <span>
-          Why {formatWordList(violated.map(({ name }) => name))} {violated.length === 1 ? "is" : "are"}{" "}
-          violated
-        </span>
+        Why {formatWordList(violated.map(({ name }) => name))} {violated.length === 1 ? "is" : "are"} violated
       </h3>
       {needsReason && <p>{first.why}</p>}
-      <Suspense fallback={null}>
-        <ViolationStory check={first} />
-      </Suspense>
+      <ViolationStory check={first} />
     </section>
   );
 }
@@ -124,28 +119,16 @@ function CauseChain({ detail, event }: { readonly detail: EventDetail; readonly 
   const [isExpanded, setExpanded] = useState(false);
   const shown = isExpanded ? detail.why : detail.why.slice(0, SHOWN_CAUSES);
   const hidden = detail.why.length - shown.length;
+  const items = shown.map(({ index, timeUs, text, times }) => ({
+    time: formatSeconds(timeUs),
+    text: times > 1 ? `${text}, ${times === 2 ? "twice" : `${formatInteger(times)} times`} in a row` : text,
+    isCurrent: index === event,
+    onClick: () => goToEvent(index),
+  }));
   return (
     <>
-      <h3>
-        <span>Causal chain</span>
-      </h3>
-      <ol className="why">
-        {shown.map(({ index, timeUs, text, times }) => (
-          <li key={index}>
-            <button type="button" aria-current={index === event} onClick={() => goToEvent(index)}>
-              <span>{formatSeconds(timeUs)}</span>
-              <span>
-                {text}
-                {times > 1 && (
-                  <span className="quiet">
-                    , {times === 2 ? "twice" : `${formatInteger(times)} times`} in a row
-                  </span>
-                )}
-              </span>
-            </button>
-          </li>
-        ))}
-      </ol>
+      <h3>Causal chain</h3>
+      <TimedList label="Causal chain" items={items} />
       {hidden > 0 && (
         <button type="button" className="textual xs" onClick={() => setExpanded(true)}>
           {hidden === 1 ? "1 earlier cause" : `${hidden} earlier causes`}
@@ -185,23 +168,6 @@ function Cone({ event }: { readonly event: number }): ReactNode {
   );
 }
 
-function useEventDetail(event: number): EventDetail | undefined {
-  const [detail, setDetail] = useState<EventDetail>();
-  const text = useRun((state) => state.info?.text);
-  useEffect(() => {
-    // The scenario text is in the dependency list so that the event's details are fetched again after an edit.
-    if (text === undefined) return;
-    let isStale = false;
-    void eventDetail(event).then((result) => {
-      if (!isStale) setDetail(result);
-    });
-    return () => {
-      isStale = true;
-    };
-  }, [event, text]);
-  return detail?.index === event ? detail : undefined;
-}
-
 /**
  * Shown if the user navigated to this event from an entry in a node's replicated log. Says whether the node appends the
  * entry here or learns of its commit, and offers a button that jumps to the other of those two events.
@@ -227,14 +193,13 @@ function EntryTrailNote({ event }: { readonly event: number }): ReactNode {
 }
 
 interface Effect {
-  readonly event: number;
   readonly nodes: readonly NodeChanges[];
   readonly sent: readonly InFlight[];
 }
 
 /** Effects of an event: its node's state before and after, and the messages it sent. */
 function EventChange({ event }: { readonly event: number }): ReactNode {
-  const effect = useEffectOf(event);
+  const effect = useAsync(event, effectOf);
   const names = useRun((state) => state.info?.nodes);
   if (effect === undefined) return null;
   return (
@@ -265,30 +230,13 @@ function EventChange({ event }: { readonly event: number }): ReactNode {
   );
 }
 
-/** Fetches an event's effects. Refetches when an edit changes the scenario text. */
-function useEffectOf(event: number): Effect | undefined {
-  const [effect, setEffect] = useState<Effect>();
-  const text = useRun((state) => state.info?.text);
-  useEffect(() => {
-    if (text === undefined) return;
-    let isStale = false;
-    void effectOf(event).then((result) => {
-      if (!isStale) setEffect(result);
-    });
-    return () => {
-      isStale = true;
-    };
-  }, [event, text]);
-  return effect?.event === event ? effect : undefined;
-}
-
 async function effectOf(event: number): Promise<Effect | undefined> {
   const before = await frameAt(event - 1);
   const after = await frameAt(event);
   if (before === undefined || after === undefined) return undefined;
   const sent = after.messages.filter(({ cause }) => cause === event);
   const termLabels = useRun.getState().info?.nodes.map(({ termLabel }) => termLabel);
-  return { event, nodes: frameChanges(before, after, termLabels), sent };
+  return { nodes: frameChanges(before, after, termLabels), sent };
 }
 
 /** Shows a message that is in flight at the playhead: sent, but not yet handled or dropped. */
@@ -313,13 +261,12 @@ function FlightPanel({ record }: { readonly record: number }): ReactNode {
         facts={[
           { label: "from", value: names[from]?.name ?? "" },
           { label: "to", value: names[to]?.name ?? "" },
-          { label: "sent at", value: `${formatSeconds(sentUs, 6)} s`, isLong: true },
+          { label: "sent at", value: `${formatSeconds(sentUs, 6)} s` },
           {
             label: isLost ? "will be dropped at" : "arrives at",
             value: `${formatSeconds(isLost ? endUs : arrivalUs, 6)} s${isLost ? `: ${formatDropReason(endKind)}` : ""}`,
-            isLong: true,
           },
-          { label: "takes", value: formatTime(arrivalUs - sentUs), isLong: true },
+          { label: "takes", value: formatTime(arrivalUs - sentUs) },
         ]}
       />
       <p className="panel-actions">

@@ -1,9 +1,10 @@
 import { Tabs } from "radix-ui";
-import { Suspense, useEffect, useRef, type ReactNode } from "react";
-import { NodeDifference, OrBothVerdicts } from "../compare/on-demand.tsx";
+import { useEffect, useRef, type ReactNode } from "react";
+import { BookmarkList } from "../bookmarks/bookmark-list.tsx";
+import { CompareVerdicts, NodeDifference } from "../compare/compare-panels.tsx";
 import { useBookmarks } from "../../run/state/bookmarks-store.ts";
-import { onDemand, onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
-import { useRun } from "../../run/state/run-store.ts";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { INSPECTOR_TABS, setView, useView, type InspectorTab } from "../../run/state/view-store.ts";
 import { handlePageKeys } from "../playback/keys.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
@@ -12,39 +13,22 @@ import { formatPhase } from "../common/role-style.ts";
 import { shortName } from "../../shared/components/fit-text.ts";
 import { groupsOf, nameInGroup, spokenName, type NodeGroup } from "../../run/data/groups.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
+import { EventPanel } from "./event-panel.tsx";
+import { LinkPanel } from "./link-panel.tsx";
+import { NodePanel } from "./node-panel.tsx";
+import { OperationPanel } from "./operation-panel.tsx";
+import { Parameters } from "./parameters/parameters.tsx";
+import { RunDetails } from "./run-details.tsx";
+import { Verdicts } from "./verdicts.tsx";
 import "./inspector.css";
 
-const loadingFallback = <p className="quiet">Loading…</p>;
-
-// Load the panels in the background so that the topology view renders first.
-const NodePanel = onDemandWithoutSuspense(
-  async () => (await import("./node-panel.tsx")).NodePanel,
-  loadingFallback,
-);
-const Verdicts = onDemandWithoutSuspense(async () => (await import("./verdicts.tsx")).Verdicts);
-const EventPanel = onDemandWithoutSuspense(
-  async () => (await import("./event-panel.tsx")).EventPanel,
-  loadingFallback,
-);
-const LinkPanel = onDemandWithoutSuspense(
-  async () => (await import("./link-panel.tsx")).LinkPanel,
-  loadingFallback,
-);
-const Parameters = onDemandWithoutSuspense(
-  async () => (await import("./parameters/parameters.tsx")).Parameters,
-);
-const OperationPanel = onDemandWithoutSuspense(
-  async () => (await import("./operation-panel.tsx")).OperationPanel,
-  loadingFallback,
-);
+// Only runs under load need these panels.
 const GroupPanel = onDemandWithoutSuspense(
   async () => (await import("../services/group-panel.tsx")).GroupPanel,
 );
 const DiagnosisPanel = onDemandWithoutSuspense(
   async () => (await import("../diagnosis/diagnosis-panel.tsx")).DiagnosisPanel,
 );
-const RunDetails = onDemandWithoutSuspense(async () => (await import("./run-details.tsx")).RunDetails);
-const BookmarkList = onDemand(async () => (await import("../bookmarks/bookmark-list.tsx")).BookmarkList);
 
 const PANELS: Readonly<Record<InspectorTab, readonly [title: string, Panel: () => ReactNode]>> = {
   selection: ["Selection", SelectionPanel],
@@ -98,20 +82,18 @@ function SelectionPanel(): ReactNode {
         {selection.kind === "event" && <EventPanel event={selection.event} />}
         {selection.kind === "operation" && <OperationPanel index={selection.index} />}
       </section>
-      <Suspense fallback={null}>{hasBookmarks && <BookmarkList />}</Suspense>
+      {hasBookmarks && <BookmarkList />}
     </>
   );
 }
 
 function ResultsPanel(): ReactNode {
+  const isComparing = useCompared((state) => state.info !== undefined);
+  const hasDiagnosis = useRun((state) => state.report?.diagnosis !== undefined);
   return (
     <>
-      <OrBothVerdicts>
-        <DiagnosisPanel />
-        <section className="panel">
-          <Verdicts />
-        </section>
-      </OrBothVerdicts>
+      {hasDiagnosis && !isComparing && <DiagnosisPanel />}
+      <section className="panel">{isComparing ? <CompareVerdicts /> : <Verdicts />}</section>
       <RunDetails />
     </>
   );

@@ -3,6 +3,7 @@ import { narratedKinds, type KeyEvent } from "../../../session/index.ts";
 import { pause, seekEvent } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
+import { TimedList } from "../common/timed-list.tsx";
 
 const MAX_LISTED = 8;
 
@@ -16,25 +17,18 @@ export function KeyEvents(): ReactNode {
   for (; next !== undefined && listed.length < MAX_LISTED; next = data.keyEvents.next(next.event, kinds))
     listed.push(next);
   if (listed.length === 0) return null;
+  const items = listed.map(({ event, timeUs, text }) => ({
+    time: formatSeconds(timeUs, data.samples === undefined ? 3 : 1),
+    text,
+    onClick() {
+      pause();
+      seekEvent(event);
+    },
+  }));
   return (
     <>
       <h3>{next === undefined ? "Key events" : `First ${MAX_LISTED} key events`}</h3>
-      <ol className="why" aria-label="Key events">
-        {listed.map(({ event, timeUs, text }) => (
-          <li key={event}>
-            <button
-              type="button"
-              onClick={() => {
-                pause();
-                seekEvent(event);
-              }}
-            >
-              <span>{formatSeconds(timeUs, data.samples === undefined ? 3 : 1)}</span>
-              <span>{text}</span>
-            </button>
-          </li>
-        ))}
-      </ol>
+      <TimedList label="Key events" items={items} />
     </>
   );
 }

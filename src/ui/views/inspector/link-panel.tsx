@@ -47,9 +47,7 @@ function Settings(): ReactNode {
   const settings =
     params?.filter(({ path }) => path.startsWith("network.") || path.startsWith("links.")) ?? [];
   if (settings.length === 0) return null;
-  return (
-    <Facts facts={settings.map(({ name, value }) => ({ label: `set: ${name}`, value, isLong: true }))} />
-  );
+  return <Facts facts={settings.map(({ name, value }) => ({ label: `set: ${name}`, value }))} />;
 }
 
 const CONDITION_LABELS: Readonly<Record<LinkFrame["kind"], string>> = {
@@ -118,7 +116,6 @@ function Traffic({ from, to, inFlight }: Endpoints & { readonly inFlight: number
     facts.push({
       label: `latency of the last ${pluralize(delays.length, "delivery", "deliveries")}, of ${formatInteger(sent)} sent`,
       value: formatDelays(delays),
-      isLong: true,
     });
   return (
     <>

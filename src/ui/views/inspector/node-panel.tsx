@@ -6,7 +6,7 @@ import { runNow, useRun } from "../../run/state/run-store.ts";
 import { select } from "../../run/state/selection-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import { StaleNote } from "../common/stale-frame.tsx";
-import { RowFacts } from "../../shared/components/facts.tsx";
+import { Facts } from "../../shared/components/facts.tsx";
 import { MessageList } from "./message-list.tsx";
 import { NodeSteps } from "./node-steps.tsx";
 import { formatTime, pluralize } from "../../../base/index.ts";
@@ -52,7 +52,7 @@ export function NodePanel({ node }: { readonly node: number }): ReactNode {
     <>
       {head}
       <StaleNote />
-      {frame.rows.length > 0 && <RowFacts rows={frame.rows} />}
+      {frame.rows.length > 0 && <Facts facts={frame.rows.map(([label, value]) => ({ label, value }))} />}
       {frame.log !== undefined && frame.log.length > 0 && <NodeLog node={node} log={frame.log} />}
       <NodeDisk disk={frame.disk} />
       <NodeClock node={node} frame={frame} />
@@ -92,9 +92,7 @@ function Links({ node }: { readonly node: number }): ReactNode {
   if (others.length === 0 || others.length > MAX_LINKS) return null;
   return (
     <>
-      <h3>
-        <span>Network links</span>
-      </h3>
+      <h3>Network links</h3>
       <fieldset className="cluster-list" aria-label={`Links of ${name}`}>
         {others.map(({ name: other, id }) => (
           <button
@@ -118,7 +116,6 @@ function NodeDisk({ disk }: { readonly disk: NodeFrame["disk"] }): ReactNode {
     ...disk.files.map(([file, length]) => [file, pluralize(length, "entry", "entries")] as const),
   ];
   if (rows.length === 0 && disk.pendingWrites === 0 && disk.pendingSyncs === 0) return null;
-  const uniqueKey = createUniqueKeys();
   return (
     <>
       <h3>
@@ -127,14 +124,7 @@ function NodeDisk({ disk }: { readonly disk: NodeFrame["disk"] }): ReactNode {
           {disk.lying ? "loses acknowledged writes" : formatSyncStatus(disk)}
         </span>
       </h3>
-      <ul className="lines">
-        {rows.map(([label, value]) => (
-          <li key={uniqueKey(label)} className="line">
-            <span>{label}</span>
-            <span>{value}</span>
-          </li>
-        ))}
-      </ul>
+      <Facts facts={rows.map(([label, value]) => ({ label, value }))} />
     </>
   );
 }
@@ -282,17 +272,7 @@ function LocalTime({ clock }: { readonly clock: NodeFrame["clock"] }): ReactNode
   const sinceUs = useShownTimeUs() - frameUs;
   const localUs = clock.localUs + sinceUs * (1 + clock.driftPpm / 1e6);
   const offsetUs = localUs - frameUs - sinceUs;
-  return (
-    <dl className="facts">
-      <div className="long">
-        <dt>local clock</dt>
-        <dd>
-          {formatClock(localUs)} s
-          {Math.abs(offsetUs) < 1
-            ? ""
-            : `, ${formatTime(Math.abs(offsetUs))} ${offsetUs > 0 ? "ahead" : "behind"}`}
-        </dd>
-      </div>
-    </dl>
-  );
+  const offset =
+    Math.abs(offsetUs) < 1 ? "" : `, ${formatTime(Math.abs(offsetUs))} ${offsetUs > 0 ? "ahead" : "behind"}`;
+  return <Facts facts={[{ label: "local clock", value: `${formatClock(localUs)} s${offset}` }]} />;
 }

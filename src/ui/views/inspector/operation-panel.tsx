@@ -7,6 +7,7 @@ import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { OUTCOME_LABELS } from "../common/outcome-labels.ts";
+import { Facts } from "../../shared/components/facts.tsx";
 
 const Journey = onDemandWithoutSuspense(async () => (await import("../services/data/journey.tsx")).Journey);
 const Steps = onDemandWithoutSuspense(async () => (await import("../services/data/request-steps.tsx")).Steps);
@@ -24,50 +25,28 @@ export function OperationPanel({ index }: { readonly index: number }): ReactNode
   if (operation === undefined) return null;
   const outcome = outcomeAt(operation, seenEvent);
   const isDone = outcome !== "open";
+  const { node, process, key, isOpaque, invokeUs, completeUs, error } = operation;
+  const facts = [
+    { label: "client", value: `${names?.[node]?.name}${hasSeveral === true ? `, process ${process}` : ""}` },
+    { label: "key", value: isOpaque === true ? key : undefined },
+    { label: "invoked", value: `${formatSeconds(invokeUs, 6)} s` },
+    {
+      label: OUTCOME_LABELS[outcome],
+      value: isDone
+        ? `${formatSeconds(completeUs, 6)} s, after ${formatTime(completeUs - invokeUs)}`
+        : undefined,
+    },
+    { label: "error", value: isDone ? error : undefined },
+  ];
   return (
     <>
       <h2>
         {formatClientOperation(operation, outcome)} <small>{OUTCOME_LABELS[outcome]}</small>
       </h2>
-      <dl className="facts">
-        <div className="long">
-          <dt>client</dt>
-          <dd>
-            {names?.[operation.node]?.name}
-            {hasSeveral === true && `, process ${operation.process}`}
-          </dd>
-        </div>
-        {operation.isOpaque === true && (
-          <div className="long">
-            <dt>key</dt>
-            <dd>{operation.key}</dd>
-          </div>
-        )}
-        <div className="long">
-          <dt>invoked</dt>
-          <dd>{formatSeconds(operation.invokeUs, 6)} s</dd>
-        </div>
-        {isDone && (
-          <div className="long">
-            <dt>{OUTCOME_LABELS[outcome]}</dt>
-            <dd>
-              {formatSeconds(operation.completeUs, 6)} s, after{" "}
-              {formatTime(operation.completeUs - operation.invokeUs)}
-            </dd>
-          </div>
-        )}
-        {isDone && operation.error !== undefined && (
-          <div className="long">
-            <dt>error</dt>
-            <dd>{operation.error}</dd>
-          </div>
-        )}
-      </dl>
+      <Facts facts={facts} />
       {hasServices && <Waterfall operation={operation} />}
       {hasServices && <Steps key={`steps of ${index}`} operation={operation} />}
-      {hasServices && operation.key !== "" && operation.isOpaque !== true && (
-        <Journey key={index} operation={operation} />
-      )}
+      {hasServices && key !== "" && isOpaque !== true && <Journey key={index} operation={operation} />}
       <p className="panel-actions">
         <button type="button" className="textual" onClick={() => goToEvent(operation.invokeEvent)}>
           Go to invocation

@@ -15,13 +15,13 @@ export function RunDetails(): ReactNode {
   return (
     <section className="panel run-details" aria-label="This run">
       <dl className="facts">
-        <div className="long">
+        <div>
           <dt>Seed</dt>
           <dd>
             <Seed seed={info.seed} />
           </dd>
         </div>
-        <div className="long">
+        <div>
           <dt>Fingerprint</dt>
           <dd>
             <code>{fingerprint ?? (isStopped ? "none, run not finished" : "computing")}</code>

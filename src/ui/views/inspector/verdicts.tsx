@@ -1,4 +1,4 @@
-import { Suspense, type ReactNode } from "react";
+import type { ReactNode } from "react";
 import { pluralize } from "../../../base/index.ts";
 import { formatCoverage } from "../../../metrics/index.ts";
 import {
@@ -12,7 +12,7 @@ import {
 import { formatWordList } from "../../shared/format/list.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { openExperiment } from "../experiments/open-experiment.ts";
-import { onDemand } from "../../shared/components/on-demand.tsx";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
 import { ResultMark } from "../../shared/components/verdict-mark.tsx";
 import { goToEvent } from "../../run/state/player.ts";
@@ -23,10 +23,11 @@ import { currentRunOrigin } from "../../run/link/run-origin.ts";
 import { KeyEvents } from "./key-events.tsx";
 import { describeUserChanges } from "./user-changes.ts";
 import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
+import { Facts } from "../../shared/components/facts.tsx";
+import { Claims } from "./claims.tsx";
+import { ViolationStory } from "./violation-story.tsx";
 
-const ViolationStory = onDemand(async () => (await import("./violation-story.tsx")).ViolationStory);
-const Claims = onDemand(async () => (await import("./claims.tsx")).Claims);
-const StrongestLine = onDemand(
+const StrongestLine = onDemandWithoutSuspense(
   async () => (await import("../consistency-map/strongest-line.tsx")).StrongestLine,
 );
 
@@ -96,12 +97,8 @@ function ReportDetails({ report }: { readonly report: RunReport }): ReactNode {
         ))}
       </ul>
       {report.checks.length > 0 && <SearchButton />}
-      <Suspense fallback={null}>
-        <StrongestLine />
-      </Suspense>
-      <Suspense fallback={null}>
-        <Claims claims={report.claims} />
-      </Suspense>
+      <StrongestLine />
+      <Claims claims={report.claims} />
       <KeyEvents />
       <Operations operations={report.operations} />
       {report.untriggered !== undefined && <Untriggered settings={report.untriggered} />}
@@ -168,8 +165,10 @@ function Check({ check }: { readonly check: CheckView }): ReactNode {
  * changes as the cause.
  */
 function Unexpected({ check: { verdict, expected } }: { readonly check: CheckView }): ReactNode {
-  const changed = useUserChanges();
-  if (expected === undefined || verdict === "unknown" || verdict === expected) return null;
+  const info = useRun((state) => state.info);
+  if (info === undefined || expected === undefined || verdict === "unknown" || verdict === expected)
+    return null;
+  const changed = describeUserChanges(info, currentRunOrigin().entry?.seed);
   return (
     <span className="quiet">
       {changed.length === 0
@@ -182,12 +181,7 @@ function Unexpected({ check: { verdict, expected } }: { readonly check: CheckVie
 /** Links to the event and operations that show a violation. If there is no such event, shows the explanation inline. */
 function Evidence({ check }: { readonly check: CheckView }): ReactNode {
   const { event, witness } = check;
-  if (event === undefined)
-    return (
-      <Suspense fallback={null}>
-        <ViolationStory check={check} />
-      </Suspense>
-    );
+  if (event === undefined) return <ViolationStory check={check} />;
   return (
     <span className="evidence">
       <button type="button" className="textual" onClick={() => goToEvent(event)}>
@@ -236,33 +230,21 @@ function showOperation({ index, invokeEvent, completeEvent }: Operation): void {
 }
 
 function Metrics({ metrics, coverage, whyUnknown, metricNotes }: RunReport): ReactNode {
-  const uniqueKey = createUniqueKeys();
   const notes = { ...metricNotes, ...whyUnknown };
+  const facts = metrics.map(([name, value]) => ({
+    label: name,
+    value: (
+      <>
+        {value === null ? "none" : formatMetric(name, value)}
+        {notes[name] !== undefined && <div className="xs second">{notes[name]}</div>}
+        {coverage[name] !== undefined && <div className="xs second">{formatCoverage(coverage[name])}</div>}
+      </>
+    ),
+  }));
   return (
     <>
-      <h3>
-        <span>Metrics</span>
-      </h3>
-      <dl className="facts">
-        {metrics.map(([name, value]) => (
-          <div key={uniqueKey(name)} className="long">
-            <dt>{name}</dt>
-            <dd>
-              {value === null ? "none" : formatMetric(name, value)}
-              {notes[name] !== undefined && <div className="xs second">{notes[name]}</div>}
-              {coverage[name] !== undefined && (
-                <div className="xs second">{formatCoverage(coverage[name])}</div>
-              )}
-            </dd>
-          </div>
-        ))}
-      </dl>
+      <h3>Metrics</h3>
+      <Facts facts={facts} />
     </>
   );
-}
-
-/** Returns descriptions of the user's changes to the run. */
-function useUserChanges(): readonly string[] {
-  const info = useRun((state) => state.info);
-  return info === undefined ? [] : describeUserChanges(info, currentRunOrigin().entry?.seed);
 }

@@ -32,6 +32,8 @@ type Handle = FaultMark & { readonly entry: number };
 
 /** Minimum size of a pointer target, in pixels. */
 const MIN_TARGET_PX = 24;
+/** Handles end this far above the line of the timeline, so that a click on the line always seeks. */
+const LINE_CLEARANCE_PX = 6;
 /** Maximum pointer movement that still counts as a click. */
 const CLICK_PX = 4;
 const STEP_US = 1_000;
@@ -73,7 +75,7 @@ export function FaultHandles({ marks, x, rows, isPhone }: Props): ReactNode {
           x={x}
           bounds={{
             ...handleExtent(handle, isPhone ? handle.fromUs : handles[index + 1]?.fromUs, x),
-            top: rows.bars - 8,
+            top: rows.line - LINE_CLEARANCE_PX - MIN_TARGET_PX,
           }}
           isTabStop={handle.entry === tabStop}
           helpId={helpId}
@@ -137,6 +139,7 @@ function HandleButton({ handle, near, x, bounds, isTabStop, helpId, ...on }: Han
       data-entry={handle.entry}
       style={{ ...bounds, height: MIN_TARGET_PX }}
       tabIndex={isTabStop ? 0 : -1}
+      title={handle.text}
       aria-haspopup="menu"
       aria-label={accessibleName(handle)}
       aria-describedby={helpId}

@@ -10,7 +10,7 @@ const GAP = 8;
 /**
  * Lays out fault labels in one row.
  *
- * Every label starts as just its first word. Labels are then expanded to their full text while space remains. Network
+ * Every label starts as just the kind of its fault. Labels are then expanded to their full text while space remains. Network
  * partitions go first because they give context for the other faults. The rest follow, longest duration first.
  */
 export function faultLabels(
@@ -30,7 +30,7 @@ export function faultLabels(
     if (!overlaps && width <= right) labels.set(mark, { text, x });
   };
   const ranked = marks.toSorted(byPriority);
-  for (const mark of ranked) place(mark, firstWord(mark));
+  for (const mark of ranked) place(mark, kindOf(mark));
   for (const mark of ranked) place(mark, fullText(mark));
   return labels;
 }
@@ -44,8 +44,8 @@ function byPriority(a: FaultMark, b: FaultMark): number {
   );
 }
 
-function isPartition({ label, isInstant }: FaultMark): boolean {
-  return !isInstant && /^(partition|isolate)\b/.test(label);
+function isPartition({ text, isInstant }: FaultMark): boolean {
+  return !isInstant && /^(partition|isolate)\b/.test(text);
 }
 
 function lengthOf({ fromUs, toUs, isInstant }: FaultMark): number {
@@ -56,6 +56,6 @@ function fullText({ label, isDisabled, isManual }: FaultMark): string {
   return label + (isDisabled ? " (disabled)" : isManual ? " (manual)" : "");
 }
 
-function firstWord({ label }: FaultMark): string {
-  return label.split(" ", 1)[0]!;
+function kindOf({ text }: FaultMark): string {
+  return text.charAt(0).toUpperCase() + text.slice(1).split(" ", 1)[0]!.replace("-", " ");
 }

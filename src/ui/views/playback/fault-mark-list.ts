@@ -1,4 +1,4 @@
-import { formatFaultLabel } from "../../../base/index.ts";
+import { formatFaultLabel, formatFaultName, groupBy } from "../../../base/index.ts";
 import { isInstant, type FaultInfo, type FaultSpan } from "../../../session/index.ts";
 
 /** One fault on the timeline. */
@@ -14,12 +14,8 @@ export interface FaultMark {
   readonly isInstant: boolean;
   readonly isManual: boolean;
   readonly isDisabled: boolean;
-  /**
-   * Index of the fault's entry in the scenario's `faults` list, and the entry's YAML. If an entry produces several
-   * marks, as a repeating fault does, only the first mark has these fields.
-   */
+  /** Index in the scenario's `faults` list. Of the marks of a repeating fault, only the first has it. */
   readonly entry?: number;
-  readonly yaml?: string;
 }
 
 /** Number of marks that fill the width of the timeline. With more, `thinMarks` drops those that overlap. */
@@ -34,8 +30,7 @@ export function faultMarks(
   spans: readonly FaultSpan[],
   computedUs: number,
 ): FaultMark[] {
-  const affected = new Map<string, FaultSpan[]>();
-  for (const span of spans) push(affected, `${span.startUs} ${span.kind}`, span);
+  const affected = groupBy(spans, ({ startUs, kind }) => `${startUs} ${kind}`);
   const seen = new Set<number>();
   const planned = faults.map((fault, index): FaultMark => {
     const { atUs, text, isManual, disabled, entry, yaml } = fault;
@@ -50,7 +45,7 @@ export function faultMarks(
       isInstant: span === undefined || isInstant(span),
       isManual,
       isDisabled: disabled,
-      ...(isFirst && yaml !== undefined ? { entry, yaml } : {}),
+      ...(isFirst && yaml !== undefined ? { entry } : {}),
     };
   });
   const others = Array.from(affected.values()).flat();
@@ -101,24 +96,18 @@ const MESSAGE_FAULT =
   /^(drop|delay)-message (.*?)(\S+) to (\S+) sent at \S+(?: no\. \d+)?( by \S+)?(?: \[(.*)\])?$/;
 
 /**
- * Shortens a fault description. For example, `drop-message n1 to n2 sent at 2.097331s [AppendEntries]` becomes `drop
+ * Shortens a fault description. For example, `drop-message n1 to n2 sent at 2.097331s [AppendEntries]` becomes `Drop
  * AppendEntries n1→n2`.
  */
 function shortenFaultText(text: string): string {
   const [, action, type, from, to, by = "", hit = ""] = MESSAGE_FAULT.exec(text) ?? [];
-  if (action === undefined) return formatFaultLabel(text.replace(/ \[.*\]$/, "")).replace(/^operation /, "");
+  if (action === undefined) return formatFaultName(text);
   const kind = type !== "" ? type : hit === "" || hit.startsWith("no such") ? "" : `${firstWord(hit)} `;
-  return formatFaultLabel(`${action} ${kind}${from}→${to}${by}`);
+  return formatFaultName(`${action} ${kind}${from}→${to}${by}`);
 }
 
 function firstWord(text: string): string {
   return text.split(/\s/, 1)[0] ?? "";
-}
-
-function push<T>(lists: Map<string, T[]>, key: string, item: T): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [item]);
-  else list.push(item);
 }
 
 /** Assigns each bar to the first row that is free at its start, so bars never overlap. */

@@ -26,6 +26,7 @@ export function FaultMarks({ marks, labels, x, rows }: Props): ReactNode {
     const label = labels.get(mark);
     return (
       <g key={mark.key} className={mark.isManual ? "manual-fault" : ""}>
+        <title>{mark.text}</title>
         {mark.isDisabled ? (
           <DisabledMark x={at} y={rows.bars + BAR / 2} />
         ) : mark.isOperation ? (

@@ -1,10 +1,9 @@
 import { scaleLinear } from "d3";
-import { Suspense, useCallback, useMemo, useRef, useState, type PointerEvent, type ReactNode } from "react";
+import { useCallback, useMemo, useRef, useState, type PointerEvent, type ReactNode } from "react";
 import { BranchNames } from "../branches/branch-names.tsx";
-import { BranchLines } from "../branches/on-demand.ts";
 import { useBranchRows } from "../branches/branch-tree.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
-import { onDemand } from "../../shared/components/on-demand.tsx";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { useSize } from "../../shared/browser/use-size.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
@@ -26,7 +25,10 @@ import { pause, seek } from "../../run/state/player.ts";
 import { Scrub } from "./scrub.ts";
 
 // Load the drag handles lazily so that the markers render first.
-const FaultHandles = onDemand(async () => (await import("./fault-handles.tsx")).FaultHandles);
+const FaultHandles = onDemandWithoutSuspense(async () => (await import("./fault-handles.tsx")).FaultHandles);
+const BranchLines = onDemandWithoutSuspense(
+  async () => (await import("../branches/branch-lines.tsx")).BranchLines,
+);
 
 const NO_LABELS: FaultLabels = new Map();
 
@@ -67,11 +69,9 @@ export function Timeline({ compact }: { readonly compact: boolean }): ReactNode 
         )}
       </Scrubber>
       {isReady && hasBranches && <BranchNames {...branches} heights={rows} />}
-      <Suspense fallback={null}>
-        {isReady && !compact && marks.length > 0 && (
-          <FaultHandles marks={marks} x={x} rows={rows} isPhone={isPhone} />
-        )}
-      </Suspense>
+      {isReady && !compact && marks.length > 0 && (
+        <FaultHandles marks={marks} x={x} rows={rows} isPhone={isPhone} />
+      )}
     </div>
   );
 }

@@ -32,7 +32,7 @@ function waitFacts(load: RunLoad, { name, kind }: CallGroup, row: number): reado
     "bulkhead queue length": gauge("bulkhead-queue-length"),
   };
   return Object.entries(counts).flatMap(([label, count = 0]) =>
-    count > 0 ? [{ label, value: formatInteger(count), isLong: true }] : [],
+    count > 0 ? [{ label, value: formatInteger(count) }] : [],
   );
 }
 
@@ -66,7 +66,7 @@ function nonzeroRates(
 ): Fact[] {
   return Object.entries(labels).flatMap(([measure, label]) => {
     const rate = load.rate(name, measure, row) ?? 0;
-    return rate > 0 ? [{ label, value: formatRate(rate), isLong: true }] : [];
+    return rate > 0 ? [{ label, value: formatRate(rate) }] : [];
   });
 }
 
@@ -79,12 +79,7 @@ function balancerFacts(load: RunLoad, name: string, row: number): readonly Sampl
     { label: "no response", value: counterRate("failed") },
     { label: "retries", value: counterRate("retried") },
     { label: "in flight", isGauge: true, value: gauge("in-flight") },
-    {
-      label: "healthy backends",
-      isLong: true,
-      isGauge: true,
-      value: formatInteger(load.serversInUse(name, row)),
-    },
+    { label: "healthy backends", isGauge: true, value: formatInteger(load.serversInUse(name, row)) },
   ];
 }
 
@@ -112,24 +107,10 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Sample
   const capacitySuffix =
     maxInFlight > 0 && waiting <= maxInFlight - slots ? ` of ${formatInteger(maxInFlight - slots)}` : "";
   return [
-    {
-      label: "active requests",
-      isGauge: true,
-      value: `${formatInteger(busy)} of ${formatInteger(slots)}`,
-      isLong: true,
-    },
-    {
-      label: "queue length",
-      isGauge: true,
-      value: `${formatInteger(waiting)}${capacitySuffix}`,
-      isLong: true,
-    },
-    {
-      label: `in flight, ${load.windowUs(row) / 1e6} s mean`,
-      value: `${formatMean(inFlight)}${littlesLaw}`,
-      isLong: true,
-    },
-    { label: "offered load", value: formatRate(offered), isLong: true },
+    { label: "active requests", isGauge: true, value: `${formatInteger(busy)} of ${formatInteger(slots)}` },
+    { label: "queue length", isGauge: true, value: `${formatInteger(waiting)}${capacitySuffix}` },
+    { label: `in flight, ${load.windowUs(row) / 1e6} s mean`, value: `${formatMean(inFlight)}${littlesLaw}` },
+    { label: "offered load", value: formatRate(offered) },
     {
       label: "estimated capacity",
       isGauge: true,

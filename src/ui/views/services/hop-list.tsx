@@ -6,6 +6,7 @@ import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import type { Selection } from "../../run/state/selection-store.ts";
+import { TimedList } from "../common/timed-list.tsx";
 
 interface Props {
   readonly label: string;
@@ -30,28 +31,19 @@ export function HopList({ label, hops, showsRequests, selection }: Props): React
   const names = useRun((state) => state.info?.nodes);
   const seenUs = usePlayhead((state) => state.seenUs);
   const now = usePlayhead((state) => state.event);
-  return (
-    <ol className="why" aria-label={label}>
-      {hops.map((hop, index) => (
-        // An event may send several requests and a link may duplicate them, so only the index is unique.
-        // oxlint-disable-next-line react/no-array-index-key
-        <li key={index}>
-          <button
-            type="button"
-            aria-current={hop.event === now}
-            onClick={() => goToEvent(hop.event, selection)}
-          >
-            <span>{formatSeconds(hop.sentUs)}</span>
-            <span>
-              {names?.[hop.from]?.name} → {names?.[hop.to]?.name}
-              {showsRequests && ` ${hop.request}`}{" "}
-              <span className="second">{formatHopOutcome(hop, seenUs, showsRequests)}</span>
-            </span>
-          </button>
-        </li>
-      ))}
-    </ol>
-  );
+  const items = hops.map((hop) => ({
+    time: formatSeconds(hop.sentUs),
+    text: (
+      <>
+        {names?.[hop.from]?.name} → {names?.[hop.to]?.name}
+        {showsRequests && ` ${hop.request}`}{" "}
+        <span className="second">{formatHopOutcome(hop, seenUs, showsRequests)}</span>
+      </>
+    ),
+    isCurrent: hop.event === now,
+    onClick: () => goToEvent(hop.event, selection),
+  }));
+  return <TimedList label={label} items={items} />;
 }
 
 function formatHopOutcome(

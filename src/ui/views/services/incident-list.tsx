@@ -9,7 +9,7 @@ import { formatMedianLatencies, incidentTimeline, type IncidentEvent } from "./i
 import { outcomeAt } from "./data/outcome-at.ts";
 import { clientsOf } from "../../../session/index.ts";
 import type { LoadNow } from "./data/use-load.ts";
-import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { TimedList } from "../common/timed-list.tsx";
 
 interface Props extends LoadNow {
   readonly service: string;
@@ -74,23 +74,14 @@ export function IncidentEvents({
   readonly events: readonly IncidentEvent[];
   readonly label: string;
 }): ReactNode {
-  const uniqueKey = createUniqueKeys();
-  return (
-    <ol className="why story" aria-label={label}>
-      {events.map(({ kind, timeUs, text }) => (
-        <li key={uniqueKey(`${timeUs} ${text}`)} className={kind}>
-          <button
-            type="button"
-            onClick={() => {
-              pause();
-              seek(timeUs);
-            }}
-          >
-            <span>{formatSeconds(timeUs, 1)}</span>
-            <span>{text}</span>
-          </button>
-        </li>
-      ))}
-    </ol>
-  );
+  const items = events.map(({ kind, timeUs, text }) => ({
+    kind,
+    time: formatSeconds(timeUs, 1),
+    text,
+    onClick() {
+      pause();
+      seek(timeUs);
+    },
+  }));
+  return <TimedList label={label} items={items} />;
 }

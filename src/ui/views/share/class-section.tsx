@@ -1,4 +1,4 @@
-import { useEffect, useMemo, useState, type ReactNode } from "react";
+import { useMemo, useState, type ReactNode } from "react";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { resetLinkPosition, shortestHashFor } from "../../run/link/capture-state.ts";
 import type { LinkState } from "../../run/link/link-state.ts";
@@ -12,6 +12,7 @@ import { DownloadRun } from "./downloads.tsx";
 import { onlyShownBranch } from "./shown-branch.ts";
 import { toAbsoluteUrl } from "./use-shared.ts";
 import { setShareOpen } from "./share-store.ts";
+import { useAsync } from "../../shared/browser/use-async.ts";
 
 /** Student permissions, as pairs of URL keyword and label. */
 const PERMISSIONS = [
@@ -129,16 +130,8 @@ function prepare(start: LinkState, hide: string, group: string): LinkState {
  * instead if the app runs from a local file or the link is so long that other programs may truncate it.
  */
 function ClassLinkButton({ state }: { readonly state: LinkState }): ReactNode {
-  const [link, setLink] = useState("");
-  useEffect(() => {
-    let isCurrent = true;
-    void shortestHashFor(state).then((hash) => {
-      if (isCurrent) setLink(toAbsoluteUrl(hash));
-    });
-    return () => {
-      isCurrent = false;
-    };
-  }, [state]);
+  const hash = useAsync(state, shortestHashFor);
+  const link = hash === undefined ? "" : toAbsoluteUrl(hash);
   if (isFile() || link.length > MAX_LINK_LENGTH)
     return (
       <DownloadRun className="outline" state={state}>

@@ -232,7 +232,7 @@ function SaveRunForm({ state }: { readonly state: LinkState }): ReactNode {
       <output className="quiet">
         {outcome.error ??
           (outcome.saved !== undefined
-            ? `Saved as “${outcome.saved}”: it is in the gallery, on this device only.`
+            ? `Saved as “${outcome.saved}”: it is in My work, on this device only.`
             : isTaken
               ? "A saved run already has this name and will be replaced."
               : "It will be in My work, on this device only.")}

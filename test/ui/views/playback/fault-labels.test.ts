@@ -39,7 +39,7 @@ test("keeps the label of a long partition when faults are injected right after i
 test("labels as many of five faults within a second as fit without overlap", () => {
   // The faults are 20 px apart, and "crash" with its gap takes 42 px, so every third one has room.
   const marks = [0, 1, 2, 3, 4].map((place) => mark(`crash n${place}`, 1e6 + place * 2e5, 4e6));
-  expect(wordsOf(marks)).toEqual(["crash", undefined, undefined, "crash n3", undefined]);
+  expect(wordsOf(marks)).toEqual(["Crash", undefined, undefined, "crash n3", undefined]);
 });
 
 test("keeps a label at the end of the run within bounds", () => {

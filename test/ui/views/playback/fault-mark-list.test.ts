@@ -90,10 +90,10 @@ test("shortens fault labels for the timeline and distinguishes injected operatio
     "operation c1 write x 7",
   ].map((text) => faultMarks([fault(1_000, text)], [], 0)[0]!);
   expect(labels.map(({ label }) => label)).toEqual([
-    "drop AppendEntries n1→n2",
-    "drop Vote n1→n2",
-    "delay AppendEntries n1→n2 by 5 ms",
-    "partition leader | rest",
+    "Drop AppendEntries n1→n2",
+    "Drop Vote n1→n2",
+    "Delay AppendEntries n1→n2 by 5 ms",
+    "Partition",
     "c1 write x 7",
   ]);
   expect(labels.map(({ isOperation }) => isOperation)).toEqual([false, false, false, false, true]);

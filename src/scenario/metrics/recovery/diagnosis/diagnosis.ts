@@ -13,6 +13,7 @@ import {
   type Evidence,
   type Limit,
 } from "./bottleneck.ts";
+import { explainBurst, findBurst } from "./burst.ts";
 import {
   findEjections,
   findFeedback,
@@ -74,7 +75,7 @@ const MAX_FAULTS = 3;
 
 /**
  * Diagnoses a finished run. Examines the end of the load first. If nothing is congested then, examines the recovery
- * and the latest faults.
+ * and the latest faults, and finally looks for a short burst.
  *
  * @param deadlock - The description of the deadlock that the run's checks found, if any.
  * @returns Undefined if the run has too little load, or has neither services nor a saturated node.
@@ -134,6 +135,10 @@ export function diagnose(
     totals(final.fromUs, final.toUs, "requests"),
   );
   const isHealthy = failed < 0.01 && (recovery === undefined || recovery.kind === "recovered");
+  const burst =
+    isSampled && recovery?.kind !== "not-recovered"
+      ? findBurst(services, system.window(0, endUs)!)
+      : undefined;
   return {
     headline: !isSampled
       ? "Bottleneck unknown"
@@ -149,6 +154,7 @@ export function diagnose(
     path: [],
     loop: isHealthy && isSampled ? "none" : "unknown",
     retrying: [],
+    ...(burst && explainBurst(burst)),
   };
 }
 

@@ -78,6 +78,11 @@ export class LoadWindow {
     this.toUs = samples.at(-1)!.timeUs;
   }
 
+  /** Returns the samples from index `first` to index `last`, inclusive. */
+  slice(first: number, last: number): LoadWindow {
+    return new LoadWindow(this.samples.slice(first, last + 1), this.#columns);
+  }
+
   has(nodes: readonly Node[], measure: string): boolean {
     return this.#columnsOf(nodes, [measure]).length > 0;
   }
@@ -94,7 +99,7 @@ export class LoadWindow {
 
   /** Returns the mean of the sum of some gauges. */
   mean(nodes: readonly Node[], ...measures: string[]): number {
-    return mean(this.#levels(nodes, measures));
+    return mean(this.levels(nodes, measures));
   }
 
   /** Returns the number of waiting requests or messages in each sample, in all of the queues of a system's nodes. */
@@ -103,8 +108,8 @@ export class LoadWindow {
     const queues = measures.flatMap(([name, { role }]) => (role === "backlog" ? name : []));
     // `queued` is the only measure of the requests that a paused store or cache holds. It includes the CPU queue.
     if (!this.has(nodes, "queue-length") && this.has(nodes, "queued"))
-      return this.#levels(nodes, [...queues, "queued"]);
-    return this.#levels(nodes, queues).map(
+      return this.levels(nodes, [...queues, "queued"]);
+    return this.levels(nodes, queues).map(
       (level, row) => level + sum(nodes.map(({ id }) => this.samples[row]!.cpuQueues.get(id) ?? 0)),
     );
   }
@@ -118,7 +123,8 @@ export class LoadWindow {
     return this.#waits.get(`${id} ${resource}`) ?? [];
   }
 
-  #levels(nodes: readonly Node[], measures: readonly string[]): number[] {
+  /** Returns the sum of some gauges in each sample. */
+  levels(nodes: readonly Node[], measures: readonly string[]): number[] {
     const columns = this.#columnsOf(nodes, measures);
     return this.samples.map(({ values }) => columns.reduce((total, at) => total + values[at]!, 0));
   }

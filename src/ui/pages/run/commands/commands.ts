@@ -1,7 +1,7 @@
-import { setBranchList } from "../../../views/branches/branch-list-store.ts";
+import { setBranchList, switchBranch } from "../../../views/branches/branch-list-store.ts";
 import { setCompareChooser } from "../../../views/compare/compare-store.ts";
 import { fit, follow, zoomBy } from "../../../views/diagram/view.ts";
-import { compareWith, redo, showBranch, undo } from "../../../run/engine/run-controller.ts";
+import { compareWith, redo, undo } from "../../../run/engine/run-controller.ts";
 import { beginPartition } from "../../../views/inject/partition-store.ts";
 import { openExperiment } from "../../../views/experiments/open-experiment.ts";
 import { openMap } from "../../../views/consistency-map/open-map.ts";
@@ -162,9 +162,14 @@ function branchItems(): SearchItem[] {
   const others = info?.branches.filter(({ id }) => id !== info.branch) ?? [];
   return others.flatMap(({ id, name, divergeUs, parent }) => {
     const from = parent === undefined || divergeUs === Infinity ? "" : `from ${formatSeconds(divergeUs)}`;
-    const show = (): void => void showBranch(id).then(() => announce(`Branch ${name}, at the same time`));
     return [
-      { id: `branch show ${id}`, kind: "branch", title: `Show ${name}`, detail: from, run: show },
+      {
+        id: `branch show ${id}`,
+        kind: "branch",
+        title: `Show ${name}`,
+        detail: from,
+        run: () => switchBranch(id, name),
+      },
       {
         id: `branch compare ${id}`,
         kind: "branch",

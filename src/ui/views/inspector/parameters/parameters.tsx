@@ -1,5 +1,5 @@
-import { Suspense, useState, type ReactNode } from "react";
-import { onDemand } from "../../../shared/components/on-demand.tsx";
+import { useState, type ReactNode } from "react";
+import { onDemandWithoutSuspense } from "../../../shared/components/on-demand.tsx";
 import { useRun } from "../../../run/state/run-store.ts";
 import { useIsHidden } from "../../../run/state/view-store.ts";
 import { baselineOf } from "../user-changes.ts";
@@ -34,7 +34,10 @@ export function Parameters(): ReactNode {
   );
 }
 
-const Settings = onDemand(async () => (await import("./parameter-settings.tsx")).ParameterSettings);
+const Settings = onDemandWithoutSuspense(
+  async () => (await import("./parameter-settings.tsx")).ParameterSettings,
+  <p className="quiet">Reading the scenario…</p>,
+);
 
 /** Collapsible form with the main settings. It is available even if the scenario declares no parameters. */
 function AllSettings({ isInitiallyOpen }: { readonly isInitiallyOpen: boolean }): ReactNode {
@@ -42,11 +45,7 @@ function AllSettings({ isInitiallyOpen }: { readonly isInitiallyOpen: boolean })
   return (
     <details className="all-settings" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>All settings</summary>
-      {isOpen && (
-        <Suspense fallback={<p className="quiet">Reading the scenario…</p>}>
-          <Settings />
-        </Suspense>
-      )}
+      {isOpen && <Settings />}
     </details>
   );
 }

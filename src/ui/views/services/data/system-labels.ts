@@ -60,7 +60,7 @@ export function cacheFacts(now: CacheLoad): readonly SampledFact[] {
   // A cache that is down reports zero capacity.
   const entries = now.capacity > 0 ? `${formatInteger(now.entries)} of ${formatInteger(now.capacity)}` : "–";
   return [
-    { label: "entries", isGauge: true, value: entries, isLong: true },
+    { label: "entries", isGauge: true, value: entries },
     { label: "hits", value: formatRate(now.hits + now.stale) },
     { label: "misses", value: formatRate(now.misses) },
     { label: "stale hits", value: formatRate(now.stale) },
@@ -97,19 +97,9 @@ export function queueFacts(now: QueueLoad): readonly SampledFact[] {
   const capacitySuffix =
     now.capacity > 0 && now.waiting <= now.capacity ? ` of ${formatInteger(now.capacity)}` : "";
   return [
-    {
-      label: "queue length",
-      isGauge: true,
-      value: `${formatInteger(now.waiting)}${capacitySuffix}`,
-      isLong: true,
-    },
-    {
-      label: "oldest message age",
-      isGauge: true,
-      value: now.ageUs > 0 ? formatTime(now.ageUs) : "–",
-      isLong: true,
-    },
-    { label: "in flight", isGauge: true, value: formatInteger(now.out), isLong: true },
+    { label: "queue length", isGauge: true, value: `${formatInteger(now.waiting)}${capacitySuffix}` },
+    { label: "oldest message age", isGauge: true, value: now.ageUs > 0 ? formatTime(now.ageUs) : "–" },
+    { label: "in flight", isGauge: true, value: formatInteger(now.out) },
     { label: "arrivals", value: formatRate(now.arrived) },
     { label: "acked", value: formatRate(now.acknowledged) },
     { label: "redelivered", value: formatRate(now.redelivered) },
@@ -118,7 +108,7 @@ export function queueFacts(now: QueueLoad): readonly SampledFact[] {
     { label: "dead-lettered", value: formatInteger(now.dead) },
     ...(now.lost > 0 ? [{ label: "lost", value: formatInteger(now.lost) }] : []),
     ...(now.blocked > 0
-      ? [{ label: "blocked producers", isLong: true, isGauge: true, value: formatInteger(now.blocked) }]
+      ? [{ label: "blocked producers", isGauge: true, value: formatInteger(now.blocked) }]
       : []),
   ];
 }
@@ -136,17 +126,12 @@ function formatStreamLabels({ lag, ageUs, redelivered, lost }: StreamLoad): read
 
 export function streamFacts(now: StreamLoad): readonly SampledFact[] {
   return [
-    { label: "consumer lag", isGauge: true, value: formatInteger(now.lag), isLong: true },
-    {
-      label: "oldest message age",
-      isGauge: true,
-      value: now.lag > 0 ? formatTime(now.ageUs) : "–",
-      isLong: true,
-    },
+    { label: "consumer lag", isGauge: true, value: formatInteger(now.lag) },
+    { label: "oldest message age", isGauge: true, value: now.lag > 0 ? formatTime(now.ageUs) : "–" },
     { label: "arrivals", value: formatRate(now.arrived) },
     { label: "processed", value: formatRate(now.processed) },
     { label: "redelivered", value: formatRate(now.redelivered) },
     { label: "lost", value: formatInteger(now.lost) },
-    { label: "rebalances", value: formatInteger(now.rebalances), isLong: true },
+    { label: "rebalances", value: formatInteger(now.rebalances) },
   ];
 }
