@@ -53,7 +53,7 @@ export function runMitigationJob(
   const scenario = parseCombination(source, [...job.set, ...MEASURED, ["checks", "[]"]]);
   if (!scenario.ok) return scenario;
   const run = runToEnd(scenario.value, job.seed);
-  const { recovery, exceededLimit } = run.result();
+  const { recovery, exceededLimit } = run.result({ acceptsOutage: true });
   return ok({
     kind: "run",
     recovery,
@@ -86,7 +86,10 @@ function planMitigations(
   const checks = scenario.checks.includes("no-deadlock") && scenario.document.run.record !== "metrics";
   const measured = parseCombination(source, [...MEASURED, ["checks", checks ? "[no-deadlock]" : "[]"]]);
   if (!measured.ok) return measured;
-  const { diagnosis } = runToEnd(measured.value, seed ?? scenario.seed).result({ diagnoses: true });
+  const { diagnosis } = runToEnd(measured.value, seed ?? scenario.seed).result({
+    diagnoses: true,
+    acceptsOutage: true,
+  });
   const variants: Mitigation[] = [{ name: "Baseline", change: describeBaseline(scenario), set: [] }];
   const skipped: SkippedMitigation[] = [];
   const texts = new Set([scenario.text]);

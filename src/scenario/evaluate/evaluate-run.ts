@@ -168,6 +168,11 @@ export interface EvaluateOptions {
    * last event. The run then counts as unfinished even if no events remain.
    */
   readonly pausedAtUs?: number;
+  /**
+   * Whether "no recovery" covers only the length of the run. By default, the run continues for up to ten times its
+   * length, and the verdict becomes inconclusive if the system recovers then. That often costs ten times the run.
+   */
+  readonly acceptsOutage?: boolean;
   /** See `ExtraRunOptions.limitName`. */
   readonly limitName?: string;
   /** Reports the progress of the additional simulations that confirm a recovery verdict. */
@@ -232,6 +237,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     untilUs,
     extraRuns: {
       limits: scenario.limits,
+      acceptsOutage: options.acceptsOutage,
       shouldStop: options.shouldStop,
       limitName: options.limitName,
       onProgress: options.onProgress,

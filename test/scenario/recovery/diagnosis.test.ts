@@ -7,7 +7,7 @@ import { SHOP } from "./shop.ts";
 function diagnose(text: string): Diagnosis | undefined {
   const run = createRun(open(text));
   run.advance();
-  return run.result({ diagnoses: true }).diagnosis;
+  return run.result({ diagnoses: true, acceptsOutage: true }).diagnosis;
 }
 
 function diagnosisOf(services: string, clients: string, faults = "", seconds = 20): Diagnosis {

@@ -11,6 +11,8 @@ export interface ExtraRunOptions {
    * main run's result.
    */
   readonly limits?: RunLimits;
+  /** See `EvaluateOptions.acceptsOutage`. */
+  readonly acceptsOutage?: boolean | undefined;
   /** Polled every few thousand events. Returning true stops the additional run. */
   readonly shouldStop?: (() => boolean) | undefined;
   /**

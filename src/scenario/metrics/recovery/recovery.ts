@@ -613,8 +613,9 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
     signals.kind === "inconclusive" &&
     signals.plateau !== undefined &&
     (cluster.spec.sampling !== "recovery" || !evidence.hasLoadLeft);
+  const isAccepted = signals.kind === "not-recovered" && run.options?.acceptsOutage === true;
   const checked =
-    canContinue && (isPlateau || mayChange(signals, evidence, cluster))
+    canContinue && !isAccepted && (isPlateau || mayChange(signals, evidence, cluster))
       ? lookAhead(run, evidence, signals)
       : signals;
   return withControlSymptom(checked, controlSymptom);

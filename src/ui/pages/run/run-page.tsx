@@ -1,4 +1,5 @@
 import { Suspense, useEffect, type ReactNode } from "react";
+import { InputErrors } from "./input-errors-on-demand.tsx";
 import { RunBar, useWorkspaceTab } from "./run-bar.tsx";
 import { SiteHeader } from "../../views/site/site-header.tsx";
 import { scenarioName } from "../../shared/catalog/scenarios.ts";
@@ -73,14 +74,13 @@ export function RunPage({ route, visit }: Props): ReactNode {
 function Content(): ReactNode {
   const Tab = TABS[useWorkspaceTab()];
   const phase = useRun((state) => state.phase);
-  const hasErrors = useRun((state) => state.errors.length > 0);
-  const failedToOpen = useRun((state) => state.info === undefined) && hasErrors;
+  const failedToOpen = useRun((state) => state.info === undefined && state.errors.length > 0);
   const isMap = useView((state) => state.models !== undefined) && phase === "ready";
   if (failedToOpen || phase === "bug")
     return <main className="center">{phase === "bug" ? <EngineStopped /> : <InputErrors />}</main>;
   return (
     <>
-      {hasErrors && <InputErrors />}
+      <InputErrors />
       <Suspense fallback={loading}>{isMap ? <MapPage /> : <Tab />}</Suspense>
     </>
   );
@@ -105,7 +105,6 @@ const TABS = {
   ),
 };
 const Narration = onDemandWithoutSuspense(async () => (await import("./narration.tsx")).Story);
-const InputErrors = onDemandWithoutSuspense(async () => (await import("./input-errors.tsx")).InputErrors);
 const EngineStopped = onDemandWithoutSuspense(
   async () => (await import("./engine-stopped.tsx")).EngineStopped,
 );

@@ -21,9 +21,12 @@ export function CompareTab(): ReactNode {
 function SingleRun(): ReactNode {
   const info = useRun((state) => state.info);
   const report = useRun((state) => state.report);
+  const hasServices = useRun((state) => state.data?.samples !== undefined);
   if (info === undefined) return null;
-  if (hasLoad(info) && report === undefined) return <CompareHead headline="Simulating the baseline…" />;
-  if (report?.diagnosis === undefined)
+  // Services under load have a diagnosis, so their mitigations need not wait for the report, which can take long.
+  const isPending = hasLoad(info) && report === undefined;
+  if (isPending && !hasServices) return <CompareHead headline="Simulating the baseline…" />;
+  if (!isPending && report?.diagnosis === undefined)
     return (
       <CompareHead headline="Compare this run with a variant">
         A variant is another branch, scenario, seed or parameter value. Both runs share one playhead.

@@ -13,6 +13,7 @@ import { FakeWorker } from "../../../run/engine/fake-worker.ts";
 // The UI stores call browser APIs when they are created.
 vi.hoisted(() => {
   vi.stubGlobal("matchMedia", () => ({ matches: false, addEventListener() {} }));
+  vi.stubGlobal("location", { search: "" });
   vi.stubGlobal("document", { documentElement: { dataset: {} } });
 });
 
