@@ -14,6 +14,12 @@ run: { until: 10s }
 params:
   algorithm: { path: services.gateway.algorithm, choices: [consistent-hash, random], label: load-balancing algorithm }
 metrics: [cache-hits of cache1, cache-hits of cache2, cache-hits of cache3, cache-hits of cache4, cache-fetches, latency p50 from 5s, latency p99 from 5s, goodput from 5s]
+predict:
+  question: "The load is just over half of the combined capacity of the four caches. How many of them are overloaded?"
+  choices: ["None", "One", "All four"]
+  answer: 2
+  revealAt: 5s
+  explanation: "Hashing spreads the keys, not the requests. One cache gets the most popular key."
 claims:
   - { description: "The first cache receives more than two fifths of all requests.", expect: "metric(cache-hits of cache1, from=5s) > 5000" }
   - { description: "The p99 latency is above 0.3 s.", expect: "metric(latency p99, from=5s) > 300ms" }

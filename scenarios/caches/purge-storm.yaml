@@ -21,16 +21,25 @@ faults:
   - { at: 22s, admin: [edge, shield1], command: purge }
 run: { until: 30s }
 metrics: [latency p50 from 12s to 15s, latency p99 from 15s to 17s, latency p99 from 22s to 24s, cache-fetches of edge from 15s to 17s, cache-fetches of shield from 15s to 22s, cache-fetches of shield from 22s to 24s]
+predict:
+  question: "After the purge, the edges will refetch more than 500 pages within two seconds. How many of these fetches reach the origin?"
+  at: 14900ms
+  choices: ["Nearly all of them", "Fewer than 50", "About a third, one for each page"]
+  answer: 2
+  revealAt: 21s
+  explanation: "The shield was not purged, and it still holds almost every page."
 claims:
   - { description: "The median latency is 10 ms, one round trip to the nearest edge.", expect: "metric(latency p50, from=12s, to=15s) <= 10ms" }
   - { description: "After the first purge, the edges refetch more than 500 pages within two seconds.", expect: "metric(cache-fetches of edge, from=15s, to=17s) > 500" }
   - { description: "The shield serves nearly all of those fetches.", expect: "metric(cache-fetches of shield, from=15s, to=22s) < 50" }
   - { description: "After the shield is also purged, the origin receives hundreds of requests within two seconds.", expect: "metric(cache-fetches of shield, from=22s, to=24s) > 400" }
   - { description: "The p99 latency then exceeds 0.2 s.", expect: "metric(latency p99, from=22s, to=24s) > 200ms" }
+  - { description: "Without the shield, the first purge sends the origin more than 500 requests within two seconds.", with: { services.edge.calls: origin }, expect: "metric(requests of origin, from=15s, to=17s) > 500" }
 lesson: ./purge-storm.md
 next: caches/scan-resistance
 view:
   figure:
     kind: time-series
-    title: Backend fetches
-    series: [cache-fetches of edge as Edge to shield, cache-fetches of shield as Shield to origin, capacity of origin as Origin capacity]
+    title: Edge fetches and origin load
+    series: [cache-fetches of edge as Edge fetches, offered-load of origin as Origin load]
+    from: 10s

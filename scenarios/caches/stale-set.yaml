@@ -14,6 +14,12 @@ params:
   leases: { path: services.cache.leases, choices: [false, true], label: leases }
 checks: [linearizable: invalid]
 metrics: [stale-reads, hit-ratio]
+predict:
+  question: "Every write invalidates the cached entry. Can a read that starts after a write has finished still return the old value?"
+  choices: ["No, because the entry has been deleted", "Only if a node crashes", "Yes, even though nothing fails"]
+  answer: 3
+  revealAt: 10s
+  explanation: "A slow fetch can put the old value back after the invalidation."
 claims:
   - { description: "Some reads return a value that was overwritten before they began.", expect: "metric(stale-reads) > 0" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }

@@ -14,10 +14,16 @@ params:
   singleFlight: { path: services.cache.singleFlight, choices: [false, true], label: single flight }
   staleWhileRevalidate: { path: services.cache.staleWhileRevalidate, choices: [0s, 5s], label: stale-while-revalidate }
 metrics: [cache-fetches, latency max from 5s]
+predict:
+  question: "The TTL is ten seconds. How many times per minute does the backend render the page?"
+  choices: ["About 6 times", "About 300 times", "About 6,000 times"]
+  answer: 2
+  revealAt: 12s
+  explanation: "Each expiration causes about 50 misses, because a new copy takes 500 ms to render."
 claims:
   - { description: "The page is rendered more than 250 times in one minute.", expect: "metric(cache-fetches) > 250" }
-  - { description: "With single flight, it is rendered six times.", with: { singleFlight: true }, expect: "metric(cache-fetches) == 6" }
-  - { description: "With single flight, some requests still wait for 500 ms.", with: { singleFlight: true }, expect: "metric(latency max, from=5s) > 500ms" }
+  - { description: "With single flight, the page is rendered six times.", with: { singleFlight: true }, expect: "metric(cache-fetches) == 6" }
+  - { description: "Some requests still wait for 500 ms.", with: { singleFlight: true }, expect: "metric(latency max, from=5s) > 500ms" }
   - { description: "With stale-while-revalidate, no request waits once the cache is filled.", with: { staleWhileRevalidate: 5s }, expect: "metric(latency max, from=5s) < 5ms" }
   - { description: "If only two pages can be rendered concurrently, no request succeeds after 30 s.", with: { services.pages.concurrency: 2 }, expect: "metric(operations-ok, from=30s) == 0" }
 lesson: ./stampede.md

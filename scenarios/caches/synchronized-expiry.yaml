@@ -14,6 +14,13 @@ run: { until: 60s }
 params:
   ttlJitter: { path: services.cache.ttlJitter, choices: [0%, 50%], label: TTL jitter }
 metrics: [latency p99 of checkout from 10s to 20s, latency p99 of checkout from 20s to 25s, latency p99 of checkout from 40s to 45s]
+predict:
+  question: "The first entries are about to expire. Checkout does not use the cache. What happens to its latency?"
+  at: 19s
+  choices: ["It stays the same", "It rises once, and never again", "It spikes now, and again 20 s later"]
+  answer: 3
+  revealAt: 25s
+  explanation: "Entries that expire together are refetched together, so they expire together again."
 claims:
   - { description: "Normally, the p99 latency of checkout is below 30 ms.", expect: "metric(latency p99 of checkout, from=10s, to=20s) < 30ms" }
   - { description: "When the entries expire, it exceeds 200 ms.", expect: "metric(latency p99 of checkout, from=20s, to=25s) > 200ms" }
@@ -22,8 +29,4 @@ claims:
 lesson: ./synchronized-expiry.md
 next: caches/purge-storm
 view:
-  figure:
-    kind: time-series
-    title: Database load
-    series: [offered-load of database as Database load, capacity of database]
-    interval: 500ms
+  figure: { kind: time-series, title: Checkout latency, series: [latency-p99 of checkout], from: 10s }

@@ -17,6 +17,13 @@ params:
   writePolicy: { path: services.cache.writePolicy, choices: [write-behind, write-through], label: write policy }
 checks: [linearizable: invalid]
 metrics: [lost-updates, stale-reads, write-latency p50]
+predict:
+  question: "The cache is about to crash. What happens to the writes that it has acknowledged since its last flush?"
+  at: 4900ms
+  choices: ["They are lost, and no client is told", "They are flushed after the restart", "The clients get an error and repeat them"]
+  answer: 1
+  revealAt: 7s
+  explanation: "These writes existed only in the cache's memory, and their clients had moved on."
 claims:
   - { description: "More than 20 acknowledged writes are lost.", expect: "metric(lost-updates) > 20" }
   - { description: "Clients read values that had been overwritten.", expect: "metric(stale-reads) > 0" }

@@ -18,6 +18,13 @@ faults:
 run: { until: 32s }
 checks: [at-least-once]
 metrics: [goodput from 4s to 8s, goodput from 10s to 14s, queue-length max of parsed, queue-length max of incoming, updates-undelivered]
+predict:
+  question: "The last stage is about to slow down to ten measurements per second. What happens to the other 90 per second?"
+  at: 7900ms
+  choices: ["They pile up in front of the last stage", "They are dropped once the queues are full", "They are never sent, because the sensors wait"]
+  answer: 3
+  revealAt: 12s
+  explanation: "Each full queue blocks the stage before it, all the way back to the sensors."
 claims:
   - { description: "No queue holds more than 50 messages.", expect: "metric(queue-length max) <= 50" }
   - { description: "While the last stage is slow, ten measurements per second are accepted instead of about 100.", expect: "metric(goodput, from=10s, to=14s) <= 10/s" }
@@ -28,6 +35,7 @@ claims:
   - { description: "A second after the slowdown ends, throughput is back to normal.", expect: "metric(goodput, from=15s, to=16s) > 90/s" }
   - { description: "No message is lost.", expect: "metric(updates-undelivered) == 0" }
   - { description: "The queues have drained 2.6 s after the slowdown ends.", expect: "metric(recovery-time) == 2.6s" }
+  - { description: "If the second queue drops its oldest messages, the sensors keep their rate, but more than 400 measurements are lost.", with: { services.parsed.overflow: drop-oldest }, expect: "metric(goodput, from=10s, to=14s) > 90/s and metric(updates-undelivered) > 400" }
 lesson: ./backpressure.md
 next: messages/poison-message
 view: { figure: { kind: time-series, series: [queue-length of parsed, queue-length of incoming] } }

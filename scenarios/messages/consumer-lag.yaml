@@ -18,12 +18,12 @@ params:
   maxPollRecords: { path: services.orders.consumerGroups.billing.maxPollRecords, choices: [10, 50], label: max poll records }
 metrics: [consumer-lag max, rebalances, messages-processed, messages-redelivered]
 predict:
-  question: "The database resumes at 30 s, with a lag of about 900 orders. 90 arrive per second, and the workers can process 135. When do they catch up?"
+  question: "The database resumes with 900 orders waiting. Each second, 90 arrive and the workers can process 135. When do they catch up?"
   at: 30s
-  choices: [After about twenty seconds, After about a minute, Never]
+  choices: ["After about twenty seconds", "After about a minute", "Never"]
   answer: 3
   revealAt: 75s
-  explanation: Each worker now polls so many orders that it exceeds the max poll interval and is removed from the group. The others reprocess its orders and take even longer.
+  explanation: "A full batch takes 2.2 s, so each worker exceeds the limit and is removed."
 claims:
   - description: Before the database pauses, the consumer lag is below 20 orders.
     expect: metric(consumer-lag max, to=20s) < 20

@@ -16,6 +16,13 @@ faults:
 run: { until: 12s }
 checks: [at-least-once: invalid]
 metrics: [updates-undelivered of warehouse, updates-undelivered of database]
+predict:
+  question: "A shop server is about to crash. The database and the queue lose nothing. Does the warehouse learn of every stored order?"
+  at: 3900ms
+  choices: ["No, a few orders never reach it", "Yes, after the server restarts", "Yes, but it gets a few orders twice"]
+  answer: 1
+  revealAt: 12s
+  explanation: "Only the crashed server knew that these orders still needed an event."
 claims:
   - { description: "Six orders are in the database and never reach the warehouse.", expect: "metric(updates-undelivered of warehouse) == 6" }
   - { description: "The database loses no orders.", expect: "metric(updates-undelivered of database) == 0" }

@@ -17,12 +17,19 @@ params:
   idempotency: { path: services.bank.options.idempotency, choices: [1ms, 500ms, 1min], label: idempotency key retention }
 checks: [at-least-once, at-most-once: invalid]
 metrics: [updates-undelivered, updates-duplicated]
+predict:
+  question: "A worker is about to pause for three seconds while it holds a payment. How many times does the bank execute that payment?"
+  at: 3900ms
+  choices: ["Not at all", "Once", "Twice"]
+  answer: 3
+  revealAt: 8s
+  explanation: "The other worker executes it after the timeout, and the first one does so when it resumes."
 claims:
   - { description: "No payment is lost.", expect: "metric(updates-undelivered) == 0" }
   - { description: "One customer pays twice.", expect: "metric(updates-duplicated) == 1" }
   - { description: "The workers catch up within a second after the pause.", expect: "metric(recovery-time) < 1s" }
   - { description: "If the bank stores idempotency keys for a minute, no customer pays twice.", with: { idempotency: 1min }, expect: "metric(updates-duplicated) == 0" }
-  - { description: "Storing them for 500 ms is not enough.", with: { idempotency: 500ms }, expect: "metric(updates-duplicated) == 1" }
+  - { description: "Storing the keys for 500 ms is not enough: one customer still pays twice.", with: { idempotency: 500ms }, expect: "metric(updates-duplicated) == 1" }
 lesson: ./duplicate-delivery.md
 next: messages/consumer-lag
 view:

@@ -20,6 +20,13 @@ params:
   idempotency: { path: services.warehouse.options.idempotency, choices: [1ms, 1min], label: idempotency key retention }
 checks: [at-least-once, at-most-once, ordered-delivery]
 metrics: [updates-undelivered, updates-duplicated of warehouse, updates-reordered]
+predict:
+  question: "Three components are about to crash in turn. How often does the warehouse process each stored order?"
+  at: 2900ms
+  choices: ["At most once: some are lost", "Exactly once", "At least once: some are processed twice"]
+  answer: 2
+  revealAt: 20s
+  explanation: "The database retries until every event is published, and the warehouse ignores duplicates."
 claims:
   - { description: "Despite three crashes, no stored order is lost.", expect: "metric(updates-undelivered) == 0" }
   - { description: "Each order is processed once.", expect: "metric(updates-duplicated) == 0" }

@@ -16,6 +16,13 @@ params:
   requeue: { path: services.orders.requeue, choices: [head, tail], label: requeue position }
 checks: [at-least-once]
 metrics: [queue-length max, updates-undelivered, queue-age max]
+predict:
+  question: "One order is about to fail on every attempt. The queue, the worker and the store stay healthy. What happens to later orders?"
+  at: 2900ms
+  choices: ["None of them is processed", "They are processed, but more slowly", "They are processed as usual"]
+  answer: 1
+  revealAt: 8s
+  explanation: "The failed order returns to the head, so it is always the next one to be delivered."
 claims:
   - { description: "The poison message blocks the queue: about 150 messages are waiting at the end.", expect: "metric(queue-length max) > 140" }
   - { description: "With a limit of five deliveries, the message is dead-lettered and the queue stays short.", with: { maxDeliveries: 5 }, expect: "metric(queue-length max) < 10" }

@@ -15,6 +15,12 @@ params:
   pollInterval: { path: services.orders.options.cdc.pollInterval, choices: [200ms, 1ms], label: poll interval }
 checks: [read-your-writes: invalid, monotonic-reads, at-least-once]
 metrics: [stale-reads, updates-undelivered of view]
+predict:
+  question: "A customer updates an order, gets a confirmation, and reloads it right away. What can the customer see?"
+  choices: ["Always the update, or a newer one", "An error, until the view has caught up", "The order as it was before the update"]
+  answer: 3
+  revealAt: 1600ms
+  explanation: "The log confirms the write before the view has received it."
 claims:
   - { description: "After writing a value, clients can still read the previous one.", expect: "check(read-your-writes) == invalid" }
   - { description: "No write is lost on the way to the view.", expect: "metric(updates-undelivered of view) == 0" }

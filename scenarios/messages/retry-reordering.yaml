@@ -18,6 +18,13 @@ params:
   requeue: { path: services.events.requeue, choices: [tail, original], label: requeue position }
 checks: [at-least-once, ordered-delivery: invalid]
 metrics: [updates-reordered, updates-undelivered, updates-duplicated]
+predict:
+  question: "The database is about to be down briefly. With one queue and one worker, what happens to the payments?"
+  at: 3900ms
+  choices: ["All are applied, in their original order", "All are applied, but some out of order", "Those sent during the outage are lost"]
+  answer: 2
+  revealAt: 6s
+  explanation: "A failed payment goes to the tail, behind later payments to the same account."
 claims:
   - { description: "Four payments are applied after later payments to the same account.", expect: "metric(updates-reordered) == 4" }
   - { description: "No payment is lost.", expect: "metric(updates-undelivered) == 0" }

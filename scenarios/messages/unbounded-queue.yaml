@@ -13,6 +13,12 @@ run: { until: 60s }
 params:
   maxLength: { path: services.jobs.maxLength, choices: [1000000, 50], label: max queue length }
 metrics: [queue-length max, queue-age max, requests-rejected, latency p99]
+predict:
+  question: "Jobs arrive 20% faster than the workers process them. What do the producers notice during the first minute?"
+  choices: ["One job in six is rejected", "Nothing: every job is accepted at once", "Submitting a job takes longer and longer"]
+  answer: 2
+  revealAt: 30s
+  explanation: "The queue accepts every job within 2 ms. Only the wait for a worker grows."
 claims:
   - { description: "After a minute, more than 1,000 jobs are queued.", expect: "metric(queue-length max) > 1000" }
   - { description: "The oldest job has waited for more than nine seconds.", expect: "metric(queue-age max) > 9s" }

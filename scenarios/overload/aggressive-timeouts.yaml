@@ -12,6 +12,12 @@ run: { until: 30s }
 params:
   timeout: { path: clients.people.policy.timeout, choices: [60ms, 80ms, 100ms, 200ms, 1s], label: client timeout }
 metrics: [operations-ok, operations-fail, attempts, utilization, wasted-work]
+predict:
+  question: "The timeout is lowered to 80 ms, twice the median. How many searches fail all three attempts?"
+  choices: ["About one in 500", "About one in eight", "Nearly all of them"]
+  answer: 3
+  revealAt: 5s
+  explanation: "Retries add load, so the attempts do not fail independently."
 claims:
   - { description: "With a 1 s timeout, every search succeeds.", expect: "metric(operations-fail) == 0 and metric(operations-ok) > 0" }
   - { description: "A 200 ms timeout is also long enough.", with: { timeout: 200ms }, expect: "metric(operations-fail) < 50" }

@@ -15,6 +15,12 @@ params:
   algorithm: { path: services.gateway.algorithm, choices: [least-connections, power-of-two-choices, round-robin], label: load-balancing algorithm }
   passiveHealthCheck: { path: services.gateway.passiveHealthCheck, choices: ["{ on: [throttled] }"], label: passive health check }
 metrics: [requests-served of shop1, requests-served of shop2, requests-served of shop3, requests-served of shop4, requests-throttled of shop5, operations-ok, operations-fail]
+predict:
+  question: "One of the five servers fails every request. What fraction of all requests fails?"
+  choices: ["Almost none, because the balancer avoids it", "About a fifth", "More than half"]
+  answer: 3
+  revealAt: 5s
+  explanation: "The broken server responds instantly, so it almost always has the fewest open requests."
 claims:
   - { description: "More than half of all requests fail, although four of the five servers are healthy.", expect: "metric(operations-fail) > metric(operations) * 0.5" }
   - { description: "With round robin, only the broken server's share fails: one request in five.", with: { algorithm: round-robin }, expect: "metric(operations-fail) > metric(operations) * 0.18 and metric(operations-fail) < metric(operations) * 0.22" }

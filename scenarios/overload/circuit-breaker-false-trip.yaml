@@ -17,6 +17,13 @@ run: { until: 50s }
 params:
   bulkhead: { path: clients.page.policy.bulkhead, choices: [10, "{ maxConcurrent: 10, queueSize: 500 }"], label: bulkhead }
 metrics: [operations-ok, operations-fail, operations-fail from 11s to 40s]
+predict:
+  question: "The burst is about to hit the bulkhead. The shop stays fast. What happens to the normal calls after the burst?"
+  at: 9900ms
+  choices: ["They succeed immediately", "They fail for 30 s", "They are slow until the burst has been served"]
+  answer: 2
+  revealAt: 20s
+  explanation: "The breaker counts the bulkhead's rejections as failures, so it opens."
 claims:
   - { description: "For 30 s after the burst, no request reaches the shop, although it is idle.", expect: "metric(operations-ok, from=11s, to=40s) == 0 and metric(operations, from=11s, to=40s) > 0" }
   - { description: "If the bulkhead queues the burst instead of rejecting it, no request fails.", with: { bulkhead: { maxConcurrent: 10, queueSize: 500 } }, expect: "metric(operations-fail) == 0" }

@@ -21,12 +21,19 @@ params:
   countShortCircuited: { path: clients.page.policy.circuitBreaker.compat.countShortCircuited, choices: [true, false], label: count short-circuited calls }
   retryOn: { path: clients.page.policy.retry.retryOn, choices: ["[timeout, error, circuit-open]", "[timeout, error]"], label: retry on }
 metrics: [attempts from 10s to 16s, attempts from 44s to 54s]
+predict:
+  question: "In the first outage, the breaker opened after about 200 requests. It has just closed. How many requests get through in the second?"
+  at: 43900ms
+  choices: ["Fewer, because it remembers the failures", "About 200 again", "About 700"]
+  answer: 3
+  revealAt: 54s
+  explanation: "The window is full of short-circuited calls, which hide the new failures."
 claims:
   - { description: "In the second outage, about 700 requests are sent to the unresponsive shop.", expect: "metric(attempts, from=44s, to=54s) > 600" }
   - { description: "The breaker stays closed for six seconds of that outage.", expect: "metric(attempts, from=49s, to=50s) > 0 and metric(attempts, from=50s, to=54s) == 0" }
   - { description: "The page recovers when the breaker closes again.", expect: "metric(recovered) == 1" }
-  - { description: "If the breaker does not count short-circuited calls, fewer than 50 requests are sent.", with: { countShortCircuited: false }, expect: "metric(attempts, from=44s, to=54s) < 50" }
-  - { description: "If the page does not retry calls that the breaker rejected, fewer than 300 are sent.", with: { retryOn: [timeout, error] }, expect: "metric(attempts, from=44s, to=54s) < 300" }
+  - { description: "If the breaker does not count short-circuited calls, fewer than 50 requests are sent in the second outage.", with: { countShortCircuited: false }, expect: "metric(attempts, from=44s, to=54s) < 50" }
+  - { description: "If the page does not retry calls that the breaker rejected, fewer than 300 requests are sent in the second outage.", with: { retryOn: [timeout, error] }, expect: "metric(attempts, from=44s, to=54s) < 300" }
 lesson: ./circuit-breaker-with-retries.md
 next: overload/lifo-under-overload
 view:

@@ -12,6 +12,13 @@ run: { until: 6s }
 params:
   algorithm: { path: services.api.rateLimit.algorithm, choices: [fixed-window, sliding-window, sliding-log, token-bucket], label: rate-limiting algorithm }
 metrics: [requests-served from 1800ms to 2500ms, requests-throttled from 1800ms to 2500ms]
+predict:
+  question: "The burst will last 700 ms. How many of its requests does the limiter admit?"
+  at: 1700ms
+  choices: ["About 70", "About 100", "About 200"]
+  answer: 3
+  revealAt: 2600ms
+  explanation: "The burst spans two windows, and each admits up to 100 requests."
 claims:
   - { description: "Nearly 200 requests are admitted within 700 ms.", expect: "metric(requests-served, from=1800ms, to=2500ms) > 190" }
   - { description: "Requests are admitted again within a second after the burst.", expect: "metric(recovery-time) < 1s" }
@@ -25,8 +32,8 @@ view:
   speed: 0.25
   figure:
     kind: time-series
-    title: Offered and admitted load
-    series: [offered-load, goodput as Admitted]
+    title: Requests admitted
+    series: [goodput as Admitted]
+    cumulative: true
     from: 1s
-    to: 4s
-    limits: { Rate limit: 100 }
+    to: 3s

@@ -16,6 +16,13 @@ params:
   healthCheckTimeout: { path: services.gateway.healthCheck.timeout, choices: [300ms, 3s], label: health check timeout }
   load: { path: clients.people.rate, range: [100/s, 380/s], label: request rate }
 metrics: [recovered, recovery-time, operations-ok from 25s to 44s, operations from 25s to 44s]
+predict:
+  question: "One server is about to pause. Clients never retry. What does the balancer do?"
+  at: 9900ms
+  choices: ["It ejects healthy servers too, again and again", "It ejects that server, and restores it after the pause", "It ejects all four once, and then recovers"]
+  answer: 1
+  revealAt: 30s
+  explanation: "Three servers cannot carry the load, so their health checks time out as well."
 claims:
   - { description: "The shop does not recover, although no client retries.", expect: "metric(recovered) == 0" }
   - { description: "At 14.3 s the balancer ejects two more servers.", expect: "count(health, from=14.2s, to=14.4s) == 2" }

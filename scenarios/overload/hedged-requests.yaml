@@ -13,6 +13,12 @@ params:
   hedging: { path: clients.people.policy.hedging, choices: ["{ delay: 50ms }", "{ delay: 5ms }"], label: hedging }
   load: { path: clients.people.rate, choices: [300/s, 2000/s], label: request rate }
 metrics: [latency p50, latency p99, attempts, operations, utilization]
+predict:
+  question: "Hedging after 50 ms cuts the p99 latency from 500 ms to less than 80 ms. How many extra requests does it cost?"
+  choices: ["About 3% more", "About 50% more", "Twice as many"]
+  answer: 1
+  revealAt: 5s
+  explanation: "Only lookups that take longer than 50 ms are sent twice."
 claims:
   - { description: "The p99 latency is half a second.", expect: "metric(latency p99) > 490ms" }
   - { description: "With a hedge after 50 ms, the p99 latency is below 80 ms, for less than five percent more requests.", with: { hedging: { delay: 50ms } }, expect: "metric(latency p99) < 80ms and metric(attempts) < metric(operations) * 1.05" }

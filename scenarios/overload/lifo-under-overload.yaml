@@ -13,10 +13,16 @@ params:
   queueDiscipline: { path: services.support.queueDiscipline, choices: [fifo, lifo], label: queue discipline }
   loadShedding: { path: services.support.loadShedding, choices: [codel, timeout], label: load shedding }
 metrics: [operations-ok from 20s to 39s, operations from 20s to 39s, latency p50 from 20s to 39s]
+predict:
+  question: "The service completes 100 of the 130 requests that arrive each second. After ten seconds, how many succeed in time?"
+  choices: ["None", "About 50 per second", "About 100 per second"]
+  answer: 1
+  revealAt: 8s
+  explanation: "Every request waits behind a backlog that takes more than a second to serve."
 claims:
   - { description: "With FIFO, no request is served in time after the first few seconds.", expect: "metric(operations-ok, from=6s, to=39s) == 0" }
   - { description: "With LIFO, about three in four requests are served in time.", with: { queueDiscipline: lifo }, expect: "metric(operations-ok, from=20s, to=39s) > metric(operations, from=20s, to=39s) * 0.7" }
-  - { description: "With CoDel load shedding, about three in four are also served in time.", with: { loadShedding: codel }, expect: "metric(operations-ok, from=20s, to=39s) > metric(operations, from=20s, to=39s) * 0.65" }
+  - { description: "With CoDel load shedding, about three in four requests are served in time.", with: { loadShedding: codel }, expect: "metric(operations-ok, from=20s, to=39s) > metric(operations, from=20s, to=39s) * 0.65" }
 lesson: ./lifo-under-overload.md
 next: overload/deadline-propagation
 view: { figure: { kind: time-series } }

@@ -17,6 +17,13 @@ params:
   load: { path: clients.people.rate, range: [50/s, 220/s], label: request rate }
   maxAttempts: { path: clients.people.policy.retry.maxAttempts, choices: [1, 2, 3], label: max attempts }
 metrics: [recovered, recovery-time, wasted-work, leaderless of store from 4s, goodput from 24s]
+predict:
+  question: "The store will elect a new leader within two seconds. When is the shop back to normal?"
+  at: 9900ms
+  choices: ["As soon as there is a new leader", "Not while this load continues", "A few seconds later, when the backlog is gone"]
+  answer: 2
+  revealAt: 20s
+  explanation: "Retries raise the load to 450 requests per second, nearly twice the capacity."
 claims:
   - { description: "The store has no leader for less than two seconds.", expect: "metric(leaderless of store, from=4s) < 2s" }
   - { description: "The shop does not recover.", expect: "metric(recovered) == 0" }

@@ -16,6 +16,13 @@ params:
   queueDiscipline: { path: services.api.queueDiscipline, choices: [fifo, fair], label: queue discipline }
   rateLimit: { path: services.api.rateLimit, choices: ["{ rate: 120/s, per: tenant }"], label: rate limit }
 metrics: [operations-ok of small from 12s to 20s, operations-ok of big from 12s to 20s, latency p99 of small from 12s to 20s]
+predict:
+  question: "The big tenant is about to quadruple its load. The small tenant changes nothing. How many of the small tenant's requests succeed?"
+  at: 9900ms
+  choices: ["All of them", "None, after about two seconds", "About half, like the big tenant's"]
+  answer: 2
+  revealAt: 20s
+  explanation: "Both tenants wait in the same queue, whose delay soon exceeds the timeout."
 claims:
   - { description: "From two seconds into the batch job, no request from either tenant succeeds.", expect: "metric(operations-ok of small, from=12s, to=20s) == 0 and metric(operations-ok of big, from=12s, to=20s) == 0" }
   - { description: "After the batch job, the backlog takes about 40 s to drain.", expect: "metric(recovery-time) > 35s and metric(recovery-time) < 45s" }

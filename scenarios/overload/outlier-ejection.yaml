@@ -17,12 +17,12 @@ params:
   ejectionDuration: { path: services.front.passiveHealthCheck.ejectionDuration, choices: [1s, 11s], label: ejection duration }
 metrics: [recovery-time, operations-fail]
 predict:
-  question: "Both servers crash at 5 s and restart 0.8 s later. When do requests succeed again?"
-  at: 5.8s
-  choices: [Immediately, After about one second, After about ten seconds]
+  question: "Both servers crashed at 5 s and are restarting now, 0.8 s later. When do requests succeed again?"
+  at: 5800ms
+  choices: ["Immediately", "After about one second", "After about ten seconds"]
   answer: 3
   revealAt: 16s
-  explanation: The load balancer saw a request fail at each server. It ejects both for eleven seconds, which leaves no server to call.
+  explanation: "One request failed at each server, so the balancer ejected both for eleven seconds."
 claims:
   - description: Every request fails for ten seconds after the servers restart.
     expect: metric(operations-ok, from=6s, to=15.9s) == 0 and metric(operations-fail, from=6s, to=15.9s) > 0

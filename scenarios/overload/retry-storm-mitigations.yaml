@@ -17,18 +17,25 @@ run: { until: 35s }
 params:
   mitigation: { path: "faults[1]", label: mitigation }
 metrics: [recovered, recovery-time, wasted-work, goodput from 28s]
+predict:
+  question: "The storm is under way. Which of these changes ends it?"
+  at: 14s
+  choices: ["A backoff of two seconds", "25% more concurrency in the service", "A shorter queue in the service"]
+  answer: 3
+  revealAt: 14s
+  explanation: "In a short queue, the admitted requests finish before their clients time out."
 claims:
   - { description: "Without a mitigation, the shop does not recover.", expect: "metric(recovered) == 0" }
-  - { description: "1. Clients stop retrying.", with: { mitigation: { at: 14s, reconfigure: people, to: { policy: { timeout: 1s } } } }, expect: "metric(recovered) == 1" }
-  - { description: "2. A retry budget allows one retry per ten requests.", with: { mitigation: { at: 14s, reconfigure: people, to: { policy: { timeout: 1s, retry: { maxAttempts: 3 }, retryBudget: { maxTokens: 100, retryCost: 10 } } } } }, expect: "metric(recovered) == 1" }
-  - { description: "3. A circuit breaker opens for 5 s when half of the requests fail.", with: { mitigation: { at: 14s, reconfigure: people, to: { policy: { timeout: 1s, retry: { maxAttempts: 3 }, circuitBreaker: { openDuration: 5s } } } } }, expect: "metric(recovered) == 1" }
-  - { description: "4. Clients raise their timeout to 3 s.", with: { mitigation: { at: 14s, reconfigure: people, to: { policy: { timeout: 3s, retry: { maxAttempts: 3 } } } } }, expect: "metric(recovered) == 1" }
-  - { description: "5. The queue is bounded so that the queueing delay stays below the client timeout.", with: { mitigation: { at: 14s, reconfigure: orders, to: { maxInFlight: 40 } } }, expect: "metric(recovered) == 1" }
-  - { description: "6. A queue timeout rejects requests that have waited for 300 ms.", with: { mitigation: { at: 14s, reconfigure: orders, to: { queueTimeout: 300ms } } }, expect: "metric(recovered) == 1" }
-  - { description: "7. A LIFO queue serves the newest request first.", with: { mitigation: { at: 14s, reconfigure: orders, to: { queueDiscipline: lifo } } }, expect: "metric(recovered) == 1" }
-  - { description: "8. Only a quarter of the traffic is admitted for 5 s.", with: { mitigation: { at: 14s, load: people, to: 40/s, for: 5s } }, expect: "metric(recovered) == 1" }
+  - { description: "If clients stop retrying, the shop recovers.", with: { mitigation: { at: 14s, reconfigure: people, to: { policy: { timeout: 1s } } } }, expect: "metric(recovered) == 1" }
+  - { description: "With a retry budget of one retry per ten requests, the shop recovers.", with: { mitigation: { at: 14s, reconfigure: people, to: { policy: { timeout: 1s, retry: { maxAttempts: 3 }, retryBudget: { maxTokens: 100, retryCost: 10 } } } } }, expect: "metric(recovered) == 1" }
+  - { description: "A circuit breaker opens for 5 s when half of the requests fail, and the shop recovers.", with: { mitigation: { at: 14s, reconfigure: people, to: { policy: { timeout: 1s, retry: { maxAttempts: 3 }, circuitBreaker: { openDuration: 5s } } } } }, expect: "metric(recovered) == 1" }
+  - { description: "If clients raise their timeout to 3 s, the shop recovers.", with: { mitigation: { at: 14s, reconfigure: people, to: { policy: { timeout: 3s, retry: { maxAttempts: 3 } } } } }, expect: "metric(recovered) == 1" }
+  - { description: "A bounded queue keeps the queueing delay below the client timeout, and the shop recovers.", with: { mitigation: { at: 14s, reconfigure: orders, to: { maxInFlight: 40 } } }, expect: "metric(recovered) == 1" }
+  - { description: "A queue timeout rejects requests that have waited for 300 ms, and the shop recovers.", with: { mitigation: { at: 14s, reconfigure: orders, to: { queueTimeout: 300ms } } }, expect: "metric(recovered) == 1" }
+  - { description: "A LIFO queue serves the newest request first, and the shop recovers.", with: { mitigation: { at: 14s, reconfigure: orders, to: { queueDiscipline: lifo } } }, expect: "metric(recovered) == 1" }
+  - { description: "If only a quarter of the traffic is admitted for 5 s, the shop recovers.", with: { mitigation: { at: 14s, load: people, to: 40/s, for: 5s } }, expect: "metric(recovered) == 1" }
   - { description: "A longer backoff does not help: the same number of retries arrive, only later.", with: { mitigation: { at: 14s, reconfigure: people, to: { policy: { timeout: 1s, retry: { maxAttempts: 3, initialBackoff: 2s } } } } }, expect: "metric(recovered) == 0" }
-  - { description: "Raising concurrency by 25% does not help either.", with: { mitigation: { at: 14s, reconfigure: orders, to: { concurrency: 5 } } }, expect: "metric(recovered) == 0" }
+  - { description: "Raising concurrency by 25% does not help, because retries triple the load.", with: { mitigation: { at: 14s, reconfigure: orders, to: { concurrency: 5 } } }, expect: "metric(recovered) == 0" }
 lesson: ./retry-storm-mitigations.md
 next: overload/aggressive-timeouts
 view: { figure: { kind: time-series } }

@@ -20,6 +20,13 @@ params:
   jitter: { path: clients.fans.policy.retry.jitter, choices: [100%, 0%..100%, 0%..200%], label: backoff jitter }
   multiplier: { path: clients.fans.policy.retry.multiplier, choices: [1, 2], label: backoff multiplier }
 metrics: [operations-ok, latency p50, latency max, requests-rejected]
+predict:
+  question: "The service could sell all 400 tickets in less than two seconds. How long does the last fan wait?"
+  at: 900ms
+  choices: ["About two seconds", "About four seconds", "More than ten seconds"]
+  answer: 3
+  revealAt: 13s
+  explanation: "The retries arrive in bursts, and the service is idle between them."
 claims:
   - { description: "No request fails, but the last fan waits more than ten seconds for a ticket, although the service needs only two seconds for all of them.", expect: "metric(operations-fail) == 0 and metric(latency max) > 10s" }
   - { description: "With a random backoff of up to two seconds, the last fan waits about two seconds.", with: { jitter: 0%..200% }, expect: "metric(operations-fail) == 0 and metric(latency max) < 2500ms" }

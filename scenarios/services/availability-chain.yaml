@@ -23,11 +23,11 @@ params:
   tax: { path: services.tax.errorRate, choices: [0%, 2%, 100%], label: error rate of tax }
 metrics: [availability, operations, call-error-rate edge shop->tax]
 predict:
-  question: "A checkout calls five services, and each succeeds 98% of the time. How many checkouts succeed?"
-  choices: ["About 98%", "About 95%", "About 90%"]
-  answer: 3
+  question: "Each of the five services succeeds 98% of the time. How many checkouts succeed?"
+  choices: ["About 98%", "About 90%", "About 95%"]
+  answer: 2
   revealAt: 15s
-  explanation: "All five calls must succeed, so their probabilities multiply. The product is 90.4%."
+  explanation: "All five calls must succeed, and 0.98 to the fifth power is 90.4%."
 claims:
   - { description: "About 90% of checkouts succeed.", expect: "metric(availability) > 0.88 and metric(availability) < 0.92" }
   - { description: "With two attempts per call, more than 99.5% of checkouts succeed.", with: { attempts: 2 }, expect: "metric(availability) > 0.995" }

@@ -16,16 +16,16 @@ params:
   target: { path: clients.people.slo.target, choices: [99%, 99.9%], label: SLO target }
 metrics: [availability, latency p50 from 30s, time-to-detect 1h, error-budget]
 predict:
-  question: "The SLO requires 99.9% of requests to succeed. Responses are about to slow from 50 ms to 2 s, within the clients' timeout. When does the alert fire?"
+  question: "Responses are about to slow from 50 ms to 2 s. Clients time out after 5 s. When does the alert fire?"
   at: 29s
-  choices: ["Within a minute", "After about nine minutes", "Never"]
-  answer: 3
+  choices: ["Within a minute", "Never", "After about nine minutes"]
+  answer: 2
   revealAt: 10min
-  explanation: "Every request still succeeds, so this SLO counts all of them as good, and no error budget is spent."
+  explanation: "Every request still succeeds, so no error budget is spent."
 claims:
   - { description: "Requests take 2 s, but all of them succeed. No error budget is spent, and the alert does not fire.", expect: "metric(latency p50 from 30s) > 2s and metric(availability) == 1 and metric(error-budget) == 0 and metric(time-to-detect 1h) == none" }
   - { description: "With a latency threshold, the alert fires after about 54 s, and the run spends about 22% of the monthly budget.", with: { latency: 300ms }, expect: "metric(time-to-detect 1h) > 53s and metric(time-to-detect 1h) < 55s and metric(error-budget) > 0.21 and metric(error-budget) < 0.23" }
   - { description: "With a latency threshold and a target of 99%, the alert fires after almost nine minutes.", with: { latency: 300ms, target: 99% }, expect: "metric(time-to-detect 1h) > 510s and metric(time-to-detect 1h) < 540s" }
 lesson: ./burn-rate-alerts.md
 next: services/trace-sampling
-view: { figure: { kind: time-series, series: [latency-p50, latency-p99] } }
+view: { figure: { kind: time-series, series: [latency-p50] } }

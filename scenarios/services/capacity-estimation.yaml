@@ -14,11 +14,11 @@ params:
   rate: { path: clients.people.rate, choices: [100/s, 1000/s], label: request rate }
 metrics: [requests, requests-queued, utilization, latency p99]
 predict:
-  question: "The load keeps five workers busy on average, and the service has six. How many requests have to wait for a worker?"
-  choices: ["Almost none", "About one in six", "More than half"]
-  answer: 3
+  question: "Five workers are busy on average, and the service has six. How many requests have to wait for a worker?"
+  choices: ["More than half", "About one in six", "Fewer than one in twenty"]
+  answer: 1
   revealAt: 8s
-  explanation: "Requests arrive at random, so all six workers are often busy at once. The Erlang C formula predicts that 59% wait."
+  explanation: "Requests arrive in random bursts, so all six workers are often busy at once."
 claims:
   - { description: "Five of six workers are busy on average, and about 53% of requests wait.", expect: "metric(utilization) > 0.79 and metric(utilization) < 0.87 and metric(requests-queued) > 0.52 * metric(requests) and metric(requests-queued) < 0.545 * metric(requests)" }
   - { description: "With eight workers, about 15% of requests wait.", with: { workers: 8 }, expect: "metric(requests-queued) > 0.145 * metric(requests) and metric(requests-queued) < 0.16 * metric(requests)" }

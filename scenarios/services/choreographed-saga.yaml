@@ -28,11 +28,11 @@ params:
 checks: [saga-atomicity: invalid]
 metrics: [operations, requests of bank, messages-redelivered, compensations, requests-deduplicated]
 predict:
-  question: "The payments service processes every event, but 10% of its acknowledgments to the queue are lost. What happens to those orders?"
-  choices: ["Nothing unusual", "They are canceled", "They are charged again"]
-  answer: 3
-  revealAt: 3s
-  explanation: "The queue redelivers each unacknowledged event, and the payments service calls the bank again."
+  question: "The payments service processes every event, but 10% of its acknowledgments are lost. What happens to those orders?"
+  choices: ["They are charged again", "They are canceled", "Nothing, because they are already paid"]
+  answer: 1
+  revealAt: 5s
+  explanation: "The queue redelivers each unacknowledged event, and the service calls the bank again."
 claims:
   - { description: "Every order is accepted, but the bank receives about 1.1 charges per order.", expect: "violated(saga-atomicity) and metric(availability) == 1 and metric(requests of bank) > 1.06 * metric(operations) and metric(requests of bank) < 1.16 * metric(operations)" }
   - { description: "With idempotent charges, events are still redelivered, but the bank receives one charge per order.", with: { idempotent: true }, expect: "check(saga-atomicity) == valid and metric(messages-redelivered) > 0 and metric(requests of bank) == metric(operations)" }

@@ -25,12 +25,12 @@ params:
   timeout: { path: "services.site.endpoints.page.steps[1].policy.timeout", choices: [100ms, 1s], label: timeout for recommendations }
 metrics: [availability from 5s to 13s, degraded-rate from 5s to 13s, latency p50 to 4s, latency p50 from 5s to 13s]
 predict:
-  question: "The recommendations service is about to hang. The catalog stays healthy, and the site has plenty of workers. What do users get?"
+  question: "Recommendations are about to hang. The catalog stays healthy, and the site has plenty of workers. What do users get?"
   at: 4900ms
-  choices: ["Pages without recommendations", "Slow but complete pages", "Errors"]
-  answer: 3
+  choices: ["An error instead of the page", "The page without recommendations, as fast as usual", "The page without recommendations, after a second"]
+  answer: 1
   revealAt: 8s
-  explanation: "The site treats every call as required, so the whole page fails when the call for recommendations times out."
+  explanation: "The site treats every call as required, so one timeout fails the whole page."
 claims:
   - { description: "A page normally takes 36 ms. While the recommendations service hangs, no page is served.", expect: "metric(latency p50 to 4s) == 36ms and metric(operations-ok from 5s to 13s) == 0" }
   - { description: "If the call is optional, every page is served during the outage, but it lacks recommendations and takes about 1 s.", with: { optional: true }, expect: "metric(availability from 5s to 13s) == 1 and metric(degraded-rate from 5s to 13s) == 1 and metric(latency p50 from 5s to 13s) > 1s and metric(latency p50 from 5s to 13s) < 1050ms" }

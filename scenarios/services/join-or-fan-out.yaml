@@ -20,11 +20,11 @@ params:
   views: { path: clients.people.mix.view, choices: [1, 2, 9], label: views per post }
 metrics: [availability, availability from 30s, latency min endpoint view, latency min endpoint post, utilization]
 predict:
-  question: "The feed has eight workers. Each second, it receives 45 views that take 200 ms each and 5 posts that take 2 ms each. What happens?"
-  choices: ["It keeps up easily", "It keeps up, with little to spare", "It falls behind until every request times out"]
-  answer: 3
+  question: "Each second, the eight workers receive 45 views and 5 posts. How does the feed cope?"
+  choices: ["It keeps up, with little to spare", "Eventually, every request times out", "About one request in nine times out"]
+  answer: 2
   revealAt: 25s
-  explanation: "The views alone need nine workers. The queue grows until its wait exceeds the clients' timeout."
+  explanation: "The views alone need nine workers, so the queue grows past the timeout."
 claims:
   - { description: "A view takes 200 ms, and a post takes 2 ms.", expect: "metric(latency min endpoint view) == 200ms and metric(latency min endpoint post) == 2ms" }
   - { description: "At nine views per post, join on read overloads the workers, and eventually no request succeeds.", expect: "metric(utilization) > 0.98 and metric(operations-ok from 30s) == 0" }

@@ -20,11 +20,11 @@ params:
   perKey: { path: services.app.locks.table.perKey, choices: [false, true], label: one lock per key }
 metrics: [goodput, latency mean]
 predict:
-  question: "One thread completes about 100 requests per second, and holds a global lock for a tenth of each request. How many requests do 32 threads complete?"
+  question: "One thread completes about 100 requests per second. How many do 32 threads complete?"
   choices: ["About 1,000 per second", "About 2,900 per second", "About 3,200 per second"]
   answer: 1
   revealAt: 1s
-  explanation: "Each request needs the lock for 1 ms, and only one thread can hold it. That allows 1,000 requests per second."
+  explanation: "Each request holds the lock for 1 ms, which allows 1,000 requests per second."
 claims:
   - { description: "With 32 threads, throughput is about 1,000 requests per second and latency is about 32 ms.", expect: "metric(goodput) > 950/s and metric(goodput) < 1050/s and metric(latency mean) > 30ms and metric(latency mean) < 34ms" }
   - { description: "With one lock per key, 32 threads complete about 3,200 requests per second.", with: { perKey: true, run.until: 1500ms }, expect: "metric(goodput) > 3050/s and metric(goodput) < 3350/s" }

@@ -22,12 +22,12 @@ params:
 checks: [no-deadlock: invalid]
 metrics: [operations-ok, availability, acquire-timeouts]
 predict:
-  question: "A payment holds the customer lock, and a refund holds the merchant lock. Each needs the other lock next. Which requests are affected?"
+  question: "A payment holds the customer lock, and a refund holds the merchant lock. Each needs the other next. Which requests fail?"
   at: 7085ms
-  choices: ["None, because one of the two goes first", "Only these two", "These two and all later ones"]
+  choices: ["Only one of the two", "These two, when their clients time out", "These two and all later ones"]
   answer: 3
   revealAt: 10s
-  explanation: "Neither request releases its lock, even after its client times out. Every later request needs the same locks."
+  explanation: "A client's timeout releases no locks in the server, and every request needs them."
 claims:
   - { description: "Requests succeed for about seven seconds. After the deadlock, no request succeeds.", expect: "violated(no-deadlock) and metric(availability to 7s) == 1 and metric(operations-ok from 7100ms) == 0" }
   - { description: "If both endpoints take the locks in the same order, every request succeeds.", with: { refund: bank.ordered-refund }, expect: "check(no-deadlock) == valid and metric(availability) == 1" }

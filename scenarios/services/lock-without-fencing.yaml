@@ -26,12 +26,12 @@ params:
 checks: [mutual-exclusion: invalid, no-lost-updates: invalid]
 metrics: [operations, operations-ok, operations-fail]
 predict:
-  question: "The first worker has read the counter, 0, and is about to pause for longer than its lease. A second worker will increment the counter meanwhile. What happens when the first one resumes?"
+  question: "The first worker has read 0. During its pause, the second will increment the counter. What happens when the first resumes?"
   at: 1050ms
-  choices: ["It notices that its lease has expired, and stops", "The database rejects its write", "It writes 1, and an increment is lost"]
-  answer: 3
+  choices: ["It writes 1, and an increment is lost", "It notices that its lease has expired, and stops", "The database rejects its write"]
+  answer: 1
   revealAt: 7s
-  explanation: "The worker does not know that it was paused, and the database knows nothing about the lock. Both increments succeed, but the counter is 1."
+  explanation: "The worker is unaware of its pause, and the database knows nothing about the lock."
 claims:
   - { description: "Both increments succeed, but their critical sections overlap, and one increment is lost.", expect: "metric(operations-ok) == 2 and violated(mutual-exclusion) and violated(no-lost-updates)" }
   - { description: "With fencing, the late write fails, and no acknowledged increment is lost.", with: { fencing: true }, expect: "metric(operations-ok) == 1 and metric(operations-fail) == 1 and check(mutual-exclusion) == valid and check(no-lost-updates) == valid" }

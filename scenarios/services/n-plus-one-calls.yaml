@@ -24,11 +24,11 @@ params:
   batch: { path: "services.site.endpoints.page[1].batch", choices: [1, 10, 50], label: items per call }
 metrics: [latency p50, operations, requests of catalog]
 predict:
-  question: "A round trip to the catalog takes 20 ms, and the catalog responds instantly. How long does a page with 50 items take?"
-  choices: ["About 20 ms", "About 40 ms", "About 1 s"]
-  answer: 3
+  question: "The catalog needs no time at all, and a round trip takes 20 ms. How long does the page take?"
+  choices: ["About 1 s", "About 40 ms", "About 200 ms"]
+  answer: 1
   revealAt: 3s
-  explanation: "The site makes 51 calls, one after another. Each costs a round trip, so the page takes 1,020 ms."
+  explanation: "The site makes 51 calls, one after another, so the page takes 1,020 ms."
 claims:
   - { description: "A page takes 1,020 ms and needs 51 calls.", expect: "metric(latency min) == 1020ms and metric(latency max) == 1020ms and metric(requests of catalog) == 51 * metric(operations)" }
   - { description: "With six parallel calls, a page takes 200 ms.", with: { concurrency: 6 }, expect: "metric(latency max) == 200ms" }

@@ -40,12 +40,12 @@ params:
 checks: [saga-atomicity: invalid]
 metrics: [sagas-completed, sagas-compensated, compensations, requests-deduplicated]
 predict:
-  question: "The orders service is about to crash with several sagas in progress. It restarts a second later. What happens to those orders?"
+  question: "The orchestrator is about to crash with several sagas in progress. What happens to those orders?"
   at: 4950ms
-  choices: ["They are completed after the restart", "They are rolled back", "They stay half done"]
-  answer: 3
-  revealAt: 8s
-  explanation: "Their progress was only in memory. After the restart, no component knows that they need another step or a compensation."
+  choices: ["They are completed after the restart", "They stay half done", "They are rolled back"]
+  answer: 2
+  revealAt: 12s
+  explanation: "After the restart, no component knows that they need another step or a compensation."
 claims:
   - { description: "About one saga in ten is compensated, and the crash leaves some sagas half done.", expect: "violated(saga-atomicity) and metric(sagas-compensated) > 0.07 * metric(sagas-completed) and metric(sagas-compensated) < 0.15 * metric(sagas-completed)" }
   - { description: "With a durable log, every saga completes or is rolled back, and repeated steps are deduplicated.", with: { durable: true }, expect: "check(saga-atomicity) == valid and metric(requests-deduplicated) > 0" }
@@ -53,8 +53,4 @@ claims:
   - { description: "With a durable log but without idempotent charges, some customers pay twice.", with: { durable: true, idempotent: false }, expect: "violated(saga-atomicity) and metric(server-requests of payments endpoint charge) > metric(sagas-completed) + metric(sagas-compensated)" }
 lesson: ./orchestrated-saga.md
 next: services/choreographed-saga
-view:
-  figure:
-    kind: time-series
-    title: Saga outcomes
-    series: [sagas-completed of orders, sagas-compensated of orders, sagas-unfinished of orders]
+view: { figure: { kind: time-series, title: Unfinished sagas, series: [sagas-unfinished of orders] } }

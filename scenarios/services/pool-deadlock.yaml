@@ -26,12 +26,12 @@ params:
 checks: [no-deadlock: invalid]
 metrics: [availability to 4900ms, operations-ok from 5100ms, availability]
 predict:
-  question: "Each request holds one of ten connections while it asks for a second. A burst of about 150 requests is coming. What happens?"
+  question: "So far, every request has succeeded. The burst is about to arrive. What happens?"
   at: 4900ms
-  choices: ["The burst is served after a short delay", "Part of the burst fails, and then the service recovers", "The service stops permanently"]
-  answer: 3
+  choices: ["The burst is served after a short delay", "No request succeeds again", "Part of the burst fails, and then the service recovers"]
+  answer: 2
   revealAt: 9s
-  explanation: "Ten requests take one connection each and wait for another. None can finish, so no connection is ever returned."
+  explanation: "Ten requests take one connection each and wait for another. None can finish."
 claims:
   - { description: "Every request succeeds before the burst of about 150 requests, and no request succeeds afterward.", expect: "violated(no-deadlock) and metric(availability to 4900ms) == 1 and metric(operations-ok from 5100ms) == 0 and metric(operations from 5s to 5100ms) > 120 and metric(operations from 5s to 5100ms) < 180" }
   - { description: "With nine workers, every request succeeds.", with: { workers: 9 }, expect: "check(no-deadlock) == valid and metric(availability) == 1" }

@@ -17,11 +17,11 @@ params:
   budget: { path: services.orders.policy.retryBudget.maxTokens, choices: [50], label: retry tokens of orders }
 metrics: [operations, requests of gateway, requests of orders, requests of db]
 predict:
-  question: "The client, the gateway and the orders service each make up to three attempts. The database fails every request. How many requests does it receive for one user request?"
-  choices: ["3", "9", "27"]
-  answer: 3
+  question: "Each of the three callers makes up to three attempts. How many requests does the database receive for one user request?"
+  choices: ["7", "27", "9"]
+  answer: 2
   revealAt: 2s
-  explanation: "Each attempt of one tier starts three attempts of the next, so the database receives 3 × 3 × 3 requests."
+  explanation: "Each attempt of one tier starts three attempts of the next: 3 × 3 × 3."
 claims:
   - { description: "100 user requests become 300 requests at the gateway, 900 at the orders service, and 2,700 at the database.", expect: "metric(operations) == 100 and metric(operations-ok) == 0 and metric(requests of gateway) == 300 and metric(requests of orders) == 900 and metric(requests of db) == 2700" }
   - { description: "If only the orders service retries, the database receives 300 requests.", with: { client: 1, gateway: 1 }, expect: "metric(requests of db) == 300" }

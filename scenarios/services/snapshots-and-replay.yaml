@@ -16,12 +16,12 @@ params:
   crash: { path: "faults[0].at", choices: [5s, 10s], label: time of the crash }
 metrics: [recovery-time, availability]
 predict:
-  question: "The ledger has logged 2,500 events and is about to crash. Its process restarts after 100 ms. When does it serve requests again?"
+  question: "The ledger is about to crash after ten seconds of traffic. When does it serve requests again?"
   at: 9900ms
   choices: ["As soon as it restarts", "About 2.5 s after it restarts", "About 10 s after it restarts"]
   answer: 2
   revealAt: 13s
-  explanation: "It must first rebuild its state by replaying all 2,500 events, at 1 ms each."
+  explanation: "It must first apply all 2,500 logged events, at 1 ms each."
 claims:
   - { description: "The ledger logs about 2,500 events and needs 2.5 s to replay them.", expect: "metric(operations-ok to 10s) > 2490 and metric(operations-ok to 10s) < 2510 and metric(recovery-time) > 2400ms and metric(recovery-time) < 2600ms" }
   - { description: "With a snapshot every 1,000 events, recovery takes 500 ms.", with: { snapshots: 1000 }, expect: "metric(recovery-time) > 450ms and metric(recovery-time) < 550ms" }

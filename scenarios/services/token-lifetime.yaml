@@ -23,12 +23,12 @@ params:
   outage: { path: "faults[1].for", choices: [5min, 20min], label: outage duration }
 metrics: [error-rate from 16min to 21min, requests of identity]
 predict:
-  question: "Tokens are valid for 15 minutes, and the identity provider is about to be down for five. How many requests fail during the outage?"
+  question: "The identity provider is about to be down for five minutes. How many API requests fail during the outage?"
   at: 959s
-  choices: ["None", "About one in six", "All of them"]
+  choices: ["None", "About one in six", "About one in three"]
   answer: 2
   revealAt: 21min
-  explanation: "Only users whose tokens have expired fail. Their share grows from zero to a third, so about a sixth of the requests fail."
+  explanation: "The share of expired tokens grows from zero to a third, so it averages a sixth."
 claims:
   - { description: "About a sixth of the requests fail during the outage, and the error rate reaches about a third by the end.", expect: "metric(error-rate from 16min to 21min) > 0.14 and metric(error-rate from 16min to 21min) < 0.2 and metric(error-rate from 1240s to 21min) > 0.3 and metric(error-rate from 1240s to 21min) < 0.37" }
   - { description: "If tokens are refreshed at half of their lifetime, no request fails.", with: { refresh: 50% }, expect: "metric(error-rate) == 0" }

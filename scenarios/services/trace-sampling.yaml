@@ -23,11 +23,11 @@ params:
   successes: { path: "services.shop.endpoints.checkout[1].probability", choices: [1%, 10%, 100%], label: successes traced }
 metrics: [operations, server-errors of shop, server-requests of traces endpoint failure, requests of traces]
 predict:
-  question: "The shop keeps a random 1% of its traces, and about 100 requests will fail. How likely is it that at least one failure has a trace?"
-  choices: ["About 1%", "About 63%", "Almost certain"]
+  question: "About 100 of 2,500 requests will fail. How likely is it that at least one failure has a trace?"
+  choices: ["About 1%", "About 63%", "More than 99%"]
   answer: 2
   revealAt: 25s
-  explanation: "Each failure is missed with a probability of 99%, so all 100 are missed in 37% of runs. This run is one of them."
+  explanation: "All 100 are missed with a probability of 0.99¹⁰⁰, or 37%. This run misses them all."
 claims:
   - { description: "Of about 2,500 requests, about 100 fail. About 20 traces are stored, and none of them shows a failure.", expect: "metric(operations) > 2490 and metric(operations) < 2510 and metric(server-errors of shop) > 85 and metric(server-errors of shop) < 115 and metric(requests of traces) > 15 and metric(requests of traces) < 26 and metric(server-requests of traces endpoint failure) == 0" }
   - { description: "Tail sampling keeps every failure and stores about 5% of all traces.", with: { failures: 100% }, expect: "metric(server-requests of traces endpoint failure) == metric(server-errors of shop) and metric(requests of traces) > 0.04 * metric(operations) and metric(requests of traces) < 0.06 * metric(operations)" }
