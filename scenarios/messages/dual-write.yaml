@@ -33,5 +33,6 @@ next: messages/outbox
 view:
   figure:
     kind: time-series
-    title: Writes and events
-    series: [offered-load of database as Database writes, offered-load of events as Events published]
+    title: Orders that reach only one system
+    series: [delivery-violations as Orders]
+    cumulative: true

@@ -33,4 +33,10 @@ claims:
 lesson: ./retry-reordering.md
 next: messages/duplicate-delivery
 view:
-  figure: { kind: time-series, title: Messages requeued, series: [redeliveries of events], cumulative: true }
+  figure:
+    kind: time-series
+    title: Payments applied out of order
+    series: [delivery-violations as Reordered]
+    cumulative: true
+    from: 3s
+    to: 7s

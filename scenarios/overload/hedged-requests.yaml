@@ -10,7 +10,7 @@ clients:
 network: { latency: 500us }
 run: { until: 15s, record: metrics }
 params:
-  hedging: { path: clients.people.policy.hedging, choices: ["{ delay: 50ms }", "{ delay: 5ms }"], label: hedging }
+  hedging: { path: clients.people.policy.hedging, choices: ["{ delay: 50ms }", "{ delay: 5ms }"], label: hedging delay }
   load: { path: clients.people.rate, choices: [300/s, 2000/s], label: request rate }
 metrics: [latency p50, latency p99, attempts, operations, utilization]
 predict:
@@ -32,5 +32,5 @@ view:
   figure:
     kind: curve
     title: Latency by hedging delay
-    vary: { hedging: ["{ delay: 1s }", "{ delay: 200ms }", "{ delay: 50ms }", "{ delay: 5ms }"] }
+    vary: { hedging: ["{ delay: 5ms }", "{ delay: 50ms }", "{ delay: 200ms }", "{ delay: 1s }"] }
     metrics: [latency p99, latency p50]

@@ -809,4 +809,6 @@ export interface CheckView {
   readonly event?: number;
   /** Indexes of history entries that make up the witness. */
   readonly witness?: readonly number[];
+  /** For a violated delivery check, the times at which the violating updates started. */
+  readonly violationTimesUs?: readonly number[];
 }

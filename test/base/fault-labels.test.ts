@@ -20,6 +20,8 @@ test.each([
   ["pause store for 2s [store1 store2]", "pause store for 2 s [store1 store2]"],
   ["partition n1 n2 | n3", "partition n1 n2 | n3"],
   ["operation c1 write x 5s", "operation c1 write x 5s"],
+  ["admin edge shield1 purge", "edge shield1: purge"],
+  ["admin lb1 drain (s1 s2)", "lb1: drain (s1 s2)"],
   ["heal all", "heal all"],
 ])("formats %s as %s", (text, words) => {
   expect(formatFaultLabel(text)).toBe(words);

@@ -391,10 +391,15 @@ async function seenWhileOpening(
   return page.evaluate(() => [...(window as unknown as { seen: Set<string> }).seen]);
 }
 
-/** Returns a packed link to a gallery scenario. */
-function packedLink(name: string, branches: SavedRun["branches"], hide?: string): Promise<string> {
-  const file = `scenarios/${name}.yaml`;
-  const text = readFileSync(file, "utf8");
+/** Returns a packed link to a gallery scenario, or to a teacher's own scenario and lesson. */
+function packedLink(
+  of: string | Record<"file" | "text" | "lesson", string>,
+  branches: SavedRun["branches"],
+  hide?: string,
+): Promise<string> {
+  const isOwn = typeof of !== "string";
+  const file = isOwn ? of.file : `scenarios/${of}.yaml`;
+  const text = isOwn ? of.text : readFileSync(file, "utf8");
   const run = {
     lightcone: "run",
     version: 1,
@@ -407,8 +412,12 @@ function packedLink(name: string, branches: SavedRun["branches"], hide?: string)
     shown: branches.length,
   } as const;
   return linkHash(
-    { run, position: { timeUs: 0, selection: { kind: "none" }, view: { ...DEFAULT_SAVED_VIEW, hide } } },
-    text,
+    {
+      run,
+      position: { timeUs: 0, selection: { kind: "none" }, view: { ...DEFAULT_SAVED_VIEW, hide } },
+      ...(isOwn && { lesson: of.lesson }),
+    },
+    isOwn ? undefined : text,
   );
 }
 
@@ -436,9 +445,18 @@ browserTest("parts hidden from a class are not visible while the run opens", asy
 browserTest(
   "a lesson is not visible before the question that a teacher added to it",
   async ({ openPage }) => {
-    const text = `${readFileSync(`scenarios/${DEADLINES}.yaml`, "utf8")}predict: { question: Does it recover?, choices: [Soon, Late], answer: 2 }\n`;
+    // Every gallery lesson has a question already. This one has none, and no Setup step.
+    const own = {
+      file: "own.yaml",
+      text: readFileSync(`scenarios/${DEADLINES}.yaml`, "utf8").replaceAll(
+        /^(predict|lesson|next):.*\n( .*\n)*/gm,
+        "",
+      ),
+      lesson: "# Deadlines\n\nIt recovers late.\n",
+    };
+    const text = `${own.text}predict: { question: Does it recover?, choices: [Soon, Late], answer: 2 }\n`;
     const link = await packedLink(
-      DEADLINES,
+      own,
       [{ name: "question", parent: 0, changes: [{ do: "text", text }] }],
       "changes",
     );

@@ -146,3 +146,23 @@ browserTest("the first course ends with a quiz", async ({ openPage }) => {
   expect(await axeFindings(page)).toEqual([]);
   expect(problems).toEqual([]);
 });
+
+browserTest("a link to a claim runs its settings and states its outcome", async ({ openPage }) => {
+  const { page, problems } = await openPage("#/lesson/messages/retry-reordering?step=try", STILL);
+  const chart = page.getByRole("slider", { name: "Payments applied out of order over time" });
+  const shows = (count: number) => async () =>
+    (await chart.getAttribute("aria-valuetext"))!.includes(`Reordered ${count} `);
+  await until("four payments are reordered", shows(4));
+  const outcome = page.getByRole("region", { name: "Things to try" });
+  expect(await outcome.locator("button, input, select").count()).toBe(0);
+  await page.getByRole("button", { name: "Requeue in place" }).click();
+  await outcome.getByText("original position, no payment is reordered").waitFor();
+  await until("none is reordered", shows(0));
+  await page.getByRole("button", { name: "Order by key" }).click();
+  await outcome.getByText("one message at a time per account").waitFor();
+  expect(await page.getByRole("button", { name: "Requeue in place", pressed: false }).count()).toBe(1);
+  await page.getByRole("button", { name: "Reset" }).click();
+  await until("the original run is back", shows(4));
+  expect(await axeFindings(lessonColumn(page))).toEqual([]);
+  expect(problems).toEqual([]);
+});

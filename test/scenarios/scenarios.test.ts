@@ -167,6 +167,9 @@ describe.each(files)("%s", (file) => {
     // Inline code in the Try step becomes a button if exactly one parameter offers it as a value.
     for (const [, value] of tryIt.text.matchAll(/`(.+?)`/g))
       expect(scenario.params.filter(({ choices }) => choices?.includes(value!) === true), value).toHaveLength(1);
+    const variants = scenario.variantClaims.map(({ description }) => description);
+    for (const [, quote] of tryIt.text.matchAll(/\]\(claim:(.*?)\)/g))
+      expect(variants.filter((one) => one.includes(JSON.parse(quote!) as string)), quote).toHaveLength(1);
   });
 
   it.runIf(scenario.document.pair !== undefined)("has a claim about the second side of its pair", () => {

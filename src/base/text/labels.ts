@@ -19,6 +19,7 @@ const FORMATTERS: Readonly<Record<string, (parts: FaultParts) => string>> = {
   "disk-stall": ({ target, suffix }) => `disk of ${target} stalls${suffix}`,
   "disk-slow": ({ target, args, suffix }) => `slow disk ${target} ${args}${suffix}`,
   "disk-lose-writes": ({ target, suffix }) => `disk of ${target} loses writes${suffix}`,
+  admin: ({ target, args, suffix }) => `${target}: ${args}${suffix}`,
   reseed: ({ target }) => `switch to seed ${target}`,
   "drop-message": ({ target, suffix }) => `drop ${target}${suffix}`,
   "delay-message": ({ target, args, suffix }) => `delay ${target} ${args}${suffix}`,
@@ -30,6 +31,7 @@ const ARGUMENT_PATTERNS: Readonly<Record<string, RegExp>> = {
   "clock-drift": / (none|[\d.]+(%| ppm) \w+)$/,
   "slow-node": / [×+].*$/,
   "disk-slow": / [×+].*$/,
+  admin: / [^\s()]+( \(.*\))?$/,
   "delay-message": / by \S+$/,
 };
 

@@ -93,6 +93,8 @@ export interface CheckResult {
   readonly event?: number;
   /** The indexes of the history entries that form the witness. */
   readonly witness?: readonly number[];
+  /** For a violated delivery check, the times at which the violating updates started. */
+  readonly violationTimesUs?: readonly number[];
   /** The number of sagas that have been running for unusually long, and the age of the oldest in microseconds. */
   readonly stuckSagas?: { readonly count: number; readonly waitUs: number };
 }

@@ -1,7 +1,7 @@
 import { pluralize, formatInstant, formatList, groupBy } from "../../base/index.ts";
 import { describeOperation, type Cluster, type Note } from "../../runtime/index.ts";
 import type { Operation } from "../../history/index.ts";
-import { DELIVERY_CHECKS } from "./checks.ts";
+import { DELIVERY_CHECKS, type CheckResult } from "./checks.ts";
 import { describeDownStore, describeUnloggedStore } from "../metrics/stores/down-stores.ts";
 import {
   acknowledgedAt,
@@ -10,7 +10,6 @@ import {
   traceUpdates,
   type StoreTrace,
 } from "./missing-updates.ts";
-import type { CheckVerdict } from "../scenario.ts";
 import { updatedEntrySystems } from "./store-histories.ts";
 import { describeSplitBrain, hadCrashOrFailover, type Receipt } from "./store-logs.ts";
 import { reachableStores, entrySystemsOf } from "../topology/stores.ts";
@@ -211,7 +210,7 @@ export function checkDelivery(
   name: string,
   all: readonly Delivery[],
   whyIncomplete?: string,
-): { readonly verdict: CheckVerdict; readonly why: string; readonly witness?: readonly number[] } {
+): Pick<CheckResult, "verdict" | "why" | "witness" | "violationTimesUs"> {
   const { anomaly, violationText } = DELIVERY_CHECKS[name]!;
   if (all.length === 0)
     return { verdict: "unknown", why: whyIncomplete ?? "no running system has a log of applied updates" };
@@ -247,5 +246,6 @@ export function checkDelivery(
     verdict: "invalid",
     why: `${list} ${violationText} ${broken.system}`,
     witness: [first!.invokeEntry, first!.completeEntry].filter((entry) => entry >= 0),
+    violationTimesUs: offenders.map(({ invokeUs }) => invokeUs!),
   };
 }

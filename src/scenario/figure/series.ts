@@ -43,6 +43,12 @@ export const SERIES = {
   evictions: define("Evictions", RATE_UNIT, "replicas", "Entries evicted.", "hits"),
   redeliveries: define("Redeliveries", RATE_UNIT, "replicas", "Messages delivered again.", "redelivered"),
   "stale-reads": define("Stale reads", RATE_UNIT, "clients", "Reads that missed an acknowledged write."),
+  "delivery-violations": define(
+    "Delivery violations",
+    RATE_UNIT,
+    "clients",
+    "Updates that a delivery check in `checks` reports as lost, duplicated or reordered, by start time. It covers all clients.",
+  ),
   "latency-p50": define("p50", "ms", "clients", "Median latency of successful operations."),
   "latency-p99": define(
     "p99",

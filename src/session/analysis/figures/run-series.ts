@@ -2,7 +2,7 @@ import { countLeading, percentile, sum } from "../../../base/index.ts";
 import { NO_CAUSE } from "../../../kernel/index.ts";
 import { isMessage } from "../../../runtime/index.ts";
 import type { SeriesName } from "../../../scenario/index.ts";
-import type { RunInfo } from "../../api.ts";
+import type { CheckView, RunInfo } from "../../api.ts";
 import { estimateThroughputLimit, limitApplies } from "../load/bottleneck.ts";
 import type { CallGroup } from "../load/call-graph.ts";
 import { BIN_US } from "../load/latencies.ts";
@@ -18,6 +18,8 @@ export interface RunSoFar {
   readonly data: RunData;
   readonly computedUs: number;
   readonly done: boolean;
+  /** The verdicts, if they are known and may be shown. */
+  readonly checks?: readonly CheckView[] | undefined;
 }
 
 /** `oldest-request` is the age of the oldest open operation, which stands in for latency during an outage. */
@@ -60,7 +62,9 @@ export function seriesValues(
   const load = loadOf(info, data);
   let cache = caches.get(data);
   if (cache === undefined) caches.set(data, (cache = new Map()));
-  const key = `${name} ${intervalUs} ${done} ${nodes.join()}`;
+  // The verdicts arrive after the run's data.
+  const violations = name === "delivery-violations" ? violationTimes(run).length : 0;
+  const key = `${name} ${intervalUs} ${done} ${violations} ${nodes.join()}`;
   if (!cache.has(key)) cache.set(key, { read: readerOf(name, new Source(run, load, nodes)), values: [] });
   const { read, values } = cache.get(key)!;
   const computedUs = done ? Infinity : run.computedUs - 1;
@@ -101,6 +105,10 @@ const READERS: Readonly<Record<Quantity, (source: Source) => Reader>> = {
   redeliveries: (source) => source.rate("redelivered") ?? NONE,
   "stale-reads": (source) =>
     source.completionRate((one) => isStaleRead(source.run.info, source.run.data, one)),
+  "delivery-violations"({ run }) {
+    const times = violationTimes(run);
+    return (fromUs, toUs) => ((countUntil(times, toUs) - countUntil(times, fromUs)) * 1e6) / (toUs - fromUs);
+  },
   "latency-p50": (source) => source.latency(0.5),
   "latency-p99": (source) => source.latency(0.99),
   "latency-mean": (source) => ratio(source.rate(...source.latencyParts()), source.rate("ok"), 1e-3),
@@ -317,6 +325,10 @@ class Source {
     const sentUs = Float64Array.from(causes, (event) => (event === NO_CAUSE ? 0 : timeUs[event]!)).sort();
     return { sentUs, handledUs: Float64Array.from(handledUs) };
   }
+}
+
+function violationTimes({ checks = [] }: RunSoFar): Float64Array {
+  return Float64Array.from(checks.flatMap(({ violationTimesUs = [] }) => violationTimesUs)).sort();
 }
 
 function countUntil(timesUs: Float64Array, untilUs: number): number {

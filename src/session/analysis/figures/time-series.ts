@@ -48,6 +48,7 @@ const LOOKS: Partial<Record<string, Pick<Series, "tone" | "dash" | "area">>> = {
   errors: { tone: "fault", dash: "dash-dot" },
   "server-errors": { tone: "fault", dash: "dash-dot" },
   "stale-reads": { tone: "fault", area: {} },
+  "delivery-violations": { tone: "fault", area: {} },
   rejected: { tone: "retry", dash: "dotted" },
   retries: { tone: "retry", area: {} },
   redeliveries: { tone: "retry", area: {} },

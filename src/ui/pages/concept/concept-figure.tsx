@@ -107,9 +107,11 @@ function Drawing(props: {
 }
 
 /** Returns undefined if the run has not started, or if its figure is a history. */
-function chartOf({ run }: VariantRun): TimeSeries | undefined {
+function chartOf({ run, checks }: VariantRun): TimeSeries | undefined {
   const figure = run && figureOf(run.info);
-  return run && figure?.kind === "time-series" ? timeSeriesOf(run, figure, run.computedUs) : undefined;
+  return run && figure?.kind === "time-series"
+    ? timeSeriesOf({ ...run, checks }, figure, run.computedUs)
+    : undefined;
 }
 
 function linesOf(chart: TimeSeries | undefined): Series[] {

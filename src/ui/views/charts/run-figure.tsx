@@ -33,6 +33,10 @@ export function RunFigure({ run, figure, seenUs, checks, ...rest }: Props): Reac
   const untilUs = Math.min(run.info.untilUs, figure.to ?? Infinity);
   const fromUs = (figure.from ?? 0) < untilUs ? figure.from : 0;
   return (
-    <TimeSeriesChart {...timeSeriesOf(run, figure, seenUs)} {...rest} {...{ faults, fromUs, untilUs }} />
+    <TimeSeriesChart
+      {...timeSeriesOf({ ...run, checks }, figure, seenUs)}
+      {...rest}
+      {...{ faults, fromUs, untilUs }}
+    />
   );
 }

@@ -32,8 +32,10 @@ export function SweepFigure({ figure, info, isHidden }: Props): ReactNode {
   const [picked, setPicked] = useState<{ readonly info: RunInfo; readonly at: readonly number[] }>();
   const [x, y] = Object.keys(figure.vary!).map((name, index) => {
     const { label = name, value } = info.params.find((param) => param.name === name)!;
-    const labels = sweep.vary[index]![1];
-    const selected = picked?.info === info ? picked.at[index]! : labels.indexOf(value);
+    const values = sweep.vary[index]![1];
+    // The parameter's label names the key of a value such as `{ delay: 5ms }`.
+    const labels = values.map((text) => text.replace(/^\{\s*\w+: ([^,{}]+?)\s*\}$/, "$1"));
+    const selected = picked?.info === info ? picked.at[index]! : values.indexOf(value);
     return { title: capitalize(label), labels, selected };
   });
   if (error !== undefined) return <p role="alert">The figure cannot be computed: {error}</p>;

@@ -15,6 +15,8 @@ interface Props {
    * value. If it returns undefined, the code is rendered as usual.
    */
   readonly codeToTry?: ((code: string) => ReactNode) | undefined;
+  /** Renders `[label](claim: "quote")`. Without it, only the label is shown. */
+  readonly claimToTry?: (quote: string, label: ReactNode) => ReactNode;
 }
 
 /**
@@ -35,13 +37,15 @@ let lesson = "";
 /** A link cannot contain the button of a glossary term. */
 let isInLink = false;
 let renderTryCode: Props["codeToTry"];
+let renderClaim: Props["claimToTry"];
 let linksTerms = true;
 
-function beginDocument({ text, codeToTry, hasGlossary = true }: Props): void {
+function beginDocument({ text, codeToTry, claimToTry, hasGlossary = true }: Props): void {
   linksTerms = hasGlossary;
   explainedTerms = new Set();
   lesson = text;
   renderTryCode = codeToTry;
+  renderClaim = claimToTry;
 }
 
 /** Renders the sections of one document. Each glossary term is explained only at its first occurrence. */
@@ -118,10 +122,11 @@ function span(token: Token): ReactNode {
     case "br":
       return <br />;
     case "link": {
-      const { href, tokens } = token as Tokens.Link;
+      const { href, title, tokens } = token as Tokens.Link;
       isInLink = true;
       const content = inline(tokens);
       isInLink = false;
+      if (href === "claim:" && title) return renderClaim?.(unescapeHtml(title), content) ?? content;
       return isSafe(href) ? <a href={href}>{content}</a> : content;
     }
     case "text": {

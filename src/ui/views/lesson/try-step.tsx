@@ -37,7 +37,8 @@ export function TryStep({ text }: { readonly text: string }): ReactNode {
   const [problem, setProblem] = useState("");
   if (info === undefined) return null;
   const { params, pair, set, thingsToTry = [] } = info;
-  const { knobs, buttons } = chooseControls(info);
+  // A text that links to claims has chosen its own controls.
+  const { knobs, buttons } = text.includes("](claim:") ? { knobs: [], buttons: [] } : chooseControls(info);
   // Both sides of a pair must get the change, and a branch would change only one.
   const run = (settings: Settings): void =>
     void (pair === undefined ? runWithSettings : reopenPair)(settings);
@@ -53,12 +54,27 @@ export function TryStep({ text }: { readonly text: string }): ReactNode {
         claim.description === description && claim.verdict === "valid" && claim.isForOtherSettings !== true,
     ) === true;
   const findings = thingsToTry.filter((thing) => !buttons.includes(thing) && isConfirmed(thing));
+  const renderClaimButton = (quote: string, label: ReactNode): ReactNode => {
+    const thing = thingsToTry.find(({ description }) => description.includes(quote));
+    if (thing === undefined) return undefined;
+    return (
+      <button
+        type="button"
+        className="value-to-try"
+        aria-pressed={isConfirmed(thing)}
+        onClick={() => run(thing.set)}
+      >
+        {label}
+      </button>
+    );
+  };
   return (
     <>
       <Markdown
         text={text}
         hasGlossary={false}
         codeToTry={(code) => renderValueButton(params, code, change)}
+        claimToTry={renderClaimButton}
       />
       <section className="lesson-note lesson-try" aria-label="Things to try">
         {knobs.map((param) => (

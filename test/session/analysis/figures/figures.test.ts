@@ -155,3 +155,18 @@ test.each([
   const { opened } = await open(`${PAUSED}\nview: { figure: { ${figure} } }`);
   expect(opened.ok ? "accepted" : opened.error[0]!.problem).toContain(problem);
 });
+
+test("counts delivery violations by start time once the verdicts are known", async () => {
+  const paused = await run(PAUSED);
+  const spec = { series: ["delivery-violations"], interval: 2e6, cumulative: true };
+  const totals = (of: RunSoFar) => timeSeriesOf(of, spec, Infinity).series[0]!.values;
+  const check = {
+    name: "at-least-once",
+    description: "",
+    verdict: "invalid",
+    why: "",
+    violationTimesUs: [5e6, 2.5e6, 3e6],
+  } as const;
+  expect(totals(paused)).toEqual([0, 0, 0, 0]);
+  expect(totals({ ...paused, checks: [check] })).toEqual([0, 2, 3, 3]);
+});

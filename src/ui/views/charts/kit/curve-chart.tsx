@@ -129,6 +129,7 @@ function Drawing(props: Props & { readonly surface: Surface }): ReactNode {
       <Lines {...{ xs, y }} series={isContinuous ? series : series.filter(({ isLimit }) => isLimit)} />
       {measured.map((one, index) => (
         <g key={one.label} className={`tone-${lineStyleOf(one, index).tone}`}>
+          {!isContinuous && index === 0 && <path className="plot-area" d={columnShapes(one, xs, y, plot)} />}
           {!isContinuous && <path className="plot-line plot-interval" d={errorBars(one, xs, y)} />}
           {(index === 0 || !isContinuous) && (
             <Points {...{ xs, y, plot, selected, states }} values={one.values} />
@@ -185,6 +186,12 @@ export function Point(props: { x: number; y: number; isSelected: boolean; isHoll
 export function valueTicks(labels: readonly string[], xs: readonly number[], selected: number): Tick[] {
   const order = new Set([selected, 0, labels.length - 1, ...labels.keys()].filter((at) => at in labels));
   return Array.from(order, (at) => ({ at: xs[at]!, label: labels[at]!, isSelected: at === selected }));
+}
+
+/** Returns a column under each point, because the heights of unconnected points are hard to compare. */
+function columnShapes({ values }: Series, xs: readonly number[], y: Scale, plot: Plot): string {
+  const width = Math.min(4 * plot.textSize, (plot.right - plot.left) / xs.length / 2);
+  return xs.map((x, at) => `M${x - width / 2} ${y(0)}V${y(values[at] ?? 0)}h${width}V${y(0)}z`).join("");
 }
 
 function errorBars({ low = [], high = [] }: Series, xs: readonly number[], y: Scale): string {
