@@ -1,6 +1,6 @@
 import type { Locator, Page } from "playwright-core";
 import { expect } from "vitest";
-import { browserTest } from "./browser.ts";
+import { axeFindings, browserTest } from "./browser.ts";
 import {
   escape,
   clock,
@@ -199,7 +199,7 @@ browserTest("M adds a bookmark that can be named, revisited and deleted", async 
 });
 
 browserTest(
-  "the note about a stale frame does not overlap the captions of a partition",
+  "a stale frame stays readable, and its note does not overlap the captions of a partition",
   async ({ openPage }) => {
     const { page } = await openPage(landing);
     await waitForRun(page);
@@ -215,5 +215,7 @@ browserTest(
     expect(await caption.isVisible()).toBe(false);
     // SVG paints in document order.
     expect(await note.evaluate((text) => text.nextElementSibling === null)).toBe(true);
+    await inspector(page).locator(".stale-note").waitFor();
+    expect(await axeFindings(inspector(page), "colors")).toEqual([]);
   },
 );
