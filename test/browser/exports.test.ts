@@ -130,7 +130,8 @@ browserTest(
         expect(new Set(read.ids).size).toBe(read.ids.length);
         expect(read.uses.length).toBeGreaterThan(0);
         for (const id of read.uses) expect(read.ids).toContain(id);
-        for (const word of ["n1", "n5", "c2", "seed 42", "leader"]) expect(read.words).toContain(word);
+        for (const word of ["n1", "n5", "c2", "seed 42"]) expect(read.words).toContain(word);
+        expect(read.words).toMatch(/leader, t/i);
         const [width, height, viewBox] = read.size;
         expect(viewBox).toBe(`0 0 ${width} ${height}`);
         await pictureAlone(browser, svg, `${what}-${colorScheme}`, Number(width), Number(height));

@@ -106,7 +106,7 @@ browserTest(
     await scrubTo(page, 0.45);
     await openFaults(page.locator(".node").nth(1));
     await page.getByRole("menuitem", { name: "Pause" }).click();
-    await page.getByText("(manual)").waitFor();
+    await page.getByRole("button", { name: /^Fault pause n2 .*, manual$/ }).waitFor();
     const at = await clock(page);
     await openInspector(page, "Settings");
     const heartbeat = page.locator(".parameter", { hasText: "heartbeat" });
@@ -115,7 +115,7 @@ browserTest(
     await heartbeat.getByText("was 50ms").waitFor();
     expect(await waitForFingerprint(page)).not.toBe(first);
     expect(await clock(page)).toBe(at);
-    await page.getByText("(manual)").waitFor();
+    await page.getByRole("button", { name: /^Fault pause n2 .*, manual$/ }).waitFor();
     await page.getByRole("button", { name: "Undo" }).click();
     await page.getByRole("button", { name: "Undo" }).click();
     await until("the first run again", async () => (await waitForFingerprint(page)) === first);

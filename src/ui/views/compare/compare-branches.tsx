@@ -1,6 +1,5 @@
 import { useState, type ReactNode } from "react";
 import { overlayRuns } from "../../../session/index.ts";
-import { compareWith, showBranch } from "../../run/engine/run-controller.ts";
 import { useCompared, useRun, type RunState } from "../../run/state/run-store.ts";
 import { shortName } from "../../shared/components/fit-text.ts";
 import { branchNameOf, CompareVerdicts } from "./compare-panels.tsx";
@@ -12,7 +11,7 @@ import { CompareDiagram } from "./compare-diagram.tsx";
 const MAX_LABEL_LENGTH = 24;
 
 /** Compares the open branch (A) with another (B): their outcomes, their load, and then their topologies and events. */
-export function CompareBranches(): ReactNode {
+export function CompareBranches({ onBack }: { readonly onBack: (branch: number) => void }): ReactNode {
   const runs = [useRun((state) => state), useCompared()] as const;
   const [hasDiagram, setHasDiagram] = useState(false);
   const sides = runs.flatMap((run) => {
@@ -22,10 +21,20 @@ export function CompareBranches(): ReactNode {
       : { ...run, info, data, label: shortName(branchNameOf(run), MAX_LABEL_LENGTH) };
   });
   const overlay = sides.length < 2 ? undefined : overlayRuns(sides);
+  const ranked = runs.findLast(({ info }) => info !== undefined && hasMitigations(info))?.info;
   const hasEvents = runs.every(({ info }) => info?.isCounted !== true);
   return (
     <>
-      <CompareHead headline={headlineOf(runs)} actions={<BackToMitigations runs={runs} />} />
+      <CompareHead
+        headline={headlineOf(runs)}
+        actions={
+          ranked && (
+            <button type="button" className="outline" onClick={() => onBack(ranked.branch)}>
+              Back to mitigations
+            </button>
+          )
+        }
+      />
       {overlay !== undefined && <Overlay {...overlay} />}
       <div className={runs[0].data?.samples === undefined ? "compare-runs" : "compare-runs with-services"}>
         <section className="panel">
@@ -48,19 +57,4 @@ function headlineOf(runs: readonly RunState[]): string {
   const [first, second] = runs.map(branchNameOf);
   if (a === undefined || b === undefined) return `Simulating ${first} and ${second}…`;
   return a === b ? `${first} and ${second}: ${a}` : `${first}: ${a}. ${second}: ${b}`;
-}
-
-/** Returns to the ranking, if it was computed for one of the two branches. */
-function BackToMitigations({ runs }: { readonly runs: readonly RunState[] }): ReactNode {
-  const baseline = runs.findLast(({ info }) => info !== undefined && hasMitigations(info))?.info;
-  if (baseline === undefined) return null;
-  const goBack = (): void => {
-    compareWith(undefined);
-    void showBranch(baseline.branch);
-  };
-  return (
-    <button type="button" className="outline" onClick={goBack}>
-      Back to mitigations
-    </button>
-  );
 }
