@@ -209,7 +209,7 @@ function RunName({ side }: { readonly side: "A" | "B" }): ReactNode {
           <path className="run-b" d="M0 2.25h20M0 5.75h20" />
         )}
       </svg>
-      {name} <span className="quiet">seed {seed}</span>
+      {name !== `seed ${seed}` && name} <span className="quiet">seed {seed}</span>
     </span>
   );
 }

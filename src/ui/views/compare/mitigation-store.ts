@@ -40,9 +40,20 @@ const MAX_SUBJECTS = 4;
 
 export const hasMitigations = (info: RunInfo): boolean => (caches.get(subjectOf(info))?.size ?? 0) > 0;
 
+/** The comparison that the user canceled last. It stays canceled when the user returns to it from another branch. */
+let canceled: MitigationState | undefined;
+
+/** Starts or resumes the comparison for a run, unless it has ended. */
+export function openMitigations(info: RunInfo): void {
+  const { subject, phase } = useMitigations.getState();
+  if (canceled?.subject === subjectOf(info)) useMitigations.setState(canceled);
+  else if (subject !== subjectOf(info) || phase === "paused") startMitigations(info);
+}
+
 export function startMitigations(info: RunInfo, seeds = useMitigations.getState().seeds): void {
   pool?.stop();
   const subject = subjectOf(info);
+  if (canceled?.subject === subject) canceled = undefined;
   const cache = caches.get(subject) ?? new Map<string, MitigationOutput>();
   caches.delete(subject);
   caches.set(subject, cache);
@@ -80,4 +91,5 @@ export function stopMitigations(phase: MitigationState["phase"], error?: string)
   if (useMitigations.getState().phase !== "running") return;
   pool?.stop();
   useMitigations.setState({ phase, error });
+  if (phase === "canceled") canceled = useMitigations.getState();
 }

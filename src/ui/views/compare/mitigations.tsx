@@ -13,7 +13,13 @@ import { shortName } from "../../shared/components/fit-text.ts";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { lineClass, lineStyleOf } from "../charts/kit/line-style.ts";
 import { CompareHead, Overlay } from "./compare-parts.tsx";
-import { startMitigations, stopMitigations, subjectOf, useMitigations } from "./mitigation-store.ts";
+import {
+  openMitigations,
+  startMitigations,
+  stopMitigations,
+  subjectOf,
+  useMitigations,
+} from "./mitigation-store.ts";
 
 /** The number of best mitigations that the charts show at first, and the most that they can tell apart. */
 const [DEFAULT_LINES, MAX_LINES] = [3, 7];
@@ -28,8 +34,7 @@ export function Mitigations({ info }: { readonly info: RunInfo }): ReactNode {
   const ranking = useMitigations((state) => (state.subject === subject ? state.ranking : undefined));
   const [chosen, setChosen] = useState<readonly string[]>();
   useEffect(() => {
-    const state = useMitigations.getState();
-    if (state.subject !== subject || state.phase === "paused") startMitigations(runNow().info!);
+    openMitigations(runNow().info!);
     return () => stopMitigations("paused");
   }, [subject]);
   const { baseline, mitigations = [] } = ranking ?? {};
