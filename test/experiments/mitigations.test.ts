@@ -68,7 +68,8 @@ test("changes the clients and the CPU of a cluster, and keeps a default policy",
   const text = gallery("retry-storm");
   expect(planOf(text).variants[0]!.change).toBe("Timeout 200 ms, unlimited attempts");
   expect(settingsOf(planOf(text))).toMatchObject({ "More capacity": { "cluster.cpuPerEvent": "1ms" } });
-  const withoutPolicy = text.replace(/^ {2}policy: .*\n/m, "").replace(/^ {2}maxAttempts: .*\n/m, "");
+  // Remove the policy, and the parameter and claim that refer to it.
+  const withoutPolicy = text.replaceAll(/^.*maxAttempts.*\n/gm, "");
   expect(settingsOf(planOf(withoutPolicy))["Retry budget"]).toMatchObject({
     "workload.policy.preset": "failover",
   });
