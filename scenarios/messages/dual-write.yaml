@@ -21,7 +21,7 @@ predict:
   at: 3900ms
   choices: ["No, a few orders never reach it", "Yes, after the server restarts", "Yes, but it gets a few orders twice"]
   answer: 1
-  revealAt: 12s
+  revealAt: 6s
   explanation: "Only the crashed server knew that these orders still needed an event."
 claims:
   - { description: "Six orders are in the database and never reach the warehouse.", expect: "metric(updates-undelivered of warehouse) == 6" }
@@ -36,3 +36,4 @@ view:
     title: Orders that reach only one system
     series: [delivery-violations as Orders]
     cumulative: true
+    to: 8s

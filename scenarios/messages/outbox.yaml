@@ -39,5 +39,6 @@ view:
   figure:
     kind: time-series
     title: Orders and events
-    series: [goodput as Orders accepted, throughput of events as Events processed]
+    series: [goodput as Orders accepted, throughput of events as Events delivered]
     cumulative: true
+    to: 20s

@@ -28,4 +28,4 @@ claims:
   - { description: "With a latency threshold and a target of 99%, the alert fires after almost nine minutes.", with: { latency: 300ms, target: 99% }, expect: "metric(time-to-detect 1h) > 510s and metric(time-to-detect 1h) < 540s" }
 lesson: ./burn-rate-alerts.md
 next: services/trace-sampling
-view: { figure: { kind: time-series, series: [latency-p50] } }
+view: { figure: { kind: time-series, series: [latency-mean] } }

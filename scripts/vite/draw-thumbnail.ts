@@ -89,7 +89,9 @@ async function drawRun(session: SessionApi, info: RunInfo, figure: Figure): Prom
     );
   const shade = fill("fault", faults.join(""), 0.13);
   if (history === undefined) {
-    const { timesUs, series } = timeSeriesOf(run, figure, info.untilUs);
+    const needsChecks = figure.series?.some((text) => text.startsWith("delivery-violations")) === true;
+    const checks = needsChecks ? (await session.evaluate()).checks : undefined;
+    const { timesUs, series } = timeSeriesOf({ ...run, checks }, figure, info.untilUs);
     return [shade, ...drawLines(series, timesUs.map(x))];
   }
   const pitch = (BOTTOM - TOP) / history.lanes.length;

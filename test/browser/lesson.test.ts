@@ -158,6 +158,8 @@ browserTest("a link to a claim runs its settings and states its outcome", async 
   await page.getByRole("button", { name: "Requeue in place" }).click();
   await outcome.getByText("original position, no payment is reordered").waitFor();
   await until("none is reordered", shows(0));
+  // The axis still ends at the original run's count.
+  await page.locator(".key-figure svg").getByText("2", { exact: true }).waitFor();
   await page.getByRole("button", { name: "Order by key" }).click();
   await outcome.getByText("one message at a time per account").waitFor();
   expect(await page.getByRole("button", { name: "Requeue in place", pressed: false }).count()).toBe(1);

@@ -18,7 +18,7 @@ export interface RunSoFar {
   readonly data: RunData;
   readonly computedUs: number;
   readonly done: boolean;
-  /** The verdicts, if they are known and may be shown. */
+  /** The verdicts. Empty while they are being computed, and undefined if they must not be shown. */
   readonly checks?: readonly CheckView[] | undefined;
 }
 
@@ -62,7 +62,8 @@ export function seriesValues(
   const load = loadOf(info, data);
   let cache = caches.get(data);
   if (cache === undefined) caches.set(data, (cache = new Map()));
-  // The verdicts arrive after the run's data.
+  // The verdicts arrive after the run's data. Until then, a count of zero would be a false result.
+  if (name === "delivery-violations" && run.checks?.length === 0) return [];
   const violations = name === "delivery-violations" ? violationTimes(run).length : 0;
   const key = `${name} ${intervalUs} ${done} ${violations} ${nodes.join()}`;
   if (!cache.has(key)) cache.set(key, { read: readerOf(name, new Source(run, load, nodes)), values: [] });

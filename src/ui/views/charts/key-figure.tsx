@@ -1,9 +1,17 @@
-import type { ReactNode } from "react";
-import { BIN_US, figureOf, type HistoryBar } from "../../../session/index.ts";
+import { useEffect, type ReactNode } from "react";
+import {
+  BIN_US,
+  figureOf,
+  timeSeriesOf,
+  type CheckView,
+  type HistoryBar,
+  type RunSoFar,
+} from "../../../session/index.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { selectOn, useSide } from "../../run/state/sides.ts";
 import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { peakOf } from "./kit/lines.tsx";
 import { RunFigure } from "./run-figure.tsx";
 import { pauseAt, useRunSoFar, useSeenUs } from "./use-run-so-far.ts";
 import "./charts.css";
@@ -25,6 +33,7 @@ export function KeyFigure(): ReactNode {
   const isHidden = useLesson(isWithheld) && runNow().info !== undefined;
   const figure = run && figureOf(run.info);
   const seenUs = useSeenUs(figure?.kind === "history" ? run!.info.untilUs / HISTORY_STEPS : BIN_US);
+  const minTop = useOriginalPeak(run, seenUs, isHidden ? undefined : checks);
   if (run === undefined || figure === undefined) return null;
   const onSeek = (timeUs: number, bar?: HistoryBar): void => {
     pauseAt(timeUs);
@@ -34,7 +43,7 @@ export function KeyFigure(): ReactNode {
     <div className="key-figure">
       {figure.vary === undefined ? (
         <RunFigure
-          {...{ run, figure, seenUs, onSeek }}
+          {...{ run, figure, seenUs, minTop, onSeek }}
           checks={isHidden ? undefined : (checks ?? [])}
           playhead={side.playhead}
         />
@@ -43,4 +52,29 @@ export function KeyFigure(): ReactNode {
       )}
     </div>
   );
+}
+
+/** The highest value shown for the last run with its original settings. It outlives the change to a variant. */
+let original: { readonly key: string; readonly peak: number } | undefined;
+
+/**
+ * For a run with changed settings, returns the peak of the original run's time series. On an axis that fits its own
+ * values, a spike that is 50 times smaller would look unchanged.
+ */
+function useOriginalPeak(
+  run: RunSoFar | undefined,
+  seenUs: number,
+  checks: readonly CheckView[] | undefined,
+): number | undefined {
+  const figure = run && figureOf(run.info);
+  const key = JSON.stringify([run?.info.file, figure]);
+  const isOriginal = run?.info.set.length === 0 && !run.info.isEdited;
+  useEffect(() => {
+    if (!isOriginal || figure?.kind !== "time-series") return;
+    const lines = timeSeriesOf({ ...run, checks }, figure, seenUs).series.filter(
+      ({ isLimit }) => isLimit !== true,
+    );
+    original = { key, peak: Math.max(0, ...lines.map(peakOf)) };
+  });
+  return !isOriginal && original?.key === key ? original.peak : undefined;
 }

@@ -20,21 +20,25 @@ interface Props {
   readonly seenUs: number;
   /** The verdicts, if violations may be marked. */
   readonly checks: readonly CheckView[] | undefined;
+  /** The minimum extent of the y axis of a time series. */
+  readonly minTop?: number | undefined;
   readonly height?: number | undefined;
   readonly playhead?: Clock;
   readonly onSeek?: (timeUs: number, bar?: HistoryBar) => void;
 }
 
 /** Draws a figure of a single run. It reads no store, so the run need not be the open one. */
-export function RunFigure({ run, figure, seenUs, checks, ...rest }: Props): ReactNode {
+export function RunFigure({ run, figure, seenUs, checks, minTop = 0, ...rest }: Props): ReactNode {
   const faults = faultMarksOf(run);
   if (figure.kind === "history")
     return <HistoryChart {...historyOf(run, figure, seenUs, checks)} {...rest} faults={faults} />;
   const untilUs = Math.min(run.info.untilUs, figure.to ?? Infinity);
+  const chart = timeSeriesOf({ ...run, checks }, figure, seenUs);
   const fromUs = (figure.from ?? 0) < untilUs ? figure.from : 0;
   return (
     <TimeSeriesChart
-      {...timeSeriesOf({ ...run, checks }, figure, seenUs)}
+      {...chart}
+      top={Math.max(minTop, chart.top ?? 0)}
       {...rest}
       {...{ faults, fromUs, untilUs }}
     />

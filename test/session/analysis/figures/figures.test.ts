@@ -168,5 +168,6 @@ test("counts delivery violations by start time once the verdicts are known", asy
     violationTimesUs: [5e6, 2.5e6, 3e6],
   } as const;
   expect(totals(paused)).toEqual([0, 0, 0, 0]);
+  expect(totals({ ...paused, checks: [] })).toEqual([]);
   expect(totals({ ...paused, checks: [check] })).toEqual([0, 2, 3, 3]);
 });
